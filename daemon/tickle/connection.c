@@ -5,7 +5,7 @@
 
 #include "lib/alloc.h"
 
-_Static_assert(sizeof(struct tickle_connection) == 40, "a connection must have no padding");
+_Static_assert(sizeof(struct tickle_connection) == 44, "a connection must have no padding");
 
 static bool address_is_unicast(const struct gate_address *address)
 {
@@ -46,6 +46,12 @@ void tickle_set_sort(struct tickle_set *set)
         if (connection_compare(&set->items[kept - 1], &set->items[i]) != 0)
             set->items[kept++] = set->items[i];
     set->count = kept;
+}
+
+bool tickle_set_contains(const struct tickle_set *set, const struct tickle_connection *connection)
+{
+    return set->count > 0 &&
+           bsearch(connection, set->items, set->count, sizeof(*set->items), connection_compare) != NULL;
 }
 
 /* Merges from the end, so that no second array is needed.  Duplicates leave a gap, which is closed last. */

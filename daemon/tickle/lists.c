@@ -14,10 +14,11 @@ enum entry_state {
 struct lists_entry {
     struct lists_address vip; /* first, so that entries and addresses are compared alike */
     enum entry_state state;
-    int64_t since;   /* when the address was last gained or lost */
-    bool configured; /* an entry outlives its address only while it is leaving or retaining */
-    bool resend;     /* another node needs the whole list */
-    struct tickle_set sent, received;
+    int64_t since;          /* when the address was last gained or lost */
+    bool configured;        /* an entry outlives its address only while it is leaving or retaining */
+    bool resend;            /* another node needs the whole list */
+    struct tickle_set sent; /* for a backup, the connections of its last time as the owner */
+    struct tickle_set received;
 };
 
 static int address_compare(const void *one, const void *other)
@@ -54,6 +55,7 @@ static void entry_set_owned(struct lists *lists, struct lists_entry *entry, bool
     entry->state = owned ? ENTRY_TAKING : ENTRY_LEAVING;
     entry->since = now;
     if (owned) {
+        tickle_set_free(&entry->sent);
         lists_tickle(lists, &entry->received, now);
         entry_clear_received(lists, entry);
     } else {
@@ -72,6 +74,8 @@ static void lists_remove_unused(struct lists *lists)
             entry_clear_received(lists, entry);
         if (entry->configured || entry->state != ENTRY_BACKUP)
             lists->entries[kept++] = *entry;
+        else
+            tickle_set_free(&entry->sent);
     }
     lists->count = kept;
 }
@@ -104,7 +108,7 @@ void lists_set_addresses(struct lists *lists, struct lists_address *addresses, s
 
         if (address != NULL && !entry->configured && lists->has_peers)
             tickle_outbox_put(&lists->outbox, TICKLE_REQUEST, &address->address);
-        if (address != NULL)
+        if (address != NULL && address->owned)
             entry->vip.interface = address->interface;
         entry->configured = address != NULL;
         entry_set_owned(lists, entry, address != NULL && address->owned, now);
@@ -131,6 +135,52 @@ void lists_set_members(struct lists *lists, bool has_peers, bool joined)
         lists->entries[i].resend = true;
 }
 
+/* If two nodes have a socket for one connection, the backup's is dead.  A connection that the owner only
+ * forwards proves nothing, because this node may be its real server. */
+static void entry_find_stale(struct lists *lists, struct lists_entry *entry, const struct tickle_set *listed)
+{
+    HF_CLEANUP(tickle_set_free) struct tickle_set replaced = {0};
+
+    for (size_t i = 0; i < listed->count; i++) {
+        struct tickle_connection own = listed->items[i];
+
+        own.node = 0;
+        if (own.flags == 0 && tickle_set_contains(&entry->sent, &own))
+            tickle_set_append(&replaced, &own);
+    }
+    tickle_set_add(&lists->stale, &replaced);
+    if (replaced.count > 0)
+        tickle_set_subtract(&entry->sent, &replaced);
+}
+
+bool lists_next_stale(struct lists *lists, struct tickle_connection *connection)
+{
+    while (lists->stale.count > 0) {
+        const struct lists_entry *entry;
+
+        *connection = lists->stale.items[--lists->stale.count];
+        entry = entry_find(lists, &connection->vip);
+        if (entry != NULL && !entry->vip.owned)
+            return true;
+    }
+    tickle_set_free(&lists->stale);
+    return false;
+}
+
+static void entry_receive_added(struct lists *lists, struct lists_entry *entry,
+                                const struct tickle_set *added, int64_t now)
+{
+    if (entry->vip.owned) {
+        lists_tickle(lists, added, now);
+        return;
+    }
+    entry_find_stale(lists, entry, added);
+    if (lists->received + added->count > LISTS_RECEIVED_MAX)
+        lists->overflows++;
+    else if (entry->configured)
+        tickle_set_add(&entry->received, added);
+}
+
 static void entry_receive(struct lists *lists, struct lists_entry *entry, uint32_t node,
                           const struct tickle_section *section, int64_t now)
 {
@@ -147,12 +197,7 @@ static void entry_receive(struct lists *lists, struct lists_entry *entry, uint32
         tickle_set_remove_node(&entry->received, node);
         break;
     case TICKLE_ADD:
-        if (entry->vip.owned)
-            lists_tickle(lists, &section->connections, now);
-        else if (lists->received + section->connections.count > LISTS_RECEIVED_MAX)
-            lists->overflows++;
-        else if (entry->configured)
-            tickle_set_add(&entry->received, &section->connections);
+        entry_receive_added(lists, entry, &section->connections, now);
         break;
     case TICKLE_REMOVE:
         tickle_set_subtract(&entry->received, &section->connections);
@@ -260,7 +305,6 @@ static void entry_scanned(struct lists *lists, struct lists_entry *entry, const 
     const struct tickle_set found = all == NULL ? entry->sent : tickle_set_slice(all, &entry->vip.address);
 
     if (entry->state == ENTRY_TAKING && all != NULL && now >= entry->since + LISTS_SCAN_MS) {
-        tickle_set_free(&entry->sent);
         tickle_set_add(&entry->sent, &found);
         entry_send_all(lists, entry, TICKLE_TAKEOVER);
         entry->state = ENTRY_OWNING;
@@ -270,7 +314,6 @@ static void entry_scanned(struct lists *lists, struct lists_entry *entry, const 
         entry_send_changes(lists, entry, &found);
         entry->state = ENTRY_RETAINING;
     } else if (entry->state == ENTRY_RETAINING && now >= entry->since + LISTS_RETAIN_MS) {
-        tickle_set_free(&entry->sent);
         entry->state = ENTRY_BACKUP;
     } else if (entry->state == ENTRY_RETAINING && entry->resend) {
         entry_send_all(lists, entry, TICKLE_CLEAR);
@@ -309,5 +352,6 @@ void lists_free(struct lists *lists)
     free(lists->entries);
     tickle_outbox_free(&lists->outbox);
     tickle_queue_free(&lists->queue);
+    tickle_set_free(&lists->stale);
     *lists = (struct lists){0};
 }

@@ -6,7 +6,8 @@
  * loses the address.
  *
  * The shell reports events with the functions below.  It then sends the messages in `outbox' and the packets
- * in `queue', and scans when lists_scan_due() says so.  Times are in milliseconds. */
+ * in `queue', removes the connections in `stale', and scans when lists_scan_due() says so.  Times are in
+ * milliseconds. */
 #ifndef HF_TICKLE_LISTS_H
 #define HF_TICKLE_LISTS_H
 
@@ -25,13 +26,14 @@ enum {
 struct lists_address {
     struct gate_address address;
     bool owned;
-    int interface; /* only for the shell */
+    struct tickle_interface interface; /* only for the shell, and only read while the address is owned */
 };
 
 struct lists {
     struct tickle_outbox outbox;
     struct tickle_queue queue;
-    uint64_t overflows; /* how often connections from other nodes were dropped because of a limit */
+    struct tickle_set stale; /* local connections that another owner has replaced; see stale.h */
+    uint64_t overflows;      /* how often connections from other nodes were dropped because of a limit */
 
     /* The remaining members are private. */
     struct lists_entry *entries; /* sorted by address */
@@ -48,6 +50,9 @@ void lists_set_members(struct lists *lists, bool has_peers, bool joined);
 /* Takes a message from another node.  Returns false if it is malformed; the sections before the malformed one
  * have taken effect. */
 bool lists_receive(struct lists *lists, uint32_t node, const void *bytes, size_t length, int64_t now);
+
+/* Takes one connection out of `stale'.  Returns false if there is none. */
+bool lists_next_stale(struct lists *lists, struct tickle_connection *connection);
 
 /* When the shell must scan next; INT64_MAX for never. */
 int64_t lists_scan_due(const struct lists *lists);

@@ -3,15 +3,19 @@
  * This is the shell around lists.h.  It is a process of its own, so that neither a long scan nor a busy
  * holdfastd delays the other.  It only listens to the guard, which never waits for it.  holdfastd starts it
  * with a socket as standard input, and it exits when that socket is closed. */
+#include <errno.h>
+#include <linux/capability.h>
 #include <poll.h>
 #include <signal.h>
 #include <string.h>
+#include <sys/timerfd.h>
 #include <time.h>
 #include <unistd.h>
 
 #include "daemon/tickle/group.h"
 #include "daemon/tickle/scan.h"
 #include "daemon/tickle/sender.h"
+#include "daemon/tickle/stale.h"
 #include "daemon/tickle/vips.h"
 #include "lib/clock.h"
 #include "lib/log.h"
@@ -19,15 +23,16 @@
 #include "lib/program.h"
 
 #define NAME "holdfast-tickle"
-#define MS_NS UINT64_C(1000000)
+#define MS_NS INT64_C(1000000)
 
 enum {
     EXCLUDED_MS = 1000, /* how often the VIPs with reset_clients=false are read */
     MESSAGE_MS = 5,     /* the pause after each message, which leaves room for the cluster's own */
+    STALE_PER_STEP = 100,
     WARNING_MS = 3600 * 1000,
 };
 
-enum warning { WARN_SCAN, WARN_TRUNCATED, WARN_OVERFLOW, WARN_MALFORMED, WARN_COUNT };
+enum warning { WARN_SCAN, WARN_NAT, WARN_TRUNCATED, WARN_OVERFLOW, WARN_MALFORMED, WARN_COUNT };
 
 struct tickle {
     qb_loop_t *loop;
@@ -37,7 +42,7 @@ struct tickle {
     struct lists lists;
     char *excluded;
     bool addresses_changed;
-    qb_loop_timer_handle timer;
+    int timer;
     int64_t excluded_at, message_at, quiet_until[WARN_COUNT];
     size_t tickled, failed; /* connections of the first round, since the last report */
     int failure;            /* the errno value of the last one that failed */
@@ -91,7 +96,7 @@ static void send_packets(struct tickle *tickle, int64_t now)
 
     while (tickle_queue_next(&tickle->lists.queue, now, &connection, &round)) {
         int number = sender_send(&tickle->sender, &connection, round,
-                                 lists_find(&tickle->lists, &connection.vip)->interface);
+                                 &lists_find(&tickle->lists, &connection.vip)->interface);
 
         if (round > 0) {
             report_tickled(tickle);
@@ -108,6 +113,14 @@ static void send_packets(struct tickle *tickle, int64_t now)
     tickle->lists.overflows = 0;
 }
 
+static void remove_stale(struct lists *lists)
+{
+    struct tickle_connection connection;
+
+    for (int i = 0; i < STALE_PER_STEP && lists_next_stale(lists, &connection); i++)
+        stale_remove(&connection, &lists_find(lists, &connection.vip)->interface);
+}
+
 static int64_t cpu_time_us(void)
 {
     struct timespec used = {0};
@@ -120,13 +133,16 @@ static void scan(struct tickle *tickle, int64_t now)
 {
     HF_CLEANUP(tickle_set_free) struct tickle_set found = {0};
     int64_t began = cpu_time_us();
-    bool truncated;
-    HF_CLEANUP(hf_error_freep) struct hf_error *error = scan_connections(&tickle->lists, &found, &truncated);
+    struct scan_gaps gaps;
+    HF_CLEANUP(hf_error_freep) struct hf_error *error = scan_connections(&tickle->lists, &found, &gaps);
 
     lists_scanned(&tickle->lists, error == NULL ? &found : NULL, cpu_time_us() - began, now);
     if (error != NULL && may_warn(tickle, WARN_SCAN))
         hf_warn("%s; clients will not be reset after a takeover", hf_error_text(error));
-    if (truncated && may_warn(tickle, WARN_TRUNCATED))
+    if (gaps.nat_error != 0 && may_warn(tickle, WARN_NAT))
+        hf_warn("cannot list the connections that NAT forwards: %s; they will not be reset after a takeover",
+                strerror(gaps.nat_error));
+    if (gaps.truncated && may_warn(tickle, WARN_TRUNCATED))
         hf_warn("this node's VIPs have more than %d connections; the rest will not be reset after a takeover",
                 TICKLE_CONNECTIONS_MAX);
 }
@@ -147,32 +163,32 @@ static int64_t earlier(int64_t one, int64_t other)
     return one < other ? one : other;
 }
 
-static void step(void *data);
-
-static void step_at(struct tickle *tickle, int64_t time)
+/* A timer of libqb would poll without sleeping during its last millisecond. */
+static void step_at(const struct tickle *tickle, int64_t time)
 {
-    int64_t left = time - hf_boottime_ms();
+    const struct itimerspec when = {.it_value = {time / 1000, time % 1000 * MS_NS + 1}};
 
-    if (tickle->timer != 0)
-        qb_loop_timer_del(tickle->loop, tickle->timer);
-    qb_loop_timer_add(tickle->loop, QB_LOOP_MED, left > 0 ? (uint64_t)left * MS_NS : 0, tickle, step,
-                      &tickle->timer);
+    timerfd_settime(tickle->timer, TFD_TIMER_ABSTIME, &when, NULL);
 }
 
-static void step(void *data)
+/* Setting the timer also resets its count of expirations, so it is never read. */
+static int32_t step(int32_t fd, int32_t events, void *data)
 {
     struct tickle *tickle = data;
     const struct lists *lists = &tickle->lists;
     int64_t now = hf_boottime_ms(), next;
 
-    tickle->timer = 0;
     update_addresses(tickle, now);
     send_packets(tickle, now);
+    remove_stale(&tickle->lists);
     if (now >= lists_scan_due(lists))
         scan(tickle, now);
     send_message(tickle, now);
     next = tickle_outbox_peek(&lists->outbox) != NULL ? tickle->message_at : lists_scan_due(lists);
+    if (lists->stale.count > 0)
+        next = now;
     step_at(tickle, earlier(next, earlier(tickle_queue_deadline(&lists->queue), tickle->excluded_at)));
+    return 0;
 }
 
 /* --- events --- */
@@ -241,10 +257,11 @@ static void run(struct tickle *tickle)
     tickle->loop = qb_loop_create();
     qb_loop_signal_add(tickle->loop, QB_LOOP_MED, SIGUSR1, tickle, on_signal, &handle);
     tickle->excluded = vips_read_excluded();
-    tickle->guard =
-        guard_client_new(tickle->loop, &(struct guard_client_settings){.observer = true}, &hooks, tickle);
+    tickle->guard = guard_client_new(
+        tickle->loop, &(struct guard_client_settings){.observer = true, .only_vips = true}, &hooks, tickle);
     tickle->group = group_open(tickle->loop, &(struct group_handlers){tickle, on_members, on_message});
     qb_loop_poll_add(tickle->loop, QB_LOOP_MED, STDIN_FILENO, POLLIN, tickle->loop, on_input);
+    qb_loop_poll_add(tickle->loop, QB_LOOP_MED, tickle->timer, POLLIN, tickle, step);
     qb_loop_run(tickle->loop);
     qb_loop_signal_del(tickle->loop, handle);
     group_close(tickle->group);
@@ -273,8 +290,11 @@ int main(int argc, char **argv)
         return code;
     hf_daemon_begin(NAME, foreground, false);
     error = sender_open(&tickle.sender);
+    if (error == NULL && (tickle.timer = timerfd_create(CLOCK_BOOTTIME, TFD_CLOEXEC)) < 0)
+        error = hf_error_errno(errno, "cannot create a timer");
     if (error == NULL)
-        error = hf_privilege_limit(0);
+        error = hf_privilege_limit(UINT64_C(1)
+                                   << CAP_NET_ADMIN); /* for the tables of NAT and IPVS, and for stale.h */
     if (error == NULL)
         run(&tickle);
     sender_close(&tickle.sender);

@@ -1,7 +1,7 @@
 /* message.c - see message.h. */
 #include "daemon/tickle/message.h"
 
-enum { HEADER_BYTES = 1 + 16 + 4, PORT_BYTES = 2 + 2 };
+enum { HEADER_BYTES = 1 + 16 + 4, TRAILER_BYTES = 2 + 2 + 1 /* the ports and the flags */ };
 
 /* A client's IPv4 address is sent without the prefix that maps it into IPv6. */
 static size_t client_bytes(const struct gate_address *vip)
@@ -43,9 +43,9 @@ void tickle_outbox_put_connections(struct tickle_outbox *outbox, enum tickle_sec
 {
     for (size_t done = 0; done < connections->count;) {
         const struct gate_address *vip = &connections->items[done].vip;
-        size_t size = client_bytes(vip), most = (TICKLE_MESSAGE_MAX - HEADER_BYTES) / (size + PORT_BYTES);
+        size_t size = client_bytes(vip), most = (TICKLE_MESSAGE_MAX - HEADER_BYTES) / (size + TRAILER_BYTES);
         size_t count = connections->count - done < most ? connections->count - done : most;
-        struct hf_buf *message = section_begin(outbox, type, vip, count * (size + PORT_BYTES));
+        struct hf_buf *message = section_begin(outbox, type, vip, count * (size + TRAILER_BYTES));
 
         for (; count > 0; count--) {
             const struct tickle_connection *connection = &connections->items[done++];
@@ -53,6 +53,7 @@ void tickle_outbox_put_connections(struct tickle_outbox *outbox, enum tickle_sec
             hf_buf_add(message, connection->client.bytes + sizeof(connection->client) - size, size);
             hf_put_u16(message, connection->client_port);
             hf_put_u16(message, connection->vip_port);
+            hf_put_u8(message, (uint8_t)connection->flags);
         }
     }
 }
@@ -92,6 +93,7 @@ static bool connections_read(struct hf_reader body, uint32_t node, struct tickle
         address_read(&body, client_bytes(&section->vip), &connection.client);
         connection.client_port = hf_get_u16(&body);
         connection.vip_port = hf_get_u16(&body);
+        connection.flags = hf_get_u8(&body);
         if (body.failed || !tickle_connection_is_valid(&connection))
             return false;
         tickle_set_append(&section->connections, &connection);

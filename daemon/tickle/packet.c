@@ -10,6 +10,7 @@ enum {
     PROTOCOL_TCP = 6,
     HOP_LIMIT = 64,
     DONT_FRAGMENT = 0x4000,
+    FLAG_SYN = 0x02,
     FLAG_ACK = 0x10,
     WINDOW = 1024,
 };
@@ -37,6 +38,21 @@ static void put_ipv6_header(const struct tickle_connection *connection, struct h
     hf_buf_add(packet, connection->client.bytes, 16);
 }
 
+/* A client answers a SYN-ACK like a plain ACK (RFC 5961, 4.2), but Linux's connection tracking treats the two
+ * differently.
+ *
+ * A plain ACK may be dropped by the client's firewall, because it is outside the window.  On this node, it
+ * creates an entry in the wrong direction.  That entry exempts the answer from NAT, although the server
+ * behind the NAT may still have the connection.  It also makes a new connection from the same port invalid
+ * for some seconds.
+ *
+ * One round still uses a plain ACK, for firewalls that drop an unexpected SYN-ACK or an answer without an
+ * entry, and for clients that limit their answers to SYNs. */
+static bool needs_syn(const struct tickle_connection *connection, unsigned round)
+{
+    return (connection->flags & TICKLE_TRANSLATED) != 0 || round != 1;
+}
+
 /* Each round uses another sequence number, in case one happens to be inside the client's window. */
 static void put_tcp_header(const struct tickle_connection *connection, unsigned round, struct hf_buf *packet)
 {
@@ -45,7 +61,7 @@ static void put_tcp_header(const struct tickle_connection *connection, unsigned 
     hf_put_u32(packet, (uint32_t)round << 30);
     hf_put_u32(packet, 0); /* acknowledgment number */
     hf_put_u8(packet, TCP_BYTES / 4 << 4);
-    hf_put_u8(packet, FLAG_ACK);
+    hf_put_u8(packet, needs_syn(connection, round) ? FLAG_SYN | FLAG_ACK : FLAG_ACK);
     hf_put_u16(packet, WINDOW);
     hf_put_u32(packet, 0); /* checksum and urgent pointer */
 }

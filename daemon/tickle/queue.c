@@ -5,8 +5,9 @@
 
 #include "lib/alloc.h"
 
-/* The time since the previous round.  Linux answers one unexpected segment of a connection in 500 ms. */
-static const int64_t round_delay_ms[TICKLE_ROUNDS] = {0, 600, 3000};
+/* The time since the previous round.  Linux answers only one unexpected segment of a connection in 500 ms,
+ * and an early repetition would compete with the clients that are reconnecting. */
+static const int64_t round_delay_ms[TICKLE_ROUNDS] = {0, 1000, 3000};
 
 static void round_push(struct tickle_round *round, const struct tickle_connection *connection, int64_t due)
 {

@@ -1,24 +1,29 @@
 /* scan.c - see scan.h. */
 #include "daemon/tickle/scan.h"
 
-#include <errno.h>
+#include <arpa/inet.h>
 #include <linux/inet_diag.h>
+#include <linux/ip_vs.h>
+#include <linux/netfilter/nf_conntrack_common.h>
+#include <linux/netfilter/nf_conntrack_tcp.h>
+#include <linux/netfilter/nfnetlink_conntrack.h>
 #include <linux/netlink.h>
-#include <netinet/in.h>
 #include <netinet/tcp.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
-enum { REPLY_BYTES = 32768 /* the most that the kernel puts into one part of a dump */ };
+#include "daemon/tickle/netlink.h"
+#include "lib/file.h"
+
+enum { NUMBER_BYTES = 32 };
 
 struct scan {
     const struct lists *lists;
     struct tickle_set *found;
     bool truncated;
 };
-
-typedef void scan_handler(struct scan *scan, const void *payload, size_t length);
 
 static void scan_add(struct scan *scan, const struct tickle_connection *connection)
 {
@@ -38,40 +43,13 @@ static struct gate_address scan_address(bool ipv4, const void *bytes)
     return address;
 }
 
-/* Returns 0 or an errno value. */
-static int scan_read_dump(struct scan *scan, int fd, scan_handler *handler)
+/* --- local sockets --- */
+
+static void scan_take_socket(void *scan, struct netlink_bytes payload)
 {
-    for (;;) {
-        _Alignas(struct nlmsghdr) char reply[REPLY_BYTES];
-        ssize_t left = recv(fd, reply, sizeof(reply), 0);
+    const struct inet_diag_msg *socket = (const void *)payload.bytes;
 
-        if (left < 0 && errno != EINTR)
-            return errno;
-        for (struct nlmsghdr *part = (void *)reply; NLMSG_OK(part, left); part = NLMSG_NEXT(part, left)) {
-            if (part->nlmsg_type == NLMSG_DONE || part->nlmsg_type == NLMSG_ERROR)
-                return -*(const int *)NLMSG_DATA(part);
-            handler(scan, NLMSG_DATA(part), NLMSG_PAYLOAD(part, 0));
-        }
-    }
-}
-
-/* Returns 0 or an errno value. */
-static int scan_dump(struct scan *scan, int protocol, const struct nlmsghdr *request, scan_handler *handler)
-{
-    int fd = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, protocol), number;
-
-    if (fd < 0)
-        return errno;
-    number = send(fd, request, request->nlmsg_len, 0) < 0 ? errno : scan_read_dump(scan, fd, handler);
-    close(fd);
-    return number;
-}
-
-static void scan_take_socket(struct scan *scan, const void *payload, size_t length)
-{
-    const struct inet_diag_msg *socket = payload;
-
-    if (length >= sizeof(*socket))
+    if (payload.length >= sizeof(*socket))
         scan_add(scan, &(struct tickle_connection){
                            .vip = scan_address(socket->idiag_family == AF_INET, socket->id.idiag_src),
                            .client = scan_address(socket->idiag_family == AF_INET, socket->id.idiag_dst),
@@ -83,24 +61,135 @@ static void scan_take_socket(struct scan *scan, const void *payload, size_t leng
  * states are those in which the client may still be waiting for data. */
 static int scan_sockets(struct scan *scan)
 {
-    const struct {
-        struct nlmsghdr header;
-        struct inet_diag_req body;
-    } request = {.header = {.nlmsg_len = sizeof(request),
-                            .nlmsg_type = TCPDIAG_GETSOCK,
-                            .nlmsg_flags = NLM_F_REQUEST | NLM_F_DUMP},
-                 .body.idiag_states =
-                     1 << TCP_ESTABLISHED | 1 << TCP_CLOSE_WAIT | 1 << TCP_FIN_WAIT1 | 1 << TCP_LAST_ACK};
+    const struct inet_diag_req body = {.idiag_states = 1 << TCP_ESTABLISHED | 1 << TCP_CLOSE_WAIT |
+                                                       1 << TCP_FIN_WAIT1 | 1 << TCP_LAST_ACK};
 
-    return scan_dump(scan, NETLINK_SOCK_DIAG, &request.header, scan_take_socket);
+    return netlink_call(&(struct netlink_request){NETLINK_SOCK_DIAG, TCPDIAG_GETSOCK, NLM_F_DUMP, &body,
+                                                  sizeof(body), scan_take_socket, scan});
 }
 
-struct hf_error *scan_connections(const struct lists *lists, struct tickle_set *found, bool *truncated)
+/* --- destination NAT --- */
+
+/* Reads a big-endian number of any size; 0 if the attribute is missing. */
+static uint32_t attribute_number(struct netlink_bytes parent, unsigned type)
+{
+    struct netlink_bytes found = netlink_find(parent, type);
+    uint32_t number = 0;
+
+    for (size_t i = 0; i < found.length; i++)
+        number = number << 8 | (uint8_t)found.bytes[i];
+    return number;
+}
+
+static bool tracked_is_open(struct netlink_bytes entry)
+{
+    struct netlink_bytes tcp = netlink_find(netlink_find(entry, CTA_PROTOINFO), CTA_PROTOINFO_TCP);
+    uint32_t state = attribute_number(tcp, CTA_PROTOINFO_TCP_STATE);
+
+    return state >= TCP_CONNTRACK_ESTABLISHED && state <= TCP_CONNTRACK_LAST_ACK;
+}
+
+static void scan_take_tracked(void *scan, struct netlink_bytes payload)
+{
+    struct netlink_bytes entry = netlink_skip(payload, sizeof(struct nfgenmsg));
+    struct netlink_bytes tuple = netlink_find(entry, CTA_TUPLE_ORIG);
+    struct netlink_bytes ip = netlink_find(tuple, CTA_TUPLE_IP), ports = netlink_find(tuple, CTA_TUPLE_PROTO);
+    bool ipv4 = netlink_find(ip, CTA_IP_V4_SRC).length > 0;
+    struct netlink_bytes client = netlink_find(ip, ipv4 ? CTA_IP_V4_SRC : CTA_IP_V6_SRC);
+    struct netlink_bytes vip = netlink_find(ip, ipv4 ? CTA_IP_V4_DST : CTA_IP_V6_DST);
+
+    if (client.length == (ipv4 ? 4 : 16) && vip.length == client.length && tracked_is_open(entry) &&
+        (attribute_number(entry, CTA_STATUS) & IPS_DST_NAT) != 0)
+        scan_add(scan, &(struct tickle_connection){
+                           .vip = scan_address(ipv4, vip.bytes),
+                           .client = scan_address(ipv4, client.bytes),
+                           .vip_port = (uint16_t)attribute_number(ports, CTA_PROTO_DST_PORT),
+                           .client_port = (uint16_t)attribute_number(ports, CTA_PROTO_SRC_PORT),
+                           .flags = TICKLE_TRANSLATED});
+}
+
+bool scan_tracking_is_used(void)
+{
+    HF_CLEANUP(hf_buf_free) struct hf_buf count = {0};
+
+    hf_read_file("/proc/sys/net/netfilter/nf_conntrack_count", NUMBER_BYTES, &count);
+    return count.length > 0 && count.data[0] != '0';
+}
+
+/* Kernels before 5.15 ignore the filter.  IPVS does not set IPS_DST_NAT. */
+static int scan_translated(struct scan *scan)
+{
+    HF_CLEANUP(hf_buf_free) struct hf_buf body = {0};
+
+    if (!scan_tracking_is_used())
+        return 0;
+    hf_buf_add(&body, &(struct nfgenmsg){.nfgen_family = AF_UNSPEC}, sizeof(struct nfgenmsg));
+    netlink_put(&body, CTA_STATUS, &(uint32_t){htonl(IPS_DST_NAT)}, sizeof(uint32_t));
+    return netlink_call(&(struct netlink_request){NETLINK_NETFILTER,
+                                                  NFNL_SUBSYS_CTNETLINK << 8 | IPCTNL_MSG_CT_GET, NLM_F_DUMP,
+                                                  body.data, body.length, scan_take_tracked, scan});
+}
+
+/* --- IPVS --- */
+
+static bool balancer_synchronizes(void)
+{
+    struct ip_vs_daemon_user daemons[2] = {{0}};
+    socklen_t length = sizeof(daemons);
+    int fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+    bool known = fd >= 0 && getsockopt(fd, IPPROTO_IP, IP_VS_SO_GET_DAEMON, daemons, &length) == 0;
+
+    if (fd >= 0)
+        close(fd);
+    return !known || daemons[0].state != 0 || daemons[1].state != 0;
+}
+
+/* The kernel prints an IPv4 address as one hexadecimal number. */
+static bool balancer_parse_address(const char *text, struct gate_address *address)
+{
+    uint32_t ipv4 = htonl((uint32_t)strtoul(text, NULL, 16));
+
+    *address = scan_address(true, &ipv4);
+    return strchr(text, ':') == NULL || inet_pton(AF_INET6, text, address->bytes) == 1;
+}
+
+/* A line is "TCP CLIENT PORT VIP PORT SERVER PORT STATE ...". */
+static void scan_take_balanced(struct scan *scan, const char *line)
+{
+    char client[INET6_ADDRSTRLEN], vip[INET6_ADDRSTRLEN], client_port[5], vip_port[5], state[16];
+    struct tickle_connection connection = {.flags = TICKLE_BALANCED};
+
+    if (sscanf(line, "TCP %45s %4s %45s %4s %*s %*s %15s", client, client_port, vip, vip_port, state) != 5 ||
+        strcmp(state, "ESTABLISHED") != 0 || !balancer_parse_address(client, &connection.client) ||
+        !balancer_parse_address(vip, &connection.vip))
+        return;
+    connection.client_port = (uint16_t)strtoul(client_port, NULL, 16);
+    connection.vip_port = (uint16_t)strtoul(vip_port, NULL, 16);
+    scan_add(scan, &connection);
+}
+
+/* Synchronized connections survive a takeover. */
+static void scan_balanced(struct scan *scan)
+{
+    FILE *table = fopen("/proc/net/ip_vs_conn", "re");
+    char line[512];
+
+    if (table == NULL)
+        return;
+    if (!balancer_synchronizes())
+        while (!scan->truncated && fgets(line, sizeof(line), table) != NULL)
+            scan_take_balanced(scan, line);
+    fclose(table);
+}
+
+struct hf_error *scan_connections(const struct lists *lists, struct tickle_set *found, struct scan_gaps *gaps)
 {
     struct scan scan = {.lists = lists, .found = found};
     int number = scan_sockets(&scan);
 
+    gaps->nat_error = scan_translated(&scan);
+    scan_balanced(&scan);
+    gaps->truncated = scan.truncated;
     tickle_set_sort(found);
-    *truncated = scan.truncated;
     return number == 0 ? NULL : hf_error_errno(number, "cannot list the TCP sockets");
 }

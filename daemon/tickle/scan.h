@@ -1,13 +1,22 @@
-/* scan.h - asks the kernel for the TCP connections to this node's VIPs. */
+/* scan.h - asks the kernel for the TCP connections to this node's VIPs.
+ *
+ * A connection ends in a local socket, or is forwarded by destination NAT or by IPVS. */
 #ifndef HF_TICKLE_SCAN_H
 #define HF_TICKLE_SCAN_H
 
 #include "daemon/tickle/lists.h"
 #include "lib/error.h"
 
-/* Fills the empty set with the connections that `lists' wants, and sorts it.  It stops adding connections at
- * TICKLE_CONNECTIONS_MAX, and then sets *truncated. */
+/* Why a successful scan is incomplete. */
+struct scan_gaps {
+    bool truncated; /* there are more than TICKLE_CONNECTIONS_MAX connections */
+    int nat_error;  /* an errno value if the kernel's table of tracked connections cannot be read */
+};
+
+/* Fills the empty set with the connections that `lists' wants, and sorts it.  Needs CAP_NET_ADMIN. */
 struct hf_error *scan_connections(const struct lists *lists, struct tickle_set *found,
-                                  bool *truncated) HF_MUST_CHECK;
+                                  struct scan_gaps *gaps) HF_MUST_CHECK;
+/* Whether the kernel tracks any connection.  Asking through netlink would load the kernel's modules. */
+bool scan_tracking_is_used(void);
 
 #endif

@@ -2,11 +2,14 @@
 #include "daemon/tickle/sender.h"
 
 #include <errno.h>
+#include <linux/rtnetlink.h>
+#include <net/if.h>
 #include <netinet/in.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "daemon/tickle/netlink.h"
 #include "daemon/tickle/packet.h"
 
 /* Packets for clients that are gone wait for ARP, and must not use up the buffer of the others. */
@@ -59,10 +62,11 @@ static int sender_transmit(const struct sender *sender, struct sockaddr *to, soc
     return sendmsg(ipv4 ? sender->ipv4 : sender->ipv6, &message, 0) < 0 ? errno : 0;
 }
 
-static int sender_send_ipv4(const struct sender *sender, const struct tickle_connection *connection)
+static int sender_send_ipv4(const struct sender *sender, const struct tickle_connection *connection,
+                            const struct tickle_interface *interface)
 {
     struct sockaddr_in to = {.sin_family = AF_INET};
-    struct in_pktinfo source = {0};
+    struct in_pktinfo source = {.ipi_ifindex = interface->vrf};
 
     memcpy(&to.sin_addr, &connection->client.bytes[12], sizeof(to.sin_addr));
     memcpy(&source.ipi_spec_dst, &connection->vip.bytes[12], sizeof(source.ipi_spec_dst));
@@ -70,25 +74,47 @@ static int sender_send_ipv4(const struct sender *sender, const struct tickle_con
 }
 
 static int sender_send_ipv6(const struct sender *sender, const struct tickle_connection *connection,
-                            int interface)
+                            const struct tickle_interface *interface)
 {
     struct sockaddr_in6 to = {.sin6_family = AF_INET6};
-    struct in6_pktinfo source = {0};
+    struct in6_pktinfo source = {.ipi6_ifindex = (unsigned)interface->vrf};
 
     memcpy(&to.sin6_addr, connection->client.bytes, sizeof(to.sin6_addr));
     memcpy(&source.ipi6_addr, connection->vip.bytes, sizeof(source.ipi6_addr));
     if (IN6_IS_ADDR_LINKLOCAL(&to.sin6_addr) || IN6_IS_ADDR_LINKLOCAL(&source.ipi6_addr))
-        source.ipi6_ifindex = (unsigned)interface;
+        source.ipi6_ifindex = (unsigned)interface->index;
     return sender_transmit(sender, (struct sockaddr *)&to, sizeof(to), &source, sizeof(source));
 }
 
 int sender_send(struct sender *sender, const struct tickle_connection *connection, unsigned round,
-                int interface)
+                const struct tickle_interface *interface)
 {
     hf_buf_reset(&sender->packet);
     tickle_packet_build(connection, round, &sender->packet);
-    return guard_address_is_ipv4(&connection->vip) ? sender_send_ipv4(sender, connection)
+    return guard_address_is_ipv4(&connection->vip) ? sender_send_ipv4(sender, connection, interface)
                                                    : sender_send_ipv6(sender, connection, interface);
+}
+
+static void sender_take_link(void *context, struct netlink_bytes payload)
+{
+    struct tickle_interface *interface = context;
+    struct netlink_bytes link = netlink_skip(payload, sizeof(struct ifinfomsg));
+    struct netlink_bytes master = netlink_find(link, IFLA_MASTER);
+    struct netlink_bytes kind = netlink_find(netlink_find(link, IFLA_LINKINFO), IFLA_INFO_SLAVE_KIND);
+
+    if (master.length == sizeof(interface->vrf) && kind.length == sizeof("vrf") &&
+        memcmp(kind.bytes, "vrf", kind.length) == 0)
+        memcpy(&interface->vrf, master.bytes, master.length);
+}
+
+struct tickle_interface sender_find_interface(const char *name)
+{
+    struct tickle_interface interface = {.index = (int)if_nametoindex(name)};
+    const struct ifinfomsg body = {.ifi_index = interface.index};
+
+    netlink_call(&(struct netlink_request){NETLINK_ROUTE, RTM_GETLINK, NLM_F_ACK, &body, sizeof(body),
+                                           sender_take_link, &interface});
+    return interface;
 }
 
 void sender_close(struct sender *sender)

@@ -16,10 +16,11 @@ struct sender {
 
 /* Needs CAP_NET_RAW and CAP_NET_ADMIN. */
 struct hf_error *sender_open(struct sender *sender) HF_MUST_CHECK;
-/* interface is the index of the VIP's interface, which link-local clients need.  Returns 0 or an errno value,
- * and never blocks. */
+/* Returns 0 or an errno value, and never blocks. */
 int sender_send(struct sender *sender, const struct tickle_connection *connection, unsigned round,
-                int interface);
+                const struct tickle_interface *interface);
+/* Looks up the indexes for a VIP on this interface. */
+struct tickle_interface sender_find_interface(const char *name);
 void sender_close(struct sender *sender);
 
 #endif

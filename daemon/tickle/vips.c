@@ -2,9 +2,10 @@
 #include "daemon/tickle/vips.h"
 
 #include <glob.h>
-#include <net/if.h>
 #include <stdio.h>
 #include <string.h>
+
+#include "daemon/tickle/sender.h"
 
 /* agents/VIP creates an empty file with this prefix and the VIP's id. */
 #define EXCLUDED_PREFIX HF_RUNDIR "/no-reset-"
@@ -44,8 +45,8 @@ struct lists_address *vips_addresses(const struct guard_status *status, const ch
     size_t owned_count;
     HF_CLEANUP(hf_freep) const char **owned = vips_owned(status, &owned_count);
     struct lists_address *addresses = hf_calloc(status->address_count + 1, sizeof(*addresses));
-    const char *interface = "";
-    int index = 0;
+    const char *name = "";
+    struct tickle_interface interface = {0};
 
     *count = 0;
     for (size_t i = 0; i < status->address_count; i++) {
@@ -60,11 +61,11 @@ struct lists_address *vips_addresses(const struct guard_status *status, const ch
             continue;
         id[length] = '\0';
         is_owned = bsearch(&id, owned, owned_count, sizeof(*owned), vip_compare) != NULL;
-        if (is_owned && strcmp(interface, address->interface) != 0) {
-            interface = address->interface;
-            index = (int)if_nametoindex(interface);
+        if (is_owned && strcmp(name, address->interface) != 0) {
+            name = address->interface;
+            interface = sender_find_interface(name);
         }
-        addresses[(*count)++] = (struct lists_address){address->address, is_owned, is_owned ? index : 0};
+        addresses[(*count)++] = (struct lists_address){address->address, is_owned, interface};
     }
     return addresses;
 }

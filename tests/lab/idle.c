@@ -1,7 +1,9 @@
 /* idle.c - lab-idle: clients that keep idle TCP connections, and reconnect when a connection is closed.
  *
  *     lab-idle serve PORT                      greets each client with one byte, and keeps the connection
- *     lab-idle connect ADDRESS PORT COUNT      keeps COUNT connections to such a server
+ *     lab-idle connect ADDRESS PORT COUNT [FIRST]
+ *                                              keeps COUNT connections to such a server; with FIRST, the
+ * clients always use the local ports from that number on
  *
  * The clients never write and use no keepalive.  They print "connected COUNT" when all have been greeted for
  * the first time, and "reconnected TIME ERROR" for each later greeting.  TIME is in microseconds since 1970,
@@ -25,6 +27,7 @@ enum { EVENTS = 256, LIFETIME_S = 3600, OPENING_MAX = 200, RETRY_US = 1000 };
 
 struct client {
     int fd;
+    uint16_t port; /* 0 for any */
     bool greeted;
     const char *ended; /* how the last greeted connection ended; NULL before that */
 };
@@ -67,9 +70,14 @@ static void serve(int poller, const char *port)
 
 static void client_open(int poller, const struct addrinfo *server, struct client *client)
 {
+    /* The port is at the same place in an IPv4 address. */
+    const struct sockaddr_in6 local = {.sin6_family = (sa_family_t)server->ai_family,
+                                       .sin6_port = htons(client->port)};
+
     client->greeted = false;
     client->fd = socket(server->ai_family, SOCK_STREAM | SOCK_NONBLOCK, 0);
     if (client->fd < 0 ||
+        (client->port != 0 && bind(client->fd, (const struct sockaddr *)&local, server->ai_addrlen) != 0) ||
         (connect(client->fd, server->ai_addr, server->ai_addrlen) != 0 && errno != EINPROGRESS))
         tool_fail("connect");
     watch(poller, client->fd, (epoll_data_t){.ptr = client});
@@ -98,7 +106,7 @@ static bool client_read(int poller, const struct addrinfo *server, struct client
     return client->ended == NULL;
 }
 
-static void connect_all(int poller, const char *address, const char *port, long total)
+static void connect_all(int poller, const char *address, const char *port, long total, long first_port)
 {
     const struct addrinfo hints = {.ai_flags = AI_NUMERICHOST, .ai_socktype = SOCK_STREAM};
     struct client *clients = calloc((size_t)total, sizeof(*clients));
@@ -107,6 +115,8 @@ static void connect_all(int poller, const char *address, const char *port, long 
 
     if (clients == NULL || getaddrinfo(address, port, &hints, &server) != 0)
         tool_fail(address);
+    for (long i = 0; i < total && first_port != 0; i++)
+        clients[i].port = (uint16_t)(first_port + i);
     for (;;) {
         struct epoll_event events[EVENTS];
         int count;
@@ -133,8 +143,9 @@ int main(int argc, char **argv)
     alarm(LIFETIME_S);
     if (argc == 3 && strcmp(argv[1], "serve") == 0)
         serve(poller, argv[2]);
-    if (argc == 5 && strcmp(argv[1], "connect") == 0 && strtol(argv[4], NULL, 10) > 0)
-        connect_all(poller, argv[2], argv[3], strtol(argv[4], NULL, 10));
-    fputs("usage: lab-idle serve PORT | lab-idle connect ADDRESS PORT COUNT\n", stderr);
+    if ((argc == 5 || argc == 6) && strcmp(argv[1], "connect") == 0 && strtol(argv[4], NULL, 10) > 0)
+        connect_all(poller, argv[2], argv[3], strtol(argv[4], NULL, 10),
+                    argc == 6 ? strtol(argv[5], NULL, 10) : 0);
+    fputs("usage: lab-idle serve PORT | lab-idle connect ADDRESS PORT COUNT [FIRST]\n", stderr);
     return 2;
 }

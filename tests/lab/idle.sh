@@ -2,11 +2,14 @@
 # idle.sh - idle TCP clients of a VIP, for tests and benchmarks; sourced after stories.sh.
 # shellcheck disable=SC2154
 
-idle_serve() { # NODE: starts a server on port 7000 of all its addresses
-    on "$1" sh -c 'setsid lab-idle serve 7000 >/dev/null 2>&1 &' && await 10 listens "$1" '*:7000' >/dev/null
+idle_serve() { # NODE PORT...: starts servers on all its addresses
+    local port
+    for port in "${@:2}"; do
+        on "$1" sh -c "setsid lab-idle serve $port >/dev/null 2>&1 &" && await 10 listens "$1" "*:$port" >/dev/null || return 1
+    done
 }
-idle_connect() { # NAME ADDRESS COUNT [MACHINE]: returns when all clients are connected
-    lab exec "${4:-client}" lab-idle connect "$2" "${idle_port:-7000}" "$3" >"$scratch/idle-$1" 2>&1 &
+idle_connect() { # NAME ADDRESS COUNT [PORT [MACHINE [FIRST-LOCAL-PORT]]]: returns when all clients are connected
+    (lab exec "${5:-client}" lab-idle connect "$2" "${4:-7000}" "$3" "${6:-0}" >"$scratch/idle-$1" 2>&1 &)
     await 30 grep -x "connected $3" "$scratch/idle-$1"
 }
 idle_resets() { grep -c ' reset$' "$scratch/idle-$1"; } # NAME: how often its clients have reconnected after a reset

@@ -36,7 +36,7 @@ static struct gate_address address(const char *text)
 
 static struct tickle_connection connection(const char *vip, const char *client, unsigned port)
 {
-    return (struct tickle_connection){address(vip), address(client), 80, (uint16_t)port, 0};
+    return (struct tickle_connection){address(vip), address(client), 80, (uint16_t)port, 0, 0};
 }
 
 /* Replaces the node's sockets with those numbered from `first' to before `end'. */
@@ -258,6 +258,27 @@ static void a_previous_owner_with_a_hung_guard_does_not_displace_the_list(void *
     assert_int_equal(known(cluster, C), 30);
 }
 
+static void only_sockets_that_the_next_owner_has_too_are_stale(void **state)
+{
+    struct cluster *cluster = *state;
+    struct tickle_connection stale;
+    size_t count = 0;
+
+    set_owned(cluster, A, false);
+    set_owned(cluster, B, true);
+    elapse(cluster, LISTS_RETAIN_MS + 1000);
+    set_sockets(&cluster->nodes[B], 90, 150);
+    cluster->nodes[B].sockets.items[0].flags = TICKLE_BALANCED;
+    elapse(cluster, LISTS_SCAN_MS);
+    for (; count < 5 && lists_next_stale(&cluster->nodes[A].lists, &stale); count++)
+        assert_in_range(stale.client_port, 92, 100);
+    assert_int_equal(count + cluster->nodes[A].lists.stale.count, 9);
+    assert_false(lists_next_stale(&cluster->nodes[C].lists, &stale));
+    /* An owner's sockets may be alive. */
+    set_owned(cluster, A, true);
+    assert_false(lists_next_stale(&cluster->nodes[A].lists, &stale));
+}
+
 static void losing_the_address_ends_the_tickling(void **state)
 {
     struct cluster *cluster = *state;
@@ -282,7 +303,7 @@ static void scans_are_limited_by_their_cost_and_their_traffic(void **state)
     owner->scan_us = 0;
     set_sockets(owner, 0, 100000);
     elapse(cluster, 4000);
-    assert_in_range(lists_scan_due(&owner->lists) - cluster->now, 7900, 8100);
+    assert_in_range(lists_scan_due(&owner->lists) - cluster->now, 8900, 9100);
     lists_set_members(&owner->lists, false, false);
     assert_true(lists_scan_due(&owner->lists) == INT64_MAX);
 }
@@ -338,6 +359,7 @@ static void the_wire_format_is_stable(void **state)
     struct tickle_connection six = connection("2001:db8::10", "2001:db8:1::7", 40001);
     HF_CLEANUP(tickle_outbox_free) struct tickle_outbox outbox = {0};
 
+    six.flags = TICKLE_TRANSLATED;
     tickle_outbox_put(&outbox, TICKLE_REQUEST, &four.vip);
     tickle_outbox_put(&outbox, TICKLE_TAKEOVER, &four.vip);
     tickle_outbox_put(&outbox, TICKLE_CLEAR, &six.vip);
@@ -346,30 +368,30 @@ static void the_wire_format_is_stable(void **state)
     assert_hex(tickle_outbox_peek(&outbox), "01" VIP4 "00000000"
                                             "02" VIP4 "00000000"
                                             "03" VIP6 "00000000"
-                                            "04" VIP4 "00000008c63364079c400050"
-                                            "05" VIP6 "0000001420010db80001000000000000000000079c410050");
+                                            "04" VIP4 "00000009c63364079c40005000"
+                                            "05" VIP6 "0000001520010db80001000000000000000000079c41005001");
 }
 
 static void only_valid_connections_to_own_addresses_are_tickled(void **state)
 {
     static const char *const malformed[] = {
-        "04" VIP4 "00000008e00000019c400050", /* multicast */
-        "04" VIP4 "00000008ffffffff9c400050", /* broadcast */
-        "04" VIP4 "000000087f0000019c400050", /* loopback */
-        "04" VIP4 "00000008c633640700000050", /* no port */
-        "04" VIP4 "00000007c63364079c4000",
-        "04" VIP4 "00000008c63364079c4000",
-        "04" VIP6 "00000014ff0200000000000000000000000000019c410050",
-        "04" VIP6 "00000014" VIP4 "9c410050",
+        "04" VIP4 "00000009e00000019c40005000", /* multicast */
+        "04" VIP4 "00000009ffffffff9c40005000", /* broadcast */
+        "04" VIP4 "000000097f0000019c40005000", /* loopback */
+        "04" VIP4 "00000009c63364070000005000", /* no port */
+        "04" VIP4 "00000008c63364079c400050",
+        "04" VIP4 "00000009c63364079c400050",
+        "04" VIP6 "00000015ff0200000000000000000000000000019c41005000",
+        "04" VIP6 "00000015" VIP4 "9c41005000",
     };
     struct cluster *cluster = *state;
 
     for (size_t i = 0; i < HF_ARRAY_LENGTH(malformed); i++)
         assert_false(receive_hex(cluster, A, malformed[i]));
-    assert_true(receive_hex(cluster, A, "04" VIP6 "0000001420010db80001000000000000000000079c410050"));
+    assert_true(receive_hex(cluster, A, "04" VIP6 "0000001520010db80001000000000000000000079c41005000"));
     assert_int_equal(cluster->nodes[A].lists.queue.count, 0);
     /* A section of a later version is skipped. */
-    assert_true(receive_hex(cluster, A, "63" VIP4 "00000001ff04" VIP4 "00000008c63364079c400050"));
+    assert_true(receive_hex(cluster, A, "63" VIP4 "00000001ff04" VIP4 "00000009c63364079c40005000"));
     assert_int_equal(cluster->nodes[A].lists.queue.count, 1);
 }
 
@@ -381,7 +403,7 @@ static void the_packets_are_acks_from_the_vip(void **state)
 
     tickle_packet_build(&four, 0, &packet);
     assert_hex(&packet, "450000280000400040060000c000020ac6336407"
-                        "00509c4000000000000000005010040022ff0000");
+                        "00509c4000000000000000005012040022fd0000");
     hf_buf_reset(&packet);
     tickle_packet_build(&six, 1, &packet);
     assert_hex(&packet, "6000000000140640" VIP6 "20010db8000100000000000000000007"
@@ -427,6 +449,7 @@ int main(void)
         CLUSTER_TEST(a_healed_partition_replaces_the_stale_list),
         CLUSTER_TEST(a_third_node_finishes_the_work_of_a_failed_successor),
         CLUSTER_TEST(a_previous_owner_with_a_hung_guard_does_not_displace_the_list),
+        CLUSTER_TEST(only_sockets_that_the_next_owner_has_too_are_stale),
         CLUSTER_TEST(losing_the_address_ends_the_tickling),
         CLUSTER_TEST(scans_are_limited_by_their_cost_and_their_traffic),
         CLUSTER_TEST(a_failed_scan_keeps_the_list),
