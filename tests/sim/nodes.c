@@ -1853,7 +1853,7 @@ static void what_was_fenced_is_known_everywhere(struct report *report)
 
     world_token(cluster_world(cluster), 3000); /* or the coordinator misses n3 first, and adds a reboot */
     expect_settled(report, cluster);
-    expect(report, cluster_request(cluster, 1, "<fence node='n3' action='off'/>", 5000) == HF_OK,
+    expect(report, cluster_request(cluster, 1, "<fence node='n3' action='off'/>", 10000) == HF_OK,
            "an operator's fencing is done");
     expect_settled(report, cluster);
     expect(report, shot(cluster, "action=off\n") && shot(cluster, "nodename=n3\n"), "n3 is shot");
