@@ -65,7 +65,9 @@ void controller_view(struct node *node, const struct node_event *event)
             remember_away(node, left->id);
     }
     for (int i = 0; i < event->view.n_members; i++) {
-        forget_away(node, event->view.members[i].id);
+        /* The group still lists an expelled daemon, whose resources keep running. */
+        if (node_is_member(node, event->view.members[i].id))
+            forget_away(node, event->view.members[i].id);
         lost_forget(node, event->view.members[i].id);
     }
     /* If a machine was up before this daemon started, only its own daemon knows what it runs. */
