@@ -77,10 +77,12 @@ static bool is_mine(const struct node *node, const char *text, struct node_key *
 }
 
 /* A failure caused by a missing runner gets no failcount, which would remain until an administrator cleared
- * it.  It counts only while it is in the history, which the node republishes when the runner is back. */
+ * it.  It counts only while it is in the history, which the node republishes when the runner is back.  A
+ * demotion is the exception: after the stop has failed too, only its failcount shows that the instance may
+ * still be promoted. */
 static bool is_untried(const xmlNode *op, int64_t status)
 {
-    return status == RUNNER_ERROR &&
+    return status == RUNNER_ERROR && strcmp(hf_xml_get_or(op, "operation", ""), "demote") != 0 &&
            phrase_decode(PHRASE_IN_EXIT_REASON, hf_xml_get_or(op, "exit-reason", "")).code ==
                PHRASE_NO_RUNNER;
 }
