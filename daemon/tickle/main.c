@@ -26,8 +26,8 @@
 #define MS_NS INT64_C(1000000)
 
 enum {
-    EXCLUDED_MS = 1000, /* how often the VIPs with reset_clients=false are read */
-    MESSAGE_MS = 5,     /* the pause after each message, which leaves room for the cluster's own */
+    UPDATE_MS = 1000, /* how often the VIPs with reset_clients=false are read */
+    MESSAGE_MS = 5,   /* the pause after each message, which leaves room for the cluster's own */
     STALE_PER_STEP = 100,
     WARNING_MS = 3600 * 1000,
 };
@@ -41,12 +41,17 @@ struct tickle {
     struct sender sender;
     struct lists lists;
     char *excluded;
-    bool addresses_changed;
+    bool addresses_changed, postponed;
     int timer;
-    int64_t excluded_at, message_at, quiet_until[WARN_COUNT];
+    int64_t changed_at, update_at, message_at, quiet_until[WARN_COUNT];
     size_t tickled, failed; /* connections of the first round, since the last report */
     int failure;            /* the errno value of the last one that failed */
 };
+
+static int64_t earlier(int64_t one, int64_t other)
+{
+    return one < other ? one : other;
+}
 
 static bool may_warn(struct tickle *tickle, enum warning warning)
 {
@@ -60,21 +65,42 @@ static bool may_warn(struct tickle *tickle, enum warning warning)
 
 /* --- the work of one step --- */
 
+/* Postpones the takeover of addresses that the kernel is not ready for, and returns whether there are any. */
+static bool postpone_unready(const struct lists *lists, struct lists_address *addresses, size_t count)
+{
+    bool any = false;
+
+    for (struct lists_address *address = addresses; address < addresses + count; address++) {
+        const struct lists_address *before = lists_find(lists, &address->address);
+
+        if (!address->owned || (before != NULL && before->owned))
+            continue;
+        address->owned = sender_is_ready(&address->address, &address->interface);
+        any = any || !address->owned;
+    }
+    return any;
+}
+
 static void update_addresses(struct tickle *tickle, int64_t now)
 {
     HF_CLEANUP(hf_freep) struct lists_address *addresses = NULL;
     HF_CLEANUP(hf_freep) char *before = NULL;
     size_t count;
 
-    if (!tickle->addresses_changed && now < tickle->excluded_at)
+    if (!tickle->addresses_changed && now < tickle->update_at)
         return;
     before = tickle->excluded;
     tickle->excluded = vips_read_excluded();
-    tickle->excluded_at = now + EXCLUDED_MS;
-    if (!tickle->addresses_changed && strcmp(before, tickle->excluded) == 0)
+    tickle->update_at = now + UPDATE_MS;
+    if (!tickle->addresses_changed && !tickle->postponed && strcmp(before, tickle->excluded) == 0)
         return;
+    if (tickle->addresses_changed)
+        tickle->changed_at = now;
     tickle->addresses_changed = false;
     addresses = vips_addresses(guard_client_status(tickle->guard), tickle->excluded, &count);
+    tickle->postponed = postpone_unready(&tickle->lists, addresses, count);
+    if (tickle->postponed) /* The checks become rarer the longer it takes. */
+        tickle->update_at = now + earlier(1 + (now - tickle->changed_at) / 4, UPDATE_MS);
     lists_set_addresses(&tickle->lists, addresses, count, now);
 }
 
@@ -158,11 +184,6 @@ static void send_message(struct tickle *tickle, int64_t now)
     tickle->message_at = now + MESSAGE_MS;
 }
 
-static int64_t earlier(int64_t one, int64_t other)
-{
-    return one < other ? one : other;
-}
-
 /* A timer of libqb would poll without sleeping during its last millisecond. */
 static void step_at(const struct tickle *tickle, int64_t time)
 {
@@ -187,7 +208,7 @@ static int32_t step(int32_t fd, int32_t events, void *data)
     next = tickle_outbox_peek(&lists->outbox) != NULL ? tickle->message_at : lists_scan_due(lists);
     if (lists->stale.count > 0)
         next = now;
-    step_at(tickle, earlier(next, earlier(tickle_queue_deadline(&lists->queue), tickle->excluded_at)));
+    step_at(tickle, earlier(next, earlier(tickle_queue_deadline(&lists->queue), tickle->update_at)));
     return 0;
 }
 

@@ -117,6 +117,29 @@ struct tickle_interface sender_find_interface(const char *name)
     return interface;
 }
 
+static void sender_take_route(void *is_local, struct netlink_bytes payload)
+{
+    const struct rtmsg *route = (const void *)payload.bytes;
+
+    *(bool *)is_local = payload.length >= sizeof(*route) && route->rtm_type == RTN_LOCAL;
+}
+
+bool sender_is_ready(const struct gate_address *vip, const struct tickle_interface *interface)
+{
+    HF_CLEANUP(hf_buf_free) struct hf_buf body = {0};
+    bool is_local = false;
+
+    if (guard_address_is_ipv4(vip))
+        return true;
+    hf_buf_add(&body, &(struct rtmsg){.rtm_family = AF_INET6, .rtm_dst_len = 128}, sizeof(struct rtmsg));
+    netlink_put(&body, RTA_DST, vip->bytes, sizeof(vip->bytes));
+    if (interface->vrf != 0)
+        netlink_put(&body, RTA_OIF, &interface->vrf, sizeof(interface->vrf));
+    netlink_call(&(struct netlink_request){NETLINK_ROUTE, RTM_GETROUTE, NLM_F_ACK, body.data, body.length,
+                                           sender_take_route, &is_local});
+    return is_local;
+}
+
 void sender_close(struct sender *sender)
 {
     if (sender->ipv4 >= 0)

@@ -21,6 +21,10 @@ int sender_send(struct sender *sender, const struct tickle_connection *connectio
                 const struct tickle_interface *interface);
 /* Looks up the indexes for a VIP on this interface. */
 struct tickle_interface sender_find_interface(const char *name);
+/* Whether the kernel accepts packets to the VIP.  For IPv6, that begins some time after the address was
+ * added. An earlier packet would lose the answer to its neighbour solicitation, which is repeated only after
+ * a second. */
+bool sender_is_ready(const struct gate_address *vip, const struct tickle_interface *interface);
 void sender_close(struct sender *sender);
 
 #endif

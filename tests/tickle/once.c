@@ -1,7 +1,8 @@
 /* once.c - the two halves of holdfast-tickle without corosync and the guard, for tests/tickle/kernel.
  *
  *     tickle-once list ADDRESS          writes the owner's list to standard output, as one message
- *     tickle-once send ADDRESS NIC      reads such a message, sends the first round, and prints its size */
+ *     tickle-once send ADDRESS NIC      reads such a message, sends the first round, and prints its size
+ *     tickle-once ready ADDRESS NIC     succeeds if the kernel accepts packets to the address */
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
@@ -46,6 +47,13 @@ static struct hf_error *send_round(struct lists *lists, const char *nic)
     return error;
 }
 
+static bool is_ready(const struct gate_address *vip, const char *nic)
+{
+    const struct tickle_interface interface = sender_find_interface(nic);
+
+    return sender_is_ready(vip, &interface);
+}
+
 int main(int argc, char **argv)
 {
     HF_CLEANUP(lists_free) struct lists lists = {0};
@@ -53,6 +61,8 @@ int main(int argc, char **argv)
     struct hf_error *error = guard_address_parse(argc > 2 ? argv[2] : "", &vip.address);
 
     lists_set_addresses(&lists, &vip, 1, 0);
+    if (error == NULL && argc > 3 && strcmp(argv[1], "ready") == 0)
+        return is_ready(&vip.address, argv[3]) ? 0 : 1;
     if (error == NULL)
         error = argc > 3 && strcmp(argv[1], "send") == 0 ? send_round(&lists, argv[3]) : list(&lists);
     return hf_program_fail("tickle-once", error);
