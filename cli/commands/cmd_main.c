@@ -5,6 +5,7 @@
 
 #include "cli/config/resources.h"
 #include "cli/simulate/explain.h"
+#include "cli/commands/cmd_drill.h"
 #include "cli/commands/cmd_lease.h"
 #include "cli/shell/command.h"
 #include "cli/config/constraints.h"
@@ -526,6 +527,8 @@ static const struct command commands[] = {
     {"check", "",
      "List the problems of this machine and its cluster, with fixes; exit with status 1 if not ready", "",
      run_check, NULL, 0, COMPLETE_NOTHING},
+    {"drill", "[VIP]", "Make a VIP of the healthy cluster fail over, measure the outage, and move it back", "vip",
+     run_drill, NULL, COMMAND_CLUSTER | COMMAND_WHOLE, COMPLETE_RESOURCES},
     {"verify", "[FILE]", "Check a CIB for grammar errors, broken references and scheduler warnings",
      "cib.xml", run_verify, NULL, 0, COMPLETE_FILES},
     {"simulate", "[-x FILE|-L] [-S] [-t TIME] ...", "Print what the scheduler would do", "--node-fail node1",

@@ -18,7 +18,6 @@
 enum {
     LISTEN_MS = 1000,
     READS_AT_ONCE = 64,
-    IGNORE_OUTGOING = 23, /* PACKET_IGNORE_OUTGOING, which the C library's headers may not have */
 };
 
 /* Offsets in a frame. */
@@ -163,15 +162,14 @@ static int restrict_port(int fd)
     const struct sock_fprog program = {.len = HF_ARRAY_LENGTH(code), .filter = code};
     const int on = 1;
 
-    setsockopt(fd, SOL_PACKET, IGNORE_OUTGOING, &on, sizeof(on));
+    setsockopt(fd, SOL_PACKET, PROBE_IGNORE_OUTGOING, &on, sizeof(on));
     /* Outgoing probes bypass the gate, which is safe because they claim no address. */
     if (setsockopt(fd, SOL_PACKET, PACKET_QDISC_BYPASS, &on, sizeof(on)) != 0)
         return -1;
     return setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, &program, sizeof(program));
 }
 
-/* Returns -1 on failure. */
-static int open_port(int ifindex)
+int probe_open_socket(int ifindex)
 {
     const struct sockaddr_ll at = {
         .sll_family = AF_PACKET, .sll_protocol = htons(ETH_P_ALL), .sll_ifindex = ifindex};
@@ -238,7 +236,7 @@ static const struct port *find_port(struct probe *probe, int ifindex)
         port = port->next;
     if (port != NULL)
         return port;
-    fd = open_port(ifindex);
+    fd = probe_open_socket(ifindex);
     if (fd < 0)
         return NULL;
     port = hf_calloc(1, sizeof(*port));

@@ -10,6 +10,7 @@
 #include "daemon/guardd/network.h"
 
 enum { PROBE_ANSWER_MAX = 128 /* bytes of a frame that matter */ };
+enum { PROBE_IGNORE_OUTGOING = 23 }; /* PACKET_IGNORE_OUTGOING, which the C library's headers may not have */
 
 struct probe;
 
@@ -27,6 +28,8 @@ void probe_free(struct probe *probe);
 void probe_ask(struct probe *probe, const struct network_interface *interface,
                const struct gate_address *address);
 
+/* Returns a packet socket that sends probes and receives claims in front of the gate, or -1. */
+int probe_open_socket(int ifindex);
 /* Builds a probe as an Ethernet frame of at most PROBE_ANSWER_MAX bytes, and returns its length. */
 size_t probe_question(const struct gate_address *address, const uint8_t mac[6], uint8_t *frame);
 /* Whether a frame claims an address.  If so, sets the address and the sender's MAC address. */

@@ -42,6 +42,7 @@ table() {
 2 json address 192.0.2.1
 2 json rekey
 2 json lease 2s
+2 json drill
 2 json endpoints
 2 json web on
 2 json web off

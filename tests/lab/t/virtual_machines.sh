@@ -5,6 +5,7 @@
 # shellcheck source=tests/lab/faults.sh
 . "$top/tests/lab/faults.sh"
 
+need jq python3
 record=/var/lib/holdfast/delays
 
 is_healthy() { hf n1 cluster health && hf n2 cluster health && settled n1 5; }
@@ -91,8 +92,40 @@ on n2 umount /etc/holdfast/guard.conf
 within 10 "n1 has returned to the old lease" has_lease 1000
 lab stop arb
 within 20 "the arbiter is missed" sh -c '! lab exec n1 holdfast cluster health'
-check "the change is refused without it" says 'not changed: n1: lock server .* is unreachable' hf n1 lease 2s
+check "a drill is refused without it" exits 3 hf n1 drill
+check "the change is refused too" says 'not changed: n1: lock server .* is unreachable' hf n1 lease 2s
 check "nothing was changed" has_lease 1000
+equal "the VIP has not moved" "$before" "$(token n1)"
 lab cont arb
 within 60 "the cluster is healthy again" is_healthy
+
+story "a drill"
+drill_says() { jq -r "$1" "$scratch/drill" | xargs; } # FILTER
+check "a resource follows the VIP" hf n1 --wait configure load update - <<'CRM'
+primitive app ocf:heartbeat:Dummy
+colocation with-vip inf: app vip-clone:Promoted
+CRM
+configuration=$(hf n1 configure show)
+probing 60
+hf n1 --json drill >"$scratch/drill"
+equal "it passes" "0 true" "$? $(drill_says .passed)"
+probed_enough whoever
+probed
+equal "each node has failed over to the other" "n1 n2 0 n2 n1 0" "$(drill_says '.rounds[] | .owner, .successor, ."overlap-ms"')"
+equal "a client saw both moves, and no overlap" "2 0" "$(grep -c ' from .* to ' "$scratch/probe") $overlap"
+check "the VIP is back" has_vip n1
+check "so is the resource" located n1 app n1
+check "the event log has the failover" sh -c "lab exec n1 holdfast history story | grep '$vip moved from n2 to n1'"
+
+story "a drill finds a node that keeps answering"
+lab exec n1 python3 - "$vip" <"$top/tests/lab/ungated.py" >"$scratch/ungated" &
+responder=$!
+within 10 "n1 answers ARP past its gate" test -s "$scratch/ungated"
+hf n2 --json drill "$vip" >"$scratch/drill"
+equal "the drill fails with an overlap" "1 false true" "$? $(drill_says '.passed, .rounds[0]."overlap-ms" > 0')"
+on n1 kill "$(cat "$scratch/ungated")"
+wait $responder
+check "it has moved the VIP back" has_vip n1
+equal "it has left no constraint" "$configuration" "$(hf n1 configure show)"
+check "nor a manual placement" sh -c 'lab exec n1 holdfast resource clear vip | grep "neither moved nor banned"'
 finish
