@@ -169,6 +169,9 @@ situation "a gate that no monitor has confirmed" 'degraded not-gated' \
 says "app on n2 has gated=true, but it was started without the gate"
 situation "a gated resource before its first monitor" healthy \
     'holdfast resource meta app set requires lease && holdfast resource meta app set gated true && sed -i "/app_monitor_10000/d" cib.xml'
+situation "a node without a watchdog" 'healthy (no-watchdog)' 'fact n2 machine watchdog no'
+situation "gated resources need no watchdog" healthy 'fact n2 machine watchdog no && sed -i "/_monitor_10000/d" cib.xml &&
+    holdfast configure monitor db 7s && holdfast resource meta shop set requires lease && holdfast resource meta shop set gated true'
 situation "a recovered failure" 'healthy (operation-failed)' crash
 situation "a crash loop" 'degraded resource-flapping' 'crash && crash && crash'
 situation "a failure bars a node" 'degraded resource-barred (not-on-preferred-node) (operation-failed)' 'fail_start n2 app'
