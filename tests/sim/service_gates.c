@@ -288,6 +288,25 @@ SCENARIO(a_pause_beyond_the_lease_ends_with_one_instance, 2)
            "one instance remains");
 }
 
+/* --- removing the gate --- */
+
+/* While an operation is pending, the node rereads the runner's history, which still has the leased one. */
+SCENARIO(a_resource_that_no_longer_needs_a_lease_is_not_stopped_for_it, 2)
+{
+    const char *task = scene->promotable ? "promote" : "start";
+    unsigned before;
+
+    expect_done(scene->report, scene->cluster, 0, STOP);
+    calm_down(scene);
+    before = activations(scene);
+    cluster_slow(scene->cluster, 0, "r", task, 15000);
+    expect_done(scene->report, scene->cluster, 0,
+                "<change><delete id='requires'/><delete id='stop'/></change>");
+    cluster_elapse(scene->cluster, 20000);
+    calm_down(scene);
+    expect(scene->report, serving(scene) == 0 && activations(scene) == before + 1, "it is activated once");
+}
+
 static const struct story stories[] = {
     STORY(a_power_cut_needs_no_corosync_timeout),
     STORY(a_partition_needs_no_corosync_timeout),
@@ -300,6 +319,7 @@ static const struct story stories[] = {
     STORY(a_frozen_successor_discards_its_stale_order),
     STORY(a_pause_within_the_lease_changes_nothing),
     STORY(a_pause_beyond_the_lease_ends_with_one_instance),
+    STORY(a_resource_that_no_longer_needs_a_lease_is_not_stopped_for_it),
     {NULL, NULL},
 };
 

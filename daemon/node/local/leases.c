@@ -251,7 +251,8 @@ void leases_history(struct node *node, const struct operation_result *entry)
 
     if (entry->op.call_id > tenant->ordered_id)
         tenant->ordered_id = entry->op.call_id;
-    learn(tenant, &entry->op);
+    if (entry->op.call_id >= tenant->state_id) /* an older call may date from another configuration */
+        learn(tenant, &entry->op);
     note(tenant, entry);
     file(node->local->leases, tenant);
 }
