@@ -6,10 +6,11 @@
 #include "daemon/sched/history.h"
 #include "daemon/sched/model.h"
 
+/* VIPs and fence devices may inherit the attributes from the resource defaults. */
 bool sc_is_gated(const struct resource *rsc)
 {
-    return rsc->kind == KIND_PRIMITIVE && sc_true(sc_attr(&rsc->meta, "gated")) &&
-           sc_ieq(sc_attr(&rsc->meta, "requires"), "lease");
+    return rsc->kind == KIND_PRIMITIVE && !(rsc->flags & RSC_FENCE_DEVICE) && !sc_is_vip(rsc) &&
+           sc_true(sc_attr(&rsc->meta, "gated")) && sc_ieq(sc_attr(&rsc->meta, "requires"), "lease");
 }
 
 /* A monitor describes the current instance only if it was ordered after the last change of state. */
