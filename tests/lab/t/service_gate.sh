@@ -37,6 +37,8 @@ await_roles "one node serves it, and the other stands by" is_owner
 [ $failed = 0 ] || finish
 pid=$(master_pid $owner)
 check "its daemon is in the gate's cgroup" on $owner grep -q '/gate-web$' "/proc/$pid/cgroup"
+check "a runner that holdfastd starts would not share its gates with other machines" \
+    on $owner sh -c 'grep -q "^0::.*/$0$" "/proc/$(pgrep -ox holdfastd)/cgroup"' $owner
 
 story "the daemons crash"
 for daemon in holdfast-guard holdfast-runner holdfastd; do
