@@ -25,7 +25,7 @@ await_roles() { # CLAIM PREDICATE
 
 story "a gated service on two nodes without a fence device"
 check "the lab is up" lab up --nodes 2 --arbiter --lease 1500 --token 4000 --respawn
-[ $failed = 0 ] || finish
+[ "$failed" = 0 ] || finish
 install_responder n1 n2
 put n1 /root/web.crm <<'CRM'
 property stonith-enabled=false
@@ -34,7 +34,7 @@ primitive web ocf:lab:Responder meta requires=lease gated=true op monitor interv
 CRM
 check "it is configured" hf n1 --wait=60 configure load update /root/web.crm
 await_roles "one node serves it, and the other stands by" is_owner
-[ $failed = 0 ] || finish
+[ "$failed" = 0 ] || finish
 pid=$(master_pid $owner)
 check "its daemon is in the gate's cgroup" on $owner grep -q '/gate-web$' "/proc/$pid/cgroup"
 check "a runner that holdfastd starts would not share its gates with other machines" \
