@@ -47,12 +47,13 @@ static struct hf_error *drill_choose_vip(const struct status_report *report, con
 {
     const struct status_vips *vips = &report->vips;
 
+    *vip = vips->item;
     if (vips->count == 0)
         return hf_error_new(HF_REFUSED, "the cluster has no VIP to test");
     if (name == NULL && vips->count > 1)
         return hf_error_new(HF_USAGE, "the cluster has %zu VIPs\nhint: name one, as in 'holdfast drill %s'",
                             vips->count, vips->item[0].id);
-    for (*vip = vips->item; *vip < vips->item + vips->count; (*vip)++)
+    for (; *vip < vips->item + vips->count; (*vip)++)
         if (name == NULL || drill_names_vip(report, *vip, name))
             return NULL;
     return hf_error_new(HF_REFUSED, "'%s' is not a VIP", name);

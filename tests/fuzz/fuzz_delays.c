@@ -1,7 +1,7 @@
 /* fuzz_delays.c - a record of delays from any bytes. Writing and reading it again changes nothing, and the
  * advised lease is longer than the current one.
  *
- * Links: proto/delays.o lib/buf.o lib/alloc.o */
+ * Links: proto/delays.o lib/buf.o lib/utf8.o lib/alloc.o */
 #include <stdlib.h>
 #include <string.h>
 

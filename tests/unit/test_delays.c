@@ -14,6 +14,10 @@
 
 #define MS INT64_C(1000000)
 
+#ifndef DELAYS_FIXTURE
+#define DELAYS_FIXTURE "tests/fuzz/corpus-delays/0.3.0"
+#endif
+
 static void assert_measured(const struct delay_meter *meter, const char *expected)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf text = {0};
