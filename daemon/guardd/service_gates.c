@@ -100,3 +100,25 @@ struct hf_error *service_gates_set(struct service_gates *gates, const char *lock
         return NULL;
     return hf_error_errno(failure, "cannot update the service gate of lock %s in %s", lock, gates->path);
 }
+
+void service_gates_shorten(struct service_gates *gates, int64_t deadline)
+{
+    HF_CLEANUP(hf_freep) struct service_lock *locks = hf_calloc(SERVICE_MAP_ENTRIES, sizeof(*locks));
+    struct service_lease lease;
+    size_t count = 0;
+
+    if (gates->path != NULL && gates->map < 0)
+        gates->map = bpf_obj_get(gates->path);
+    if (gates->map < 0)
+        return;
+    /* An update changes the order of the keys, so they are collected first. */
+    while (count < SERVICE_MAP_ENTRIES &&
+           bpf_map_get_next_key(gates->map, count == 0 ? NULL : &locks[count - 1], &locks[count]) == 0)
+        count++;
+    for (size_t i = 0; i < count; i++) {
+        if (bpf_map_lookup_elem(gates->map, &locks[i], &lease) != 0 || lease.deadline <= (uint64_t)deadline)
+            continue;
+        lease.deadline = (uint64_t)deadline;
+        bpf_map_update_elem(gates->map, &locks[i], &lease, BPF_EXIST);
+    }
+}

@@ -19,4 +19,7 @@ void service_gates_free(struct service_gates *gates);
 struct hf_error *service_gates_set(struct service_gates *gates, const char *lock, int64_t deadline,
                                    uint64_t token) HF_MUST_CHECK;
 
+/* Brings the deadlines that an earlier guard has left forward to this one, if they are later. */
+void service_gates_shorten(struct service_gates *gates, int64_t deadline);
+
 #endif

@@ -26,7 +26,9 @@
 
 #include "daemon/guardd/gate.h"
 #include "daemon/guardd/gate_tcx.h"
+#include "daemon/guardd/service_gates.h"
 #include "proto/guard/protocol.h"
+#include "proto/guard/service_map.h"
 #include "tests/guard/netlab.h"
 
 #define MS INT64_C(1000000)
@@ -646,6 +648,31 @@ static void test_reasons(void **state)
     check_reason(NULL, "/sys/fs/bpf/no/such", "cannot create the directory");
 }
 
+static uint64_t service_deadline(struct service_lock lock)
+{
+    struct service_lease lease = {0};
+    int map = bpf_obj_get(GATE_PINS "/" SERVICE_MAP_PIN);
+
+    bpf_map_lookup_elem(map, &lock, &lease);
+    close(map);
+    return lease.deadline;
+}
+
+static void test_service_gates_after_a_shorter_lease(void **state)
+{
+    struct service_gates *services = service_gates_new(GATE_PINS);
+
+    ok(service_gates_set(services, "rsc/early", 100, 1));
+    ok(service_gates_set(services, "rsc/late", 900, 1));
+    service_gates_free(services);
+    services = service_gates_new(GATE_PINS);
+    service_gates_shorten(services, 500);
+    assert_int_equal(service_deadline((struct service_lock){"rsc/early"}), 100);
+    assert_int_equal(service_deadline((struct service_lock){"rsc/late"}), 500);
+    service_gates_free(services);
+    assert_int_equal(unlink(GATE_PINS "/" SERVICE_MAP_PIN), 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -664,6 +691,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(test_two_interfaces, setup, teardown),
         cmocka_unit_test_setup_teardown(test_clients, setup, teardown),
         cmocka_unit_test_setup_teardown(test_limit_of_vips, setup, teardown),
+        cmocka_unit_test_setup_teardown(test_service_gates_after_a_shorter_lease, setup, teardown),
         cmocka_unit_test(test_reasons),
     };
 
