@@ -4,7 +4,7 @@
 install_responder() { # NODE...
     local node agent=/usr/lib/ocf/resource.d/lab/Responder
     for node; do
-        put "$node" $agent <"$top/tests/lab/service/Responder" && on "$node" chmod 755 $agent || return 1
+        put "$node" $agent <"$(dirname "${BASH_SOURCE[0]}")/service/Responder" && on "$node" chmod 755 $agent || return 1
     done
 }
 
