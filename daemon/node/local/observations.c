@@ -118,9 +118,10 @@ void observations_settle(struct node *node)
     observations->ready = (executor_is_published(node) || observations->runner_missing) &&
                           cib_replica_in_sync(node->replica) && !node->farewell;
     /* Others can remove the attributes, so they are also compared whenever the node is awake anyway. */
-    if (observations->compare_at == INT64_MAX &&
-        (changed || node->now >= observations->compared_at + VERIFY_MS))
-        observations->compare_at = node->now + (changed ? BATCH_MS : 0);
+    if (changed && observations->compare_at > node->now + BATCH_MS)
+        observations->compare_at = node->now + BATCH_MS;
+    else if (observations->compare_at == INT64_MAX && node->now >= observations->compared_at + VERIFY_MS)
+        observations->compare_at = node->now;
     if (observations->ready && node->now >= observations->compare_at)
         observations_publish(node);
 }
