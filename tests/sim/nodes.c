@@ -2040,8 +2040,8 @@ static void a_node_that_is_heard_is_not_confirmed_down(struct report *report)
     cluster_elapse(cluster, 300);
     expect(report, cluster_request(cluster, 1, "<confirm-off node='n3'/>", 5000) == HF_OK,
            "now it is not heard");
-    expect(report, strcmp(last_fencing(cluster, 0, "n3", "state"), "success") == 0, "and is recorded");
     expect_settled(report, cluster);
+    expect(report, strcmp(last_fencing(cluster, 0, "n3", "state"), "success") == 0, "and is recorded");
     expect_one_each(report, cluster);
     cluster_free(cluster);
 }
