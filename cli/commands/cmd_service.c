@@ -110,7 +110,7 @@ static void write_failover(struct hf_writer *writer, const struct snapshot *snap
 
 /* --- the service gate --- */
 
-/* What is known before the change. */
+/* The state of the cluster and the resource before the command changes them. */
 struct outset {
     struct gate_support support;
     bool existed, was_gated;
