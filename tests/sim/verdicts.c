@@ -160,7 +160,16 @@ static const char *verdicts_broken_rule(const struct cluster *cluster, const str
     return "an outage is reported";
 }
 
-/* Sets says[verdict] to a node that gives that verdict.  Returns false if any verdict is wrong. */
+/* A node that cannot see the outage may say "down" because of another resource that it cannot see either. */
+static bool verdicts_is_informed(const struct cluster *cluster, const struct plan *plan,
+                                 const struct status_report *report)
+{
+    const char *unserved = load_unserved(cluster, plan);
+
+    return unserved == NULL || !verdicts_outage_is_hidden(cluster, plan, report, unserved);
+}
+
+/* Sets says[verdict] to an informed node that gives that verdict.  Returns false if any verdict is wrong. */
 static bool verdicts_compare(struct verdict_judge *judge, struct cluster *cluster, const struct plan *plan,
                              const char **says)
 {
@@ -177,7 +186,8 @@ static bool verdicts_compare(struct verdict_judge *judge, struct cluster *cluste
             verdicts_fail(machine, report, rule, load_unserved(cluster, plan));
         if (rule != NULL)
             return false;
-        says[report->verdict] = machine->name;
+        if (verdicts_is_informed(cluster, plan, report))
+            says[report->verdict] = machine->name;
         judge->counts.verdicts[report->verdict]++;
     }
     return true;
