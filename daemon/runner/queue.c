@@ -203,10 +203,10 @@ static void resource_drop_if_empty(struct runner_queue *queue, struct resource *
     resource_free(resource);
 }
 
-/* The operation of that name and interval that is not on its way out, or NULL. */
+/* The latest operation of that name and interval that is not on its way out, or NULL. */
 static struct job *job_find(const struct resource *resource, const struct operation *op)
 {
-    for (size_t i = 0; i < resource->job_count; i++) {
+    for (size_t i = resource->job_count; i-- > 0;) {
         struct job *job = resource->jobs[i];
 
         if (!job->cancelled && operation_same(&job->call, op))

@@ -190,7 +190,8 @@ static void daemon_told(void *context, const void *bytes, size_t length)
                                               .told = {(uint32_t)effect->client, effect->ticket, text}});
 }
 
-/* The runner will not repeat this result, so the CIB must no longer show the operation as pending. */
+/* The runner will not repeat this result, so the CIB must no longer show the operation as pending.  A
+ * withdrawn start is the exception: the stop that was ordered with the withdrawal replaces its entry. */
 static void daemon_check_result(struct machine *machine, uint64_t sequence)
 {
     const struct operation_result *result = &machine->daemon->result;
@@ -199,7 +200,7 @@ static void daemon_check_result(struct machine *machine, uint64_t sequence)
     int64_t call_id = 0;
     char id[12];
 
-    if (sequence != result->sequence || !cib_replica_in_sync(replica))
+    if (sequence != result->sequence || result->status == RUNNER_CANCELLED || !cib_replica_in_sync(replica))
         return;
     snprintf(id, sizeof(id), "%u", machine->number + 1);
     last = history_last(

@@ -376,6 +376,18 @@ static void cancel_answers_exactly_once(void **state)
     told_nothing(story);
 }
 
+static void cancel_finds_the_start_that_waits(void **state)
+{
+    struct story *story = *state;
+
+    ask(story, "web", "start", 0);
+    ask(story, "web", "stop", 0);
+    ask(story, "web", "start", 0);
+    cancel(story, "web", "start", 0);
+    told(story, 3, RUNNER_CANCELLED, 0);
+    told_nothing(story);
+}
+
 static void the_same_again_replaces_and_runs_now(void **state)
 {
     struct story *story = *state;
@@ -707,6 +719,7 @@ int main(void)
         STORY(stop_ends_the_monitors_first),
         STORY(probes_and_notifications_leave_monitors_alone),
         STORY(cancel_answers_exactly_once),
+        STORY(cancel_finds_the_start_that_waits),
         STORY(the_same_again_replaces_and_runs_now),
         STORY(what_is_hurried_runs_now),
         STORY(forget_is_silent),

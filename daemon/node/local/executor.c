@@ -381,6 +381,12 @@ static bool waits_for_metadata(struct node *node, const struct operation *op)
     return false;
 }
 
+/* The runner's answer to the withdrawal of an operation that had already begun or ended. */
+static bool is_futile_cancel(const struct operation_result *result)
+{
+    return result->op.interval_ms == 0 && result->op.call_id == 0;
+}
+
 static void take_late(struct node *node);
 
 /* The result owns its texts, and its userdata is unpacked. */
@@ -404,7 +410,7 @@ static void take_result(struct node *node, struct operation_result *result)
         cancelled(node, result);
         return;
     }
-    if (started_result(node, result)) {
+    if (is_futile_cancel(result) || started_result(node, result)) {
         if (result->sequence != 0)
             node_effect_add(node, NODE_ACK)->ticket = result->sequence;
         return;

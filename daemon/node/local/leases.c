@@ -422,6 +422,16 @@ bool leases_is_serving(const struct node *node, const char *resource)
 
 /* --- losing it --- */
 
+/* A start or promotion may still wait in the runner behind a slow operation, and must not begin now. */
+static void withdraw(struct node *node, const struct tenant *tenant)
+{
+    static const char *const tasks[] = {"start", "migrate_from", "promote"};
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(tasks) && !tenant->serving; i++)
+        if (gains(&tenant->last, tasks[i]))
+            executor_cancel(node, &(struct operation){.resource = tenant->last.resource, .task = tasks[i]});
+}
+
 /* Stops what the lock was for, now: not when the coordinator comes to it. */
 static void yield(struct node *node, struct tenant *tenant)
 {
@@ -439,6 +449,7 @@ static void yield(struct node *node, struct tenant *tenant)
     node_log(node, LOG_ERR, "%s: this node does not own the lock " LOCK_PREFIX "%s any more: %s at once",
              tenant->last.resource, tenant->last.resource, action.promotable ? "demoting it" : "stopping it");
     tenant->yielding = true;
+    withdraw(node, tenant);
     executor_run(node, &action);
 }
 
