@@ -170,21 +170,8 @@ static struct hf_error *clear_editor(struct crm_edit *edit, void *context)
  * reports whether the coordinator's version supports this request. */
 static struct hf_error *place(struct session *session, const char *id, const char *node, bool *known)
 {
-    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;
-    HF_CLEANUP(hf_buf_free) struct hf_buf request = {0};
-    struct hf_error *error;
+    struct hf_error *error = session->dry_run ? NULL : session_place(session, id, node);
 
-    *known = true;
-    if (session->dry_run)
-        return NULL;
-    hf_buf_puts(&request, "<place resource=\"");
-    hf_buf_xml(&request, id);
-    if (node != NULL) {
-        hf_buf_puts(&request, "\" node=\"");
-        hf_buf_xml(&request, node);
-    }
-    hf_buf_puts(&request, "\"/>");
-    error = session_call(session, hf_buf_text(&request), SESSION_CALL_MS, &reply);
     *known = hf_error_kind(error) != HF_TIMED_OUT && hf_error_kind(error) != HF_USAGE;
     if (*known)
         return error;

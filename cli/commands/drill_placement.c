@@ -12,18 +12,8 @@
 static struct hf_error *drill_place(struct session *session, const char *id, const char *node,
                                     int64_t wait_ms)
 {
-    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;
-    HF_CLEANUP(hf_buf_free) struct hf_buf request = {0};
-    struct hf_error *error;
+    struct hf_error *error = session_place(session, id, node);
 
-    hf_buf_puts(&request, "<place resource=\"");
-    hf_buf_xml(&request, id);
-    if (node != NULL) {
-        hf_buf_puts(&request, "\" node=\"");
-        hf_buf_xml(&request, node);
-    }
-    hf_buf_puts(&request, "\"/>");
-    error = session_call(session, request.data, SESSION_CALL_MS, &reply);
     return error != NULL ? error : session_settle(session, wait_ms);
 }
 

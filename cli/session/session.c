@@ -608,6 +608,21 @@ struct hf_error *session_change(struct session *session, const struct session_ed
                                     : change_and_wait(session, edit, changed);
 }
 
+struct hf_error *session_place(struct session *session, const char *vip, const char *node)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;
+    HF_CLEANUP(hf_buf_free) struct hf_buf request = {0};
+
+    hf_buf_puts(&request, "<place resource=\"");
+    hf_buf_xml(&request, vip);
+    if (node != NULL) {
+        hf_buf_puts(&request, "\" node=\"");
+        hf_buf_xml(&request, node);
+    }
+    hf_buf_puts(&request, "\"/>");
+    return session_call(session, hf_buf_text(&request), SESSION_CALL_MS, &reply);
+}
+
 struct hf_error *session_settle(struct session *session, int64_t wait_ms)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;

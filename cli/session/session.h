@@ -94,6 +94,8 @@ struct hf_error *session_change(struct session *session, const struct session_ed
  * version.  With bump, a new epoch starts even if no object changes. */
 struct hf_error *session_change_exactly(struct session *session, xmlDoc *before, xmlDoc *after,
                                         bool bump) HF_MUST_CHECK;
+/* Asks the coordinator to move a VIP to a node without leaving a constraint.  A NULL node cancels that. */
+struct hf_error *session_place(struct session *session, const char *vip, const char *node) HF_MUST_CHECK;
 /* Waits until the cluster has nothing left to do, at most wait_ms; nothing for a file. */
 struct hf_error *session_settle(struct session *session, int64_t wait_ms) HF_MUST_CHECK;
 
