@@ -360,7 +360,8 @@ static void make_node(struct daemon *daemon, const struct corosync_node *nodes, 
     daemon->guard = guard_side_open(daemon->loop, daemon->options.guard_config, on_guard, daemon);
     daemon->networks = networks_start(daemon->loop);
     daemon->arrange = lock_setup_start(daemon->loop, daemon->guard, on_event, daemon);
-    daemon->observer = observer_start(daemon->loop, daemon->node, daemon->corosync, on_event, daemon);
+    daemon->observer = observer_start(daemon->loop, daemon->node, daemon->corosync, daemon->tickle, on_event,
+                                      daemon);
     guard_side_measure(daemon->guard, on_lease_extended);
     daemon->delays = delay_store_new(daemon->loop, daemon->options.state_directory);
     guard_side_report_delays(daemon->guard, on_delays);

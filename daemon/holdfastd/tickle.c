@@ -19,6 +19,8 @@
 enum {
     LINGER_S = 10, /* the program may still have to hand its last list to the next owner */
     LONGEST_PAUSE_S = 256,
+    FAILING_PAUSE_S = 4, /* the pause after the third failure in a row */
+    RECOVERED_MS = 5000, /* a program that has run for this long no longer counts as failing */
 };
 
 struct tickle_process {
@@ -134,6 +136,12 @@ void tickle_process_set_needed(struct tickle_process *process, bool needed)
         tickle_start(process);
     else
         tickle_set_timer(process, LINGER_S);
+}
+
+bool tickle_process_is_failing(const struct tickle_process *process)
+{
+    return process->needed && process->pause_s >= FAILING_PAUSE_S &&
+           (process->pid == 0 || hf_boottime_ms() - process->started_ms < RECOVERED_MS);
 }
 
 struct tickle_process *tickle_process_new(qb_loop_t *loop, bool foreground)

@@ -9,6 +9,8 @@
 struct tickle_process *tickle_process_new(qb_loop_t *loop, bool foreground);
 /* Starts the program immediately if it is needed, and stops it some time after it was last needed. */
 void tickle_process_set_needed(struct tickle_process *process, bool needed);
+/* Whether the program is needed, but has exited or failed to start several times in a row. */
+bool tickle_process_is_failing(const struct tickle_process *process);
 /* Stops the program.  NULL is fine. */
 void tickle_process_free(struct tickle_process *process);
 

@@ -6,12 +6,15 @@ static void find_stopped(const struct observed *observed, const struct machine *
 {
     FACTS_EACH (fact, &machine->facts, FACT_DAEMON) {
         const char *daemon = fact->field[0];
-        bool hung = fact_is(fact, 1, "hung");
+        bool hung = fact_is(fact, 1, "hung"), restarted_in_vain = fact_is(fact, 1, "failing");
         struct finding *finding = findings_add(observed->findings, FINDING_DAEMON_NOT_RUNNING,
                                                SEVERITY_DEGRADED, daemon, machine->name, "%s is not %s on %s",
                                                daemon, hung ? "responding" : "running", machine->name);
 
-        finding_set_remedy(finding, "systemctl %s %s", hung ? "restart" : "start", daemon);
+        if (restarted_in_vain)
+            finding_set_remedy(finding, "journalctl -u holdfastd");
+        else
+            finding_set_remedy(finding, "systemctl %s %s", hung ? "restart" : "start", daemon);
     }
     FACTS_EACH (fact, &machine->facts, FACT_UNOBSERVED)
         findings_add(observed->findings, FINDING_OBSERVATION_FAILED, SEVERITY_DEGRADED, fact->field[0],

@@ -49,6 +49,7 @@ struct observer {
     qb_loop_t *loop;
     const struct node *node;
     const struct corosync *corosync;
+    const struct tickle_process *tickle;
     void (*step)(void *context, struct node_event *event);
     void *context;
     qb_loop_timer_handle timer;
@@ -277,6 +278,8 @@ static void observer_probe_daemons(struct observer *observer)
     daemon_probes_run(&observer->probes, &text);
     if (!corosync_connected(observer->corosync))
         FACT_WRITE(&text, FACT_DAEMON, "corosync", "stopped");
+    if (tickle_process_is_failing(observer->tickle))
+        FACT_WRITE(&text, FACT_DAEMON, "holdfast-tickle", "failing");
     if (awaited != NULL)
         FACT_WRITE(&text, FACT_DAEMON, awaited, "hung");
     else if (observer->poll_age > STUCK_TICKS)
@@ -342,6 +345,7 @@ void observer_set_vips(struct observer *observer, const char *targets)
 }
 
 struct observer *observer_start(qb_loop_t *loop, const struct node *node, const struct corosync *corosync,
+                                const struct tickle_process *tickle,
                                 void (*step)(void *context, struct node_event *event), void *context)
 {
     static const struct hf_worker_hooks hooks = {.run = poll_run, .done = poll_done, .free = poll_free};
@@ -350,6 +354,7 @@ struct observer *observer_start(qb_loop_t *loop, const struct node *node, const 
     *observer = (struct observer){.loop = loop,
                                   .node = node,
                                   .corosync = corosync,
+                                  .tickle = tickle,
                                   .step = step,
                                   .context = context,
                                   .machine = {.observer = observer, .source = FACTS_MACHINE},

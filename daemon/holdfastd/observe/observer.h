@@ -8,11 +8,13 @@
 #include <qb/qbloop.h>
 
 #include "daemon/holdfastd/corosync.h"
+#include "daemon/holdfastd/tickle.h"
 #include "daemon/node/node.h"
 
 struct observer;
 
 struct observer *observer_start(qb_loop_t *loop, const struct node *node, const struct corosync *corosync,
+                                const struct tickle_process *tickle,
                                 void (*step)(void *context, struct node_event *event), void *context);
 /* Sets the nodes of corosync's configuration. */
 void observer_set_nodes(struct observer *observer, const struct corosync_node *nodes, int count);

@@ -43,6 +43,7 @@ RULES
 }
 is_forwarded() { on "$1" grep -c 'ESTABLISHED.*dport=7002' /proc/net/nf_conntrack | grep -x "$2"; } # NODE COUNT
 has_no_sockets() { ! on "$1" ss -Htn "$2" | grep .; } # NODE FILTER
+reports_tickle() { hf n1 status | grep "holdfast-tickle is not running on n2"; }
 can_take_over() { on "$1" holdfast-guard --status | grep -E "^router web: BACKUP.*priority [1-9]"; }
 
 story "a VIP with both address families, and one with reset_clients=false"
@@ -78,6 +79,8 @@ on n2 pkill -KILL -x holdfast-tickle
 within 20 "holdfastd restarts holdfast-tickle" eval 'lab log n2 holdfastd | grep "holdfast-tickle has exited"'
 within 20 "which gets the list again" tickle_knows n2 671
 check "it has only CAP_NET_ADMIN" on n2 sh -c 'grep -E "^CapPrm:\s+0+1000$" "/proc/$(pgrep -x holdfast-tickle)/status"'
+within 30 "status reports it when it keeps failing" eval 'on n2 pkill -KILL -x holdfast-tickle; reports_tickle'
+within 40 "and no longer when it has recovered" eval '! reports_tickle'
 on n1 pkill -KILL -x holdfastd
 check "it ends with holdfastd" await_exit n1 holdfast-tickle
 lab start n1
