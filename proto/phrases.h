@@ -13,6 +13,7 @@
 #define WORDS_INTERFACE_DOWN " is down"
 #define WORDS_NO_SOURCE " has no IPv"
 #define WORDS_ADDRESS_IN_USE " is in use by another machine"
+#define WORDS_NEEDS_LOCK_SERVERS " needs lock servers, and this node has none"
 #define WORDS_FENCE_TIMEOUT "timed out on "
 #define WORDS_WATCHDOG_ONLY "can be fenced only by its watchdog: "
 #define WORDS_UNFENCEABLE "cannot be fenced: "
@@ -35,6 +36,7 @@ enum phrase_code {
     PHRASE_INTERFACE_DOWN,
     PHRASE_NO_SOURCE, /* the interface has no address to send adverts from */
     PHRASE_ADDRESS_IN_USE,
+    PHRASE_NEEDS_LOCK_SERVERS,
     PHRASE_FENCE_TIMEOUT,
     PHRASE_SERVER_SILENT,
     PHRASE_NO_RUNNER,

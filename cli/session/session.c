@@ -15,6 +15,7 @@
 #include "cli/session/outcome.h"
 #include "cli/session/summary.h"
 #include "cli/config/gated.h"
+#include "cli/config/old_nodes.h"
 #include "cli/config/review.h"
 #include "cli/config/secrets.h"
 #include "daemon/cib/document.h"
@@ -392,6 +393,20 @@ static struct hf_error *fresh_configuration(struct session *session, xmlDoc **ci
     return session_fresh(session, cib);
 }
 
+static struct hf_error *review_versions(struct session *session, xmlDoc *before, xmlDoc *after)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;
+    struct cib_new_parameter use;
+    struct hf_error *error;
+
+    if (session->file != NULL || !old_nodes_find_new_use(configuration_of(before), configuration_of(after), &use))
+        return NULL;
+    error = session_call(session, "<query what=\"node\"/>", SESSION_CALL_MS, &reply);
+    if (error != NULL)
+        return error;
+    return old_nodes_refuse(hf_xml_child(xmlDocGetRootElement(reply), "node"), &use);
+}
+
 /* The status is fetched only if the change needs watchdogs. */
 static struct hf_error *review_change(struct session *session, xmlDoc *before, xmlDoc *after)
 {
@@ -399,6 +414,8 @@ static struct hf_error *review_change(struct session *session, xmlDoc *before, x
     HF_CLEANUP(hf_error_freep) struct hf_error *refusal = NULL;
     struct hf_error *error = review_refuse(configuration_of(before), configuration_of(after));
 
+    if (error == NULL)
+        error = review_versions(session, before, after);
     if (error == NULL)
         refusal = gated_refuse_storage(configuration_of(before), configuration_of(after));
     if (refusal != NULL)

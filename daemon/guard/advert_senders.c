@@ -2,11 +2,13 @@
  *
  * Under a lock, the lock servers determine the MASTER, so adverts are optional.  If a guard has more than a
  * few VIPs, one VIP advertises for each sync group.  The others are silent: they have no VRID, and learn
- * about their master from the lock. */
+ * about their master from the lock.  A VIP without layer 2 is always silent. */
 #include "daemon/guard/private.h"
 
 bool advert_senders_is_needed(const struct guard *guard, const struct vip_config *config)
 {
+    if (!vip_has_layer2(config))
+        return false;
     return group_right_for(guard, config) != VRRP_RIGHT_LOCK || config->vrid != 0 ||
            (config->flags & VIP_VMAC);
 }
@@ -29,6 +31,8 @@ void advert_senders_assign(struct guard *guard)
         struct vip *vip = guard->vips.items[i];
         bool for_group = vip->group->vips->next != NULL && count < VIPS_FEW;
 
+        if (!vip_has_layer2(&vip->config))
+            continue;
         for (size_t k = 0; k < count; k++)
             for_group = for_group && voiced[k] != vip->group;
         if (for_group)

@@ -236,7 +236,7 @@ static void family_follow(struct guard *guard, struct family *family, const stru
         if (!family->resigning)
             family_advertise(guard, family, decision->advert_priority);
     }
-    if (decision->announce > 0)
+    if (decision->announce > 0 && vip_has_layer2(&family->vip->config))
         family_announce(guard, family, decision);
     if (decision->bid)
         locks_urge(guard, group->lock);

@@ -167,6 +167,8 @@ struct guard_update {
             char parent[GUARD_INTERFACE_MAX + 1];  /* the VIP's interface; may carry a macvlan */
             char adverts[GUARD_INTERFACE_MAX + 1]; /* the interface for adverts */
             bool inherited;                        /* an earlier guard may have added the address */
+            bool everywhere;                       /* no layer 2: gate all interfaces, and never announce */
+            uint16_t probe_port;                   /* to be open only while this address's gate is; or 0 */
         } protect;
         struct {
             struct gate_address address;

@@ -115,7 +115,10 @@ static bool health_interface_fails(const struct vip *vip, char fault[TEXT_SIZE])
 {
     const char *name = vip->config.interface;
 
-    if (strcmp(name, VIP_ANY_INTERFACE) == 0)
+    if (!vip_has_layer2(&vip->config) && vip->group->right == VRRP_RIGHT_QUORUM)
+        snprintf(fault, TEXT_SIZE, "announce=%s" WORDS_NEEDS_LOCK_SERVERS,
+                 vip_announce_name(vip->config.announce));
+    else if (strcmp(name, VIP_ANY_INTERFACE) == 0)
         snprintf(fault, TEXT_SIZE,
                  WORDS_NO_INTERFACE " here has an address in the VIP's network, and nic is not set");
     else if (vip->health.ifindex == 0)
@@ -124,7 +127,7 @@ static bool health_interface_fails(const struct vip *vip, char fault[TEXT_SIZE])
         snprintf(fault, TEXT_SIZE, "%s" WORDS_INTERFACE_DOWN, name);
     else if (!vip->health.adverts_up)
         snprintf(fault, TEXT_SIZE, "%s" WORDS_INTERFACE_DOWN, vip_advert_interface(&vip->config));
-    for (unsigned i = 0; i < vip->family_count && fault[0] == '\0'; i++) {
+    for (unsigned i = 0; i < vip->family_count && fault[0] == '\0' && vip_has_layer2(&vip->config); i++) {
         enum vrrp_family which = vip->families[i].vrrp.config.family;
 
         if (!vip->families[i].has_source &&
@@ -148,7 +151,7 @@ void health_probe(struct guard *guard, struct vip *vip)
     bool serves = family_all_master(vip), first = vip->claim.probe_at == 0;
     bool has_master = vip->group->master_heard || (vip_is_mute(vip) && lock != NULL && lock->taken);
 
-    if (guard->now < vip->claim.probe_at || (!serves && has_master))
+    if (!vip_has_layer2(&vip->config) || guard->now < vip->claim.probe_at || (!serves && has_master))
         return;
     vip->claim.probe_at = guard->now + (serves ? PROBE_SERVED_MS : PROBE_MS) * MS;
     for (unsigned i = 0; i < vip->config.address_count; i++) {
@@ -203,7 +206,7 @@ void health_claimed(struct guard *guard, const struct guard_event *event)
     char text[TEXT_SIZE];
     struct vip *vip;
 
-    if (address == NULL || strcmp(address->state.interface, event->interface) != 0 ||
+    if (address == NULL || address->everywhere || strcmp(address->state.interface, event->interface) != 0 ||
         health_is_virtual_mac(address->vip, event->mac))
         return;
     vip = address->vip;

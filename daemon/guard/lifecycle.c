@@ -125,7 +125,8 @@ static void lifecycle_remember(struct vip *draft, const struct vip *old)
 {
     draft->state = old->state;
     draft->told = old->told;
-    draft->claim = old->claim;
+    if (vip_has_layer2(&draft->config))
+        draft->claim = old->claim;
     draft->master_heard_at = old->master_heard_at;
     draft->vrid_attempts = old->vrid_attempts;
     draft->warned_at = old->warned_at;
@@ -152,9 +153,9 @@ static void lifecycle_describe(const struct guard *guard, struct vip *draft)
     state->version = config->version;
     state->address_count = vip_named_count(config);
     memcpy(state->addresses, config->addresses, sizeof(state->addresses));
-    if (config->vrid != 0 || !state->vrid_chosen)
+    if (config->vrid != 0 || !state->vrid_chosen || !vip_has_layer2(config))
         state->vrid = config->vrid;
-    if (state->vrid == 0)
+    if (state->vrid == 0 && vip_has_layer2(config))
         state->vrid = vrid_choose(guard, draft);
     state->vrid_chosen = config->vrid == 0;
 }
@@ -240,6 +241,8 @@ static void lifecycle_protect(struct guard *guard, struct vip *vip, unsigned pla
     const struct vip_address *wish = vip_address_at(&vip->config, place);
     const char *interface = family_of(vip, guard_address_family(&wish->address))->interface;
     uint8_t flags = GUARD_ADDRESS_ALWAYS | (vip->config.flags & VIP_CLIENTS ? GUARD_ADDRESS_CLIENTS : 0);
+    bool everywhere = !vip_has_layer2(&vip->config);
+    uint16_t probe_port = place == 0 ? vip->config.probe_port : 0;
     struct address *address = vip->addresses[place];
     struct guard_update *update;
 
@@ -248,8 +251,11 @@ static void lifecycle_protect(struct guard *guard, struct vip *vip, unsigned pla
     address->vip = vip;
     if (address->state.flags == flags && address->state.prefix == wish->prefix &&
         strcmp(address->state.interface, interface) == 0 &&
-        strcmp(address->adverts, vip->config.advert_interface) == 0)
+        strcmp(address->adverts, vip->config.advert_interface) == 0 && address->everywhere == everywhere &&
+        address->probe_port == probe_port)
         return;
+    address->everywhere = everywhere;
+    address->probe_port = probe_port;
     COPY_TEXT(address->adverts, vip->config.advert_interface);
     address->state.flags = flags;
     address->state.prefix = wish->prefix;
@@ -262,6 +268,8 @@ static void lifecycle_protect(struct guard *guard, struct vip *vip, unsigned pla
     COPY_TEXT(update->protect.parent, vip->config.interface);
     COPY_TEXT(update->protect.adverts, vip_advert_interface(&vip->config));
     update->protect.inherited = inherited != NULL;
+    update->protect.everywhere = everywhere;
+    update->protect.probe_port = probe_port;
     if (vip->group->open_until > guard->now)
         gates_open_address(guard, address, vip->group->open_until);
 }

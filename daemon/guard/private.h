@@ -36,6 +36,8 @@ struct address {
     uint64_t ticket;                       /* of the last GUARD_DO_SHUT */
     unsigned probe_turn, refresh_turn;     /* gates_has_turn() */
     char adverts[GUARD_INTERFACE_MAX + 1]; /* its VIP's advert_interface, as the shell was told */
+    bool everywhere;                       /* as the shell was told */
+    uint16_t probe_port;                   /* likewise */
 };
 
 /* The VRRP instance for a VIP's addresses of one family. */

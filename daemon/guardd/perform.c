@@ -26,6 +26,8 @@ static void perform_listen_anew(struct guardd *guardd, struct survey *survey)
     guardd->sockets_stale = false;
     sockets_begin(guardd->sockets);
     for (size_t i = 0; (vip = guard_vip_at(guardd->guard, i)) != NULL; i++) {
+        if (!vip_has_layer2(vip))
+            continue;
         if (vip->address_count == 0)
             perform_listen(guardd, survey, vip_advert_interface(vip),
                            vip_has_family(vip, true) ? VRRP_IPV4 : VRRP_IPV6);
@@ -49,6 +51,8 @@ static void perform_protect(struct guardd *guardd, struct survey *survey, const 
     addresses_protect(guardd->addresses, address,
                       strcmp(address->interface, parent) != 0 ? parent : update->protect.adverts,
                       update->protect.inherited);
+    if (update->protect.everywhere)
+        return;
     perform_listen(guardd, survey, update->protect.adverts, guard_address_family(&address->address));
     perform_listen(guardd, survey, address->interface, guard_address_family(&address->address));
 }

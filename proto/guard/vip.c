@@ -176,6 +176,20 @@ static const char *timing_fault(const struct vip_config *vip)
     return NULL;
 }
 
+static const char *announce_fault(const struct vip_config *vip)
+{
+    if (vip->announce > VIP_ANNOUNCE_ANYCAST)
+        return "a VIP has an unknown kind of announcement";
+    if (vip_has_layer2(vip))
+        return NULL;
+    if (vip->lock[0] == '\0')
+        return "lock=none requires announce=arp, because only VRRP could choose the owner";
+    if (vip->vrid != 0 || (vip->flags & VIP_VMAC) || vip->peer_count > 0 || vip->advert_interface[0] != '\0')
+        return "vrid, use_vmac, unicast_peer and advert_nic require announce=arp; "
+               "hint: remove them, because a VIP without layer 2 sends no adverts";
+    return NULL;
+}
+
 const char *vip_config_fault(const struct vip_config *vip)
 {
     const char *fault;
@@ -195,7 +209,8 @@ const char *vip_config_fault(const struct vip_config *vip)
     if ((vip->flags & ~VIP_FLAGS) != 0)
         return "a VIP has an unknown flag";
     if ((fault = timing_fault(vip)) != NULL || (fault = addresses_fault(vip)) != NULL ||
-        (fault = peers_fault(vip)) != NULL || (fault = tracks_fault(vip)) != NULL)
+        (fault = peers_fault(vip)) != NULL || (fault = tracks_fault(vip)) != NULL ||
+        (fault = announce_fault(vip)) != NULL)
         return fault;
     return routes_fault(vip);
 }
@@ -411,7 +426,13 @@ static void get_head(struct hf_reader *reader, struct vip_config *vip)
 
 /* Extensions end the frame.  Each is a tag and its fields, and is written only if it is used, so that a guard
  * of version 0.2.0 accepts every VIP that it can serve.  No tag is 0, which is the first byte of `more'. */
-enum extension { EXTENSION_ROUTE = 1, EXTENSION_RULE, EXTENSION_ADVERT_INTERFACE };
+enum extension {
+    EXTENSION_ROUTE = 1,
+    EXTENSION_RULE = 2,
+    EXTENSION_ADVERT_INTERFACE = 3,
+    EXTENSION_ANNOUNCE = 4,
+    EXTENSION_PROBE_PORT = 5,
+};
 
 static void put_route_extension(struct hf_buf *buf, const struct vip_route *route, uint8_t place)
 {
@@ -472,6 +493,14 @@ static void put_extensions(struct hf_buf *buf, const struct vip_config *vip)
         hf_put_u8(buf, EXTENSION_ADVERT_INTERFACE);
         hf_put_string(buf, vip->advert_interface);
     }
+    if (vip->announce != VIP_ANNOUNCE_ARP) {
+        hf_put_u8(buf, EXTENSION_ANNOUNCE);
+        hf_put_u8(buf, vip->announce);
+    }
+    if (vip->probe_port != 0) {
+        hf_put_u8(buf, EXTENSION_PROBE_PORT);
+        hf_put_u16(buf, vip->probe_port);
+    }
 }
 
 /* Accepts only what put_extensions() would write.  The buffer is too large ever to grow. */
@@ -490,6 +519,10 @@ static void get_extensions(struct hf_reader *reader, struct vip_config *vip)
             get_rule_extension(reader, &vip->rules[get_count(reader, vip->rule_count - 1U)]);
         else if (tag == EXTENSION_ADVERT_INTERFACE)
             guard_get_text(reader, vip->advert_interface, sizeof(vip->advert_interface));
+        else if (tag == EXTENSION_ANNOUNCE)
+            vip->announce = hf_get_u8(reader);
+        else if (tag == EXTENSION_PROBE_PORT)
+            vip->probe_port = hf_get_u16(reader);
         else
             reader->failed = true;
     }
@@ -679,6 +712,13 @@ const char *vip_state_name(enum vrrp_state state)
     static const char *const names[] = {"INIT", "BACKUP", "MASTER", "FAULT"};
 
     return (unsigned)state < HF_ARRAY_LENGTH(names) ? names[state] : "unknown";
+}
+
+const char *vip_announce_name(enum vip_announce announce)
+{
+    static const char *const names[] = {"arp", "none", "bgp", "anycast"};
+
+    return (unsigned)announce < HF_ARRAY_LENGTH(names) ? names[announce] : "unknown";
 }
 
 const char *vip_right_name(enum vrrp_right right)

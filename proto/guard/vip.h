@@ -106,6 +106,14 @@ enum vip_flag {
     VIP_FLAGS = 63,
 };
 
+/* How the network learns which node has the addresses.  The numbers are part of the protocol. */
+enum vip_announce {
+    VIP_ANNOUNCE_ARP,     /* gratuitous ARP and unsolicited NA */
+    VIP_ANNOUNCE_NONE,    /* something outside the guard routes them to the owner */
+    VIP_ANNOUNCE_BGP,     /* the owner's routing daemon exports a route */
+    VIP_ANNOUNCE_ANYCAST, /* the routing daemon of every healthy node exports a route */
+};
+
 /* An order: take part as a virtual router. */
 struct vip_config {
     char id[GUARD_NAME_MAX + 1];    /* the resource's, at most VIP_ID_MAX bytes */
@@ -140,7 +148,15 @@ struct vip_config {
     uint8_t rule_count;
     struct vip_rule rules[VIP_RULES_MAX];
     char advert_interface[GUARD_INTERFACE_MAX + 1]; /* "": adverts use `interface' */
+    uint8_t announce;                               /* enum vip_announce */
+    uint16_t probe_port;                            /* a TCP port that only the owner answers on; 0: none */
 };
+
+/* A VIP without layer 2 sends no probes, announcements or adverts, and its gate covers every interface. */
+static inline bool vip_has_layer2(const struct vip_config *vip)
+{
+    return vip->announce == VIP_ANNOUNCE_ARP;
+}
 
 static inline const char *vip_advert_interface(const struct vip_config *vip)
 {
@@ -278,6 +294,8 @@ bool guard_get_bool(struct hf_reader *reader);
 
 /* "INIT", "BACKUP", "MASTER", "FAULT" */
 const char *vip_state_name(enum vrrp_state state);
+/* "arp", "none", "bgp", "anycast" */
+const char *vip_announce_name(enum vip_announce announce);
 /* "none", "quorum", "lock" */
 const char *vip_right_name(enum vrrp_right right);
 

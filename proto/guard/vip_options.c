@@ -196,6 +196,29 @@ static struct hf_error *take_lock(struct parser *parser, const char *name, char 
     return NULL;
 }
 
+static struct hf_error *take_announce(struct vip_config *vip, const char *name, const char *value)
+{
+    static const enum vip_announce known[] = {VIP_ANNOUNCE_ARP, VIP_ANNOUNCE_NONE};
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(known); i++) {
+        if (strcmp(value, vip_announce_name(known[i])) != 0)
+            continue;
+        vip->announce = known[i];
+        return NULL;
+    }
+    return expected(name, "arp or none", value);
+}
+
+static struct hf_error *take_port(const char *name, const char *value, uint16_t *member)
+{
+    long number;
+
+    if (!parse_number(value, 1, UINT16_MAX, &number))
+        return expected(name, "a TCP port from 1 to 65535", value);
+    *member = (uint16_t)number;
+    return NULL;
+}
+
 static struct hf_error *take_nic(const char *name, const char *value, char member[GUARD_INTERFACE_MAX + 1])
 {
     if (!guard_interface_ok(value))
@@ -385,6 +408,10 @@ static struct hf_error *take_value(struct parser *parser, const struct vip_param
         return take_nic(name, value, member);
     case VIP_SYNTAX_LOCK:
         return take_lock(parser, name, value);
+    case VIP_SYNTAX_ANNOUNCE:
+        return take_announce(vip, name, value);
+    case VIP_SYNTAX_PORT:
+        return take_port(name, value, &vip->probe_port);
     case VIP_SYNTAX_GROUP:
         return take_group(parser, name, value);
     case VIP_SYNTAX_PEERS:
@@ -498,6 +525,22 @@ static void set_more(struct vip_options *options)
     options->prefix_given[other] = last_given;
 }
 
+/* With a shorter prefix on lo, the kernel would take the whole network for its own. */
+static void set_loopback(struct vip_options *options)
+{
+    struct vip_config *vip = &options->vip;
+
+    if (vip_has_layer2(vip) || (vip->interface[0] != '\0' && strcmp(vip->interface, "lo") != 0))
+        return;
+    guard_copy(vip->interface, sizeof(vip->interface), "lo");
+    for (unsigned i = 0; i < vip->address_count; i++) {
+        struct vip_address *address = vip_options_address(options, i);
+
+        address->prefix = guard_address_is_ipv4(&address->address) ? 32 : 128;
+        options->prefix_given[i] = true;
+    }
+}
+
 static void set_lock(struct parser *parser)
 {
     struct vip_config *vip = &parser->options->vip;
@@ -513,7 +556,8 @@ static struct hf_error *check(const struct vip_config *vip, bool has_hooks)
     struct vip_config copy = *vip;
     const char *fault;
 
-    if (copy.address_count == 0 && !has_hooks && copy.route_count + copy.rule_count == 0)
+    if (copy.address_count == 0 &&
+        (!vip_has_layer2(vip) || (!has_hooks && copy.route_count + copy.rule_count == 0)))
         return hf_error_new(HF_REFUSED, "ip: expected at least one address, such as 192.0.2.7/24");
     if (copy.address_count == 0 && (copy.interface[0] == '\0' || copy.vrid == 0))
         return hf_error_new(HF_REFUSED, "ip: expected at least one address, or else both nic and vrid");
@@ -542,6 +586,7 @@ struct hf_error *vip_options_parse(const char *id, char *const *words, int count
     if (error != NULL)
         return error;
     set_more(options);
+    set_loopback(options);
     set_lock(&parser);
     return check(&options->vip, parser.has_hooks);
 }

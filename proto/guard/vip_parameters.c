@@ -48,7 +48,19 @@ const struct vip_parameter vip_parameters[] = {
         .wrong = "a/b",
         .summary = "Network interface",
         .description = "Network interface. The default is the interface that is on the same network as the "
-                       "first address.",
+                       "first address, or lo if announce is not arp.",
+    },
+    {
+        .name = "announce",
+        .syntax = VIP_SYNTAX_ANNOUNCE,
+        .by_default = "arp",
+        .example = "none",
+        .wrong = "maybe",
+        .summary = "How the network learns which node has the addresses",
+        .description = "With arp, the owner sends gratuitous ARP or neighbour advertisements. With none, "
+                       "something else must route the addresses to the owner. Any value but arp makes a VIP "
+                       "without layer 2: it needs lock servers, sends no probes or adverts, and is blocked "
+                       "on every interface of the other nodes.",
     },
     {
         .name = "advert_nic",

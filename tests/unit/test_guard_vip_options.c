@@ -271,6 +271,33 @@ static bool changes_the_order(const struct vip_parameter *parameter, const char 
     return with.length != without.length || memcmp(with.data, without.data, with.length) != 0;
 }
 
+static void without_layer_2_the_addresses_are_host_addresses_on_lo(void **state)
+{
+    struct vip_options options = PARSED("ip=192.0.2.7/24 2001:db8::7/64", "announce=none");
+
+    assert_string_equal(options.vip.interface, "lo");
+    assert_int_equal(options.vip.addresses[0].prefix, 32);
+    assert_int_equal(options.vip.addresses[1].prefix, 128);
+    options = PARSED("ip=192.0.2.7/24", "announce=none", "nic=eth1");
+    assert_string_equal(options.vip.interface, "eth1");
+    assert_int_equal(options.vip.addresses[0].prefix, 24);
+}
+
+static void without_layer_2_there_is_no_vrrp(void **state)
+{
+    static const char *const words[] = {"lock=none", "vrid=7", "unicast_peer=192.0.2.1", "advert_nic=eth0"};
+    struct vip_options options;
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(words); i++) {
+        HF_CLEANUP(hf_error_freep)
+        struct hf_error *error =
+            parse((const char *const[]){"ip=192.0.2.7", "announce=none", words[i], NULL}, &options);
+
+        assert_non_null(error);
+        assert_non_null(strstr(hf_error_text(error), "announce=arp"));
+    }
+}
+
 static void each_example_reaches_the_guard(void **state)
 {
     for (size_t i = 0; i < vip_parameter_count; i++)
@@ -308,6 +335,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(one_address_is_enough),
         cmocka_unit_test(netmasks),
+        cmocka_unit_test(without_layer_2_the_addresses_are_host_addresses_on_lo),
+        cmocka_unit_test(without_layer_2_there_is_no_vrrp),
         cmocka_unit_test(every_parameter_arrives),
         cmocka_unit_test(routes_and_rules),
         cmocka_unit_test(only_new_options_extend_the_frame),
