@@ -75,6 +75,9 @@
     X(FENCE_TEST_FAILED, "fence-test-failed")                                                                \
     X(FENCING_FAILED, "fencing-failed")                                                                      \
     /* Resources */                                                                                          \
+    X(PREPARE_FAILED, "prepare-failed")                                                                      \
+    X(ANNOUNCE_FAILED, "announce-failed")                                                                    \
+    X(STEP_RUNNING, "step-running")                                                                          \
     X(VIP_FAULT, "vip-fault")                                                                                \
     X(VIP_CONTESTED, "vip-contested")                                                                        \
     X(VIP_NOT_SERVED, "vip-not-served")                                                                      \

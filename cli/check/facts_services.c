@@ -12,6 +12,7 @@
 #include "lib/process/program.h"
 #include "proto/guard/hooks_options.h"
 #include "proto/guard/hooks_users.h"
+#include "proto/guard/step_options.h"
 
 /* A program that an agent runs and that a distribution may also start at boot. */
 struct service {
@@ -140,13 +141,39 @@ static void look_at_hook_users(struct survey *survey, const xmlNode *vip)
         }
 }
 
+/* A backup node's steps do not run before a failover depends on them. */
+static void look_at_steps(struct survey *survey, const xmlNode *vip)
+{
+    for (enum step_kind kind = 0; kind < STEP_KINDS; kind++) {
+        const char *value = cib_parameter(vip, step_parameter_name(kind));
+        HF_CLEANUP(hf_error_freep) struct hf_error *error = NULL;
+        HF_CLEANUP(hf_freep) char *program = NULL;
+        struct step step;
+
+        if (value == NULL || *value == '\0')
+            continue;
+        error = step_parse(kind, value, &step);
+        if (error == NULL) {
+            program = step_program(&step);
+            error = hooks_check_step(kind, value);
+        }
+        survey_watch(survey, "/etc/passwd");
+        if (program != NULL)
+            survey_watch(survey, program);
+        if (error != NULL)
+            SURVEY_FACT(survey, FACT_HOOK, hf_xml_get_or(vip, "id", ""), hf_error_text(error));
+    }
+}
+
 static void look_at_resource(struct survey *survey, const xmlNode *primitive)
 {
     look_at_agent(survey, primitive);
     look_at_files(survey, primitive);
     survey_drbd(survey, primitive);
-    if (resource_is_vip(primitive))
+    if (resource_is_vip(primitive)) {
         look_at_hook_users(survey, primitive);
+        look_at_steps(survey, primitive);
+    }
 }
 
 /* A script fails like a missing program if its interpreter is missing, or if it has CRLF line endings. */

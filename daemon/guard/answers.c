@@ -61,7 +61,9 @@ static void answers_refuse_promotion(const struct guard *guard, struct request *
     char master[46];
 
     guard_address_text(&vip->state.master, master);
-    if (vip->health.fault[0] != '\0')
+    if (vip->steps.held)
+        answers_refuse(request, "VIP %s is not MASTER yet: a prepare step is still running", id);
+    else if (vip->health.fault[0] != '\0')
         answers_refuse(request, "VIP %s is not MASTER yet: %s", id, vip->health.fault);
     else if (vip->group->right == VRRP_RIGHT_LOCK)
         answers_refuse(request, "VIP %s is not MASTER yet: it has not acquired the lock %s%s%s", id,
@@ -85,7 +87,7 @@ static void answers_decide(const struct guard *guard, struct request *request)
             answers_accept(request);
     } else if (vip == NULL || vip->role == ROLE_STOPPING) {
         answers_refuse(request, "VIP %s was stopped in the meantime", request->vip);
-    } else if (family_all_master(vip)) {
+    } else if (vip_serves(vip)) {
         answers_accept(request);
     } else if (guard->now >= request->until || !vip->health.fit) {
         answers_refuse_promotion(guard, request, vip);

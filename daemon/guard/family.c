@@ -230,7 +230,7 @@ static void family_follow(struct guard *guard, struct family *family, const stru
     if (master && decision->send_advert && group->right != VRRP_RIGHT_LOCK)
         family_open_by_advert(guard, group);
     if (moved)
-        family_route(guard, family->vip, master);
+        family_route(guard, family->vip, master && !family->vip->steps.held);
     if (decision->send_advert) {
         family->resigning = decision->advert_priority == 0;
         if (!family->resigning)

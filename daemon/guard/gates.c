@@ -72,13 +72,20 @@ static void gates_step_vip(struct guard *guard, struct vip *vip, enum gate_event
 
 void gates_open_address(struct guard *guard, struct address *address, int64_t until)
 {
+    if (address->vip->steps.held)
+        return;
     address->until = until;
     gates_step(guard, address, GATE_ON_OPEN);
 }
 
 void gates_open(struct guard *guard, struct group *group, int64_t until)
 {
-    if (group->open_until == until)
+    if (group->granted_until == 0 && group->has_steps)
+        holds_begin(guard, group);
+    group->granted_until = until;
+    if (group->holding)
+        agenda_touch_vip(guard, group->vips); /* the hold may have waited only for this renewal */
+    if (group->held || group->open_until == until)
         return;
     group->open_until = until;
     for (struct vip *vip = group->vips; vip != NULL; vip = vip->next)
@@ -93,6 +100,7 @@ void gates_shut_vip(struct guard *guard, struct vip *vip)
 
 void gates_shut(struct guard *guard, struct group *group)
 {
+    holds_cancel(group);
     group->open_until = 0;
     for (struct vip *vip = group->vips; vip != NULL; vip = vip->next)
         gates_shut_vip(guard, vip);

@@ -34,7 +34,7 @@ static struct group *group_make(struct guard *guard, const struct vip_config *co
 
     COPY_TEXT(group->name, group_name_for(config));
     group->right = group_right_for(guard, config);
-    group->shut_again_at = NEVER;
+    group->shut_again_at = group->prepare_due = NEVER;
     if (group->right == VRRP_RIGHT_LOCK) {
         group->lock = locks_use(guard, group->name);
         group->lock->group = group;
@@ -51,6 +51,7 @@ void group_join(struct guard *guard, struct vip *vip)
     vip->group = group != NULL ? group : group_make(guard, &vip->config);
     vip->next = vip->group->vips;
     vip->group->vips = vip;
+    vip->group->has_steps |= vip->config.steps.prepare_ms > 0 || vip->config.steps.announce_ms > 0;
     agenda_touch(guard, vip->group);
 }
 
@@ -269,7 +270,7 @@ static void group_queue_for_lock(struct guard *guard, struct group *group, bool 
 /* When the gates expire, if adverts rather than a lease keep them open. */
 static int64_t group_lapses_at(const struct group *group)
 {
-    return group->right == VRRP_RIGHT_LOCK || group->open_until == 0 ? NEVER : group->open_until;
+    return group->right == VRRP_RIGHT_LOCK || group->granted_until == 0 ? NEVER : group->granted_until;
 }
 
 /* If this process or machine stalled and missed its adverts, another node may have taken over. */
@@ -320,7 +321,7 @@ static void group_schedule(struct guard *guard, struct group *group)
     int64_t soonest = NEVER;
 
     group->soonest = NULL;
-    group->others_due = earlier(group->shut_again_at, group_lapses_at(group));
+    group->others_due = earlier(earlier(group->shut_again_at, group->prepare_due), group_lapses_at(group));
     for (struct vip *vip = group->vips; vip != NULL; vip = vip->next) {
         for (unsigned i = 0; i < vip->family_count; i++) {
             int64_t due = group_family_due(&vip->families[i]);

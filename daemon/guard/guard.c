@@ -70,6 +70,7 @@ static void guard_take_result(struct guard *guard, const struct guard_event *eve
         break;
     case GUARD_DO_CHECK:
         COPY_TEXT(guard->gate_fault, fault == NULL ? "" : fault);
+        steps_check_all(guard);
         health_check_all(guard, event->network);
         break;
     case GUARD_DO_MACVLAN:
@@ -189,6 +190,8 @@ static void guard_dispatch(struct guard *guard, const struct guard_event *event)
             guard->save_at = 0;
         if (event->frame->type == GUARD_SET_LEASE || event->frame->type == GUARD_DRILL)
             lease_orders_take(guard, event);
+        else if (event->frame->type == GUARD_STEP_RESULT)
+            steps_result(guard, &event->frame->step_result);
         else if (guard_is_agents_order(event->frame->type))
             agents_order(guard, event);
         else
@@ -247,6 +250,7 @@ void guard_step(struct guard *guard, const struct guard_event *event, struct gua
 
     for (struct group *group; (group = agenda_take(guard, AGENDA_SETTLE)) != NULL;) {
         advert_senders_follow_lock(guard, group);
+        steps_settle(guard, group);
         group_settle(guard, group);
         lifecycle_reap(guard, group);
     }

@@ -267,6 +267,19 @@ static uint8_t health_count_faults(const struct vip *vip, bool interface_failed)
     return count;
 }
 
+/* A node whose prepare step gave up ownership waits before it tries again. */
+static void health_weigh_prepare(const struct guard *guard, struct vip *vip, char fault[TEXT_SIZE])
+{
+    bool barred = guard->now < vip->steps.barred_until;
+
+    if (!barred && (vip->steps.releases == 0 || vip->health.sound))
+        return;
+    vip->health.faults++;
+    vip->health.fit = vip->health.fit && !barred;
+    if (fault[0] == '\0')
+        snprintf(fault, TEXT_SIZE, "the prepare step failed: %.200s", vip->steps.reasons[STEP_PREPARE]);
+}
+
 void health_judge(struct guard *guard, struct vip *vip)
 {
     struct health *health = &vip->health;
@@ -274,6 +287,8 @@ void health_judge(struct guard *guard, struct vip *vip)
     char fault[TEXT_SIZE] = "";
 
     health->sound = health->up && health->carrier && down == NULL;
+    /* Without a lock, an unsound VIP would never try its prepare step again. */
+    health->sound = health->sound && (vip->steps.releases == 0 || vip->group->right != VRRP_RIGHT_LOCK);
     health->fit = health->sound || vip->group->right == VRRP_RIGHT_LOCK;
     bool unusable = health_interface_fails(vip, fault);
 
@@ -292,6 +307,7 @@ void health_judge(struct guard *guard, struct vip *vip)
         health_describe_claim(&vip->claim, fault);
         health->fit = false;
     }
+    health_weigh_prepare(guard, vip, fault);
     if (fault[0] != '\0' && strcmp(fault, health->fault) != 0)
         update_log(guard, LOG_WARNING, "VIP %s: %s", vip->config.id, fault);
     COPY_TEXT(health->fault, fault);

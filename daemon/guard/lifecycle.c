@@ -127,6 +127,7 @@ static void lifecycle_remember(struct vip *draft, const struct vip *old)
     draft->told = old->told;
     if (vip_has_layer2(&draft->config))
         draft->claim = old->claim;
+    steps_inherit(draft, old);
     draft->master_heard_at = old->master_heard_at;
     draft->vrid_attempts = old->vrid_attempts;
     draft->warned_at = old->warned_at;
@@ -354,13 +355,21 @@ void lifecycle_commit(struct guard *guard, struct vip *draft)
     struct vip *old = sorted_find(&guard->vips, draft->config.id);
     bool in_place = lifecycle_keeps_group(guard, old, &draft->config), serves;
 
-    group_join(guard, draft);
-    serves = family_any_master(draft->group);
+    /* The end of the old group steps all leases, which may shut the new group's gates.  The draft has no
+     * gates yet, so it must not be in that group by then. */
+    if (in_place)
+        group_join(guard, draft);
+    serves = in_place && family_any_master(draft->group);
     if (old != NULL) {
         draft->role = old->role == ROLE_PROMOTED && !in_place ? ROLE_CANDIDATE : old->role;
         draft->given_priority = old->given_priority;
         draft->rank = old->rank;
         lifecycle_withdraw(guard, old, in_place ? draft : NULL);
+    }
+    if (!in_place) {
+        group_join(guard, draft);
+        holds_join(guard, draft, false);
+        serves = family_any_master(draft->group);
     }
     lifecycle_begin(guard, draft, serves, NULL);
     if (old != NULL)
@@ -402,6 +411,7 @@ void lifecycle_inherit(struct guard *guard, const struct vip_config *config, con
     if (!(config->flags & VIP_STANDS_BACK))
         vip->role = config->flags & VIP_PROMOTED ? ROLE_PROMOTED : ROLE_CANDIDATE;
     group_join(guard, vip);
+    holds_join(guard, vip, config->address_count > 0 ? deadlines[0] > guard->now : !vip->group->held);
     lifecycle_begin(guard, vip, family_any_master(vip->group), deadlines);
     until = lifecycle_limit_gates(guard, vip);
     if (vip->group->right == VRRP_RIGHT_LOCK || until <= guard->now)

@@ -91,7 +91,7 @@ static void locks_list_changed(struct guard *guard, struct lock *lock)
 
 bool locks_is_followed(const struct guard *guard, const struct lock *lock)
 {
-    return lock->group == NULL || guard->vips.count <= VIPS_FEW;
+    return lock->group == NULL || lock->group->has_steps || guard->vips.count <= VIPS_FEW;
 }
 
 static void locks_extended(struct guard *guard, struct lock *lock, int64_t until)

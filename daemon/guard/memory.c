@@ -13,6 +13,7 @@ enum {
     ROOM_PER_REQUEST = 640,                                    /* the answer and its log line */
     ROOM_PER_VIP = sizeof(struct vip_state) + 2048,            /* its news, log lines and macvlans */
     ROOM_PER_ADDRESS = 2 * sizeof(struct guard_address) + 512, /* protected, told, opened, announced, shut */
+    ROOM_PER_STEPS = sizeof(struct guard_steps) + 512,         /* their news and log line */
     ADVERTS_PER_EVENT = 2,                                     /* a last one, and the resignation */
 };
 
@@ -22,7 +23,7 @@ static size_t memory_room_for_vip(const struct vip_config *config)
                     sizeof(struct gate_address) * (vip_named_count(config) + 2);
     size_t destinations = config->peer_count > 0 ? config->peer_count : FAMILIES_MAX;
 
-    return ROOM_PER_VIP + config->address_count * ROOM_PER_ADDRESS +
+    return ROOM_PER_VIP + ROOM_PER_STEPS + config->address_count * ROOM_PER_ADDRESS +
            ADVERTS_PER_EVENT * destinations * advert +
            2 * UPDATE_SIZE(routing) * (config->route_count + config->rule_count);
 }

@@ -76,6 +76,21 @@ struct claim {
     uint8_t mac[VRRP_MAC_LENGTH];
 };
 
+/* A VIP's prepare and announce steps (holds.c, steps.c). */
+struct steps {
+    bool held;                   /* its gates and routes wait for a prepare step */
+    bool pending;                /* its own prepare step has no result yet */
+    bool released;               /* scratch: its hold has just ended */
+    uint64_t ticket;             /* of the step that is requested, or 0 */
+    int64_t deadline, failed_at; /* of the prepare step */
+    int64_t announced_at;        /* when the announce step was requested */
+    unsigned releases;           /* how often in a row a failed prepare step gave up ownership */
+    int64_t barred_until;        /* the VIP is unfit until then */
+    enum step_outcome outcomes[STEP_KINDS];
+    char reasons[STEP_KINDS][TEXT_SIZE];
+    struct guard_steps told;
+};
+
 /* Room for a VIP with more than VIP_ADDRESSES_MAX addresses. */
 struct annex {
     struct address *addresses[GATE_VIPS_MAX];
@@ -103,6 +118,7 @@ struct vip {
     int64_t master_heard_at; /* last sign of another master; 0: none since it was MASTER */
     struct health health;
     struct claim claim;
+    struct steps steps;
     char warning[TEXT_SIZE]; /* a transient error, or another machine's misbehaviour */
     int64_t warned_at;
 };
@@ -122,6 +138,10 @@ struct group {
     bool served_unsound; /* it was MASTER when it became unsound */
     int64_t open_until;  /* the deadline of its gates; 0: they must be shut */
     int64_t shut_again_at;
+    int64_t granted_until;  /* the end of its ownership, even while its gates are held; or 0 */
+    bool holding, held;     /* some of its VIPs wait for prepare steps; all of them do */
+    bool has_steps;         /* one of its VIPs has or had a step */
+    int64_t prepare_due;    /* when a prepare step counts as failed */
     struct family *soonest; /* the instance due first when last settled, or NULL */
     int64_t others_due;     /* the earliest other deadline */
     /* Used by agenda.c. */
@@ -181,7 +201,7 @@ struct guard {
     struct vip *by_vrid[UINT8_MAX + 1];
     struct group *agenda[AGENDA_LISTS];
     struct hf_heap timers; /* all groups, by when they are due */
-    uint64_t last_ticket;
+    uint64_t last_ticket, last_step_ticket;
     int64_t checked_at, check_at;
     char gate_fault[TEXT_SIZE]; /* what the last check could not repair */
 
@@ -284,6 +304,16 @@ void role_step(struct guard *guard, struct vip *vip, enum role_event event);
 /* Whether the VIP takes over when no other node serves it. */
 bool role_takes_over(const struct vip *vip);
 
+/* --- holds.c: gates that wait for prepare steps --- */
+
+uint64_t holds_new_ticket(struct guard *guard);
+/* The group has gained ownership. */
+void holds_begin(struct guard *guard, struct group *group);
+/* A new VIP has joined its group.  prepared: an earlier guard left it serving. */
+void holds_join(struct guard *guard, struct vip *vip, bool prepared);
+/* The group's ownership has ended. */
+void holds_cancel(struct group *group);
+
 /* --- gates.c: the gates of addresses --- */
 
 void gates_open_address(struct guard *guard, struct address *address, int64_t until);
@@ -317,7 +347,8 @@ void locks_urge(struct guard *guard, const struct lock *lock);
 void locks_release_if_shut(struct guard *guard, struct lock *lock);
 /* The other node known to hold the lock; "" if there is none or lock is NULL. */
 const char *locks_holder(const struct guard *guard, const struct lock *lock);
-/* Whether clients are told of every lease extension.  With many VIPs, this is off for the VIPs' locks. */
+/* Whether clients are told of every lease extension.  With many VIPs, this is off for the locks of
+ * VIPs without steps. */
 bool locks_is_followed(const struct guard *guard, const struct lock *lock);
 /* Whether the lock covers a resource that keeps running after the lease expires, and must be stopped. */
 bool locks_need_drain(const struct guard *guard, const struct guard_want *want);
@@ -334,6 +365,11 @@ struct family *family_of(struct vip *vip, enum vrrp_family which);
 bool family_is_silent(const struct family *family);
 bool family_all_master(const struct vip *vip);
 bool family_any_master(const struct group *group);
+/* The VIP is MASTER, and waits for no prepare step. */
+static inline bool vip_serves(const struct vip *vip)
+{
+    return family_all_master(vip) && !vip->steps.held;
+}
 /* An event for one instance of a group (NULL: for each); the others follow. */
 void family_step(struct guard *guard, struct group *group, const struct family *family,
                  struct vrrp_event event);
@@ -382,6 +418,19 @@ void health_probe(struct guard *guard, struct vip *vip);
 /* GUARD_ON_CLAIM */
 void health_claimed(struct guard *guard, const struct guard_event *event);
 void health_warn(struct guard *guard, struct vip *vip, const char *text);
+
+/* --- steps.c: the results of prepare and announce steps --- */
+
+/* Applies timeouts, and opens the gates once no prepare step is pending.  Call it before group_settle(). */
+void steps_settle(struct guard *guard, struct group *group);
+void steps_result(struct guard *guard, const struct guard_step_result *result);
+/* About once a second, before health_check_all(). */
+void steps_check_all(struct guard *guard);
+/* The draft replaces old in the same group. */
+void steps_inherit(struct vip *draft, const struct vip *old);
+/* Also requests the announce step, because only now are the gates known to be open. */
+void steps_tell_changes(struct guard *guard, struct vip *vip);
+void steps_tell_client(struct guard *guard, uint64_t client, const struct vip *vip);
 
 /* --- vrid.c: virtual router ids --- */
 

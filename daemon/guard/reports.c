@@ -10,7 +10,7 @@ enum { CLOCK_JUMP_MS = 500 };
 
 static enum vrrp_state news_vrrp_state(const struct vip *vip)
 {
-    enum vrrp_state state = family_all_master(vip) ? VRRP_MASTER : VRRP_BACKUP;
+    enum vrrp_state state = vip_serves(vip) ? VRRP_MASTER : VRRP_BACKUP;
 
     for (unsigned i = 0; i < vip->family_count; i++) {
         if (vip->families[i].vrrp.state == VRRP_FAULT)
@@ -134,6 +134,8 @@ static void news_of_vip(struct guard *guard, struct vip *vip)
             news_tell_fitness(guard, NULL, vip);
         vip->told = vip->state;
     }
+    if (vip->group->has_steps)
+        steps_tell_changes(guard, vip);
     for (unsigned i = 0; i < vip->config.address_count; i++) {
         struct address *address = vip->addresses[i];
 
@@ -331,6 +333,7 @@ void reports_tell_all(struct guard *guard, uint64_t client)
         if (vip->state.faults > 0)
             news_tell_faults(guard, &client, vip);
         news_tell_failover(guard, &client, vip);
+        steps_tell_client(guard, client, vip);
         for (unsigned k = 0; k < vip->config.address_count; k++)
             update_tell(guard, &client, GUARD_ADDRESS, &vip->addresses[k]->state,
                         sizeof(struct guard_address));

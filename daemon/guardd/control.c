@@ -59,6 +59,7 @@ static void say(struct peer *peer, const struct guard_frame *frame)
         (frame->type == GUARD_LINK_FAULT && !(peer->hears & GUARD_HEARS_LINK_FAULTS)) ||
         (frame->type == GUARD_ALONE && !(peer->hears & GUARD_HEARS_ALONE)) ||
         (frame->type == GUARD_LEASE && !(peer->hears & GUARD_HEARS_LEASE)) ||
+        (frame->type == GUARD_STEPS && !(peer->hears & GUARD_HEARS_STEPS)) ||
         (frame->type == GUARD_BOOT && !(peer->hears & GUARD_HEARS_BOOT)) ||
         (frame->type == GUARD_RIGHT && !(peer->hears & GUARD_HEARS_RIGHT)))
         return;
@@ -130,7 +131,7 @@ static bool wants_news(const struct peer *peer, const struct guard_frame *frame)
 
 void control_tell(struct control *control, const struct guard_frame *frame)
 {
-    if (frame->type == GUARD_VIP_STATE || frame->type == GUARD_FITNESS)
+    if (frame->type == GUARD_VIP_STATE || frame->type == GUARD_FITNESS || frame->type == GUARD_STEPS)
         control->round_due = 0;
     for (struct peer *peer = control->peers; peer != NULL; peer = peer->next)
         if (peer->greeted && peer->hears >> GUARD_HEARS_VIP_SHIFT == 0 && wants_news(peer, frame))

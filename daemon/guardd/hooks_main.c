@@ -1,7 +1,8 @@
-/* hooks_main.c - holdfast-hookd: runs the transition hooks of VIPs (daemon/guard/hooks.h).
+/* hooks_main.c - holdfast-hookd: runs the transition hooks of VIPs (daemon/guard/hooks.h), and their prepare
+ * and announce steps (daemon/guard/step_runner.h).
  *
  * It is a process of its own because hooks need all of root's rights and the guard must not have them.  It
- * only listens to the guard, which therefore never waits for a hook. */
+ * listens to the guard and reports the results of steps.  The guard never waits for it. */
 #include <errno.h>
 #include <signal.h>
 #include <string.h>
@@ -15,6 +16,7 @@
 #include "daemon/guard/hooks.h"
 #include "daemon/guardd/hooks_files.h"
 #include "daemon/guardd/hooks_process.h"
+#include "daemon/guardd/step_process.h"
 #include "lib/clock.h"
 #include "lib/log.h"
 #include "lib/program.h"
@@ -23,6 +25,7 @@
 #define NAME "holdfast-hookd"
 #define RECONNECT_NS INT64_C(50000000)
 
+enum { SEND_BUFFER = 2 * 1024 * 1024 /* bytes; the results of all VIPs fit */ };
 enum { BACKLOG = 256, NICE = -10 /* hooks themselves run at 0 */ };
 
 /* A connection of holdfast-vip. */
@@ -36,6 +39,7 @@ struct caller {
 struct hookd {
     const char *guard_socket;
     struct hooks *hooks;
+    struct step_runner *steps;
     struct loop *loop;
     int claim, listener, signals, guard;
     int64_t connect_at;
@@ -53,6 +57,17 @@ static void disconnect_guard(struct hookd *hookd)
     close(hookd->guard);
     hookd->guard = -1;
     hooks_lose_guard(hookd->hooks, hf_boottime_ns());
+    step_runner_lose_guard(hookd->steps);
+}
+
+/* After a failure, the next connection repeats the requests that have no result. */
+static void tell_guard(struct hookd *hookd, const struct guard_frame *frame)
+{
+    HF_CLEANUP(hf_buf_free) struct hf_buf bytes = {0};
+    HF_CLEANUP(hf_error_freep) struct hf_error *error = guard_encode(frame, &bytes);
+
+    if (error != NULL || send(hookd->guard, bytes.data, bytes.length, MSG_NOSIGNAL) < 0)
+        disconnect_guard(hookd);
 }
 
 static void read_guard(void *context, uint32_t events)
@@ -69,30 +84,31 @@ static void read_guard(void *context, uint32_t events)
             return;
         if (length > 0)
             error = guard_decode(bytes, (size_t)length, &frame);
-        if (length > 0 && error == NULL)
-            hooks_hear(hookd->hooks, &frame, hf_boottime_ns());
-        else
+        if (length <= 0 || error != NULL) {
             disconnect_guard(hookd);
+            return;
+        }
+        hooks_hear(hookd->hooks, &frame, hf_boottime_ns());
+        step_runner_hear(hookd->steps, &frame, hf_boottime_ns());
     }
 }
 
 static void connect_guard(struct hookd *hookd)
 {
     const struct guard_frame hello = {.type = GUARD_HELLO,
-                                      .instance = GUARD_HEARS_FITNESS | GUARD_HEARS_ROUNDS,
-                                      .kind = GUARD_OBSERVER,
+                                      .instance =
+                                          GUARD_HEARS_FITNESS | GUARD_HEARS_ROUNDS | GUARD_HEARS_STEPS,
+                                      .kind = GUARD_AGENT,
                                       .pid = (uint32_t)getpid()};
-    HF_CLEANUP(hf_buf_free) struct hf_buf bytes = {0};
-    HF_CLEANUP(hf_error_freep) struct hf_error *error = guard_encode(&hello, &bytes);
+    HF_CLEANUP(hf_error_freep) struct hf_error *error = NULL;
 
     hookd->connect_at = hf_boottime_ns() + RECONNECT_NS;
-    if (error == NULL)
-        error = hf_socket_connect(hookd->guard_socket, SOCK_SEQPACKET | SOCK_NONBLOCK, 0, &hookd->guard);
+    error =
+        hf_socket_connect(hookd->guard_socket, SOCK_SEQPACKET | SOCK_NONBLOCK, SEND_BUFFER, &hookd->guard);
     if (error != NULL)
         return;
     loop_watch(hookd->loop, hookd->guard, EPOLLIN, read_guard, hookd);
-    if (send(hookd->guard, bytes.data, bytes.length, MSG_NOSIGNAL) < 0)
-        disconnect_guard(hookd);
+    tell_guard(hookd, &hello);
 }
 
 /* --- holdfast-vip --- */
@@ -120,8 +136,9 @@ static void on_listener(void *context, uint32_t events)
 }
 
 /* Whether it can be answered now.  A request that has to wait is simply carried out again. */
-static bool carry_out(struct hooks *hooks, const char *request)
+static bool carry_out(struct hookd *hookd, const char *request)
 {
+    struct hooks *hooks = hookd->hooks;
     const char *id = request + 1;
     struct hook_set set = {0};
 
@@ -129,10 +146,11 @@ static bool carry_out(struct hooks *hooks, const char *request)
         return false;
     if (request[0] == HOOKS_STOPPED) {
         hooks_stopped(hooks, id);
-        return !hooks_are_busy(hooks, id);
+        return !hooks_are_busy(hooks, id) && !step_runner_is_busy(hookd->steps, id);
     }
     hooks_file_read(id, &set); /* for a monitor too: it restores what a damaged file of states has lost */
     hooks_configure(hooks, id, &set);
+    step_runner_reread(hookd->steps, id);
     if (request[0] == HOOKS_MONITORED)
         hooks_monitored(hooks, id, hf_boottime_ns());
     return true;
@@ -156,7 +174,7 @@ static void save_states(struct hookd *hookd)
 static void serve_callers(struct hookd *hookd)
 {
     for (struct caller **link = &hookd->callers, *caller; (caller = *link) != NULL;) {
-        if (!caller->gone && !carry_out(hookd->hooks, caller->request)) {
+        if (!caller->gone && !carry_out(hookd, caller->request)) {
             link = &caller->next;
             continue;
         }
@@ -177,8 +195,10 @@ static void on_signal(void *context, uint32_t events)
     struct hookd *hookd = context;
     struct signalfd_siginfo info;
 
-    if (read(hookd->signals, &info, sizeof(info)) > 0)
-        hookd->ending = true;
+    if (read(hookd->signals, &info, sizeof(info)) <= 0)
+        return;
+    hookd->ending = true;
+    step_runner_retire(hookd->steps);
 }
 
 /* The guard's news is read again before each step, so that a delay of this process never looks like the
@@ -197,19 +217,49 @@ static void run_hooks(struct hookd *hookd)
     }
 }
 
-/* After a signal it ends once no hook runs or waits, so that its successor keeps their order. */
+static void read_steps(void *context, const char *id, struct step_set *set)
+{
+    hooks_file_read_steps(id, set);
+}
+
+static void run_steps(struct hookd *hookd)
+{
+    for (;;) {
+        struct step_effect effect;
+
+        read_guard(hookd, 0);
+        if (!step_runner_next(hookd->steps, hf_boottime_ns(), &effect))
+            return;
+        if (effect.action == STEP_DO_START)
+            step_process_start(hookd->loop, hookd->steps, effect.job);
+        else if (effect.action == STEP_DO_KILL)
+            step_process_kill(effect.job, effect.timed_out);
+        else
+            tell_guard(hookd, &(struct guard_frame){.type = GUARD_STEP_RESULT, .step_result = effect.result});
+    }
+}
+
+static int64_t next_deadline(const struct hookd *hookd)
+{
+    int64_t hooks = hooks_deadline(hookd->hooks),
+            steps = step_runner_deadline(hookd->steps, hf_boottime_ns());
+    int64_t deadline = hooks < steps ? hooks : steps;
+
+    return hookd->guard < 0 && hookd->connect_at < deadline ? hookd->connect_at : deadline;
+}
+
+/* After a signal it ends once no hook or step runs or waits, so that its successor keeps their order. */
 static void run(struct hookd *hookd)
 {
     hooks_states_read(&hookd->saved);
     hooks_restore(hookd->hooks, hf_buf_text(&hookd->saved), hooks_file_read);
     hooks_lose_guard(hookd->hooks, hf_boottime_ns());
-    while (!hookd->ending || hooks_are_busy(hookd->hooks, NULL)) {
-        int64_t deadline = hooks_deadline(hookd->hooks);
-
-        loop_once(hookd->loop,
-                  hookd->guard < 0 && hookd->connect_at < deadline ? hookd->connect_at : deadline);
+    step_process_kill_orphans();
+    while (!hookd->ending || hooks_are_busy(hookd->hooks, NULL) || step_runner_is_busy(hookd->steps, NULL)) {
+        loop_once(hookd->loop, next_deadline(hookd));
         if (hookd->guard < 0 && hf_boottime_ns() >= hookd->connect_at)
             connect_guard(hookd);
+        run_steps(hookd);
         run_hooks(hookd);
         serve_callers(hookd);
         save_states(hookd);
@@ -278,8 +328,10 @@ int main(int argc, char **argv)
         return code;
     hf_daemon_begin(NAME, foreground, false);
     hookd.hooks = hooks_new();
+    hookd.steps = step_runner_new(read_steps, NULL);
     code = hf_daemon_fail(NAME, serve(&hookd));
     hooks_free(hookd.hooks);
+    step_runner_free(hookd.steps);
     loop_free(hookd.loop);
     hf_buf_free(&hookd.saved);
     hf_log_close();

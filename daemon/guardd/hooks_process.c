@@ -12,9 +12,6 @@
 
 /* Output goes nowhere, as under keepalived: a service that a hook starts would inherit a pipe. */
 #define PROLOGUE "umask 022; exec >/dev/null 2>&1\n"
-#define SEARCH_PATH "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
-
-enum { SHELL_CANNOT_EXECUTE = 126, SHELL_NOT_FOUND = 127 };
 
 struct process {
     struct hf_child child;
@@ -87,7 +84,7 @@ static struct hf_error *spawn(const struct hook_job *job, struct hf_child *child
                           hook_state_name(job->state),
                           priority,
                           NULL};
-    char *const environment[] = {(char *)SEARCH_PATH, NULL};
+    char *const environment[] = {(char *)HOOKS_SEARCH_PATH, NULL};
     struct hf_child_user user;
     const struct hf_child_spec spec = {.path = "/bin/sh",
                                        .argv = (char *const *)argv,

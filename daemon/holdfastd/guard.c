@@ -138,6 +138,13 @@ static bool taken_by_another(const struct guard_lock *sorted, size_t count, cons
     return lock != NULL ? lock->holder[0] != '\0' : vip->master_heard;
 }
 
+static bool is_preparing(const struct guard_status *status, const struct vip_state *vip)
+{
+    const struct guard_steps *steps = guard_status_steps(status, vip->id);
+
+    return steps != NULL && (steps->phase == STEP_PHASE_PREPARING || steps->phase == STEP_PHASE_WAITING);
+}
+
 static const char *service_gate_support(const struct guard_side *side)
 {
     const struct guard_status *status = guard_client_status(side->client);
@@ -161,6 +168,8 @@ static void tell_facts(struct guard_side *side)
         facts_of_lock_servers(status, &text);
     else if (side->configured)
         FACT_WRITE(&text, FACT_DAEMON, "holdfast-guard", "stopped");
+    if (status->attached)
+        facts_of_steps(status, &text);
     FACT_WRITE(&text, FACT_SERVICE_GATE, service_gate_support(side));
     if (side->notice_ms > 0)
         FACT_WRITE(&text, FACT_TIMING, FACT_NUMBER(side->notice_ms), FACT_NUMBER(side->locks ? side->lease_ms : 0),
@@ -186,7 +195,8 @@ static void tell_vips(struct guard_side *side)
     qsort(locks, status->lock_count, sizeof(*locks), by_name);
     for (size_t i = 0; i < status->vip_count; i++) {
         list[i] = status->vips[i];
-        list[i].taken = taken_by_another(locks, status->lock_count, &list[i]);
+        /* A prepare step may outlast the promote action, which is then no failure of the resource. */
+        list[i].taken = taken_by_another(locks, status->lock_count, &list[i]) || is_preparing(status, &list[i]);
     }
     event.vips.expected = true;
     event.vips.attached = status->attached;

@@ -16,6 +16,22 @@ void facts_of_lock_servers(const struct guard_status *status, struct hf_buf *tex
     }
 }
 
+void facts_of_steps(const struct guard_status *status, struct hf_buf *text)
+{
+    for (size_t i = 0; i < status->steps_count; i++) {
+        const struct guard_steps *steps = &status->steps[i];
+
+        if (steps->phase == STEP_PHASE_PREPARING)
+            FACT_WRITE(text, FACT_STEP, steps->id, step_kind_name(STEP_PREPARE), "running");
+        if (steps->phase == STEP_PHASE_SERVING && steps->outcomes[STEP_ANNOUNCE] == STEP_NO_RESULT)
+            FACT_WRITE(text, FACT_STEP, steps->id, step_kind_name(STEP_ANNOUNCE), "running");
+        for (enum step_kind kind = 0; kind < STEP_KINDS; kind++)
+            if (steps->outcomes[kind] == STEP_FAILED || steps->outcomes[kind] == STEP_LAPSED)
+                FACT_WRITE(text, FACT_STEP, steps->id, step_kind_name(kind),
+                           step_outcome_name(steps->outcomes[kind]), steps->reasons[kind]);
+    }
+}
+
 void facts_of_lock_paths(const struct guard_status *status, struct hf_buf *text)
 {
     for (size_t i = 0; i < status->path_count; i++) {

@@ -70,6 +70,7 @@ static void status_clear(struct guard_status *status)
     free(status->locks);
     free(status->addresses);
     free(status->vips);
+    free(status->steps);
     free(status->paths);
     *status = (struct guard_status){0};
 }
@@ -131,12 +132,35 @@ static struct vip_state *status_vip(const struct guard_status *status, const cha
     return NULL;
 }
 
+struct guard_steps *guard_status_steps(const struct guard_status *status, const char *id)
+{
+    for (size_t i = 0; i < status->steps_count; i++)
+        if (strcmp(status->steps[i].id, id) == 0)
+            return &status->steps[i];
+    return NULL;
+}
+
+static void status_set_steps(struct guard_status *status, const struct guard_steps *steps)
+{
+    struct guard_steps *known = guard_status_steps(status, steps->id);
+
+    if (known == NULL) {
+        status->steps = hf_realloc(status->steps, status->steps_count + 1, sizeof(*status->steps));
+        known = &status->steps[status->steps_count++];
+    }
+    *known = *steps;
+}
+
 static void status_set_vip(struct guard_status *status, const struct vip_state *vip)
 {
     struct vip_state *known = status_vip(status, vip->id);
     struct vip_state next = *vip;
 
     if (vip->gone) {
+        struct guard_steps *steps = guard_status_steps(status, vip->id);
+
+        if (steps != NULL)
+            *steps = status->steps[--status->steps_count];
         if (known != NULL)
             *known = status->vips[--status->vip_count];
         return;
@@ -546,6 +570,9 @@ static bool take_state(struct guard_client *client, const struct guard_frame *fr
     case GUARD_VIP_STATE:
         status_set_vip(status, &frame->vip_state);
         return true;
+    case GUARD_STEPS:
+        status_set_steps(status, &frame->steps);
+        return true;
     case GUARD_FITNESS:
         vip = status_vip(status, frame->fitness.id);
         if (vip != NULL)
@@ -682,7 +709,7 @@ static bool try_to_connect(struct guard_client *client)
                                                   (client->only_vips ? GUARD_HEARS_ONLY_VIPS : 0) |
                                                   GUARD_HEARS_FAILOVER | GUARD_HEARS_BOOT | GUARD_HEARS_PATHS |
                                                   GUARD_HEARS_LINK_FAULTS | GUARD_HEARS_ALONE |
-                                                  GUARD_HEARS_LEASE | GUARD_HEARS_DELAYS,
+                                                  GUARD_HEARS_LEASE | GUARD_HEARS_STEPS | GUARD_HEARS_DELAYS,
                                       .kind = client->observer ? GUARD_OBSERVER : GUARD_OWNER,
                                       .pid = (uint32_t)getpid()};
     int fd;

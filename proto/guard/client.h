@@ -28,6 +28,8 @@ struct guard_status {
     size_t address_count;
     struct vip_state *vips; /* what agents ordered */
     size_t vip_count;
+    struct guard_steps *steps; /* of the VIPs that have run a step */
+    size_t steps_count;
     struct guard_server servers[GUARD_SERVERS_MAX];
     size_t server_count;
     struct guard_path *paths; /* of servers that have several, as they were when the client attached */
@@ -44,6 +46,9 @@ struct guard_status {
     bool boot_known;  /* a guard of the first release does not say it */
     bool right_known; /* a guard of the first release says nothing of it */
 };
+
+/* NULL if the guard has reported no steps for this VIP. */
+struct guard_steps *guard_status_steps(const struct guard_status *status, const char *id);
 
 /* In each of these any function here except guard_client_free() may be called.  Each may be NULL. */
 struct guard_client_hooks {

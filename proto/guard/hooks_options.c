@@ -34,8 +34,7 @@ const char *hook_scope_name(enum hook_scope scope)
 
 /* --- one hook --- */
 
-/* The text after NAME=, or NULL if the word has another name. */
-static const char *value_of(const char *word, const char *name)
+const char *hook_word_value(const char *word, const char *name)
 {
     size_t length = strlen(name);
 
@@ -56,12 +55,18 @@ static const char *copy_value(const char *text, char value[HOOK_WORD_MAX + 1])
     return text + length + quoted;
 }
 
-static bool take_user(const char *value, struct hook *hook)
+bool hook_user_ok(const char *value)
 {
     const char *colon = strchr(value, ':');
 
+    return value[0] != '\0' && strlen(value) <= HOOK_WORD_MAX &&
+           (colon == NULL || (colon != value && colon[1] != '\0' && strchr(colon + 1, ':') == NULL));
+}
+
+static bool take_user(const char *value, struct hook *hook)
+{
     guard_copy(hook->user, sizeof(hook->user), value);
-    return colon == NULL || (colon != value && colon[1] != '\0' && strchr(colon + 1, ':') == NULL);
+    return hook_user_ok(value);
 }
 
 static bool take_name(const char *value, struct hook *hook)
@@ -108,7 +113,7 @@ static const struct hook_option {
 static const struct hook_option *option_at(const char *text)
 {
     for (size_t i = 0; i < HF_ARRAY_LENGTH(hook_options); i++)
-        if (value_of(text, hook_options[i].name) != NULL)
+        if (hook_word_value(text, hook_options[i].name) != NULL)
             return &hook_options[i];
     return NULL;
 }
@@ -120,7 +125,7 @@ struct hf_error *hook_parse(const char *parameter, const char *value, struct hoo
     *hook = (struct hook){.timeout_ms = HOOK_TIMEOUT_S * 1000, .command = value + strspn(value, BLANKS)};
     while ((option = option_at(hook->command)) != NULL) {
         char word[HOOK_WORD_MAX + 1];
-        const char *end = copy_value(value_of(hook->command, option->name), word);
+        const char *end = copy_value(hook_word_value(hook->command, option->name), word);
 
         if (end == NULL || !option->take(word, hook))
             return hf_error_new(HF_REFUSED, "%s: expected %s, found '%.*s'", parameter, option->expected,
@@ -151,14 +156,15 @@ static bool take_hook(char **kept, const char *parameter, const char *value)
 
 static bool tracks_something(const char *word)
 {
-    const char *script = value_of(word, "track_script"), *attribute = value_of(word, "track_attribute");
+    const char *script = hook_word_value(word, "track_script"),
+               *attribute = hook_word_value(word, "track_attribute");
 
     return (script != NULL && *script != '\0') || (attribute != NULL && *attribute != '\0');
 }
 
 bool hook_set_take(struct hook_set *set, const char *word)
 {
-    const char *value = value_of(word, "sync_group");
+    const char *value = hook_word_value(word, "sync_group");
 
     if (value != NULL && guard_name_ok(value)) {
         guard_copy(set->group, sizeof(set->group), value);
@@ -168,12 +174,12 @@ bool hook_set_take(struct hook_set *set, const char *word)
         set->tracks = true;
         return true;
     }
-    value = value_of(word, "priority");
+    value = hook_word_value(word, "priority");
     if (value != NULL)
         return read_priority(value, &set->priority);
     for (enum hook_scope scope = 0; scope < HOOK_SCOPES; scope++)
         for (enum hook_state state = 0; state < HOOK_STATES; state++) {
-            value = value_of(word, hook_parameter(scope, state));
+            value = hook_word_value(word, hook_parameter(scope, state));
             if (value != NULL)
                 return take_hook(&set->values[scope][state], hook_parameter(scope, state), value);
         }

@@ -4,7 +4,7 @@
 
 #include "proto/guard/vip.h"
 
-/* The directory has a file ID.hooks for each running VIP with hooks. */
+/* The directory has a file ID.hooks for each running VIP with hooks or steps. */
 #define HOOKS_DIRECTORY HF_RUNDIR "-hooks"
 #define HOOKS_SOCKET HOOKS_DIRECTORY "/hookd.sock"
 
@@ -38,6 +38,11 @@ const char *hook_parameter(enum hook_scope scope, enum hook_state state);
 const char *hook_state_name(enum hook_state state);
 /* "INSTANCE", "GROUP" */
 const char *hook_scope_name(enum hook_scope scope);
+
+/* The text after NAME=, or NULL if the word has another name. */
+const char *hook_word_value(const char *word, const char *name);
+/* Whether the value has the form USER or USER:GROUP. */
+bool hook_user_ok(const char *value);
 
 /* HF_REFUSED, with the parameter's name and what was expected. */
 struct hf_error *hook_parse(const char *parameter, const char *value, struct hook *hook) HF_MUST_CHECK;

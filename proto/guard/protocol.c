@@ -27,7 +27,8 @@ void guard_copy(char *to, size_t size, const char *text)
 
 bool guard_is_agents_order(enum guard_frame_type type)
 {
-    return (type >= GUARD_VIP_START && type <= GUARD_VIP_TRACK) || type == GUARD_SET_LEASE || type == GUARD_DRILL;
+    return (type >= GUARD_VIP_START && type <= GUARD_VIP_TRACK) || type == GUARD_SET_LEASE ||
+           type == GUARD_DRILL || type == GUARD_STEP_RESULT;
 }
 
 static const char *want_fault(const struct guard_want *want)
@@ -109,6 +110,9 @@ static const char *vip_frame_fault(const struct guard_frame *frame)
     case GUARD_VIP_DEMOTE:
     case GUARD_VIP_TRACK:
         return vip_order_fault(&frame->vip_order);
+    case GUARD_STEPS:
+    case GUARD_STEP_RESULT:
+        return step_frame_fault(frame);
     default:
         return state_fault(frame);
     }
@@ -286,6 +290,10 @@ static void put_vip_frame(struct hf_buf *buf, const struct guard_frame *frame)
     case GUARD_VIP_TRACK:
         hf_put_u32(buf, frame->serial);
         vip_order_put(buf, &frame->vip_order);
+        break;
+    case GUARD_STEPS:
+    case GUARD_STEP_RESULT:
+        step_frame_put(buf, frame);
         break;
     default:
         put_state(buf, frame);
@@ -520,6 +528,10 @@ static bool get_vip_frame(struct hf_reader *reader, struct guard_frame *frame)
     case GUARD_VIP_TRACK:
         frame->serial = hf_get_u32(reader);
         vip_order_get(reader, &frame->vip_order);
+        return true;
+    case GUARD_STEPS:
+    case GUARD_STEP_RESULT:
+        step_frame_get(reader, frame);
         return true;
     default:
         return get_state(reader, frame);

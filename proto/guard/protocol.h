@@ -22,6 +22,7 @@
 
 #include "proto/guard/address.h"
 #include "proto/guard/lease_frames.h"
+#include "proto/guard/step_frames.h"
 #include "proto/guard/vip.h"
 #include "daemon/lease/lease.h"
 #include "lib/buf.h"
@@ -81,6 +82,8 @@ enum guard_frame_type {
     GUARD_DRILL = 111,     /* drill: likewise */
     GUARD_LEASE = 112,     /* lease: only with GUARD_HEARS_LEASE */
     GUARD_DELAYS = 113,    /* delays: only to the owner, and only with GUARD_HEARS_DELAYS */
+    GUARD_STEPS = 120,       /* steps: after the VIP's VIP_STATE, and only with GUARD_HEARS_STEPS */
+    GUARD_STEP_RESULT = 121, /* step_result: from an agent, for a ticket of STEPS; it has no answer */
 };
 
 /* Frames that a client of an earlier version would take for a mistake: it says in its HELLO which it hears.
@@ -98,6 +101,7 @@ enum guard_hears {
     GUARD_HEARS_ALONE = 1 << 14,
     GUARD_HEARS_LEASE = 1 << 20,
     GUARD_HEARS_DELAYS = 1 << 21,
+    GUARD_HEARS_STEPS = 1 << 24,
     /* Of the news after SYNCED, only ADDRESS and VIP_STATE.  A guard before version 0.3.0 sends all. */
     GUARD_HEARS_ONLY_VIPS = 1 << 28,
 };
@@ -299,6 +303,8 @@ struct guard_frame {
         struct guard_drill drill;
         struct guard_lease lease;
         struct guard_delays delays;
+        struct guard_steps steps;
+        struct guard_step_result step_result;
         uint8_t boot[FRAME_BOOT_BYTES];
         struct vip_state vip_state;
         struct guard_answer answer;
@@ -319,7 +325,7 @@ void guard_encode_start(const struct vip_config *vip, struct vip_standing standi
  * anything that guard_encode() cannot have made. */
 struct hf_error *guard_decode(const void *bytes, size_t length, struct guard_frame *frame) HF_MUST_CHECK;
 
-/* VIP_START to VIP_TRACK, SET_LEASE and DRILL. */
+/* VIP_START to VIP_TRACK, SET_LEASE, DRILL and STEP_RESULT. */
 bool guard_is_agents_order(enum guard_frame_type type);
 
 /* Copies a name or sentence into a member of size bytes, cut if it is too long. */

@@ -41,6 +41,7 @@ void guard_status_clear(struct guard_status *status)
     free(status->locks);
     free(status->addresses);
     free(status->vips);
+    free(status->steps);
     free(status->paths);
     *status = (struct guard_status){0};
 }
@@ -51,6 +52,9 @@ static void status_copy(struct guard_status *copy, const struct guard_status *st
     copy->locks = hf_calloc(status->lock_count + 1, sizeof(*copy->locks));
     copy->addresses = hf_calloc(status->address_count + 1, sizeof(*copy->addresses));
     copy->vips = hf_calloc(status->vip_count + 1, sizeof(*copy->vips));
+    copy->steps = hf_calloc(status->steps_count + 1, sizeof(*copy->steps));
+    for (size_t i = 0; i < status->steps_count; i++)
+        copy->steps[i] = status->steps[i];
     copy->paths = hf_calloc(status->path_count + 1, sizeof(*copy->paths));
     for (size_t i = 0; i < status->path_count; i++)
         copy->paths[i] = status->paths[i];
@@ -303,7 +307,30 @@ static void write_addresses(struct hf_writer *writer, const struct vip_state *vi
     hf_write_end(writer);
 }
 
-static void write_vip(struct hf_writer *writer, const struct vip_state *vip, int64_t now)
+/* steps is NULL if the VIP has run none. */
+static void write_steps(struct hf_writer *writer, const struct guard_steps *steps, struct hf_buf *line)
+{
+    if (steps == NULL)
+        return;
+    hf_write_object(writer, "steps");
+    hf_write_string(writer, "phase", NULL, step_phase_name(steps->phase));
+    hf_buf_printf(line, "\nsteps %s: %s", steps->id, step_phase_name(steps->phase));
+    for (enum step_kind kind = 0; kind < STEP_KINDS; kind++) {
+        const char *outcome = step_outcome_name(steps->outcomes[kind]), *reason = steps->reasons[kind];
+
+        hf_write_object(writer, step_kind_name(kind));
+        hf_write_string(writer, "outcome", NULL, outcome);
+        hf_write_string(writer, "reason", NULL, reason);
+        hf_write_end(writer);
+        if (steps->outcomes[kind] != STEP_NO_RESULT)
+            hf_buf_printf(line, "; %s %s%s%s", step_kind_name(kind), outcome, *reason != '\0' ? ": " : "",
+                          reason);
+    }
+    hf_write_end(writer);
+}
+
+static void write_vip(struct hf_writer *writer, const struct vip_state *vip, const struct guard_steps *steps,
+                      int64_t now)
 {
     struct hf_buf line HF_CLEANUP(hf_buf_free) = {0};
     char master[46] = "";
@@ -337,9 +364,10 @@ static void write_vip(struct hf_writer *writer, const struct vip_state *vip, int
     hf_write_int(writer, "became_master", NULL, (int64_t)vip->became_master);
     hf_write_string(writer, "refusal", NULL, vip->refusal);
     hf_write_string(writer, "fault", NULL, vip->fault);
+    vip_line(&line, vip, master, now);
+    write_steps(writer, steps, &line);
     hf_write_end(writer);
 
-    vip_line(&line, vip, master, now);
     hf_write_line(writer, "%s", hf_buf_text(&line));
 }
 
@@ -367,7 +395,7 @@ static void write_status(struct hf_writer *writer, const struct guard_status *st
     hf_write_end(writer);
     hf_write_list(writer, "routers");
     for (size_t i = 0; i < status->vip_count; i++)
-        write_vip(writer, &status->vips[i], now);
+        write_vip(writer, &status->vips[i], guard_status_steps(status, status->vips[i].id), now);
     hf_write_end(writer);
 }
 

@@ -208,6 +208,8 @@ const char *vip_config_fault(const struct vip_config *vip)
         return "a VIP's priority must be 1 to 254, or 0 to disable automatic takeover";
     if ((vip->flags & ~VIP_FLAGS) != 0)
         return "a VIP has an unknown flag";
+    if (vip->steps.prepare_ms > VIP_STEP_MAX_MS || vip->steps.announce_ms > VIP_STEP_MAX_MS)
+        return "a step's timeout must be at most one hour";
     if ((fault = timing_fault(vip)) != NULL || (fault = addresses_fault(vip)) != NULL ||
         (fault = peers_fault(vip)) != NULL || (fault = tracks_fault(vip)) != NULL ||
         (fault = announce_fault(vip)) != NULL)
@@ -432,7 +434,27 @@ enum extension {
     EXTENSION_ADVERT_INTERFACE = 3,
     EXTENSION_ANNOUNCE = 4,
     EXTENSION_PROBE_PORT = 5,
+    EXTENSION_STEPS = 16,
 };
+
+static void put_steps_extension(struct hf_buf *buf, const struct vip_steps *steps)
+{
+    if (steps->prepare_ms == 0 && steps->announce_ms == 0)
+        return;
+    hf_put_u8(buf, EXTENSION_STEPS);
+    hf_put_u32(buf, steps->prepare_ms);
+    hf_put_u32(buf, steps->announce_ms);
+    hf_put_u16(buf, steps->prepare_hash);
+    hf_put_u8(buf, steps->releases);
+}
+
+static void get_steps_extension(struct hf_reader *reader, struct vip_steps *steps)
+{
+    steps->prepare_ms = hf_get_u32(reader);
+    steps->announce_ms = hf_get_u32(reader);
+    steps->prepare_hash = hf_get_u16(reader);
+    steps->releases = guard_get_bool(reader);
+}
 
 static void put_route_extension(struct hf_buf *buf, const struct vip_route *route, uint8_t place)
 {
@@ -501,6 +523,7 @@ static void put_extensions(struct hf_buf *buf, const struct vip_config *vip)
         hf_put_u8(buf, EXTENSION_PROBE_PORT);
         hf_put_u16(buf, vip->probe_port);
     }
+    put_steps_extension(buf, &vip->steps);
 }
 
 /* Accepts only what put_extensions() would write.  The buffer is too large ever to grow. */
@@ -517,6 +540,8 @@ static void get_extensions(struct hf_reader *reader, struct vip_config *vip)
             get_route_extension(reader, &vip->routes[get_count(reader, vip->route_count - 1U)]);
         else if (tag == EXTENSION_RULE && vip->rule_count > 0)
             get_rule_extension(reader, &vip->rules[get_count(reader, vip->rule_count - 1U)]);
+        else if (tag == EXTENSION_STEPS)
+            get_steps_extension(reader, &vip->steps);
         else if (tag == EXTENSION_ADVERT_INTERFACE)
             guard_get_text(reader, vip->advert_interface, sizeof(vip->advert_interface));
         else if (tag == EXTENSION_ANNOUNCE)

@@ -33,6 +33,7 @@ enum {
     VIP_ROUTES_MAX = 16,
     VIP_RULES_MAX = 16,
     VIP_PASSWORD_MAX = 8,
+    VIP_STEP_MAX_MS = 3600000,
 };
 
 struct vip_address {
@@ -114,6 +115,13 @@ enum vip_announce {
     VIP_ANNOUNCE_ANYCAST, /* the routing daemon of every healthy node exports a route */
 };
 
+/* What the guard knows about a VIP's steps.  Their commands go to holdfast-hookd only. */
+struct vip_steps {
+    uint32_t prepare_ms, announce_ms; /* the timeouts; 0: there is no such step */
+    uint16_t prepare_hash;            /* shows that the step was edited; too short to give away a secret */
+    bool releases;                    /* a failed prepare step gives up ownership */
+};
+
 /* An order: take part as a virtual router. */
 struct vip_config {
     char id[GUARD_NAME_MAX + 1];    /* the resource's, at most VIP_ID_MAX bytes */
@@ -147,6 +155,7 @@ struct vip_config {
     struct vip_route routes[VIP_ROUTES_MAX];
     uint8_t rule_count;
     struct vip_rule rules[VIP_RULES_MAX];
+    struct vip_steps steps;
     char advert_interface[GUARD_INTERFACE_MAX + 1]; /* "": adverts use `interface' */
     uint8_t announce;                               /* enum vip_announce */
     uint16_t probe_port;                            /* a TCP port that only the owner answers on; 0: none */

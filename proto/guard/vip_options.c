@@ -8,6 +8,7 @@
 
 #include "lib/duration.h"
 #include "proto/guard/hooks_options.h"
+#include "proto/guard/step_options.h"
 #include "proto/guard/track.h"
 #include "proto/guard/vip_parameters.h"
 #include "proto/guard/vip_routes.h"
@@ -432,6 +433,12 @@ static struct hf_error *take_value(struct parser *parser, const struct vip_param
         return vip_routes_parse(name, value, vip);
     case VIP_SYNTAX_RULES:
         return vip_rules_parse(name, value, vip);
+    case VIP_SYNTAX_PREPARE_STEP:
+        parser->has_hooks = true;
+        return step_configure(STEP_PREPARE, value, &vip->steps);
+    case VIP_SYNTAX_ANNOUNCE_STEP:
+        parser->has_hooks = true;
+        return step_configure(STEP_ANNOUNCE, value, &vip->steps);
     case VIP_SYNTAX_HOOK:
         parser->has_hooks = true;
         return hook_parse(name, value, &(struct hook){0});

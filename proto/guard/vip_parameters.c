@@ -342,6 +342,31 @@ const struct vip_parameter vip_parameters[] = {
             "N] [suppress_prefixlength N], and one of table N, blackhole, unreachable and prohibit.",
     },
     {
+        .name = "prepare_step",
+        .syntax = VIP_SYNTAX_PREPARE_STEP,
+        .example = "timeout=2 on-failure=release /usr/local/bin/load-state",
+        .wrong = "on-failure=stop true",
+        .summary = "Step that runs after the lock is won, before the addresses answer",
+        .description = "Step that a new owner runs before any address of its sync group answers: "
+                       "[timeout=SECONDS] [on-failure=continue|release] [user=USER[:GROUP]] COMMAND. In "
+                       "place of COMMAND, ocf:PROVIDER:TYPE NAME=VALUE... starts an agent and checks it "
+                       "with monitor. If the step fails or exceeds its timeout (5 s), the node serves "
+                       "anyway (continue, the default) or leaves the VIP to another node (release).",
+    },
+    {
+        .name = "announce_step",
+        .syntax = VIP_SYNTAX_ANNOUNCE_STEP,
+        .example = "interval=5 /usr/local/bin/route-address",
+        .wrong = "interval=0 true",
+        .summary = "Step that directs traffic to the owner, and is verified repeatedly",
+        .description =
+            "Step that the owner runs once its addresses answer: [timeout=SECONDS] "
+            "[interval=SECONDS] [user=USER[:GROUP]] COMMAND, or an agent as in prepare_step. It "
+            "runs with the action start, and then with monitor every interval (10 s). A failed "
+            "monitor is followed by another start. A command finds the action in "
+            "HOLDFAST_ACTION. The timeout is 30 s. A failure is a warning, and never moves the VIP.",
+    },
+    {
         .name = "notify_master",
         .syntax = VIP_SYNTAX_HOOK,
         .example = "timeout=30 systemctl start dnsmasq",

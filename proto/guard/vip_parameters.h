@@ -33,6 +33,8 @@ enum vip_syntax {
     VIP_SYNTAX_TRACKED_ATTRIBUTES,
     VIP_SYNTAX_ROUTES,
     VIP_SYNTAX_RULES,
+    VIP_SYNTAX_PREPARE_STEP,
+    VIP_SYNTAX_ANNOUNCE_STEP,
     VIP_SYNTAX_HOOK,       /* for holdfast-hookd, not for the guard */
     VIP_SYNTAX_AGENT_FLAG, /* a boolean for the agent, not for the guard */
 };

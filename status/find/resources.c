@@ -180,7 +180,9 @@ static const char *start_obstacle(const struct status_report *report, const stru
     if (awaits_joining_node(report))
         return "its start waits for a node that is joining";
     if (is_stalled_vip(report, service))
-        return "its new owner is still waiting for the lock";
+        return findings_find(&report->findings, FINDING_STEP_RUNNING, NULL, service->coming_to) != NULL
+                   ? "its new owner is still running a prepare step"
+                   : "its new owner is still waiting for the lock";
     if (may_lack_lock_majority(report))
         return "it is starting, but several lock servers are unreachable";
     return NULL;

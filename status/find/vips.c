@@ -47,6 +47,8 @@ static void find_on_node(const struct status_report *report, const struct status
             report, findings_add(findings, FINDING_VIP_FAULT, stuck ? SEVERITY_DOWN : SEVERITY_DEGRADED,
                                  vip->id, node->node, "%s: %s %s has a fault: %s", vip->name,
                                  node == vip->owner ? "its owner" : "backup node", node->node, node->fault));
+    if (node->unfit && findings_find(findings, FINDING_PREPARE_FAILED, vip->id, node->node) != NULL)
+        findings_find(findings, FINDING_VIP_FAULT, vip->id, node->node)->cause = FINDING_PREPARE_FAILED;
     if (node->contested)
         finding_set_remedy(findings_add(findings, FINDING_VIP_CONTESTED, SEVERITY_DEGRADED, vip->id,
                                         node->node, "%s is also advertised by a router outside the cluster",

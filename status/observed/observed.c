@@ -121,6 +121,7 @@ static void observed_judge(struct observed *observed)
     observed_find_backends(observed);
     observed_find_unmonitored(observed);
     observed_find_software(observed);
+    observed_find_steps(observed);
     observed_find_delays(observed);
     observed_clear(observed);
 }

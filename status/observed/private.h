@@ -59,6 +59,7 @@ void observed_find_managed_files(const struct observed *observed);
 void observed_find_network(const struct observed *observed);
 void observed_find_services(const struct observed *observed);
 void observed_find_software(const struct observed *observed);
+void observed_find_steps(const struct observed *observed);
 void observed_find_unmonitored(const struct observed *observed);
 void observed_find_watchdogs(const struct observed *observed);
 

@@ -126,7 +126,7 @@ static void find_hooks(const struct observed *observed, const struct machine *ma
     FACTS_EACH (fact, &machine->facts, FACT_HOOK)
         if (observed_matters(observed, machine, fact->field[0]))
             findings_add(observed->findings, FINDING_HOOK_CANNOT_RUN, SEVERITY_DEGRADED, fact->field[0],
-                         machine->name, "a hook of the VIP %s cannot run on %s: %s", fact->field[0],
+                         machine->name, "a hook or step of the VIP %s cannot run on %s: %s", fact->field[0],
                          machine->name, fact->field[1]);
 }
 

@@ -61,6 +61,8 @@ static const char *check_group(const struct finding *finding)
         [FINDING_CLOCK_SKEW] = "clock",
         [FINDING_CLOCK_UNSYNCHRONIZED] = "clock",
         [FINDING_HOOK_CANNOT_RUN] = "hooks",
+        [FINDING_PREPARE_FAILED] = "hooks",
+        [FINDING_ANNOUNCE_FAILED] = "hooks",
         [FINDING_COMMAND_FOLLOWS_VIP] = "hooks",
         [FINDING_MIXED_VERSIONS] = "version",
     };

@@ -202,6 +202,10 @@ situation "a node reports faults of its machine" \
     'degraded corosync-config-invalid host-unknown hook-cannot-run multicast-disabled observation-failed' \
     'fact n1 machine corosync.conf invalid && fact n2 machine unknown-host corosync.conf n1 && fact n1 proxies hook vip missing &&
      fact n1 links link 0 eth0 1500 no && fact n2 daemons unobserved files timeout'
+situation "the announce step of a new owner is running" 'healthy (step-running)' 'fact n1 guard step vip announce running'
+situation "the announce step fails" 'degraded announce-failed' 'fact n1 guard step vip announce lapsed "start timed out"'
+situation "a prepare step has failed" 'degraded prepare-failed' 'fact n1 guard step vip prepare failed "start timed out"'
+situation "a deleted VIP had a failed step" healthy 'fact n1 guard step gone prepare failed "start timed out"'
 unicast='holdfast --force resource param vip set unicast_peer "192.0.2.1 192.0.2.2" && fact n1 links link 0 eth0 1500 no'
 situation "multicast is disabled, and no VIP uses it" healthy "$unicast && settle"
 situation "multicast is disabled, and one of two VIPs uses it" 'degraded multicast-disabled' \

@@ -750,6 +750,222 @@ static void who_takes_over_does_not_ask(void **state)
     assert_false(POOR);
 }
 
+static void a_vip_joins_a_group_whose_lease_has_just_expired(void **state)
+{
+    start(vip("web", "vip/web"));
+    start(second_vip("db", "vip/db"));
+    promote("web");
+    rig_elapse(rig, SECOND);
+    rig->now += SECOND;
+    start(second_vip("db", "vip/web"));
+    assert_true(ANSWER.done);
+    assert_int_equal(rig->gates[0].until + rig->gates[1].until, 0);
+}
+
+/* --- steps --- */
+
+#define STEPS (rig->told[GUARD_STEPS].steps)
+#define OPENED "open web/1; add route; announce web/1 5; "
+
+static struct vip_config with_steps(struct vip_config config, bool releases)
+{
+    config.steps = (struct vip_steps){.prepare_ms = 2000, .announce_ms = 1000, .releases = releases};
+    config.route_count = 1;
+    config.routes[0].destination = (struct vip_address){address("10.9.0.0"), 16};
+    return config;
+}
+
+static void end_step(const char *id, uint64_t ticket, bool succeeded)
+{
+    struct guard_frame frame = {
+        .type = GUARD_STEP_RESULT,
+        .step_result = {.ticket = ticket, .succeeded = succeeded, .reason = "broken"}};
+
+    guard_copy(frame.step_result.id, sizeof(frame.step_result.id), id);
+    forget();
+    order(frame);
+}
+
+/* Returns the ticket of the prepare step. */
+static uint64_t begin_preparing(const char *lock, bool releases)
+{
+    start(with_steps(vip("web", lock), releases));
+    promote("web");
+    rig_elapse(rig, 500 * MS);
+    assert_int_equal(STEPS.phase, STEP_PHASE_PREPARING);
+    assert_int_equal(VIP.state, VRRP_BACKUP);
+    assert_int_equal(
+        rig->counts[GUARD_DO_OPEN] + rig->counts[GUARD_DO_ROUTE] + rig->counts[GUARD_DO_ANNOUNCE], 0);
+    return STEPS.ticket;
+}
+
+static void the_gate_waits_for_the_prepare_step(void **state)
+{
+    uint64_t ticket = begin_preparing("vip/web", false);
+
+    assert_true(VIP.has_right);
+    end_step("web", ticket, true);
+    did(OPENED "done; ");
+    assert_int_equal(VIP.state, VRRP_MASTER);
+    assert_int_equal(STEPS.phase, STEP_PHASE_SERVING);
+    assert_int_equal(STEPS.token, VIP.token);
+    assert_int_not_equal(STEPS.ticket, ticket);
+}
+
+static void a_vip_without_a_lock_advertises_while_it_prepares(void **state)
+{
+    uint64_t ticket = begin_preparing("", false);
+
+    forget();
+    rig_elapse(rig, 200 * MS);
+    did(ADVERT ADVERT);
+    end_step("web", ticket, true);
+    did(OPENED "done; ");
+}
+
+static void a_result_from_an_earlier_term_opens_nothing(void **state)
+{
+    uint64_t ticket = begin_preparing("vip/web", false);
+
+    rig->cut = true;
+    rig_elapse(rig, RIG_LEASE_MS * MS);
+    assert_int_equal(STEPS.ticket, 0);
+    end_step("web", ticket, true);
+    rig->cut = false;
+    for (int i = 0; i < 100 && STEPS.ticket == 0; i++)
+        rig_elapse(rig, 100 * MS);
+    assert_int_equal(STEPS.phase, STEP_PHASE_PREPARING);
+    end_step("web", ticket, true);
+    assert_int_equal(rig->counts[GUARD_DO_OPEN], 0);
+    end_step("web", STEPS.ticket, true);
+    assert_int_equal(VIP.state, VRRP_MASTER);
+}
+
+static void the_guard_applies_the_timeout_itself(void **state)
+{
+    begin_preparing("vip/web", false);
+    rig_elapse(rig, STEPS.deadline - rig->now);
+    assert_int_equal(rig->counts[GUARD_DO_OPEN], 0);
+    rig_elapse(rig, 250 * MS);
+    assert_int_equal(VIP.state, VRRP_MASTER);
+    assert_int_equal(STEPS.outcomes[STEP_PREPARE], STEP_FAILED);
+    assert_false(POOR);
+    rig_elapse(rig, 5 * SECOND);
+    assert_int_equal(STEPS.outcomes[STEP_ANNOUNCE], STEP_FAILED);
+    rig_elapse(rig, 600 * SECOND);
+    assert_int_equal(STEPS.outcomes[STEP_PREPARE], STEP_NO_RESULT);
+}
+
+static void a_failed_prepare_step_can_release_the_lock(void **state)
+{
+    end_step("web", begin_preparing("vip/web", true), false);
+    says(hf_buf_text(&rig->done), "release vip/web");
+    assert_int_equal(VIP.state, VRRP_FAULT);
+    assert_string_equal(VIP.fault, "the prepare step failed: broken");
+    /* No other node takes the lock, so this one tries again, as a last choice. */
+    rig_elapse(rig, 4 * SECOND);
+    assert_int_equal(STEPS.phase, STEP_PHASE_PREPARING);
+    assert_true(POOR);
+    assert_int_equal(rig->counts[GUARD_DO_OPEN], 0);
+    end_step("web", STEPS.ticket, true);
+    assert_int_equal(VIP.state, VRRP_MASTER);
+    assert_false(POOR);
+}
+
+static void editing_a_failed_prepare_step_ends_the_fault(void **state)
+{
+    struct vip_config config = with_steps(vip("web", "vip/web"), true);
+
+    end_step("web", begin_preparing("vip/web", true), false);
+    rig_rival(rig, "vip/web", true);
+    rig_elapse(rig, 5 * SECOND);
+    assert_true(POOR);
+    config.steps.prepare_hash++;
+    start(config);
+    assert_false(POOR);
+}
+
+static void a_group_waits_for_all_prepare_steps(void **state)
+{
+    uint64_t tickets[2];
+
+    start(with_steps(vip("web", "vip/web"), false));
+    start(with_steps(second_vip("db", "vip/web"), false));
+    promote("web");
+    rig_elapse(rig, 500 * MS);
+    /* The rig keeps only the last report.  The tickets of a group are consecutive. */
+    assert_string_equal(STEPS.id, "web");
+    tickets[0] = STEPS.ticket;
+    tickets[1] = STEPS.ticket - 1;
+    end_step("web", tickets[0], true);
+    assert_int_equal(STEPS.phase, STEP_PHASE_WAITING);
+    assert_int_equal(rig->counts[GUARD_DO_OPEN], 0);
+    end_step("db", tickets[1], true);
+    says(hf_buf_text(&rig->done), "open db/1; open web/1; ");
+}
+
+static void a_new_member_prepares_while_its_group_serves(void **state)
+{
+    start(vip("web", "vip/web"));
+    promote("web");
+    rig_elapse(rig, SECOND);
+    start(with_steps(second_vip("db", "vip/web"), false));
+    rig_elapse(rig, SECOND);
+    assert_true(rig->gates[0].until > rig->now);
+    assert_int_equal(rig->gates[1].until, 0);
+    end_step("db", STEPS.ticket, true);
+    did("open db/1; add route; announce db/1 5; ");
+}
+
+static void a_restarted_guard_prepares_only_if_its_gate_has_shut(void **state)
+{
+    end_step("web", begin_preparing("vip/web", false), true);
+    rig_start(rig);
+    rig_elapse(rig, SECOND);
+    assert_int_equal(STEPS.phase, STEP_PHASE_SERVING);
+    rig->now += SECOND;
+    rig_start(rig);
+    rig_elapse(rig, SECOND);
+    assert_int_equal(STEPS.phase, STEP_PHASE_PREPARING);
+    assert_true(rig->gates[0].until < rig->now);
+}
+
+static void orders_end_a_prepare_step(void **state)
+{
+    uint64_t ticket = begin_preparing("vip/web", false);
+
+    tell(GUARD_VIP_DEMOTE, "web", "node2");
+    assert_int_equal(STEPS.ticket, 0);
+    end_step("web", ticket, true);
+    did("");
+    promote("web");
+    rig_elapse(rig, SECOND);
+    assert_int_equal(STEPS.phase, STEP_PHASE_PREPARING);
+    start(vip("web", "vip/web")); /* without the step */
+    assert_int_equal(STEPS.ticket, 0);
+    assert_int_equal(VIP.state, VRRP_MASTER);
+}
+
+static void a_failed_announce_step_moves_nothing(void **state)
+{
+    uint64_t token;
+
+    end_step("web", begin_preparing("vip/web", true), true);
+    token = VIP.token;
+    rig_rival(rig, "vip/web", true);
+    end_step("web", STEPS.ticket, false);
+    assert_int_equal(STEPS.outcomes[STEP_ANNOUNCE], STEP_FAILED);
+    end_step("web", STEPS.ticket, true);
+    end_step("web", STEPS.ticket, false);
+    rig_elapse(rig, 600 * SECOND);
+    assert_int_equal(STEPS.outcomes[STEP_ANNOUNCE], STEP_LAPSED);
+    assert_int_equal(VIP.token, token);
+    assert_false(POOR);
+    tell(GUARD_VIP_DEMOTE, "web", "");
+    assert_int_equal(STEPS.ticket, 0);
+    assert_int_equal(STEPS.outcomes[STEP_ANNOUNCE], STEP_NO_RESULT);
+}
+
 /* --- holdfastd, the watchdog, the clock --- */
 
 static void the_right_to_decide_is_left_while_holdfastd_is_away(void **state)
@@ -1173,6 +1389,11 @@ static void do_anything(void)
     struct vip_config config = numbered_vip(number, 1 + draw(4));
 
     config.vrid = (uint8_t)(1 + number);
+    if (draw(3) == 0)
+        config.steps =
+            (struct vip_steps){.prepare_ms = draw(3) * 200, .announce_ms = 100, .releases = draw(4) == 0};
+    if (STEPS.ticket != 0 && draw(2) == 0)
+        end_step(STEPS.id, STEPS.ticket, draw(4) > 0);
     switch (draw(16)) {
     case 0:
         rig->failing = draw(2) ? draw(UINT16_MAX) & fallible : 0;
@@ -1277,6 +1498,18 @@ int main(void)
         STORY(the_virtual_mac_has_an_interface_of_its_own),
         STORY(what_another_machine_has_is_not_taken),
         STORY(who_takes_over_does_not_ask),
+        STORY(a_vip_joins_a_group_whose_lease_has_just_expired),
+        STORY(the_gate_waits_for_the_prepare_step),
+        STORY(a_vip_without_a_lock_advertises_while_it_prepares),
+        STORY(a_result_from_an_earlier_term_opens_nothing),
+        STORY(the_guard_applies_the_timeout_itself),
+        STORY(a_failed_prepare_step_can_release_the_lock),
+        STORY(editing_a_failed_prepare_step_ends_the_fault),
+        STORY(a_group_waits_for_all_prepare_steps),
+        STORY(a_new_member_prepares_while_its_group_serves),
+        STORY(a_restarted_guard_prepares_only_if_its_gate_has_shut),
+        STORY(orders_end_a_prepare_step),
+        STORY(a_failed_announce_step_moves_nothing),
         STORY(the_right_to_decide_is_left_while_holdfastd_is_away),
         STORY(a_service_gate_follows_its_lease),
         STORY(only_a_running_resource_keeps_its_lock_while_holdfastd_is_away),
