@@ -147,7 +147,8 @@ static void await(struct node *node, const struct pending *one)
     transition_adopt(controller->walk, one->same->id, node->now);
     hf_grow(&controller->adopted, &controller->adopted_capacity, controller->n_adopted + 1,
             sizeof(*controller->adopted));
-    controller->adopted[controller->n_adopted++] = (struct adopted){hf_strdup(one->key), one->same->id};
+    controller->adopted[controller->n_adopted++] =
+        (struct adopted){hf_strdup(one->key), hf_strdup(one->resource), one->same->id};
 }
 
 static void place(struct node *node, const struct pendings *all, const struct graph_action *action)
@@ -179,18 +180,31 @@ void pending_ops_take_over(struct node *node)
 
 void pending_ops_forget(struct controller *controller)
 {
-    for (size_t i = 0; i < controller->n_adopted; i++)
+    for (size_t i = 0; i < controller->n_adopted; i++) {
         free(controller->adopted[i].key);
+        free(controller->adopted[i].resource);
+    }
     controller->n_adopted = 0;
     controller->held = false;
 }
 
-bool pending_ops_action(const struct node *node, const char *key, int *action)
+/* Only the keys that a transition made are unique. */
+static bool is_adopted(const struct adopted *adopted, const char *key, const char *resource)
+{
+    struct node_key parts;
+
+    if (strcmp(adopted->key, key) != 0)
+        return false;
+    return resource != NULL ? strcmp(adopted->resource, resource) == 0
+                            : node_key_parse(key, &parts) && parts.transition > 0;
+}
+
+bool pending_ops_action(const struct node *node, const char *key, const char *resource, int *action)
 {
     const struct controller *controller = node->controller;
 
     for (size_t i = 0; controller->walk != NULL && i < controller->n_adopted; i++)
-        if (strcmp(controller->adopted[i].key, key) == 0 &&
+        if (is_adopted(&controller->adopted[i], key, resource) &&
             transition_state(controller->walk, controller->adopted[i].action) == TRANSITION_EXECUTING) {
             *action = controller->adopted[i].action;
             return true;
@@ -227,10 +241,10 @@ bool pending_ops_is_known(const struct node *node)
     return known;
 }
 
-static bool is_pending(const struct pendings *all, const char *key)
+static bool is_pending(const struct pendings *all, const struct adopted *adopted)
 {
     for (size_t i = 0; i < all->count; i++)
-        if (strcmp(all->list[i].key, key) == 0)
+        if (is_adopted(adopted, all->list[i].key, all->list[i].resource))
             return true;
     return false;
 }
@@ -245,9 +259,9 @@ void pending_ops_check(struct node *node)
         return;
     all = find_pending(node);
     for (size_t i = 0; controller->walk != NULL && i < controller->n_adopted; i++) {
-        const char *key = controller->adopted[i].key;
+        const struct adopted *adopted = &controller->adopted[i];
 
-        if (is_pending(&all, key) || !pending_ops_action(node, key, &action))
+        if (is_pending(&all, adopted) || !pending_ops_action(node, adopted->key, adopted->resource, &action))
             continue;
         controller_walk(node, &(struct transition_event){.type = TRANSITION_RESULT,
                                                          .now = node->now,

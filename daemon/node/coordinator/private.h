@@ -90,7 +90,8 @@ struct awaited {
 
 /* An operation of an earlier transition that is an action of the present one, too. */
 struct adopted {
-    char *key; /* of the earlier one */
+    char *key;      /* of the earlier one */
+    char *resource; /* operations that a node began by itself share one key */
     int action;
 };
 
@@ -287,8 +288,9 @@ bool peers_has(const struct node *node, uint32_t id);
 /* Matches the running operations of earlier transitions with the new one.  Call before its first step. */
 void pending_ops_take_over(struct node *node);
 void pending_ops_forget(struct controller *controller);
-/* Whether the operation with this key is an action of the present transition that is under way. */
-bool pending_ops_action(const struct node *node, const char *key, int *action);
+/* Whether the operation with this key is an action of the present transition that is under way.  The resource
+ * is NULL if it is not known. */
+bool pending_ops_action(const struct node *node, const char *key, const char *resource, int *action);
 /* Whether the CIB lists all running actions as pending, so that the next plan need not wait for them. */
 bool pending_ops_is_known(const struct node *node);
 /* After a node republished its history, fails the adopted operations that are no longer pending there. */

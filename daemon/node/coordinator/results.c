@@ -65,11 +65,11 @@ static void count_failure(struct node *node, const char *node_id, const char *re
 
 /* Whether the operation with this key is a step of the present transition that is awaited; key->action is its
  * number there. */
-static bool is_mine(const struct node *node, const char *text, struct node_key *key)
+static bool is_mine(const struct node *node, const char *text, const char *resource, struct node_key *key)
 {
     const struct controller *controller = node->controller;
 
-    if (pending_ops_action(node, text, &key->action))
+    if (pending_ops_action(node, text, resource, &key->action))
         return true;
     return controller->walk != NULL && strcmp(key->uuid, node->config.uuid) == 0 &&
            key->transition == sched_graph(controller->plan)->id &&
@@ -100,7 +100,7 @@ static void operation_seen(struct node *node, const char *node_id, const char *r
     if ((status > 0 || !operation_accepts(&(struct operation){.target_rc = key.target_rc}, (int)rc)) &&
         !is_untried(op, status))
         count_failure(node, node_id, resource, op);
-    if (!is_mine(node, hf_xml_get(op, "transition-key"), &key)) {
+    if (!is_mine(node, hf_xml_get(op, "transition-key"), resource, &key)) {
         controller_want(node, "an operation outside the current transition finished");
         return;
     }
@@ -176,7 +176,8 @@ void controller_done(struct node *node, const struct node_message *message)
 {
     struct node_key key;
 
-    if (node->controller == NULL || !node_key_parse(message->key, &key) || !is_mine(node, message->key, &key))
+    if (node->controller == NULL || !node_key_parse(message->key, &key) ||
+        !is_mine(node, message->key, NULL, &key))
         return;
 
     struct transition_event event = {.type = TRANSITION_RESULT,
