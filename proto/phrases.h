@@ -14,6 +14,11 @@
 #define WORDS_NO_SOURCE " has no IPv"
 #define WORDS_ADDRESS_IN_USE " is in use by another machine"
 #define WORDS_NEEDS_LOCK_SERVERS " needs lock servers, and this node has none"
+#define WORDS_BGP_NO_DAEMON "neither BIRD nor FRR's bgpd is running"
+#define WORDS_BGP_NO_ANSWER "the routing daemon does not answer"
+#define WORDS_BGP_NO_SESSION "no BGP session is established"
+#define WORDS_BGP_NOT_EXPORTED "the routing daemon does not export the route"
+#define WORDS_BGP_WRONG_MED "the routing daemon does not send the route's metric as the MED"
 #define WORDS_FENCE_TIMEOUT "timed out on "
 #define WORDS_WATCHDOG_ONLY "can be fenced only by its watchdog: "
 #define WORDS_UNFENCEABLE "cannot be fenced: "
@@ -37,6 +42,10 @@ enum phrase_code {
     PHRASE_NO_SOURCE, /* the interface has no address to send adverts from */
     PHRASE_ADDRESS_IN_USE,
     PHRASE_NEEDS_LOCK_SERVERS,
+    PHRASE_BGP_NO_DAEMON, /* or it does not answer */
+    PHRASE_BGP_NO_SESSION,
+    PHRASE_BGP_NOT_EXPORTED,
+    PHRASE_BGP_WRONG_MED,
     PHRASE_FENCE_TIMEOUT,
     PHRASE_SERVER_SILENT,
     PHRASE_NO_RUNNER,

@@ -78,6 +78,9 @@
     X(PREPARE_FAILED, "prepare-failed")                                                                      \
     X(ANNOUNCE_FAILED, "announce-failed")                                                                    \
     X(STEP_RUNNING, "step-running")                                                                          \
+    X(BGP_NO_SESSION, "bgp-no-session")                                                                      \
+    X(BGP_NOT_EXPORTED, "bgp-not-exported")                                                                  \
+    X(BGP_WRONG_MED, "bgp-wrong-med")                                                                        \
     X(VIP_FAULT, "vip-fault")                                                                                \
     X(VIP_CONTESTED, "vip-contested")                                                                        \
     X(VIP_NOT_SERVED, "vip-not-served")                                                                      \

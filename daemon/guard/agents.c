@@ -102,6 +102,20 @@ static void agents_track(struct guard *guard, struct vip *vip, const struct vip_
     answers_refuse(request, "VIP %s does not track script %s", vip->config.id, order->track);
 }
 
+static void agents_bgp(struct guard *guard, struct vip *vip, const struct vip_order *order,
+                       struct request *request)
+{
+    enum bgp_condition before = vip->health.bgp;
+
+    if (!bgp_take_condition(guard, vip, order->amount)) {
+        answers_refuse(request, "unknown BGP condition %d", order->amount);
+        return;
+    }
+    if (vip->health.bgp != before)
+        health_check(guard, vip);
+    answers_accept(request);
+}
+
 void agents_order(struct guard *guard, const struct guard_event *event)
 {
     const struct guard_frame *frame = event->frame;
@@ -122,6 +136,8 @@ void agents_order(struct guard *guard, const struct guard_event *event)
         agents_promote(guard, vip, event, request);
     else if (frame->type == GUARD_VIP_DEMOTE)
         agents_demote(guard, vip->group, &frame->vip_order);
+    else if (strcmp(frame->vip_order.track, BGP_TRACK) == 0)
+        agents_bgp(guard, vip, &frame->vip_order, request);
     else
         agents_track(guard, vip, &frame->vip_order, request);
 }

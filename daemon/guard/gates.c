@@ -49,6 +49,7 @@ static void gates_enter(struct guard *guard, struct address *address)
         return;
     }
     update->gate.address = address->state.address;
+    update->gate.metric = bgp_route_metric(guard, address->vip);
 }
 
 /* False if the event means nothing in this state. */

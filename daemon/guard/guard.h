@@ -168,6 +168,7 @@ struct guard_update {
             char adverts[GUARD_INTERFACE_MAX + 1]; /* the interface for adverts */
             bool inherited;                        /* an earlier guard may have added the address */
             bool everywhere;                       /* no layer 2: gate all interfaces, and never announce */
+            bool exported;                         /* its VIP uses BGP */
             uint16_t probe_port;                   /* to be open only while this address's gate is; or 0 */
         } protect;
         struct {
@@ -175,6 +176,7 @@ struct guard_update {
             int64_t until;   /* OPEN */
             uint64_t ticket; /* SHUT: matches the result to the request */
             unsigned times;  /* ANNOUNCE */
+            uint32_t metric; /* OPEN: of the address's route (proto/guard/bgp.h) */
         } gate;
         struct {
             char lock[GUARD_NAME_MAX + 1];

@@ -298,6 +298,9 @@ void health_judge(struct guard *guard, struct vip *vip)
     } else if (gates_vip_is_refused(guard, vip)) {
         snprintf(fault, sizeof(fault), "the kernel refuses to open the gate");
         health->fit = false;
+    } else if (bgp_fault(vip) != NULL) {
+        snprintf(fault, sizeof(fault), "%s", bgp_fault(vip));
+        health->fit = false;
     } else if (!health->carrier) {
         snprintf(fault, sizeof(fault), "%s has no carrier",
                  health->adverts_fail ? vip_advert_interface(&vip->config) : vip->config.interface);

@@ -130,6 +130,7 @@ static void lifecycle_remember(struct vip *draft, const struct vip *old)
     steps_inherit(draft, old);
     draft->master_heard_at = old->master_heard_at;
     draft->vrid_attempts = old->vrid_attempts;
+    draft->health.bgp = old->health.bgp;
     draft->warned_at = old->warned_at;
     COPY_TEXT(draft->warning, old->warning);
     for (unsigned i = 0; i < draft->config.track_count; i++)
@@ -270,6 +271,7 @@ static void lifecycle_protect(struct guard *guard, struct vip *vip, unsigned pla
     COPY_TEXT(update->protect.adverts, vip_advert_interface(&vip->config));
     update->protect.inherited = inherited != NULL;
     update->protect.everywhere = everywhere;
+    update->protect.exported = vip_uses_bgp(&vip->config);
     update->protect.probe_port = probe_port;
     if (vip->group->open_until > guard->now)
         gates_open_address(guard, address, vip->group->open_until);

@@ -119,6 +119,10 @@ static void locks_follow(struct guard *guard, const struct lease_update *decisio
         break;
     case LEASE_OPEN_GATE:
         lock = sorted_find(&guard->locks, decision->lock);
+        if (!lock->owned) { /* LEASE_OWNED follows, but the metric of a route needs these now. */
+            lock->token = decision->token;
+            lock->acquired_at = guard->now;
+        }
         locks_set_service_gate(guard, lock, decision->deadline, decision->token);
         locks_extended(guard, lock, decision->deadline);
         break;

@@ -16,6 +16,7 @@
 #include "daemon/guard/containers.h"
 #include "daemon/guard/guard.h"
 #include "lib/heap.h"
+#include "proto/guard/bgp.h"
 
 #define US INT64_C(1000) /* the time unit of daemon/vrrp/ */
 #define MS INT64_C(1000000)
@@ -64,6 +65,7 @@ struct health {
     bool sound;                           /* it has a carrier, and no unweighted tracked item is down */
     uint8_t faults;                       /* the number of failed requirements */
     uint8_t priority;                     /* including the weights of tracked items */
+    enum bgp_condition bgp;               /* as last reported by the BGP watcher */
     char fault[TEXT_SIZE];
 };
 
@@ -162,7 +164,7 @@ struct lock {
     bool lost;        /* the group has not yet handled the loss */
     bool taken;       /* by another node */
     bool changed;     /* since clients were told */
-    int64_t taken_at;
+    int64_t taken_at, acquired_at;
     struct lock *next_changed;
     enum lease_loss loss;
     uint64_t token;
@@ -313,6 +315,17 @@ void holds_begin(struct guard *guard, struct group *group);
 void holds_join(struct guard *guard, struct vip *vip, bool prepared);
 /* The group's ownership has ended. */
 void holds_cancel(struct group *group);
+
+/* --- bgp.c: VIPs that a routing daemon exports --- */
+
+/* The metric for the VIP's addresses while their gates are open. */
+uint32_t bgp_route_metric(const struct guard *guard, const struct vip *vip);
+/* Why this node is not eligible, or NULL. */
+const char *bgp_fault(const struct vip *vip);
+/* What is wrong with the owner's export, or "". */
+const char *bgp_warning(const struct vip *vip);
+/* Returns false if the condition is unknown. */
+bool bgp_take_condition(struct guard *guard, struct vip *vip, int32_t condition);
 
 /* --- gates.c: the gates of addresses --- */
 

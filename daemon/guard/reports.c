@@ -80,6 +80,8 @@ static void news_refresh_vip(const struct guard *guard, struct vip *vip)
     state->poor = !vip->health.sound || fault[0] != '\0';
     state->faults = vip->health.faults > 0 ? vip->health.faults : state->poor;
     COPY_TEXT(state->fault, fault[0] != '\0' ? fault : vip->warning);
+    if (state->fault[0] == '\0')
+        COPY_TEXT(state->fault, bgp_warning(vip));
     news_count_adverts(vip);
 }
 

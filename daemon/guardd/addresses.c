@@ -46,6 +46,9 @@ struct entry {
     bool doubted;            /* still to be verified */
     bool renewed;            /* its gate was written since the last check */
     unsigned owed;           /* pending announcements */
+    uint32_t metric;         /* that its route should have (proto/guard/bgp.h) */
+    uint32_t exported;       /* the metric that its route may have in the kernel */
+    uint64_t routing_seen;   /* the count of routing changes when the route was last added */
     int64_t put_back_at;
     size_t announcements_left;
     char fault[GUARD_TEXT_MAX + 1];
@@ -242,6 +245,37 @@ static struct hf_error *entry_arm(struct gate *gate, const struct entry *entry)
     return gate_arm(gate, &entry->state.address, entry_flags(entry));
 }
 
+static bool entry_unexport(struct addresses *addresses, struct entry *entry)
+{
+    struct hf_error *error = entry->exported == BGP_METRIC_NONE
+                                 ? NULL
+                                 : network_unexport(addresses->network, &entry->state.address);
+
+    if (error != NULL)
+        return entry_note(entry, error);
+    entry->exported = BGP_METRIC_NONE;
+    return true;
+}
+
+/* Gives the address the route that its metric calls for. */
+static void entry_export(struct addresses *addresses, struct entry *entry)
+{
+    if (entry->metric != entry->exported && !entry_unexport(addresses, entry))
+        return;
+    entry->exported = entry->metric;
+    entry->routing_seen = network_changes(addresses->network).routing;
+    if (entry->metric != BGP_METRIC_NONE && entry->metric <= BGP_METRIC_WORST)
+        entry_note(entry, network_export(addresses->network, &entry->state.address, entry->metric));
+}
+
+/* Whether the route has to change, or another program may have removed it. */
+static bool entry_export_is_stale(const struct addresses *addresses, const struct entry *entry)
+{
+    return entry->metric != entry->exported ||
+           (entry->metric != BGP_METRIC_NONE &&
+            entry->routing_seen != network_changes(addresses->network).routing);
+}
+
 /* VRRP announces a new address, but a restored one must be announced here. */
 static void entry_assign(struct addresses *addresses, struct entry *entry, int64_t now)
 {
@@ -252,9 +286,11 @@ static void entry_assign(struct addresses *addresses, struct entry *entry, int64
     if (ifindex == 0)
         return;
     entry->assigned = true;
-    if (!entry_note(entry,
-                    network_assign(addresses->network, ifindex, &state->address, state->prefix, &added)) ||
-        !before || !added)
+    if (!entry_note(entry, network_assign(addresses->network, ifindex, &state->address, state->prefix,
+                                          entry->metric, &added)))
+        return;
+    entry_export(addresses, entry);
+    if (!before || !added)
         return;
     hf_warn("VIP %s: another program removed the address from %s; restoring it", state->id, state->interface);
     entry->announcements_left = HF_ARRAY_LENGTH(announce_after);
@@ -268,6 +304,7 @@ static bool entry_unassign(struct addresses *addresses, struct entry *entry)
     int ifindex = entry->interface->found.ifindex;
 
     entry->announcements_left = 0;
+    entry_unexport(addresses, entry);
     if (entry->assigned && ifindex != 0 &&
         !entry_note(entry, network_unassign(addresses->network, ifindex, &state->address, state->prefix)))
         return false;
@@ -305,16 +342,17 @@ static int64_t entry_announce_at(const struct entry *entry)
 }
 
 /* Whether the address was added and its interface has not changed since. */
-static bool entry_is_settled(const struct entry *entry)
+static bool entry_is_settled(const struct addresses *addresses, const struct entry *entry)
 {
-    return entry->assigned && entry->fault[0] == '\0' && entry->version == entry->interface->version;
+    return entry->assigned && entry->fault[0] == '\0' && entry->version == entry->interface->version &&
+           !entry_export_is_stale(addresses, entry);
 }
 
 static void entry_check_address(struct addresses *addresses, struct entry *entry, int64_t now)
 {
     if (now >= entry->state.until)
         entry_unassign(addresses, entry);
-    else if (!entry_is_settled(entry))
+    else if (!entry_is_settled(addresses, entry))
         entry_assign(addresses, entry, now);
     entry->version = entry->interface->version;
 }
@@ -415,7 +453,7 @@ static void slice_review(struct addresses *addresses, int64_t now)
     for (size_t i = 0; i < addresses->entries.count; i++) {
         struct entry *entry = addresses->entries.items[i];
 
-        if (now >= entry->state.until ? !entry->assigned : entry_is_settled(entry))
+        if (now >= entry->state.until ? !entry->assigned : entry_is_settled(addresses, entry))
             continue;
         entry->doubted = true;
         entry->version = entry->interface->version;
@@ -513,6 +551,13 @@ void addresses_protect(struct addresses *addresses, const struct guard_address *
     entry_report(addresses, entry);
 }
 
+void addresses_inherit_route(struct addresses *addresses, const struct gate_address *key)
+{
+    struct entry *entry = sorted_find(&addresses->entries, key);
+
+    entry->metric = entry->exported = BGP_METRIC_INHERITED;
+}
+
 void addresses_unprotect(struct addresses *addresses, const struct gate_address *key)
 {
     struct entry *entry = sorted_find(&addresses->entries, key);
@@ -531,7 +576,7 @@ void addresses_unprotect(struct addresses *addresses, const struct gate_address 
 }
 
 struct hf_error *addresses_open(struct addresses *addresses, const struct gate_address *key, int64_t until,
-                                int64_t now)
+                                uint32_t metric, int64_t now)
 {
     struct entry *entry = sorted_find(&addresses->entries, key);
     bool renewal = now < entry->state.until && entry->state.until < until && entry->fault[0] == '\0';
@@ -542,7 +587,9 @@ struct hf_error *addresses_open(struct addresses *addresses, const struct gate_a
     entry->renewed = renewal && error == NULL;
     if (open)
         entry->state.until = until;
-    if (open && (!entry->assigned || entry->fault[0] != '\0') && !slice_takes(addresses, entry))
+    entry->metric = metric;
+    if (open && (!entry->assigned || entry->fault[0] != '\0' || metric != entry->exported) &&
+        !slice_takes(addresses, entry))
         entry_assign(addresses, entry, now);
     entry_report(addresses, entry);
     return open ? NULL : entry_error(entry);

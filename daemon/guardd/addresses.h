@@ -30,9 +30,12 @@ void addresses_protect(struct addresses *addresses, const struct guard_address *
 
 /* The following functions require a protected address. */
 void addresses_unprotect(struct addresses *addresses, const struct gate_address *key);
-/* An error if the gate did not open. */
+/* Takes over the route that an earlier guard may have exported. */
+void addresses_inherit_route(struct addresses *addresses, const struct gate_address *key);
+/* An error if the gate did not open.  The address has a route with this metric for as long as it is assigned
+ * (proto/guard/bgp.h). */
 struct hf_error *addresses_open(struct addresses *addresses, const struct gate_address *key, int64_t until,
-                                int64_t now) HF_MUST_CHECK;
+                                uint32_t metric, int64_t now) HF_MUST_CHECK;
 /* Returns an error unless the address is certain not to answer any more. */
 struct hf_error *addresses_shut(struct addresses *addresses, const struct gate_address *key) HF_MUST_CHECK;
 void addresses_announce(struct addresses *addresses, const struct gate_address *key, unsigned times,

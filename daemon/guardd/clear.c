@@ -33,6 +33,8 @@ static struct hf_error *clear_vip(struct network *network, const struct vip_conf
             error = network_macvlan_remove(network, name);
         }
     }
+    for (unsigned i = 0; i < vip->address_count && error == NULL && vip_uses_bgp(vip); i++)
+        error = network_unexport(network, &vip_address_at(vip, i)->address);
     for (unsigned i = 0; i < vip->address_count && error == NULL; i++)
         error = clear_address(network, vip->interface, &vip_address_at(vip, i)->address,
                               vip_address_at(vip, i)->prefix);

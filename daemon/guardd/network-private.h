@@ -32,7 +32,8 @@ struct held_address {
     struct gate_address address;
     uint8_t prefix; /* at most 32 for IPv4 */
     uint32_t flags; /* IFA_F_... */
-    bool ours;      /* a VIP that the guard put there */
+    uint32_t metric;
+    bool ours; /* a VIP that the guard put there */
 };
 
 struct network {

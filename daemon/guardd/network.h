@@ -7,6 +7,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "proto/guard/bgp.h"
 #include "proto/guard/gate_map.h"
 #include "proto/guard/vip.h"
 #include "lib/error.h"
@@ -52,9 +53,9 @@ size_t network_addresses(struct network *network, const char *name, int ifindex,
 /* Sets promote_secondaries, so that removing an IPv4 address does not remove the others in its subnet. */
 void network_keep_neighbours(struct network *network, int ifindex);
 /* Adds an address after the machine's own, or keeps an existing one.  Duplicate address detection is skipped,
- * because the lock has already decided ownership. */
+ * because the lock has already decided ownership.  metric is that of proto/guard/bgp.h. */
 struct hf_error *network_assign(struct network *network, int ifindex, const struct gate_address *address,
-                                uint8_t prefix, bool *added) HF_MUST_CHECK;
+                                uint8_t prefix, uint32_t metric, bool *added) HF_MUST_CHECK;
 /* Removes the address.  A missing address is not an error. */
 struct hf_error *network_unassign(struct network *network, int ifindex, const struct gate_address *address,
                                   uint8_t prefix) HF_MUST_CHECK;
@@ -84,6 +85,11 @@ int network_route_add(struct network *network, const struct vip_route *route,
 int network_route_delete(struct network *network, const struct vip_route *route,
                          struct network_placement place);
 uint32_t network_route_table(const struct vip_route *route);
+/* Add or remove the route in BGP_TABLE that the routing daemon exports.  Adding keeps any route with another
+ * metric. */
+struct hf_error *network_export(struct network *network, const struct gate_address *address,
+                                uint32_t metric) HF_MUST_CHECK;
+struct hf_error *network_unexport(struct network *network, const struct gate_address *address) HF_MUST_CHECK;
 /* Fills in the priority if the rule has none. */
 int network_rule_add(struct network *network, struct vip_rule *rule);
 int network_rule_delete(struct network *network, const struct vip_rule *rule);

@@ -14,7 +14,10 @@
  * The guard marks its addresses, so that it and its successor can tell them from the machine's own.  The mark
  * is IFA_PROTO.  Kernels before 5.18 ignore that attribute, so an IPv4 address also gets the metric
  * ROUTE_METRIC until the kernel has been seen to report IFA_PROTO.  The metric has no other effect, because
- * the address has no prefix route. */
+ * the address has no prefix route.
+ *
+ * An address that is exported by BGP has the metric of its route instead, because FRR exports the address and
+ * not the route.  FRR does not notice if that metric changes, so the address is then added again. */
 #include <errno.h>
 #include <linux/if_link.h>
 #include <net/if.h>
@@ -53,7 +56,6 @@ static void take_address(struct network *network, const struct nlmsghdr *message
         .ifindex = (int)fixed->ifa_index, .prefix = fixed->ifa_prefixlen, .flags = fixed->ifa_flags};
     int length = (int)IFA_PAYLOAD(message);
     const struct rtattr *local = NULL;
-    uint32_t metric = 0;
 
     for (const struct rtattr *at = IFA_RTA(fixed); RTA_OK(at, length); at = RTA_NEXT(at, length)) {
         if (at->rta_type == IFA_LOCAL || (at->rta_type == IFA_ADDRESS && local == NULL)) {
@@ -61,13 +63,13 @@ static void take_address(struct network *network, const struct nlmsghdr *message
         } else if (at->rta_type == IFA_FLAGS) {
             memcpy(&held.flags, RTA_DATA(at), sizeof(held.flags));
         } else if (at->rta_type == IFA_RT_PRIORITY) {
-            memcpy(&metric, RTA_DATA(at), sizeof(metric));
+            memcpy(&held.metric, RTA_DATA(at), sizeof(held.metric));
         } else if (at->rta_type == ADDRESS_PROTOCOL) {
             held.ours = *(const uint8_t *)RTA_DATA(at) == PROTOCOL_GUARD;
             network->has_address_protocol = true;
         }
     }
-    if (metric == ROUTE_METRIC && (held.flags & IFA_F_NOPREFIXROUTE))
+    if (held.metric == ROUTE_METRIC && (held.flags & IFA_F_NOPREFIXROUTE))
         held.ours = true;
     if (!network->has_address_protocol && (held.flags & IFA_F_NODAD) && (held.flags & IFA_F_DEPRECATED))
         held.ours = true;
@@ -115,10 +117,11 @@ static bool is_own(const struct held_address *held, int ifindex)
 /* --- requests --- */
 
 static int change_address(struct network *network, uint16_t type, int flags, int ifindex,
-                          const struct gate_address *address, uint8_t prefix)
+                          const struct gate_address *address, uint8_t prefix, uint32_t metric)
 {
     bool ipv4 = guard_address_is_ipv4(address);
-    const uint32_t address_flags = ipv4 ? IFA_F_NOPREFIXROUTE : IFA_F_NODAD;
+    /* Newer versions of FRR derive no route from an address with IFA_F_NOPREFIXROUTE. */
+    const uint32_t address_flags = !ipv4 ? IFA_F_NODAD : metric == BGP_METRIC_NONE ? IFA_F_NOPREFIXROUTE : 0;
     const struct ifa_cacheinfo never_preferred = {.ifa_valid = UINT32_MAX};
     const uint8_t protocol = PROTOCOL_GUARD;
     const struct ifaddrmsg fixed = {.ifa_family = ipv4 ? AF_INET : AF_INET6,
@@ -132,7 +135,9 @@ static int change_address(struct network *network, uint16_t type, int flags, int
     if (type == RTM_NEWADDR) {
         network_put(&request, IFA_FLAGS, &address_flags, sizeof(address_flags));
         network_put(&request, ADDRESS_PROTOCOL, &protocol, sizeof(protocol));
-        if (ipv4 && !network->has_address_protocol)
+        if (metric != BGP_METRIC_NONE)
+            network_put_number(&request, IFA_RT_PRIORITY, metric);
+        else if (ipv4 && !network->has_address_protocol)
             network_put_number(&request, IFA_RT_PRIORITY, ROUTE_METRIC);
         if (!ipv4)
             network_put(&request, IFA_CACHEINFO, &never_preferred, sizeof(never_preferred));
@@ -142,19 +147,21 @@ static int change_address(struct network *network, uint16_t type, int flags, int
 
 /* This and remove_address() update the cache themselves, because it is reloaded only after the next event. */
 static int add_address(struct network *network, int ifindex, const struct gate_address *address,
-                       uint8_t prefix)
+                       uint8_t prefix, uint32_t metric)
 {
     int result;
 
     /* A kernel that has IFA_PROTO shows it on ::1. */
     if (!network->asked_addresses)
         ask_held(network);
-    result = change_address(network, RTM_NEWADDR, NLM_F_CREATE | NLM_F_EXCL, ifindex, address, prefix);
+    result =
+        change_address(network, RTM_NEWADDR, NLM_F_CREATE | NLM_F_EXCL, ifindex, address, prefix, metric);
     if (result == 0 && network->held != NULL)
         add_held(network, &(struct held_address){.ifindex = ifindex,
                                                  .address = *address,
                                                  .prefix = prefix,
                                                  .flags = IFA_F_NOPREFIXROUTE | IFA_F_DEPRECATED,
+                                                 .metric = metric,
                                                  .ours = true});
     return result;
 }
@@ -162,7 +169,7 @@ static int add_address(struct network *network, int ifindex, const struct gate_a
 static int remove_address(struct network *network, int ifindex, const struct gate_address *address,
                           uint8_t prefix)
 {
-    int result = change_address(network, RTM_DELADDR, 0, ifindex, address, prefix);
+    int result = change_address(network, RTM_DELADDR, 0, ifindex, address, prefix, BGP_METRIC_NONE);
     struct held_address *held = find_held(network, ifindex, address, prefix);
 
     if (result == 0)
@@ -276,7 +283,7 @@ static bool may_be_source(const struct network *network, const struct held_addre
 /* Corrects an existing address.  Another program may have added it, it may have failed duplicate address
  * detection, or it may precede a newer address of the machine. */
 static int settle_address(struct network *network, int ifindex, const struct gate_address *address,
-                          uint8_t prefix)
+                          uint8_t prefix, uint32_t metric)
 {
     struct held_address *held;
     bool stale;
@@ -285,28 +292,30 @@ static int settle_address(struct network *network, int ifindex, const struct gat
     held = find_held(network, ifindex, address, prefix);
     if (held == NULL)
         return 0;
-    stale = guard_address_is_ipv4(address) ? may_be_source(network, held)
+    stale = guard_address_is_ipv4(address) ? metric == BGP_METRIC_NONE && may_be_source(network, held)
                                            : (held->flags & (IFA_F_DADFAILED | IFA_F_TENTATIVE)) != 0;
-    if (stale) {
+    if (stale || (metric != BGP_METRIC_NONE && metric != BGP_METRIC_INHERITED && metric != held->metric)) {
         remove_address(network, ifindex, address, prefix);
-        return add_address(network, ifindex, address, prefix);
+        return add_address(network, ifindex, address, prefix, metric);
     }
     held->ours = true;
     if (!guard_address_is_ipv4(address) && !(held->flags & IFA_F_DEPRECATED))
-        return change_address(network, RTM_NEWADDR, NLM_F_REPLACE, ifindex, address, prefix);
+        return change_address(network, RTM_NEWADDR, NLM_F_REPLACE, ifindex, address, prefix, metric);
     return 0;
 }
 
 struct hf_error *network_assign(struct network *network, int ifindex, const struct gate_address *address,
-                                uint8_t prefix, bool *added)
+                                uint8_t prefix, uint32_t metric, bool *added)
 {
     bool ipv4 = guard_address_is_ipv4(address);
     int result;
 
-    result = add_address(network, ifindex, address, prefix);
+    if (prefix != (ipv4 ? 32 : 128))
+        metric = BGP_METRIC_NONE; /* it would apply to the whole network */
+    result = add_address(network, ifindex, address, prefix, metric);
     *added = result == 0;
     if (result == EEXIST)
-        result = settle_address(network, ifindex, address, prefix);
+        result = settle_address(network, ifindex, address, prefix, metric);
     if (result == 0)
         see_to_route(network, ifindex, address, prefix);
     if (result == 0)

@@ -119,6 +119,34 @@ int network_route_delete(struct network *network, const struct vip_route *route,
     return result == ESRCH || result == ENODEV ? 0 : result;
 }
 
+/* No packet uses the route.  As a blackhole route, it depends on no interface. */
+static struct vip_route exported_route(const struct gate_address *address, uint32_t metric)
+{
+    return (struct vip_route){.destination = {*address, guard_address_is_ipv4(address) ? 32 : 128},
+                              .type = VIP_ROUTE_BLACKHOLE,
+                              .table = BGP_TABLE,
+                              .metric = metric};
+}
+
+struct hf_error *network_export(struct network *network, const struct gate_address *address, uint32_t metric)
+{
+    const struct vip_route route = exported_route(address, metric);
+    int result = network_route_add(network, &route, &(struct network_placement){.metric = metric});
+
+    if (result == 0 || result == EEXIST)
+        return NULL;
+    return hf_error_errno(result, "cannot add the VIP's route to table %d", BGP_TABLE);
+}
+
+struct hf_error *network_unexport(struct network *network, const struct gate_address *address)
+{
+    const struct vip_route route = exported_route(address, 0);
+    int result = network_route_delete(network, &route, (struct network_placement){0});
+
+    return result == 0 ? NULL
+                       : hf_error_errno(result, "cannot remove the VIP's route from table %d", BGP_TABLE);
+}
+
 /* --- the rules that the kernel has --- */
 
 void network_forget_rules(struct network *network)

@@ -51,6 +51,8 @@ static void perform_protect(struct guardd *guardd, struct survey *survey, const 
     addresses_protect(guardd->addresses, address,
                       strcmp(address->interface, parent) != 0 ? parent : update->protect.adverts,
                       update->protect.inherited);
+    if (update->protect.inherited && update->protect.exported)
+        addresses_inherit_route(guardd->addresses, &address->address);
     if (update->protect.everywhere)
         return;
     perform_listen(guardd, survey, update->protect.adverts, guard_address_family(&address->address));
@@ -120,7 +122,8 @@ static struct hf_error *perform(struct guardd *guardd, const struct guard_update
         guardd->sockets_stale = true;
         break;
     case GUARD_DO_OPEN:
-        return addresses_open(guardd->addresses, &update->gate.address, update->gate.until, hf_boottime_ns());
+        return addresses_open(guardd->addresses, &update->gate.address, update->gate.until,
+                              update->gate.metric, hf_boottime_ns());
     case GUARD_DO_SHUT:
         return addresses_shut(guardd->addresses, &update->gate.address);
     case GUARD_DO_ANNOUNCE:

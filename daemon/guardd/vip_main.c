@@ -14,12 +14,14 @@
 #include "lib/duration.h"
 #include "lib/error_hint.h"
 #include "proto/guard/agent_client.h"
+#include "daemon/guardd/bgp_watch.h"
 #include "daemon/guardd/hooks_client.h"
 #include "proto/guard/hooks_users.h"
 #include "proto/guard/report.h"
 #include "daemon/guardd/tracked.h"
 #include "daemon/guardd/watch.h"
 #include "proto/guard/vip_options.h"
+#include "lib/log.h"
 #include "lib/print.h"
 #include "lib/program.h"
 #include "lib/secret.h"
@@ -62,6 +64,8 @@ static const char usage_text[] =
     "       validate ID NAME=VALUE...   like check, and test whether this machine can run the VIP\n"
     "       track ID WHAT up|down       tell the guard whether a tracked script or attribute is up\n"
     "       watch start|keep|stop|list|check   manage tracked scripts on behalf of the agent\n"
+    "       bgp ID start|keep           run the BGP watcher; start also checks the VIP's sessions now\n"
+    "       bgp-watch                   be the BGP watcher\n"
     "       status [--json]             print the guard's full status\n"
     "With --environment, each WORD is a NAME, and its value is that of the variable OCF_RESKEY_NAME.\n"
     "Example: holdfast-vip monitor vip\n";
@@ -341,6 +345,29 @@ static int run_watch(const struct command *command)
     return error == NULL ? OCF_SUCCESS : complain(OCF_ERR_GENERIC, hf_error_wrap(error, "track_script"));
 }
 
+static int run_bgp(const struct command *command)
+{
+    const char *verb = command->count == 1 ? command->words[0] : "";
+    struct hf_error *error;
+
+    if (strcmp(verb, "start") != 0 && strcmp(verb, "keep") != 0)
+        return complain(OCF_ERR_ARGS, hf_error_new(HF_USAGE, "expected start or keep, found '%s'", verb));
+    error = bgp_watch_ensure(command->socket);
+    if (error == NULL && strcmp(verb, "start") == 0)
+        error = bgp_watch_report(command->socket, command->id);
+    return error == NULL ? OCF_SUCCESS : complain(OCF_ERR_GENERIC, error);
+}
+
+static int run_bgp_watch(const struct command *command)
+{
+    struct hf_error *error;
+
+    hf_log_open("holdfast-vip", false, false);
+    error = bgp_watch_run(command->socket);
+    hf_log_close();
+    return error == NULL ? OCF_SUCCESS : complain(OCF_ERR_GENERIC, error);
+}
+
 /* A problem with hooks is reported, but the address is served. */
 static void monitor_hooks(const struct command *command)
 {
@@ -467,7 +494,7 @@ static const struct {
     {"start", run_start, true},       {"stop", run_stop, true},       {"promote", run_promote, true},
     {"demote", run_demote, true},     {"monitor", run_monitor, true}, {"track", run_track, true},
     {"validate", run_validate, true}, {"status", run_status, false},  {"check", run_check, true},
-    {"watch", run_watch, false},
+    {"watch", run_watch, false},      {"bgp", run_bgp, true},         {"bgp-watch", run_bgp_watch, false},
 };
 
 static int misuse(void)

@@ -143,6 +143,11 @@ static const char *vip_remedy(struct run *run, const struct resource *rsc, const
         return hf_arena_printf(run->arena, "holdfast resource param %s set ip VALUE", rsc->xml_id);
     case PHRASE_NO_SOURCE:
         return hf_arena_printf(run->arena, "ssh root@%s ip address add VALUE dev %s", node->name, interface);
+    case PHRASE_BGP_NO_DAEMON:
+        return hf_arena_printf(run->arena, "restart BIRD or FRR on %s", node->name);
+    case PHRASE_BGP_NO_SESSION:
+        return hf_arena_printf(
+            run->arena, "run 'birdc show protocols' or \"vtysh -c 'show bgp summary'\" on %s", node->name);
     case PHRASE_INTERFACE_DOWN:
         return hf_arena_printf(run->arena, "ssh root@%s ip link set %s up", node->name, interface);
     default:

@@ -199,7 +199,7 @@ static struct hf_error *take_lock(struct parser *parser, const char *name, char 
 
 static struct hf_error *take_announce(struct vip_config *vip, const char *name, const char *value)
 {
-    static const enum vip_announce known[] = {VIP_ANNOUNCE_ARP, VIP_ANNOUNCE_NONE};
+    static const enum vip_announce known[] = {VIP_ANNOUNCE_ARP, VIP_ANNOUNCE_NONE, VIP_ANNOUNCE_BGP};
 
     for (size_t i = 0; i < HF_ARRAY_LENGTH(known); i++) {
         if (strcmp(value, vip_announce_name(known[i])) != 0)
@@ -207,7 +207,7 @@ static struct hf_error *take_announce(struct vip_config *vip, const char *name, 
         vip->announce = known[i];
         return NULL;
     }
-    return expected(name, "arp or none", value);
+    return expected(name, "arp, none or bgp", value);
 }
 
 static struct hf_error *take_port(const char *name, const char *value, uint16_t *member)

@@ -57,10 +57,12 @@ const struct vip_parameter vip_parameters[] = {
         .example = "none",
         .wrong = "maybe",
         .summary = "How the network learns which node has the addresses",
-        .description = "With arp, the owner sends gratuitous ARP or neighbour advertisements. With none, "
-                       "something else must route the addresses to the owner. Any value but arp makes a VIP "
-                       "without layer 2: it needs lock servers, sends no probes or adverts, and is blocked "
-                       "on every interface of the other nodes.",
+        .description =
+            "With arp, the owner sends gratuitous ARP or neighbour advertisements. With none, "
+            "something else must route the addresses to the owner. With bgp, the owner's BIRD or FRR "
+            "exports a route to each address. Any value but arp makes a VIP "
+            "without layer 2: it needs lock servers, sends no probes or adverts, and is blocked "
+            "on every interface of the other nodes.",
     },
     {
         .name = "advert_nic",

@@ -2,6 +2,7 @@
  */
 #include <string.h>
 
+#include "proto/phrases.h"
 #include "status/find/finders.h"
 
 struct finding *add_vip_outage(struct findings *findings, const struct status_vip *vip,
@@ -35,6 +36,34 @@ static void set_fault_remedy(const struct status_report *report, struct finding 
             finding_set_remedy(finding, "%s", reasons[i].remedy);
 }
 
+/* Returns whether the node's fault is about BGP. */
+static bool find_bgp_fault(const struct status_report *report, const struct status_vip *vip,
+                           const struct status_vip_node *node, struct findings *findings)
+{
+    enum phrase_code code = phrase_decode(PHRASE_IN_VIP_FAULT, node->fault).code;
+    struct finding *finding;
+
+    if (code == PHRASE_BGP_NO_DAEMON || code == PHRASE_BGP_NO_SESSION) {
+        finding = findings_add(findings, FINDING_BGP_NO_SESSION,
+                               has_sound_node(vip) ? SEVERITY_DEGRADED : SEVERITY_DOWN, vip->id, node->node,
+                               "%s: node %s is not eligible: %s", vip->name, node->node, node->fault);
+        set_fault_remedy(report, finding);
+        return true;
+    }
+    if (code == PHRASE_BGP_NOT_EXPORTED && node->master)
+        finding = findings_add(findings, FINDING_BGP_NOT_EXPORTED, SEVERITY_DOWN, vip->id, node->node,
+                               "%s is unreachable: on its owner %s, %s", vip->name, node->node, node->fault);
+    else if (code == PHRASE_BGP_WRONG_MED && node->master)
+        finding = findings_add(findings, FINDING_BGP_WRONG_MED, SEVERITY_DEGRADED, vip->id, node->node,
+                               "%s: a failover may have to wait for the BGP hold time: on %s, %s", vip->name,
+                               node->node, node->fault);
+    else
+        return false;
+    finding_set_remedy(finding, "use the configuration in /usr/share/holdfast/bgp for BIRD or FRR on %s",
+                       node->node);
+    return true;
+}
+
 static void find_on_node(const struct status_report *report, const struct status_vip *vip,
                          const struct status_vip_node *node, struct findings *findings)
 {
@@ -42,7 +71,7 @@ static void find_on_node(const struct status_report *report, const struct status
      * missing. */
     bool stuck = node == vip->owner && !has_sound_node(vip);
 
-    if (node->unfit)
+    if (!find_bgp_fault(report, vip, node, findings) && node->unfit)
         set_fault_remedy(
             report, findings_add(findings, FINDING_VIP_FAULT, stuck ? SEVERITY_DOWN : SEVERITY_DEGRADED,
                                  vip->id, node->node, "%s: %s %s has a fault: %s", vip->name,

@@ -88,7 +88,7 @@ static void change(bool add, const char *text, uint8_t prefix)
 
     network_drain(network);
     if (error == NULL)
-        error = add ? network_assign(network, v0(), &address, prefix, &added)
+        error = add ? network_assign(network, v0(), &address, prefix, BGP_METRIC_NONE, &added)
                     : network_unassign(network, v0(), &address, prefix);
     if (error != NULL)
         fail_msg("%s", hf_error_text(error));
