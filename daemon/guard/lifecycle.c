@@ -67,6 +67,19 @@ static bool lifecycle_addresses_free(const struct guard *guard, const struct vip
     return true;
 }
 
+static bool lifecycle_port_free(const struct guard *guard, const struct vip *old,
+                                const struct vip_config *config, char why[TEXT_SIZE])
+{
+    for (size_t i = 0; i < guard->vips.count && config->probe_port != 0; i++) {
+        const struct vip *other = guard->vips.items[i];
+
+        if (other != old && other->config.probe_port == config->probe_port)
+            return lifecycle_refuse(why, "VIP %s: probe port %u already belongs to VIP %s", config->id,
+                                    config->probe_port, other->config.id);
+    }
+    return true;
+}
+
 static bool lifecycle_admits(const struct guard *guard, const struct vip *old,
                              const struct vip_config *config, char why[TEXT_SIZE])
 {
@@ -78,7 +91,7 @@ static bool lifecycle_admits(const struct guard *guard, const struct vip *old,
                                 "hint: change or omit vrid",
                                 config->id, config->vrid, vip_advert_interface(config), user->config.id);
     return lifecycle_group_admits(guard, old, config, why) &&
-           lifecycle_addresses_free(guard, old, config, why);
+           lifecycle_addresses_free(guard, old, config, why) && lifecycle_port_free(guard, old, config, why);
 }
 
 /* --- macvlan interfaces --- */

@@ -1,12 +1,15 @@
 /* addresses.c - see addresses.h. */
 #include "daemon/guardd/addresses.h"
 
+#include <errno.h>
 #include <net/if.h>
 #include <net/if_arp.h>
 #include <string.h>
 
 #include "daemon/guard/containers.h"
 #include "daemon/guardd/loop.h"
+#include "daemon/guardd/port_responder.h"
+#include "daemon/guardd/uplinks.h"
 #include "lib/clock.h"
 #include "lib/log.h"
 
@@ -29,6 +32,7 @@ static const int announce_after[] = {0, 100, 500, 2000};
 struct interface {
     char name[GUARD_INTERFACE_MAX + 1]; /* the key */
     unsigned users;
+    unsigned gated_users;           /* those that need the gate attached for all VIPs */
     struct network_interface found; /* ifindex 0: there is none */
     uint64_t version;               /* network_version() at the last check; 0: to be looked at anyway */
     bool attached;
@@ -51,6 +55,10 @@ struct entry {
     uint64_t routing_seen;   /* the count of routing changes when the route was last added */
     int64_t put_back_at;
     size_t announcements_left;
+    bool everywhere;                  /* its VIP has no layer 2 */
+    uint16_t port;                    /* the probe port, or 0 */
+    struct port_responder *responder; /* while the port is open */
+    int port_error;                   /* why it could not be opened */
     char fault[GUARD_TEXT_MAX + 1];
 };
 
@@ -58,6 +66,9 @@ struct addresses {
     struct gate *gate;
     struct network *network;
     struct blocking_calls *errands;
+    struct uplinks *uplinks;
+    size_t needs[UPLINKS_EVERYTHING + 1]; /* the number of entries with each need */
+    bool awaits_uplinks;                  /* an address is not added until they are ready */
     addresses_handler *handler;
     void *context;
     struct sorted entries, interfaces;
@@ -111,8 +122,10 @@ static void interface_leave(struct addresses *addresses, struct interface *inter
         entry->assigned = false;
     }
     interface->attached = interface->polling = false;
-    if (!renamed)
+    if (!renamed) {
+        gate_forget(addresses->gate, ifindex);
         return;
+    }
     hf_warn("%s was renamed to %s", interface->name, name);
     interface_detach(addresses, interface);
 }
@@ -155,13 +168,19 @@ static void interface_check(struct addresses *addresses, struct interface *inter
         network_forwards_ipv6(addresses->network, &found); /* cached for announcements */
     if (found.ifindex == 0)
         interface_set_fault(interface, "there is no such network interface");
-    else if (gate_mode(addresses->gate) == GATE_USER_SPACE)
+    else if (gate_mode(addresses->gate) == GATE_USER_SPACE || interface->gated_users == 0)
         interface_set_fault(interface, "");
     else if (!interface->attached || interface->version != before)
         interface_attach(addresses->gate, interface);
 }
 
-static struct interface *interface_use(struct addresses *addresses, const char *name)
+/* A gate for all VIPs on lo would keep local clients from a real server that has another VIP's address. */
+static bool interface_is_gated_for(const struct interface *interface, bool everywhere)
+{
+    return !everywhere || strcmp(interface->name, "lo") != 0;
+}
+
+static struct interface *interface_use(struct addresses *addresses, const char *name, bool everywhere)
 {
     struct interface *interface = sorted_find(&addresses->interfaces, name);
 
@@ -172,17 +191,21 @@ static struct interface *interface_use(struct addresses *addresses, const char *
         sorted_insert(&addresses->interfaces, interface);
     }
     interface->users++;
+    interface->gated_users += interface_is_gated_for(interface, everywhere);
     if (!interface->attached)
         interface_check(addresses, interface);
     return interface;
 }
 
-static void interface_unuse(struct addresses *addresses, struct interface *interface)
+static void interface_unuse(struct addresses *addresses, struct interface *interface, bool everywhere)
 {
+    if (interface_is_gated_for(interface, everywhere) && --interface->gated_users == 0) {
+        if (interface->found.ifindex != 0)
+            interface_detach(addresses, interface);
+        interface->attached = false;
+    }
     if (--interface->users > 0)
         return;
-    if (interface->found.ifindex != 0)
-        interface_detach(addresses, interface);
     sorted_remove(&addresses->interfaces, interface);
     free(interface);
 }
@@ -204,9 +227,16 @@ static struct hf_error *entry_error(const struct entry *entry)
     return hf_error_new(HF_FAILED, "VIP %s: %s", entry->state.id, entry->fault);
 }
 
-/* An interface that does not exist lets nothing in. */
-static bool entry_is_gated(const struct entry *entry)
+static enum uplinks_need entry_need(const struct entry *entry)
 {
+    return entry->everywhere ? UPLINKS_EVERYTHING : entry->port != 0 ? UPLINKS_PORTS : UPLINKS_NOTHING;
+}
+
+/* An interface that does not exist lets nothing in. */
+static bool entry_is_gated(const struct addresses *addresses, const struct entry *entry)
+{
+    if (entry->everywhere)
+        return uplinks_are_gated(addresses->uplinks, UPLINKS_EVERYTHING);
     return entry->interface->attached && (entry->outer->attached || entry->outer->found.ifindex == 0);
 }
 
@@ -215,6 +245,8 @@ static struct hf_error *entry_announce(struct addresses *addresses, const struct
 {
     const struct interface *interface = entry->interface;
 
+    if (entry->everywhere)
+        return NULL;
     if (interface->found.link_type == ARPHRD_LOOPBACK && guard_address_is_ipv4(&entry->state.address))
         interface = entry->outer;
     return network_announce(addresses->network, &interface->found, &entry->state.address);
@@ -223,10 +255,12 @@ static struct hf_error *entry_announce(struct addresses *addresses, const struct
 static void entry_report(const struct addresses *addresses, struct entry *entry)
 {
     const struct interface *interface =
-        entry->interface->attached && !entry_is_gated(entry) ? entry->outer : entry->interface;
+        entry->interface->attached && !entry_is_gated(addresses, entry) ? entry->outer : entry->interface;
     const char *fault = interface->fault[0] != '\0' ? interface->fault : entry->fault;
     /* A gate on lo alone does not see the clients. */
-    bool protected = interface->attached && entry->outer->found.link_type != ARPHRD_LOOPBACK;
+    bool protected =
+        (entry->everywhere || (interface->attached && entry->outer->found.link_type != ARPHRD_LOOPBACK)) &&
+        uplinks_are_gated(addresses->uplinks, entry_need(entry));
 
     if (entry->state.protected == protected && strcmp(entry->state.fault, fault) == 0)
         return;
@@ -237,7 +271,8 @@ static void entry_report(const struct addresses *addresses, struct entry *entry)
 
 static uint32_t entry_flags(const struct entry *entry)
 {
-    return entry->state.flags & GUARD_ADDRESS_CLIENTS ? GATE_CLIENTS : 0;
+    return (entry->state.flags & GUARD_ADDRESS_CLIENTS ? GATE_CLIENTS : 0) |
+           (entry->everywhere ? GATE_EVERYWHERE : 0);
 }
 
 static struct hf_error *entry_arm(struct gate *gate, const struct entry *entry)
@@ -276,6 +311,24 @@ static bool entry_export_is_stale(const struct addresses *addresses, const struc
             entry->routing_seen != network_changes(addresses->network).routing);
 }
 
+/* The port is open while the address is served.  If it is in use, the gate governs the other program. */
+static void entry_tend_port(struct entry *entry, bool open)
+{
+    int error = 0;
+
+    if (!open)
+        port_responder_stop(HF_STEAL(entry->responder));
+    else if (entry->port != 0 && entry->responder == NULL)
+        error = port_responder_start(entry->port, &entry->responder);
+    if (error != 0 && error != entry->port_error)
+        hf_warn("VIP %s: cannot listen on the probe port %u: %s", entry->state.id, entry->port,
+                strerror(error));
+    if (error != 0 && error != EADDRINUSE)
+        snprintf(entry->fault, sizeof(entry->fault), "cannot listen on the probe port %u: %s", entry->port,
+                 strerror(error));
+    entry->port_error = error;
+}
+
 /* VRRP announces a new address, but a restored one must be announced here. */
 static void entry_assign(struct addresses *addresses, struct entry *entry, int64_t now)
 {
@@ -285,11 +338,17 @@ static void entry_assign(struct addresses *addresses, struct entry *entry, int64
 
     if (ifindex == 0)
         return;
+    /* The address must not exist before the gate can hide it. */
+    if (!uplinks_are_ready(addresses->uplinks, entry_need(entry))) {
+        addresses->awaits_uplinks = true;
+        return;
+    }
     entry->assigned = true;
     if (!entry_note(entry, network_assign(addresses->network, ifindex, &state->address, state->prefix,
                                           entry->metric, &added)))
         return;
     entry_export(addresses, entry);
+    entry_tend_port(entry, true);
     if (!before || !added)
         return;
     hf_warn("VIP %s: another program removed the address from %s; restoring it", state->id, state->interface);
@@ -305,6 +364,7 @@ static bool entry_unassign(struct addresses *addresses, struct entry *entry)
 
     entry->announcements_left = 0;
     entry_unexport(addresses, entry);
+    entry_tend_port(entry, false);
     if (entry->assigned && ifindex != 0 &&
         !entry_note(entry, network_unassign(addresses->network, ifindex, &state->address, state->prefix)))
         return false;
@@ -345,7 +405,7 @@ static int64_t entry_announce_at(const struct entry *entry)
 static bool entry_is_settled(const struct addresses *addresses, const struct entry *entry)
 {
     return entry->assigned && entry->fault[0] == '\0' && entry->version == entry->interface->version &&
-           !entry_export_is_stale(addresses, entry);
+           !entry_export_is_stale(addresses, entry) && (entry->port == 0 || entry->responder != NULL);
 }
 
 static void entry_check_address(struct addresses *addresses, struct entry *entry, int64_t now)
@@ -373,7 +433,7 @@ static void slice_soon(struct addresses *addresses)
 /* Defers adding or removing the address to a slice.  Returns false if the caller must do it now. */
 static bool slice_takes(struct addresses *addresses, struct entry *entry)
 {
-    if (!slices_are_needed(addresses) || !entry_is_gated(entry))
+    if (!slices_are_needed(addresses) || !entry_is_gated(addresses, entry))
         return false;
     if (!addresses->backlog)
         addresses->backlog_since = hf_boottime_ns();
@@ -480,7 +540,7 @@ void addresses_hurry_for(struct addresses *addresses, const struct vip_route *ro
 
 bool addresses_have_backlog(const struct addresses *addresses)
 {
-    return addresses->backlog;
+    return addresses->backlog || addresses->awaits_uplinks;
 }
 
 /* --- whether the gate still comes first --- */
@@ -521,14 +581,55 @@ static void poll_start(struct addresses *addresses, struct interface *interface)
         interface_attach(addresses->gate, interface);
 }
 
+/* --- the gate beyond the VIPs' own interfaces --- */
+
+/* Counts the entry's needs, or with a change of -1 takes them back. */
+static void needs_count(struct addresses *addresses, struct entry *entry, int change)
+{
+    addresses->needs[entry_need(entry)] += (size_t)change;
+    if (entry->port != 0)
+        entry_note(entry,
+                   gate_set_port(addresses->gate, entry->port, change > 0 ? &entry->state.address : NULL));
+}
+
+static void needs_tell(const struct addresses *addresses)
+{
+    enum uplinks_need need = UPLINKS_EVERYTHING;
+
+    while (need > UPLINKS_NOTHING && addresses->needs[need] == 0)
+        need--;
+    uplinks_need(addresses->uplinks, need);
+}
+
+static void on_uplinks(void *context)
+{
+    struct addresses *addresses = context;
+    int64_t now = hf_boottime_ns();
+    bool awaited = addresses->awaits_uplinks;
+
+    addresses->awaits_uplinks = false;
+    for (size_t i = 0; i < addresses->entries.count; i++) {
+        struct entry *entry = addresses->entries.items[i];
+
+        if (entry_need(entry) == UPLINKS_NOTHING)
+            continue;
+        if (awaited && now < entry->state.until && !slice_takes(addresses, entry))
+            entry_assign(addresses, entry, now);
+        entry_report(addresses, entry);
+    }
+}
+
 /* --- updates --- */
 
-void addresses_protect(struct addresses *addresses, const struct guard_address *address, const char *outer,
-                       bool inherited)
+void addresses_protect(struct addresses *addresses, const struct guard_update *update, const char *outer)
 {
+    const struct guard_address *address = &update->protect.address;
     struct entry *entry = sorted_find(&addresses->entries, &address->address);
     struct interface *before = NULL, *outer_before = NULL;
+    bool everywhere_before = entry != NULL && entry->everywhere;
 
+    if (entry != NULL)
+        needs_count(addresses, entry, -1);
     if (entry == NULL) {
         entry = hf_calloc(1, sizeof(*entry));
         entry->state.address = address->address;
@@ -539,14 +640,18 @@ void addresses_protect(struct addresses *addresses, const struct guard_address *
         outer_before = entry->outer;
     }
     entry->state = *address;
-    entry->assigned = inherited;
+    entry->assigned = update->protect.inherited;
+    entry->everywhere = update->protect.everywhere;
+    entry->port = update->protect.probe_port;
     entry->version = 0;
     entry_note(entry, entry_arm(addresses->gate, entry));
-    entry->interface = interface_use(addresses, address->interface);
-    entry->outer = interface_use(addresses, outer);
+    needs_count(addresses, entry, 1);
+    needs_tell(addresses);
+    entry->interface = interface_use(addresses, address->interface, entry->everywhere);
+    entry->outer = interface_use(addresses, outer, entry->everywhere);
     if (before != NULL) {
-        interface_unuse(addresses, before);
-        interface_unuse(addresses, outer_before);
+        interface_unuse(addresses, before, everywhere_before);
+        interface_unuse(addresses, outer_before, everywhere_before);
     }
     entry_report(addresses, entry);
 }
@@ -564,8 +669,10 @@ void addresses_unprotect(struct addresses *addresses, const struct gate_address 
 
     if (entry_unassign(addresses, entry)) {
         entry_note(entry, gate_disarm(addresses->gate, key));
-        interface_unuse(addresses, entry->interface);
-        interface_unuse(addresses, entry->outer);
+        needs_count(addresses, entry, -1);
+        needs_tell(addresses);
+        interface_unuse(addresses, entry->interface, entry->everywhere);
+        interface_unuse(addresses, entry->outer, entry->everywhere);
     } else {
         hf_error_log("VIP %s stays blocked: its address is still on %s", entry->state.id,
                      entry->state.interface);
@@ -609,7 +716,7 @@ struct hf_error *addresses_shut(struct addresses *addresses, const struct gate_a
     entry->renewed = false;
     entry->state.until = 0; /* even on failure, or addresses_check() would restore the address */
     entry_report(addresses, entry);
-    return gone || (shut && entry_is_gated(entry)) ? NULL : entry_error(entry);
+    return gone || (shut && entry_is_gated(addresses, entry)) ? NULL : entry_error(entry);
 }
 
 void addresses_announce(struct addresses *addresses, const struct gate_address *key, unsigned times,
@@ -631,6 +738,7 @@ struct hf_error *addresses_check(struct addresses *addresses, int64_t now)
 {
     struct hf_error *error = NULL;
 
+    uplinks_check(addresses->uplinks, network_changes(addresses->network).any);
     for (size_t i = 0; i < addresses->interfaces.count; i++) {
         interface_check(addresses, addresses->interfaces.items[i]);
         poll_start(addresses, addresses->interfaces.items[i]);
@@ -643,7 +751,7 @@ struct hf_error *addresses_check(struct addresses *addresses, int64_t now)
             error == NULL)
             error = entry_error(entry);
         entry->renewed = false;
-        if (!slices_are_needed(addresses) || !entry_is_gated(entry))
+        if (!slices_are_needed(addresses) || !entry_is_gated(addresses, entry))
             entry_check_address(addresses, entry, now);
         entry_report(addresses, entry);
     }
@@ -670,11 +778,14 @@ bool addresses_is_on(const struct addresses *addresses, const struct gate_addres
 
 int64_t addresses_deadline(const struct addresses *addresses)
 {
+    if (uplinks_are_due(addresses->uplinks))
+        return 0;
     return addresses->announce_at < addresses->slice_at ? addresses->announce_at : addresses->slice_at;
 }
 
 void addresses_tick(struct addresses *addresses, int64_t now)
 {
+    uplinks_start(addresses->uplinks);
     if (now >= addresses->slice_at)
         addresses->slice_at = slice_run(addresses, hf_boottime_ns());
     addresses->announce_at = NEVER;
@@ -707,14 +818,15 @@ void addresses_log_stale(const struct addresses *addresses)
     }
 }
 
-struct addresses *addresses_new(struct gate *gate, struct network *network, struct blocking_calls *errands,
-                                addresses_handler *handler, void *context)
+struct addresses *addresses_new(struct gate *gate, struct network *network, struct loop *loop,
+                                struct blocking_calls *errands, addresses_handler *handler, void *context)
 {
     struct addresses *addresses = hf_calloc(1, sizeof(*addresses));
 
     *addresses = (struct addresses){.gate = gate,
                                     .network = network,
                                     .errands = errands,
+                                    .uplinks = uplinks_new(gate, loop, on_uplinks, addresses),
                                     .handler = handler,
                                     .context = context,
                                     .entries.key_size = sizeof(struct gate_address),
@@ -727,6 +839,9 @@ void addresses_free(struct addresses *addresses)
 {
     if (addresses == NULL)
         return;
+    for (size_t i = 0; i < addresses->entries.count; i++)
+        entry_tend_port(addresses->entries.items[i], false);
+    uplinks_free(addresses->uplinks);
     sorted_free(&addresses->entries);
     sorted_free(&addresses->interfaces);
     free(addresses);

@@ -16,17 +16,15 @@ struct addresses;
 /* Called when an address's `protected' or `fault' has changed. */
 typedef void addresses_handler(void *context, const struct guard_address *address);
 
-/* gate, network and errands outlive it. */
-struct addresses *addresses_new(struct gate *gate, struct network *network, struct blocking_calls *errands,
-                                addresses_handler *handler, void *context);
+/* gate, network, loop and errands outlive it. */
+struct addresses *addresses_new(struct gate *gate, struct network *network, struct loop *loop,
+                                struct blocking_calls *errands, addresses_handler *handler, void *context);
 /* Leaves gates and addresses as they are.  NULL is fine. */
 void addresses_free(struct addresses *addresses);
 
 /* Creates the address's gate entry, then attaches the gate to its interface and to outer.  outer also carries
- * client traffic: it is a macvlan's parent, or the advert interface.  inherited means that the address may
- * already be on its interface. */
-void addresses_protect(struct addresses *addresses, const struct guard_address *address, const char *outer,
-                       bool inherited);
+ * client traffic: it is a macvlan's parent, or the advert interface.  update is GUARD_DO_PROTECT. */
+void addresses_protect(struct addresses *addresses, const struct guard_update *update, const char *outer);
 
 /* The following functions require a protected address. */
 void addresses_unprotect(struct addresses *addresses, const struct gate_address *key);
@@ -50,7 +48,7 @@ bool addresses_is_on(const struct addresses *addresses, const struct gate_addres
  * change. */
 struct hf_error *addresses_check(struct addresses *addresses, int64_t now) HF_MUST_CHECK;
 /* More than GUARD_ADDRESSES_FEW addresses are added and removed in slices, so that leases can be renewed in
- * between.  Returns whether such work is pending. */
+ * between.  Returns whether such work is pending, or an address waits for the gate on all interfaces. */
 bool addresses_have_backlog(const struct addresses *addresses);
 /* Immediately adds the pending addresses that a route needs. */
 void addresses_hurry_for(struct addresses *addresses, const struct vip_route *route, int64_t now);

@@ -10,9 +10,9 @@
 #include "daemon/guardd/loop.h"
 
 struct blocking_call {
-    void (*run)(struct blocking_call *errand);        /* in the thread; neither allocates nor logs */
+    void (*run)(struct blocking_call *errand);        /* in the thread; never logs */
     void (*done)(const struct blocking_call *errand); /* on the loop; may be NULL */
-    void *context;                                    /* for done() */
+    void *context;                                    /* for run() and done() */
     int subject;                                      /* a descriptor or an interface index */
     uint32_t results[2];
 };

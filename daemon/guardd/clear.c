@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <unistd.h>
 
+#include "daemon/guardd/gate_namespace.h"
 #include "lib/socket.h"
 
 static struct hf_error *clear_address(struct network *network, const char *interface,
@@ -91,6 +92,8 @@ static struct hf_error *clear_gates(struct gate *gate)
     size_t count = gate_list(gate, &addresses);
     struct hf_error *error = gate_detach_all(gate);
 
+    gate_namespace_detach(gate, GATE_HOOK_NETFILTER);
+    gate_namespace_detach(gate, GATE_HOOK_SOCKET);
     for (size_t i = 0; i < count && error == NULL; i++)
         error = gate_disarm(gate, &addresses[i]);
     return error;

@@ -296,7 +296,8 @@ struct hf_error *guardd_open(struct guardd *guardd)
     guardd->service_gates = service_gates_new(gate_mode(guardd->gate) == GATE_USER_SPACE ? NULL
                                               : config->pins != NULL                     ? config->pins
                                                                                          : GATE_PINS);
-    guardd->addresses = addresses_new(guardd->gate, guardd->network, guardd->errands, on_address, guardd);
+    guardd->addresses =
+        addresses_new(guardd->gate, guardd->network, guardd->loop, guardd->errands, on_address, guardd);
     guardd->routing = routing_new(guardd->network, on_routing, guardd);
     guardd->watchdog = watchdog_new(config->watchdog, config->watchdog_ms);
     guardd->sockets = sockets_new(guardd->loop, on_packet, guardd);

@@ -29,6 +29,24 @@ struct {
     __type(value, __u32);
 } hooks SEC(".maps");
 
+/* The interfaces that have these programs only for the VIPs with GATE_EVERYWHERE. */
+struct {
+    __uint(type, BPF_MAP_TYPE_HASH);
+    __uint(map_flags, BPF_F_NO_PREALLOC);
+    __uint(max_entries, GATE_UPLINKS_MAX);
+    __type(key, __u32);
+    __type(value, __u32);
+} uplinks SEC(".maps");
+
+/* The VIP of each probe port, for gate_socket.bpf.c. */
+struct {
+    __uint(type, BPF_MAP_TYPE_HASH);
+    __uint(map_flags, BPF_F_NO_PREALLOC);
+    __uint(max_entries, GATE_VIPS_MAX);
+    __type(key, __u32);
+    __type(value, struct gate_address);
+} ports SEC(".maps");
+
 static inline __attribute__((always_inline)) int packet_load(const struct packet *packet, __u32 offset,
                                                              void *to, __u32 length)
 {
@@ -38,7 +56,12 @@ static inline __attribute__((always_inline)) int packet_load(const struct packet
 static inline __attribute__((always_inline)) const struct gate_entry *
 packet_entry(const struct packet *packet, const struct gate_address *address)
 {
-    return bpf_map_lookup_elem(&vips, address);
+    const struct gate_entry *entry = bpf_map_lookup_elem(&vips, address);
+    const __u32 ifindex = packet->frame->ifindex;
+
+    if (entry == 0 || (entry->flags & GATE_EVERYWHERE))
+        return entry;
+    return bpf_map_lookup_elem(&uplinks, &ifindex) == 0 ? entry : 0;
 }
 
 static inline __attribute__((always_inline)) __u64 packet_now(const struct packet *packet)

@@ -8,6 +8,8 @@
 #include <net/if_arp.h>
 #include <linux/magic.h>
 #include <net/if.h>
+#include <pthread.h>
+#include <stdatomic.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/mount.h>
@@ -49,6 +51,10 @@ struct gate {
     } programs[COPIES][PROGRAMS];
     bool pinned;
     bool tcx; /* the kernel has it */
+    atomic_bool keeps_covering;
+    pthread_mutex_t *lock; /* for the attachments of interfaces, and the members below */
+    int *named;            /* the interfaces that gate_attach() was called for */
+    size_t named_count, named_capacity;
     struct {
         struct gate_address vips[GATE_VIPS_MAX];
         struct gate_entry entries[GATE_VIPS_MAX];
@@ -64,7 +70,7 @@ static __attribute__((format(printf, 2, 0))) int on_libbpf(enum libbpf_print_lev
 {
     char *text HF_CLEANUP(hf_freep) = NULL;
 
-    if (level == LIBBPF_DEBUG)
+    if (level == LIBBPF_DEBUG || gettid() != getpid()) /* only the main thread may log */
         return 0;
     text = hf_vasprintf(format, arguments);
     text[strcspn(text, "\n")] = '\0';
@@ -178,10 +184,38 @@ static struct hf_error *load(struct gate *gate)
     return NULL;
 }
 
+/* The real-time loop lends its priority to a thread that it waits for. */
+static pthread_mutex_t *lock_new(void)
+{
+    pthread_mutex_t *lock = hf_calloc(1, sizeof(pthread_mutex_t));
+    pthread_mutexattr_t attributes;
+
+    pthread_mutexattr_init(&attributes);
+    pthread_mutexattr_setprotocol(&attributes, PTHREAD_PRIO_INHERIT);
+    pthread_mutex_init(lock, &attributes);
+    pthread_mutexattr_destroy(&attributes);
+    return lock;
+}
+
+static pthread_mutex_t *lock_take(const struct gate *gate)
+{
+    pthread_mutex_lock(gate->lock);
+    return gate->lock;
+}
+
+static void lock_release(pthread_mutex_t **lock)
+{
+    pthread_mutex_unlock(*lock);
+}
+
+/* Holds the lock until the end of the block. */
+#define LOCK(gate) HF_CLEANUP(lock_release) __attribute__((unused)) pthread_mutex_t *held = lock_take(gate)
+
 struct gate *gate_open(const char *pins)
 {
     struct gate *gate = hf_calloc(1, sizeof(*gate));
 
+    gate->lock = lock_new();
     gate->pins = hf_strdup(pins == NULL ? GATE_PINS : pins);
     for (int i = 0; i < PROGRAMS; i++)
         gate->programs[1][i].fd = -1;
@@ -204,6 +238,9 @@ void gate_close(struct gate *gate)
         if (gate->programs[1][i].fd >= 0)
             close(gate->programs[1][i].fd);
     bpf_object__close(gate->object);
+    pthread_mutex_destroy(gate->lock);
+    free(gate->lock);
+    free(gate->named);
     free(gate->pins);
     free(gate->reason);
     free(gate);
@@ -229,7 +266,30 @@ void gate_avoid_tcx(struct gate *gate)
     gate->tcx = false;
 }
 
+const char *gate_pins(const struct gate *gate)
+{
+    return gate->pins;
+}
+
+int gate_map_fd(const struct gate *gate, const char *name)
+{
+    return bpf_map__fd(bpf_object__find_map_by_name(gate->object, name));
+}
+
 /* --- VIPs --- */
+
+struct hf_error *gate_set_port(struct gate *gate, uint16_t port, const struct gate_address *vip)
+{
+    const uint32_t key = port;
+
+    if (gate_mode(gate) == GATE_USER_SPACE)
+        return NULL;
+    if (vip == NULL)
+        bpf_map_delete_elem(gate_map_fd(gate, "ports"), &key);
+    else if (bpf_map_update_elem(gate_map_fd(gate, "ports"), &key, vip, BPF_ANY) != 0)
+        return hf_error_errno(errno, "cannot gate the probe port %u", port);
+    return NULL;
+}
 
 /* The map is pinned while it holds at least one VIP. */
 static struct hf_error *set_pinned(struct gate *gate, bool pinned)
@@ -448,6 +508,10 @@ static int load_copy(struct gate *gate, int which)
     if (result == 0)
         result = -bpf_map__reuse_fd(bpf_object__find_map_by_name(object, "hooks"), bpf_map__fd(gate->hooks));
     if (result == 0)
+        result = -bpf_map__reuse_fd(bpf_object__find_map_by_name(object, "uplinks"), gate_map_fd(gate, "uplinks"));
+    if (result == 0)
+        result = -bpf_map__reuse_fd(bpf_object__find_map_by_name(object, "ports"), gate_map_fd(gate, "ports"));
+    if (result == 0)
         result = -bpf_object__load(object);
     if (result == 0) {
         fd = fcntl(bpf_program__fd(bpf_object__find_program_by_name(object, program_names[which])),
@@ -532,13 +596,40 @@ static int leave_clsact(struct gate *gate, int ifindex)
     return 0;
 }
 
-struct hf_error *gate_attach(struct gate *gate, int ifindex, unsigned link_type)
+/* Returns the interface's place in gate->named, or named_count. */
+static size_t named_find(const struct gate *gate, int ifindex)
+{
+    size_t place = 0;
+
+    while (place < gate->named_count && gate->named[place] != ifindex)
+        place++;
+    return place;
+}
+
+static void named_remove(struct gate *gate, int ifindex)
+{
+    size_t place = named_find(gate, ifindex);
+
+    if (place < gate->named_count)
+        gate->named[place] = gate->named[--gate->named_count];
+}
+
+/* If the map is full, the interface gates all VIPs, which is safe. */
+static void set_uplink(const struct gate *gate, int ifindex, bool only_everywhere)
+{
+    const uint32_t key = (uint32_t)ifindex, value = 1;
+
+    if (only_everywhere)
+        bpf_map_update_elem(gate_map_fd(gate, "uplinks"), &key, &value, BPF_ANY);
+    else
+        bpf_map_delete_elem(gate_map_fd(gate, "uplinks"), &key);
+}
+
+static struct hf_error *attach(struct gate *gate, int ifindex, unsigned link_type)
 {
     bool known, ethernet = has_ethernet_header(link_type, &known);
     struct hf_error *error = NULL;
 
-    if (gate_mode(gate) == GATE_USER_SPACE)
-        return hf_error_new(HF_FAILED, "no gate in the kernel: %s", gate->reason);
     if (!known)
         return hf_error_new(HF_FAILED, "the gate does not support interface %d (link type %u)", ifindex,
                             link_type);
@@ -553,6 +644,19 @@ struct hf_error *gate_attach(struct gate *gate, int ifindex, unsigned link_type)
     if (error == NULL && gate->tcx)
         leave_clsact(gate, ifindex); /* an earlier guard's */
     return error;
+}
+
+struct hf_error *gate_attach(struct gate *gate, int ifindex, unsigned link_type)
+{
+    LOCK(gate);
+
+    if (gate_mode(gate) == GATE_USER_SPACE)
+        return hf_error_new(HF_FAILED, "no gate in the kernel: %s", gate->reason);
+    named_remove(gate, ifindex);
+    hf_grow(&gate->named, &gate->named_capacity, gate->named_count + 1, sizeof(*gate->named));
+    gate->named[gate->named_count++] = ifindex;
+    set_uplink(gate, ifindex, false);
+    return attach(gate, ifindex, link_type);
 }
 
 /* Loaded by this gate, and not by an earlier guard's. */
@@ -590,6 +694,8 @@ static bool is_first(const struct gate *gate, int ifindex, bool in, char before[
 
 bool gate_attached(const struct gate *gate, int ifindex, char before[GATE_NAME_MAX + 1])
 {
+    LOCK(gate);
+
     before[0] = '\0';
     return gate_mode(gate) == GATE_KERNEL && is_first(gate, ifindex, true, before) &&
            is_first(gate, ifindex, false, before);
@@ -613,18 +719,77 @@ bool gate_owns(const struct gate *gate, const uint32_t programs[2])
     return is_own(gate, programs[OUT]) && is_own(gate, programs[IN]);
 }
 
-struct hf_error *gate_detach(struct gate *gate, int ifindex)
+static struct hf_error *detach(struct gate *gate, int ifindex)
 {
     struct tcx_list list;
     int result;
 
-    if (gate_mode(gate) == GATE_USER_SPACE)
-        return NULL;
     for (int in = 0; in < 2; in++)
         if (tcx_look(ifindex, in, &list) == 0)
             remove_others(ifindex, in, &list);
     result = leave_clsact(gate, ifindex);
     return result == 0 ? NULL : hf_error_errno(result, "cannot detach the gate from interface %d", ifindex);
+}
+
+struct hf_error *gate_detach(struct gate *gate, int ifindex)
+{
+    LOCK(gate);
+
+    if (gate_mode(gate) == GATE_USER_SPACE)
+        return NULL;
+    named_remove(gate, ifindex);
+    if (!gate->keeps_covering)
+        return detach(gate, ifindex);
+    set_uplink(gate, ifindex, true);
+    return NULL;
+}
+
+void gate_forget(struct gate *gate, int ifindex)
+{
+    const uint32_t key = (uint32_t)ifindex;
+    LOCK(gate);
+
+    if (gate_mode(gate) == GATE_USER_SPACE)
+        return;
+    named_remove(gate, ifindex);
+    set_uplink(gate, ifindex, false);
+    bpf_map_delete_elem(bpf_map__fd(gate->hooks), &key);
+}
+
+bool gate_supports(unsigned link_type)
+{
+    bool known;
+
+    has_ethernet_header(link_type, &known);
+    return known;
+}
+
+struct hf_error *gate_cover(struct gate *gate, int ifindex, unsigned link_type)
+{
+    char before[GATE_NAME_MAX + 1];
+    LOCK(gate);
+
+    if (named_find(gate, ifindex) < gate->named_count)
+        return NULL;
+    set_uplink(gate, ifindex, true);
+    if (is_first(gate, ifindex, true, before) && is_first(gate, ifindex, false, before))
+        return NULL;
+    return attach(gate, ifindex, link_type);
+}
+
+void gate_uncover(struct gate *gate, int ifindex)
+{
+    LOCK(gate);
+
+    if (named_find(gate, ifindex) < gate->named_count)
+        return;
+    hf_error_free(detach(gate, ifindex));
+    set_uplink(gate, ifindex, false);
+}
+
+void gate_keep_covering(struct gate *gate, bool on)
+{
+    gate->keeps_covering = on;
 }
 
 struct hf_error *gate_detach_all(struct gate *gate)

@@ -8,7 +8,8 @@
  * Where the kernel or the permissions do not allow this, the gate says why and is GATE_USER_SPACE: it then
  * protects nothing, and gate_arm() and all others do nothing and succeed, except gate_attach().
  *
- * One process at a time may use a directory of pins. */
+ * One process at a time may use a directory of pins.  The functions for interfaces may be called from two
+ * threads. */
 #ifndef GUARDD_GATE_H
 #define GUARDD_GATE_H
 
@@ -40,6 +41,13 @@ const char *gate_reason(const struct gate *gate);
 const char *gate_hook(const struct gate *gate);
 /* For tests: as on a kernel without tcx. */
 void gate_avoid_tcx(struct gate *gate);
+
+/* For gate_namespace.c: the directory of pins, and the descriptor of a map of gate.bpf.c.  Both are borrowed. */
+const char *gate_pins(const struct gate *gate);
+int gate_map_fd(const struct gate *gate, const char *name);
+
+/* Ties a TCP port to the VIP's gate.  NULL releases the port.  This needs GATE_HOOK_SOCKET to take effect. */
+struct hf_error *gate_set_port(struct gate *gate, uint16_t port, const struct gate_address *vip) HF_MUST_CHECK;
 
 /* From now on the address is a VIP, and shut unless it was one before: then its deadline holds. */
 struct hf_error *gate_arm(struct gate *gate, const struct gate_address *vip, uint32_t flags) HF_MUST_CHECK;
@@ -78,7 +86,18 @@ bool gate_owns(const struct gate *gate, const uint32_t programs[2]);
 /* Takes the programs away, also those of an earlier guard; and the clsact qdisc, if the gate put it there and
  * nobody else uses it.  An interface that is gone is fine. */
 struct hf_error *gate_detach(struct gate *gate, int ifindex) HF_MUST_CHECK;
-/* The same for every interface of this network namespace. */
+/* Call when an interface is gone. */
+void gate_forget(struct gate *gate, int ifindex);
+
+/* Whether the programs can read the frames of this ARPHRD_... type. */
+bool gate_supports(unsigned link_type);
+/* Like gate_attach(), but only for the VIPs with GATE_EVERYWHERE, and only if the programs are not first
+ * already.  This and gate_uncover() leave alone an interface that gate_attach() was called for. */
+struct hf_error *gate_cover(struct gate *gate, int ifindex, unsigned link_type) HF_MUST_CHECK;
+void gate_uncover(struct gate *gate, int ifindex);
+/* While this is on, gate_detach() leaves an interface as gate_cover() would. */
+void gate_keep_covering(struct gate *gate, bool on);
+/* Calls gate_detach() for every interface of this network namespace. */
 struct hf_error *gate_detach_all(struct gate *gate) HF_MUST_CHECK;
 
 #endif

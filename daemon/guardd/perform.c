@@ -48,9 +48,8 @@ static void perform_protect(struct guardd *guardd, struct survey *survey, const 
     const struct guard_address *address = &update->protect.address;
     const char *parent = update->protect.parent;
 
-    addresses_protect(guardd->addresses, address,
-                      strcmp(address->interface, parent) != 0 ? parent : update->protect.adverts,
-                      update->protect.inherited);
+    addresses_protect(guardd->addresses, update,
+                      strcmp(address->interface, parent) != 0 ? parent : update->protect.adverts);
     if (update->protect.inherited && update->protect.exported)
         addresses_inherit_route(guardd->addresses, &address->address);
     if (update->protect.everywhere)

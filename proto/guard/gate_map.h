@@ -6,7 +6,7 @@
 
 #define GATE_PINS "/sys/fs/bpf/holdfast"
 
-enum { GATE_VIPS_MAX = 1024, GATE_HOOKS_MAX = 1024 };
+enum { GATE_VIPS_MAX = 1024, GATE_HOOKS_MAX = 1024, GATE_UPLINKS_MAX = 16384 };
 
 /* An IPv6 address, or an IPv4 address as ::ffff:a.b.c.d. */
 struct gate_address {
@@ -24,6 +24,8 @@ enum gate_flag {
     /* While the gate is shut this node may still speak with the VIP where it lives now: only what speaks as
      * the VIP is kept in, and only what is addressed to it is kept out.  Without it, both are both. */
     GATE_CLIENTS = 1,
+    /* The VIP has no layer 2, so it is also gated on the interfaces that no VIP names. */
+    GATE_EVERYWHERE = 2,
 };
 
 #endif

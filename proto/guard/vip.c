@@ -180,6 +180,8 @@ static const char *announce_fault(const struct vip_config *vip)
 {
     if (vip->announce > VIP_ANNOUNCE_ANYCAST)
         return "a VIP has an unknown kind of announcement";
+    if (vip->probe_port != 0 && vip->address_count == 0)
+        return "probe_port requires an address in ip";
     if (vip_has_layer2(vip))
         return NULL;
     if (vip->lock[0] == '\0')

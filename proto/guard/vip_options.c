@@ -212,10 +212,13 @@ static struct hf_error *take_announce(struct vip_config *vip, const char *name, 
 
 static struct hf_error *take_port(const char *name, const char *value, uint16_t *member)
 {
+    enum { SSH_PORT = 22, LOCK_SERVER_PORT = 7433 };
     long number;
 
     if (!parse_number(value, 1, UINT16_MAX, &number))
         return expected(name, "a TCP port from 1 to 65535", value);
+    if (number == SSH_PORT || number == LOCK_SERVER_PORT)
+        return expected(name, "an unused port, because it is closed on all nodes but the owner", value);
     *member = (uint16_t)number;
     return NULL;
 }

@@ -65,6 +65,16 @@ const struct vip_parameter vip_parameters[] = {
             "on every interface of the other nodes.",
     },
     {
+        .name = "probe_port",
+        .syntax = VIP_SYNTAX_PORT,
+        .example = "62000",
+        .wrong = "65536",
+        .summary = "TCP port that answers only on the owner",
+        .description = "TCP port for the health checks of a load balancer. The owner accepts connections to "
+                       "it on all its addresses, and answers HTTP requests with the status 200. The kernel "
+                       "refuses connections from the moment the lease ends. Each VIP needs its own port.",
+    },
+    {
         .name = "advert_nic",
         .syntax = VIP_SYNTAX_INTERFACE,
         .offset = offsetof(struct vip_config, advert_interface),
