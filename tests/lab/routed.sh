@@ -5,14 +5,17 @@
 vip=192.0.2.10 vip6=2001:db8::10
 
 routed_vip() {
-    hf n1 configure property stonith-enabled=false &&
+    booted n1 && booted n2 && hf n1 configure property stonith-enabled=false &&
         hf n1 --wait=60 configure vip "$vip/32" "$vip6/128" id=vip announce=bgp
 }
 
 guard_says() { on "$1" holdfast-guard --status 2>/dev/null; }
 owns_vip() { guard_says "$1" | grep -q '^router vip: MASTER'; }
 vip_owner() { if owns_vip n1; then echo n1; elif owns_vip n2; then echo n2; else return 1; fi; }
-booted() { :; }
+booted() { # NODE
+    local address
+    for address in $vip $vip6; do on "$1" setsid -f lab-routeprobe --echo "$address" >/dev/null 2>&1; done
+}
 
 exported_routes() { on "$1" sh -c 'ip -4 route show table 179; ip -6 route show table 179' 2>/dev/null; } # NODE
 routes_at_router() { routed birdc 1 show route protocol "$1_4"; routed birdc 1 show route protocol "$1_6"; } # NODE
@@ -53,10 +56,10 @@ probing() { # SECONDS
     local sources=(10.79.1.254 10.78.1.101 10.78.1.102)
     [[ ${asked:-$vip} != *:* ]] || sources=(fd79:1::254 fd78:1::101 fd78:1::102)
     : >"$scratch/probe"
-    routed router 1 nice -n -10 lab-routeprobe "${asked:-$vip}" "$1" "${sources[@]}" >"$scratch/probe" &
+    routed router 1 chrt -f 1 lab-routeprobe "${asked:-$vip}" "$1" "${sources[@]}" >"$scratch/probe" &
     probe=$!
     await 5 grep -q '^began' "$scratch/probe" >/dev/null
-    sleep 0.1
+    sleep 0.2
 }
 probed_enough() { on client pkill "-$([ "$1" = moved ] && echo USR1 || echo USR2)" -x lab-routeprobe; }
 

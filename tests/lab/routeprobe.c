@@ -1,10 +1,13 @@
 /* routeprobe.c - measures the outage and the overlap of a routed address; a test tool of the lab.
  *
  *     lab-routeprobe ADDRESS SECONDS SOURCE NODE-SOURCE...
+ *     lab-routeprobe --echo ADDRESS
  *
- * Runs on a router of tests/lab/routed.  Every millisecond it pings ADDRESS from SOURCE, which follows the
- * router's BGP route, and from each NODE-SOURCE, which a routing rule sends to one node.  The first kind of
- * probe measures what clients see, and the second kind shows which nodes answer.
+ * The first form runs on a router of tests/lab/routed, and sends probes to ADDRESS every millisecond.  The
+ * probe from SOURCE follows the router's BGP route, and measures what clients see.  It is a UDP datagram that
+ * the second form answers on the nodes, so a node whose processes are stopped does not serve it.  A routing
+ * rule sends the probe from each NODE-SOURCE to one node.  That probe is a ping, and shows whose kernel
+ * answers.
  *
  * The program ends after SECONDS, or at SIGTERM.  After SIGUSR1 it ends when the owner has changed and the
  * route has worked for STEADY_PROBES probes since.  After SIGUSR2 it ends when the route has worked for that
@@ -23,12 +26,17 @@
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/socket.h>
 #include <time.h>
 
 #include "tests/lab/tool.h"
 
 enum { SOURCES_MAX = 16, STEADY_PROBES = 200, PERIOD_NS = 1000000, SECONDS_MAX = 7200 };
+
+enum { LATE_PROBES = 100 /* an answer to an older routed probe does not count */ };
+
+#define ECHO_PORT "7"
 
 struct echo {
     struct icmphdr header; /* ICMPv6 has the same layout */
@@ -51,27 +59,45 @@ struct prober {
     uint32_t changes, steady;
 };
 
-static struct addrinfo *parse_address(const char *text)
+static struct addrinfo *parse_address(const char *text, const char *port)
 {
     struct addrinfo *found;
 
-    if (getaddrinfo(text, NULL, &(struct addrinfo){.ai_flags = AI_NUMERICHOST}, &found) != 0) {
+    if (getaddrinfo(text, port, &(struct addrinfo){.ai_flags = AI_NUMERICHOST}, &found) != 0) {
         errno = EINVAL;
         tool_fail(text);
     }
     return found;
 }
 
-static int open_source(const char *text)
+static int open_source(const char *text, bool pings)
 {
-    struct addrinfo *source = parse_address(text);
-    int fd = socket(source->ai_family, SOCK_DGRAM | SOCK_NONBLOCK,
-                    source->ai_family == AF_INET ? IPPROTO_ICMP : IPPROTO_ICMPV6);
+    struct addrinfo *source = parse_address(text, NULL);
+    int icmp = source->ai_family == AF_INET ? IPPROTO_ICMP : IPPROTO_ICMPV6;
+    int fd = socket(source->ai_family, SOCK_DGRAM | SOCK_NONBLOCK, pings ? icmp : IPPROTO_UDP);
 
     if (fd < 0 || bind(fd, source->ai_addr, source->ai_addrlen) != 0)
         tool_fail(text);
     freeaddrinfo(source);
     return fd;
+}
+
+/* Runs until the machine is switched off. */
+static int answer_probes(const char *text)
+{
+    struct addrinfo *own = parse_address(text, ECHO_PORT);
+    int fd = socket(own->ai_family, SOCK_DGRAM, 0), on = 1;
+    struct sockaddr_storage sender;
+    socklen_t length = sizeof(sender);
+    struct echo echo;
+
+    if (setsockopt(fd, IPPROTO_IP, IP_FREEBIND, &on, sizeof(on)) != 0 ||
+        bind(fd, own->ai_addr, own->ai_addrlen) != 0)
+        tool_fail(text);
+    freeaddrinfo(own);
+    while (recvfrom(fd, &echo, sizeof(echo), 0, (struct sockaddr *)&sender, &length) >= 0)
+        sendto(fd, &echo, sizeof(echo), 0, (struct sockaddr *)&sender, length);
+    tool_fail("recvfrom");
 }
 
 /* A probe that cannot be sent, because there is no route, counts as unanswered. */
@@ -92,7 +118,8 @@ static void receive_answers(struct prober *prober)
 
     for (int i = 0; i < prober->source_count; i++)
         while (recv(prober->sockets[i], &echo, sizeof(echo), 0) == sizeof(echo) && echo.round < prober->count)
-            prober->rounds[echo.round].answers |= 1U << i;
+            if (i > 0 || prober->count - echo.round <= LATE_PROBES)
+                prober->rounds[echo.round].answers |= 1U << i;
 }
 
 static void follow_owner(struct prober *prober, const struct round *round)
@@ -165,13 +192,15 @@ int main(int argc, char **argv)
     long seconds = argc > 2 ? strtol(argv[2], NULL, 10) : 0;
     int noted = 0;
 
+    if (argc == 3 && strcmp(argv[1], "--echo") == 0)
+        return answer_probes(argv[2]);
     if (argc < 5 || prober.source_count > SOURCES_MAX || seconds < 1 || seconds > SECONDS_MAX) {
         fputs("usage: lab-routeprobe ADDRESS SECONDS SOURCE NODE-SOURCE...\n", stderr);
         return 2;
     }
-    prober.target = parse_address(argv[1]);
+    prober.target = parse_address(argv[1], ECHO_PORT);
     for (int i = 0; i < prober.source_count; i++)
-        prober.sockets[i] = open_source(argv[3 + i]);
+        prober.sockets[i] = open_source(argv[3 + i], i > 0);
     prober.rounds = calloc((size_t)seconds * 1000, sizeof(*prober.rounds));
     if (prober.rounds == NULL)
         tool_fail("calloc");
@@ -187,7 +216,8 @@ int main(int argc, char **argv)
         clock_nanosleep(CLOCK_MONOTONIC, TIMER_ABSTIME,
                         &(struct timespec){due / 1000000000, due % 1000000000}, NULL);
         receive_answers(&prober);
-        follow_owner(&prober, &prober.rounds[prober.count - 1]);
+        if (prober.count > LATE_PROBES)
+            follow_owner(&prober, &prober.rounds[prober.count - LATE_PROBES - 1]);
     }
     print_summary(&prober);
     free(prober.rounds);
