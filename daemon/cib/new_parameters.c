@@ -10,10 +10,8 @@ static const struct {
     const char *name;
     const char *harmless; /* the value that older versions implement, or "" */
 } parameters[] = {
-    {"announce", "arp"},
-    {"announce_step", ""},
-    {"prepare_step", ""},
-    {"probe_port", ""},
+    {"announce", "arp"},  {"announce_step", ""}, {"forward", "false"},
+    {"prepare_step", ""}, {"probe_port", ""},
 };
 
 static bool is_vip(const xmlNode *primitive)

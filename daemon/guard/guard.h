@@ -170,6 +170,7 @@ struct guard_update {
             bool everywhere;                       /* no layer 2: gate all interfaces, and never announce */
             bool exported;                         /* its VIP uses BGP */
             uint16_t probe_port;                   /* to be open only while this address's gate is; or 0 */
+            bool forwards;                         /* VIP_FORWARD */
         } protect;
         struct {
             struct gate_address address;

@@ -258,6 +258,7 @@ static void lifecycle_protect(struct guard *guard, struct vip *vip, unsigned pla
     uint8_t flags = GUARD_ADDRESS_ALWAYS | (vip->config.flags & VIP_CLIENTS ? GUARD_ADDRESS_CLIENTS : 0);
     bool everywhere = !vip_has_layer2(&vip->config);
     uint16_t probe_port = place == 0 ? vip->config.probe_port : 0;
+    bool forwards = vip->config.flags & VIP_FORWARD;
     struct address *address = vip->addresses[place];
     struct guard_update *update;
 
@@ -267,11 +268,12 @@ static void lifecycle_protect(struct guard *guard, struct vip *vip, unsigned pla
     if (address->state.flags == flags && address->state.prefix == wish->prefix &&
         strcmp(address->state.interface, interface) == 0 &&
         strcmp(address->adverts, vip->config.advert_interface) == 0 && address->everywhere == everywhere &&
-        address->probe_port == probe_port)
+        address->probe_port == probe_port && address->forwards == forwards)
         return;
     address->everywhere = everywhere;
     address->probe_port = probe_port;
     COPY_TEXT(address->adverts, vip->config.advert_interface);
+    address->forwards = forwards;
     address->state.flags = flags;
     address->state.prefix = wish->prefix;
     COPY_TEXT(address->state.interface, interface);
@@ -286,6 +288,7 @@ static void lifecycle_protect(struct guard *guard, struct vip *vip, unsigned pla
     update->protect.everywhere = everywhere;
     update->protect.exported = vip_uses_bgp(&vip->config);
     update->protect.probe_port = probe_port;
+    update->protect.forwards = forwards;
     if (vip->group->open_until > guard->now)
         gates_open_address(guard, address, vip->group->open_until);
 }

@@ -39,6 +39,7 @@ struct address {
     char adverts[GUARD_INTERFACE_MAX + 1]; /* its VIP's advert_interface, as the shell was told */
     bool everywhere;                       /* as the shell was told */
     uint16_t probe_port;                   /* likewise */
+    bool forwards;                         /* its VIP's VIP_FORWARD, likewise */
 };
 
 /* The VRRP instance for a VIP's addresses of one family. */

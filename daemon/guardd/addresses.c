@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "daemon/guard/containers.h"
+#include "daemon/guardd/forwarding.h"
 #include "daemon/guardd/loop.h"
 #include "daemon/guardd/port_responder.h"
 #include "daemon/guardd/uplinks.h"
@@ -59,6 +60,8 @@ struct entry {
     uint16_t port;                    /* the probe port, or 0 */
     struct port_responder *responder; /* while the port is open */
     int port_error;                   /* why it could not be opened */
+    bool forwards[2]; /* whether its gate is to govern the forwarding on interface, and on outer */
+    int governed[2];  /* the indexes of those interfaces once it does, or 0 */
     char fault[GUARD_TEXT_MAX + 1];
 };
 
@@ -417,6 +420,59 @@ static void entry_check_address(struct addresses *addresses, struct entry *entry
     entry->version = entry->interface->version;
 }
 
+/* --- forwarding --- */
+
+/* Another address on the interface inherits the task, if there is one. */
+static void forward_leave(struct addresses *addresses, struct entry *entry, size_t side)
+{
+    int ifindex = entry->governed[side];
+
+    entry->governed[side] = 0;
+    for (size_t i = 0; i < addresses->entries.count; i++) {
+        struct entry *heir = addresses->entries.items[i];
+
+        if (heir->governed[0] == ifindex || heir->governed[1] == ifindex) {
+            entry_note(heir,
+                       forwarding_govern(addresses->gate, addresses->network, ifindex, &heir->state.address));
+            return;
+        }
+    }
+    forwarding_release(addresses->gate, addresses->network, ifindex);
+}
+
+/* Follows the interfaces as they come and go.  Forwarding is enabled only behind an attached gate. */
+static void forward_check(struct addresses *addresses, struct entry *entry)
+{
+    const struct interface *sides[] = {entry->interface, entry->outer};
+
+    for (size_t side = 0; side < HF_ARRAY_LENGTH(sides); side++) {
+        int ifindex = entry->forwards[side] ? sides[side]->found.ifindex : 0;
+
+        if (entry->governed[side] != 0 && entry->governed[side] != ifindex)
+            forward_leave(addresses, entry, side);
+        if (ifindex == entry->governed[side] ||
+            (!sides[side]->attached && gate_mode(addresses->gate) == GATE_KERNEL))
+            continue;
+
+        struct hf_error *error =
+            forwarding_govern(addresses->gate, addresses->network, ifindex, &entry->state.address);
+
+        if (error == NULL)
+            entry->governed[side] = ifindex;
+        else
+            entry_note(entry, error);
+    }
+}
+
+void addresses_forward(struct addresses *addresses, const struct gate_address *key, const char *parent)
+{
+    struct entry *entry = sorted_find(&addresses->entries, key);
+
+    entry->forwards[0] = parent != NULL;
+    entry->forwards[1] = parent != NULL && strcmp(parent, entry->interface->name) != 0;
+    forward_check(addresses, entry);
+}
+
 /* --- many addresses --- */
 
 static bool slices_are_needed(const struct addresses *addresses)
@@ -667,6 +723,7 @@ void addresses_unprotect(struct addresses *addresses, const struct gate_address 
 {
     struct entry *entry = sorted_find(&addresses->entries, key);
 
+    addresses_forward(addresses, key, NULL);
     if (entry_unassign(addresses, entry)) {
         entry_note(entry, gate_disarm(addresses->gate, key));
         needs_count(addresses, entry, -1);
@@ -753,6 +810,7 @@ struct hf_error *addresses_check(struct addresses *addresses, int64_t now)
         entry->renewed = false;
         if (!slices_are_needed(addresses) || !entry_is_gated(addresses, entry))
             entry_check_address(addresses, entry, now);
+        forward_check(addresses, entry);
         entry_report(addresses, entry);
     }
     if (slices_are_needed(addresses))

@@ -27,6 +27,9 @@ void addresses_free(struct addresses *addresses);
 void addresses_protect(struct addresses *addresses, const struct guard_update *update, const char *outer);
 
 /* The following functions require a protected address. */
+/* Ties the forwarding on the address's interface to its gate, and likewise on parent, which differs for a
+ * macvlan.  NULL ends that. */
+void addresses_forward(struct addresses *addresses, const struct gate_address *key, const char *parent);
 void addresses_unprotect(struct addresses *addresses, const struct gate_address *key);
 /* Takes over the route that an earlier guard may have exported. */
 void addresses_inherit_route(struct addresses *addresses, const struct gate_address *key);

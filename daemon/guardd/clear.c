@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <unistd.h>
 
+#include "daemon/guardd/forwarding.h"
 #include "daemon/guardd/gate_namespace.h"
 #include "lib/socket.h"
 
@@ -66,7 +67,7 @@ static void clear_routes(struct network *network, const struct gate *gate, const
     routing_free(routing);
 }
 
-static struct hf_error *clear_addresses(const struct guard_config *config, const struct gate *gate)
+static struct hf_error *clear_addresses(const struct guard_config *config, struct gate *gate)
 {
     uint8_t boot[ORDERS_BOOT_BYTES];
     struct orders orders = {0};
@@ -78,6 +79,7 @@ static struct hf_error *clear_addresses(const struct guard_config *config, const
     if (error == NULL)
         error = orders_load(config->orders, boot, &orders);
     if (error == NULL) {
+        forwarding_release_all(gate, network);
         clear_routes(network, gate, &orders);
         error = clear_orders(network, &orders);
     }

@@ -47,6 +47,14 @@ struct {
     __type(value, struct gate_address);
 } ports SEC(".maps");
 
+/* The interfaces of gateways, by their index. */
+struct {
+    __uint(type, BPF_MAP_TYPE_HASH);
+    __uint(max_entries, GATE_HOOKS_MAX);
+    __type(key, __u32);
+    __type(value, struct gate_forwarding);
+} forwarding SEC(".maps");
+
 static inline __attribute__((always_inline)) int packet_load(const struct packet *packet, __u32 offset,
                                                              void *to, __u32 length)
 {
@@ -73,6 +81,22 @@ static inline __attribute__((always_inline)) __u64 packet_now(const struct packe
 
 enum { PASS = -1 /* TC_ACT_UNSPEC, TCX_NEXT: the next one decides */, DROP = 2 /* TC_ACT_SHOT, TCX_DROP */ };
 
+static inline __attribute__((always_inline)) int forwarding_is_shut(__u32 ifindex)
+{
+    const struct gate_forwarding *interface = bpf_map_lookup_elem(&forwarding, &ifindex);
+    const struct gate_entry *entry = interface == 0 ? 0 : bpf_map_lookup_elem(&vips, &interface->vip);
+
+    return entry != 0 && bpf_ktime_get_boot_ns() >= entry->deadline;
+}
+
+/* A packet that leaves is a forwarded one if it came in by some interface. */
+static inline __attribute__((always_inline)) int drops_forwarded(const struct __sk_buff *frame)
+{
+    __u32 from = frame->ingress_ifindex;
+
+    return from != 0 && (forwarding_is_shut(frame->ifindex) || forwarding_is_shut(from));
+}
+
 static inline __attribute__((always_inline)) int ethernet(struct __sk_buff *frame, enum gate_direction way)
 {
     const struct packet packet = {frame};
@@ -94,7 +118,7 @@ SEC("tc") int hf_gate_in(struct __sk_buff *frame)
 }
 SEC("tc") int hf_gate_out(struct __sk_buff *frame)
 {
-    return ethernet(frame, GATE_EGRESS);
+    return drops_forwarded(frame) ? DROP : ethernet(frame, GATE_EGRESS);
 }
 SEC("tc") int hf_bare_in(struct __sk_buff *frame)
 {
@@ -102,7 +126,7 @@ SEC("tc") int hf_bare_in(struct __sk_buff *frame)
 }
 SEC("tc") int hf_bare_out(struct __sk_buff *frame)
 {
-    return bare(frame, GATE_EGRESS);
+    return drops_forwarded(frame) ? DROP : bare(frame, GATE_EGRESS);
 }
 
 const char gate_license[] SEC("license") = "GPL";

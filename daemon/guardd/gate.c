@@ -30,6 +30,7 @@ static const unsigned char object_bytes[] __attribute__((aligned(8))) = {
 /* The name includes the layout's version, so an incompatible guard creates its own map. */
 #define VIPS_PIN "vips-1"
 #define HOOKS_PIN "hooks-1"
+#define FORWARDING_PIN "forwarding-1"
 
 enum { LOOPBACK = 1 /* the index of lo in every network namespace */ };
 
@@ -43,6 +44,7 @@ struct gate {
     struct bpf_object *object;
     struct bpf_map *vips;
     struct bpf_map *hooks; /* interfaces whose clsact qdisc is ours */
+    struct bpf_map *forwarding;
     /* A program can be attached to a hook only once.  To regain first place, the gate attaches a second copy,
      * which is loaded on demand. */
     struct program {
@@ -168,6 +170,7 @@ static struct hf_error *load(struct gate *gate)
         return hf_error_errno(errno, "libbpf cannot read the gate's program");
     gate->vips = find_map(gate, "vips", VIPS_PIN);
     gate->hooks = find_map(gate, "hooks", HOOKS_PIN);
+    gate->forwarding = find_map(gate, "forwarding", FORWARDING_PIN);
 
     int result = bpf_object__load(gate->object);
 
@@ -440,6 +443,39 @@ size_t gate_list(const struct gate *gate, struct gate_address **vips)
     return count;
 }
 
+/* --- forwarding --- */
+
+bool gate_forwarding_look(const struct gate *gate, int ifindex, struct gate_forwarding *forwarding)
+{
+    return gate_mode(gate) == GATE_KERNEL &&
+           bpf_map_lookup_elem(bpf_map__fd(gate->forwarding), &ifindex, forwarding) == 0;
+}
+
+struct hf_error *gate_forwarding_set(struct gate *gate, int ifindex, const struct gate_forwarding *forwarding)
+{
+    int result;
+
+    if (gate_mode(gate) == GATE_USER_SPACE)
+        return hf_error_new(HF_FAILED, "forward=true needs the gate in the kernel: %s", gate->reason);
+    result = -bpf_map_update_elem(bpf_map__fd(gate->forwarding), &ifindex, forwarding, BPF_ANY);
+    return result == 0 ? NULL : hf_error_errno(result, "cannot gate the forwarding on interface %d", ifindex);
+}
+
+void gate_forwarding_remove(struct gate *gate, int ifindex)
+{
+    if (gate_mode(gate) == GATE_KERNEL)
+        bpf_map_delete_elem(bpf_map__fd(gate->forwarding), &ifindex);
+}
+
+int gate_forwarding_first(const struct gate *gate)
+{
+    int ifindex = 0;
+
+    if (gate_mode(gate) == GATE_KERNEL)
+        bpf_map_get_next_key(bpf_map__fd(gate->forwarding), NULL, &ifindex);
+    return ifindex;
+}
+
 /* --- interfaces --- */
 
 /* Whether frames of such an interface begin with an Ethernet header; *known is false if it is not known. */
@@ -511,6 +547,9 @@ static int load_copy(struct gate *gate, int which)
         result = -bpf_map__reuse_fd(bpf_object__find_map_by_name(object, "uplinks"), gate_map_fd(gate, "uplinks"));
     if (result == 0)
         result = -bpf_map__reuse_fd(bpf_object__find_map_by_name(object, "ports"), gate_map_fd(gate, "ports"));
+    if (result == 0)
+        result = -bpf_map__reuse_fd(bpf_object__find_map_by_name(object, "forwarding"),
+                                    bpf_map__fd(gate->forwarding));
     if (result == 0)
         result = -bpf_object__load(object);
     if (result == 0) {

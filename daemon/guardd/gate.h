@@ -69,6 +69,15 @@ bool gate_look(const struct gate *gate, const struct gate_address *vip, struct g
 /* The VIPs of the kernel's map, the caller's to free; also those that an earlier guard armed. */
 size_t gate_list(const struct gate *gate, struct gate_address **vips);
 
+/* From now on, packets are forwarded to the interface only while the gate of forwarding->vip is open. */
+struct hf_error *gate_forwarding_set(struct gate *gate, int ifindex,
+                                     const struct gate_forwarding *forwarding) HF_MUST_CHECK;
+/* Returns false if the interface's forwarding is not gated. */
+bool gate_forwarding_look(const struct gate *gate, int ifindex, struct gate_forwarding *forwarding);
+void gate_forwarding_remove(struct gate *gate, int ifindex);
+/* Returns one of the interfaces whose forwarding is gated, or 0. */
+int gate_forwarding_first(const struct gate *gate);
+
 /* Puts the programs on an interface, in front of all other filters; replaces those of an earlier guard.
  * link_type: ARPHRD_..., which decides whether frames begin with an Ethernet header.  HF_FAILED says what
  * is in the way. */

@@ -43,6 +43,10 @@ bool network_find(struct network *network, const char *name, struct network_inte
 
 bool network_forwards_ipv6(struct network *network, const struct network_interface *interface);
 
+/* Whether IPv4 packets that come in by the interface are forwarded.  Setting it returns 0 or errno. */
+bool network_forwards_ipv4(struct network *network, int ifindex);
+int network_set_ipv4_forwarding(struct network *network, int ifindex, bool on);
+
 /* Whether an interface of this machine has it. */
 bool network_is_own_mac(struct network *network, const uint8_t mac[6]);
 

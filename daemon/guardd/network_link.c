@@ -120,20 +120,25 @@ bool network_ask_ipv6_forwarding(struct network *network, int ifindex)
 
 /* --- settings --- */
 
-/* IPv6 settings cannot be changed by rtnetlink.  Returns false where /proc/sys is read-only or the kernel has
- * no IPv6. */
-static bool set_ipv6(const char *interface, const char *name, bool on)
+/* Returns false where /proc/sys is read-only or the kernel lacks the family. */
+static bool write_setting(const char *family, const char *interface, const char *name, bool on)
 {
     char path[96];
     int fd;
     bool done;
 
-    snprintf(path, sizeof(path), "/proc/sys/net/ipv6/conf/%s/%s", interface, name);
+    snprintf(path, sizeof(path), "/proc/sys/net/%s/conf/%s/%s", family, interface, name);
     fd = open(path, O_WRONLY | O_CLOEXEC);
     done = fd >= 0 && write(fd, on ? "1" : "0", 1) == 1;
     if (fd >= 0)
         close(fd);
     return done;
+}
+
+/* IPv6 settings cannot be changed by rtnetlink. */
+static bool set_ipv6(const char *interface, const char *name, bool on)
+{
+    return write_setting("ipv6", interface, name, on);
 }
 
 static struct network_request link_request(int ifindex)
@@ -162,6 +167,21 @@ static int set_ipv4(struct network *network, int ifindex, const struct setting *
 void network_keep_neighbours(struct network *network, int ifindex)
 {
     set_ipv4(network, ifindex, &(struct setting){IPV4_DEVCONF_PROMOTE_SECONDARIES, 1}, 1);
+}
+
+bool network_forwards_ipv4(struct network *network, int ifindex)
+{
+    return ask_link(network, ifindex).ipv4[IPV4_DEVCONF_FORWARDING] != 0;
+}
+
+/* Unlike rtnetlink, /proc/sys also turns off large receive offload, whose packets cannot be forwarded. */
+int network_set_ipv4_forwarding(struct network *network, int ifindex, bool on)
+{
+    char name[IF_NAMESIZE];
+
+    if (if_indextoname((unsigned)ifindex, name) != NULL && write_setting("ipv4", name, "forwarding", on))
+        return 0;
+    return set_ipv4(network, ifindex, &(struct setting){IPV4_DEVCONF_FORWARDING, on}, 1);
 }
 
 static int set_arp(struct network *network, int ifindex, uint32_t ignore, uint32_t announce)

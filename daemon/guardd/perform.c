@@ -52,6 +52,7 @@ static void perform_protect(struct guardd *guardd, struct survey *survey, const 
                       strcmp(address->interface, parent) != 0 ? parent : update->protect.adverts);
     if (update->protect.inherited && update->protect.exported)
         addresses_inherit_route(guardd->addresses, &address->address);
+    addresses_forward(guardd->addresses, &address->address, update->protect.forwards ? parent : NULL);
     if (update->protect.everywhere)
         return;
     perform_listen(guardd, survey, update->protect.adverts, guard_address_family(&address->address));

@@ -20,6 +20,12 @@ struct gate_entry {
     __u32 unused;
 };
 
+/* An interface that forwards packets only while the gate of a VIP is open. */
+struct gate_forwarding {
+    struct gate_address vip;
+    __u32 was_off; /* only for the guard: it has enabled IPv4 forwarding on the interface */
+};
+
 enum gate_flag {
     /* While the gate is shut this node may still speak with the VIP where it lives now: only what speaks as
      * the VIP is kept in, and only what is addressed to it is kept out.  Without it, both are both. */

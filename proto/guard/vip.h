@@ -104,7 +104,8 @@ enum vip_flag {
     VIP_PSEUDO_HEADER = 8, /* version 3, IPv4: send the checksum of RFC 5798, as keepalived does */
     VIP_PROMOTED = 16,     /* only in the guard's file of orders: it was told to be MASTER */
     VIP_STANDS_BACK = 32,  /* only in the file of orders: it stands back */
-    VIP_FLAGS = 63,
+    VIP_FORWARD = 128,     /* the interface forwards packets, but only while the gate is open */
+    VIP_FLAGS = 63 | VIP_FORWARD,
 };
 
 /* How the network learns which node has the addresses.  The numbers are part of the protocol. */

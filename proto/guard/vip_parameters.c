@@ -239,6 +239,17 @@ const struct vip_parameter vip_parameters[] = {
             "Whether programs on a backup node can connect to the address on the node that owns it.",
     },
     {
+        .name = "forward",
+        FLAG(VIP_FORWARD),
+        .by_default = "false",
+        .example = "true",
+        .wrong = "eth1",
+        .summary = "Forward packets on the interface only as the owner",
+        .description = "Whether the VIP's interface belongs to a gateway. The guard enables IPv4 forwarding "
+                       "on it while the VIP is started. The gate drops all IPv4 and IPv6 packets that would "
+                       "be forwarded to it, unless this node is the owner.",
+    },
+    {
         .name = "reset_clients",
         .syntax = VIP_SYNTAX_AGENT_FLAG,
         .by_default = "true",
