@@ -63,6 +63,7 @@ Requires:       psmisc
 Requires(post): systemd
 Recommends:     resource-agents
 Recommends:     socat
+Suggests:       conntrack-tools
 Suggests:       holdfast-doc
 
 %description
@@ -186,6 +187,7 @@ if [ "$1" = 0 ] && [ -d /run/systemd/system ]; then systemctl daemon-reload || :
 /usr/lib/ocf/lib/holdfast
 /usr/lib/ocf/resource.d/holdfast
 /usr/lib/firewalld/services/holdfast.xml
+/usr/lib/firewalld/services/holdfast-gateway.xml
 /usr/lib/pam.d/holdfast
 /usr/lib/sysusers.d/holdfast.conf
 /usr/lib/tmpfiles.d/holdfast-runner.conf

@@ -60,6 +60,7 @@ static const char usage_text[] =
     "       promote ID                  become MASTER\n"
     "       demote ID [ID=NODE...]      resign as MASTER, and hand the lock to NODE or to any node\n"
     "       monitor ID                  exit with 0 (BACKUP), 8 (MASTER), 7 (stopped), 9 (failed MASTER)\n"
+    "       role ID                     print owner, entitled (may become the owner now) or backup\n"
     "       check ID NAME=VALUE...      report the parameters that start would refuse\n"
     "       validate ID NAME=VALUE...   like check, and test whether this machine can run the VIP\n"
     "       track ID WHAT up|down       tell the guard whether a tracked script or attribute is up\n"
@@ -408,6 +409,23 @@ static int run_monitor(const struct command *command)
     return code;
 }
 
+static int run_role(const struct command *command)
+{
+    struct guard_agent *agent = NULL;
+    struct hf_error *error = guard_agent_open(command->socket, command->id, command->timeout_ms, &agent);
+    const struct vip_state *state;
+
+    if (error != NULL)
+        return complain(OCF_ERR_GENERIC, error);
+    state = guard_agent_vip(agent, command->id);
+    if (state != NULL && state->state == VRRP_MASTER)
+        puts("owner");
+    else
+        puts(state != NULL && state->has_right ? "entitled" : "backup");
+    guard_agent_close(agent);
+    return OCF_SUCCESS;
+}
+
 /* Fails if another VIP on the interface has the same VRID. */
 static int check_vrid(const struct command *command, const struct vip_config *vip)
 {
@@ -495,6 +513,7 @@ static const struct {
     {"demote", run_demote, true},     {"monitor", run_monitor, true}, {"track", run_track, true},
     {"validate", run_validate, true}, {"status", run_status, false},  {"check", run_check, true},
     {"watch", run_watch, false},      {"bgp", run_bgp, true},         {"bgp-watch", run_bgp_watch, false},
+    {"role", run_role, true},
 };
 
 static int misuse(void)
