@@ -91,6 +91,7 @@
     X(VIP_WITHOUT_SERVICE, "vip-without-service")                                                            \
     X(RESOURCE_BARRED, "resource-barred")                                                                    \
     X(NOT_GATED, "not-gated")                                                                                \
+    X(TABLE_NOT_RECEIVED, "table-not-received")                                                              \
     X(RESOURCE_FLAPPING, "resource-flapping")                                                                \
     X(RESOURCE_UNMANAGED, "resource-unmanaged")                                                              \
     X(RESOURCE_DISABLED, "resource-disabled")                                                                \

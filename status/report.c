@@ -19,6 +19,7 @@ static void (*const finders[])(const struct status_report *, struct findings *) 
     find_quorum_problems,
     find_fencing_problems,
     find_vip_problems,
+    find_gateway_problems,
     find_resource_problems,
     find_redundancy_problems,
     find_ungated_services,

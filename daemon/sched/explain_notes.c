@@ -33,6 +33,8 @@ static const struct wording {
      "clear"},
     {SC_NOTE_PREEMPT_DELAY, SCHED_RANK_SCORE, SCHED_CAUSE_OTHER,
      "the node has not been free of faults for preempt_delay yet", NULL},
+    {SC_NOTE_NO_TABLE, SCHED_RANK_SCORE, SCHED_CAUSE_OTHER,
+     "the node has not yet received the gateway's connection table", NULL},
     {SC_NOTE_SYNC_BANNED, SCHED_RANK_RULE, SCHED_CAUSE_OTHER,
      "another VIP of its sync group cannot be promoted on this node", NULL},
     {SC_NOTE_SYNC_FAULT, SCHED_RANK_RULE, SCHED_CAUSE_OTHER,

@@ -298,6 +298,8 @@ static void add_service(struct run *run, struct resource *rsc, struct services *
                                     .is_clone = rsc->kind == KIND_CLONE,
                                     .is_promotable = rsc->flags & RSC_PROMOTABLE,
                                     .is_fence_device = primitive->flags & RSC_FENCE_DEVICE,
+                                    .is_conntrackd = sc_ieq(primitive->type, "conntrackd") &&
+                                                     sc_ieq(primitive->provider, "holdfast"),
                                     .is_critical = primitive->flags & RSC_CRITICAL,
                                     .is_disabled = run->stop_all || sc_is_disabled(primitive),
                                     .is_coming = is_coming(rsc, NULL)};

@@ -14,8 +14,9 @@ struct sched_service {
     const char *top;       /* its group, or else the same as id */
     const char *primitive; /* a clone's first primitive, or else the same as id */
     bool is_clone, is_promotable, is_fence_device;
-    bool is_critical; /* the meta attribute */
-    bool is_disabled; /* target-role or stop-all-resources tells it not to serve */
+    bool is_conntrackd; /* like a fence device, it matters only for a failover */
+    bool is_critical;   /* the meta attribute */
+    bool is_disabled;   /* target-role or stop-all-resources tells it not to serve */
     /* An online node where it has started, has not failed, and is promoted if it is promotable; or NULL. */
     const char *node;
     bool is_coming;        /* a start or promotion is planned or in progress */

@@ -5,6 +5,7 @@
  * becomes the priorities by which the guards take over.  A VIP without sync_group is a group of one.
  *
  * The instances of all members are assigned first.  The roles follow when the last member has its nodes. */
+#include "daemon/sched/gateway.h"
 #include "daemon/sched/history.h"
 #include "daemon/sched/model.h"
 
@@ -22,10 +23,12 @@ struct candidate {
     bool delayed;   /* a member's preempt_delay has not passed */
     bool requested; /* `resource move` has left a constraint for this node */
     bool owns;      /* the group is promoted here now */
+    bool no_table;  /* the group is a gateway, and the node lacks its connection table */
     struct vip_placed placed;
 };
 
 struct sync_group {
+    const char *name;         /* NULL for a single VIP */
     struct resources members; /* clones */
     struct colocations ties;  /* mandatory colocations between the promoted roles of members */
     struct candidate *nodes;  /* by node index; NULL until the ranking begins */
@@ -72,6 +75,7 @@ void sc_find_sync_groups(struct run *run)
             continue;
         if (group == NULL) {
             group = HF_ARENA_NEW(run->arena, struct sync_group);
+            group->name = named ? name : NULL;
             if (named)
                 sc_names_put(run, &by_name, name, group, false);
         }
@@ -196,6 +200,24 @@ static void collect_candidates(struct run *run, struct sync_group *group)
     }
 }
 
+/* A group is a gateway if any node reports on its connection table. */
+static void compare_tables(struct run *run, struct sync_group *group)
+{
+    const char *name = hf_arena_printf(run->arena, GATEWAY_TABLE_ATTRIBUTE "%s", group->name);
+    const char *sent = group->owner == NULL ? NULL : sc_node_attr(group->owner, name, NULL, false);
+    bool is_gateway = false;
+
+    for (int n = 0; n < run->nodes.n; n++)
+        is_gateway |= sc_node_attr(run->nodes.at[n], name, NULL, false) != NULL;
+    for (int n = 0; n < run->nodes.n && is_gateway; n++) {
+        const char *value = sc_node_attr(run->nodes.at[n], name, NULL, false);
+
+        group->nodes[n].no_table = group->owner == NULL
+                                       ? !gateway_had_table(value)
+                                       : !group->nodes[n].owns && !gateway_has_table(value, sent);
+    }
+}
+
 static bool is_eligible(const struct candidate *candidate)
 {
     return candidate->scored > 0 && !candidate->banned;
@@ -213,6 +235,8 @@ static int compare_candidates(const struct candidate *a, const struct candidate 
         return a->faults < b->faults ? -1 : 1;
     if (placed != 0)
         return placed;
+    if (a->no_table != b->no_table)
+        return a->no_table ? 1 : -1;
     if (a->score != b->score)
         return a->score > b->score ? -1 : 1;
     if (a->owns != b->owns)
@@ -279,6 +303,8 @@ static void explain(struct run *run, const struct sync_group *group, const struc
 
     if (candidate->delayed)
         sc_note(run, instance, node, -1, SC_NOTE_PREEMPT_DELAY, NULL);
+    if (candidate->no_table && node != group->chosen)
+        sc_note(run, instance, node, -1, SC_NOTE_NO_TABLE, NULL);
     if (candidate->banned && instance->promotion_priority >= 0)
         sc_note(run, instance, node, -SC_INFINITY, SC_NOTE_SYNC_BANNED, NULL);
     if (candidate->faults > 0 && instance->fitness == VIP_SOUND && node != group->chosen)
@@ -319,6 +345,8 @@ void sc_sync_group_decide(struct run *run, struct sync_group *group)
         return;
     group->nodes = hf_arena_alloc(run->arena, (size_t)run->nodes.n * sizeof(*group->nodes));
     collect_candidates(run, group);
+    if (group->name != NULL)
+        compare_tables(run, group);
     hold_back(run, group);
     choose_node(run, group);
     for (int m = 0; m < group->members.n; m++)

@@ -12,6 +12,7 @@ void find_node_problems(const struct status_report *report, struct findings *fin
 void find_quorum_problems(const struct status_report *report, struct findings *findings);
 void find_fencing_problems(const struct status_report *report, struct findings *findings);
 void find_vip_problems(const struct status_report *report, struct findings *findings);
+void find_gateway_problems(const struct status_report *report, struct findings *findings);
 void find_redundancy_problems(const struct status_report *report, struct findings *findings);
 void find_ungated_services(const struct status_report *report, struct findings *findings);
 void find_losses(const struct status_report *report, struct findings *findings);

@@ -72,8 +72,9 @@ static struct finding *add_outage(struct findings *findings, const struct sched_
                                   const struct status_vip *vip, const struct sched_reason *reason)
 {
     /* Without the ticket, another site is expected to serve. */
-    enum finding_severity severity =
-        service->is_fence_device || reason->kind == SCHED_CAUSE_TICKET ? SEVERITY_DEGRADED : SEVERITY_DOWN;
+    bool clients_are_served =
+        service->is_fence_device || service->is_conntrackd || reason->kind == SCHED_CAUSE_TICKET;
+    enum finding_severity severity = clients_are_served ? SEVERITY_DEGRADED : SEVERITY_DOWN;
 
     if (vip != NULL)
         return add_vip_outage(findings, vip, severity);

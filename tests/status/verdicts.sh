@@ -111,6 +111,27 @@ situation "the owner has only its guard" 'degraded daemon-not-running' 'attribut
 situation "a disk is full" 'degraded disk-error' 'attribute n2 holdfast-trouble-disk "a|b\&#10;c"'
 same "Nagios gets one line with one bar" "1 |" "$(holdfast status --nagios | wc -l) $(holdfast status --nagios | tr -cd '|')"
 
+gateway() { # VALUE-OF-THE-BACKUP-NODE
+    holdfast --force resource param vip set sync_group gw &&
+        holdfast --force configure primitive table ocf:holdfast:conntrackd params sync_group=gw vip=vip &&
+        holdfast configure clone tables table && attribute n1 holdfast-table-gw sent:new &&
+        attribute n2 holdfast-table-gw "$1" && settle && settle
+}
+promoted() { holdfast resource locate vip; }
+prefer_backup='holdfast configure location back vip-clone role=Promoted inf: n2 && settle'
+situation "a gateway's backup has the table" healthy 'gateway received:new'
+situation "it has the table of an earlier owner" 'healthy (table-not-received)' 'gateway received:old'
+situation "it gets nothing from the owner" 'degraded table-not-received' 'gateway unreachable'
+situation "it is preferred, and waits for the table" 'healthy (table-not-received) (not-on-preferred-node)' "gateway waiting && $prefer_backup"
+same "the promoted node" n1 "$(promoted)"
+sed -i 's/"waiting"/"received:new"/' cib.xml && settle >steps.log 2>&1
+same "the promoted node when the table has arrived" n2 "$(promoted)"
+cp settled.xml cib.xml
+{ gateway unreachable && holdfast node standby n1 && settle; } >steps.log 2>&1
+same "the promoted node when the owner leaves" n2 "$(promoted)"
+situation "conntrackd runs nowhere" 'degraded resource-stopped (table-not-received)' \
+    'gateway waiting && holdfast configure location never tables rule -inf: defined "#uname" && settle'
+
 situation "the backup has a fault" 'degraded vip-fault no-failover' 'fault n2'
 situation "all nodes have a fault" 'down vip-not-served vip-fault vip-fault' 'fault n1 && fault n2 && settle'
 situation "the VIP is promoted nowhere" 'down vip-not-served' \
