@@ -133,6 +133,7 @@ static enum stage stage_of(const struct entry *entry)
 {
     static const enum stage of_form[] = {[SHORT_VIP] = STAGE_VIPS,
                                          [SHORT_HAPROXY] = STAGE_VIPS,
+                                         [SHORT_GATEWAY] = STAGE_VIPS,
                                          [SHORT_IPVS] = STAGE_IPVS,
                                          [SHORT_SERVICE] = STAGE_SERVICES};
 

@@ -14,8 +14,11 @@
 
 static enum short_kind kind_of(const struct crm_word *word)
 {
-    static const char *const names[] = {
-        [SHORT_VIP] = "vip", [SHORT_HAPROXY] = "haproxy", [SHORT_IPVS] = "ipvs", [SHORT_SERVICE] = "service"};
+    static const char *const names[] = {[SHORT_VIP] = "vip",
+                                        [SHORT_HAPROXY] = "haproxy",
+                                        [SHORT_IPVS] = "ipvs",
+                                        [SHORT_SERVICE] = "service",
+                                        [SHORT_GATEWAY] = "gateway"};
 
     for (size_t i = SHORT_VIP; i < HF_ARRAY_LENGTH(names) && !word->quoted; i++)
         if (strcmp(word->text, names[i]) == 0)
@@ -29,6 +32,17 @@ static void replace_text(char **text, const char *value)
     *text = hf_strdup(value);
 }
 
+static struct hf_error *read_gateway(struct short_form *form, const struct crm_words *words)
+{
+    struct hf_error *error;
+
+    for (size_t i = 1; i < words->count; i++)
+        form->words[form->count++] = hf_strdup(words->word[i].text);
+    error = gateway_read(&form->gateway, form->count, form->words);
+    form->id = gateway_part_id(form->gateway.id, GATEWAY_INSIDE);
+    return error;
+}
+
 struct hf_error *short_form_read(struct short_form *form, const struct crm_words *words)
 {
     HF_CLEANUP(hf_freep) char *address = NULL;
@@ -38,6 +52,8 @@ struct hf_error *short_form_read(struct short_form *form, const struct crm_words
     if (form->kind == SHORT_NONE)
         return NULL;
     form->words = hf_calloc(words->count + 1, sizeof(*form->words)); /* with room for id= */
+    if (form->kind == SHORT_GATEWAY)
+        return read_gateway(form, words);
     for (size_t i = 1; i < words->count; i++) {
         const char *word = words->word[i].text;
 
@@ -182,6 +198,8 @@ struct hf_error *short_form_expand(struct short_form *form, struct crm_edit *edi
 {
     if (form->kind == SHORT_SERVICE)
         return unit_service_edit(edit, &form->service);
+    if (form->kind == SHORT_GATEWAY)
+        return gateway_edit(edit, &form->gateway);
     if (form->kind != SHORT_IPVS)
         return expand_vip(form, edit, reserved);
     choose_id(&form->id, "ipvs", edit, reserved);

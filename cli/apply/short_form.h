@@ -1,4 +1,4 @@
-/* short_form.h - expands the statements vip, haproxy, ipvs and service, with the generators of the
+/* short_form.h - expands the statements vip, haproxy, ipvs, service and gateway, with the generators of the
  * `configure' commands of the same names. */
 #ifndef HF_CLI_APPLY_SHORT_FORM_H
 #define HF_CLI_APPLY_SHORT_FORM_H
@@ -6,10 +6,11 @@
 #include <stdbool.h>
 
 #include "cli/config/balancers.h"
+#include "cli/config/gateways.h"
 #include "cli/config/services.h"
 #include "cli/crm/edit.h"
 
-enum short_kind { SHORT_NONE, SHORT_VIP, SHORT_HAPROXY, SHORT_IPVS, SHORT_SERVICE };
+enum short_kind { SHORT_NONE, SHORT_VIP, SHORT_HAPROXY, SHORT_IPVS, SHORT_SERVICE, SHORT_GATEWAY };
 
 struct short_form {
     enum short_kind kind;
@@ -18,6 +19,7 @@ struct short_form {
     char *id, *proxy; /* the ids of the main resource and of HAProxy; NULL until they are chosen */
     struct balancer balancer;
     struct unit_service service;
+    struct gateway gateway;
 };
 
 /* Sets kind to SHORT_NONE if the words are another statement.  The caller clears the form, even after an

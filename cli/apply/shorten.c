@@ -152,6 +152,26 @@ static bool propose_vip_or_haproxy(struct crm_edit *edit, xmlNode *vip, struct h
     return propose_haproxy(edit, vip, line) || propose_vip(edit, vip, line);
 }
 
+static bool propose_gateway(struct crm_edit *edit, xmlNode *conntrackd, struct hf_buf *line)
+{
+    HF_CLEANUP(hf_freep) char *id = hf_strdup(cib_parameter(conntrackd, "sync_group"));
+    HF_CLEANUP(hf_freep) char **objects = NULL;
+    size_t count = 0;
+
+    hf_buf_puts(line, "gateway");
+    if (id == NULL || !gateway_print(edit, id, line))
+        return false;
+    gateway_objects(edit, id, &objects, &count);
+    for (size_t i = 0; i < count; i++) {
+        xmlNode *object = crm_edit_find(edit, objects[i]); /* NULL if it went with its clone */
+
+        if (object != NULL)
+            crm_edit_remove(edit, object);
+        free(objects[i]);
+    }
+    return true;
+}
+
 /* --- verifying --- */
 
 static enum short_kind expand_line(struct crm_edit *edit, const char *line)
@@ -260,6 +280,7 @@ static void shorten_resources(struct shortening *shortening, xmlNode *resources)
 {
     shorten_type(shortening, resources, NULL, propose_service);
     shorten_type(shortening, resources, "IPVS", propose_ipvs);
+    shorten_type(shortening, resources, "conntrackd", propose_gateway);
     shorten_type(shortening, resources, "VIP", propose_vip_or_haproxy);
 }
 

@@ -15,6 +15,7 @@
 #include "cli/crm/acl_rules.h"
 #include "cli/crm/print.h"
 #include "cli/config/gated.h"
+#include "cli/config/gateways.h"
 #include "cli/config/haproxies.h"
 #include "cli/config/options.h"
 #include "cli/config/resources.h"
@@ -794,6 +795,30 @@ struct names_edit {
     char **names;
 };
 
+/* The name of a gateway stands for all its objects. */
+static struct hf_error *delete_named(struct crm_edit *edit, char *const *names, int count)
+{
+    char **ids = NULL;
+    size_t total = 0;
+    struct hf_error *error;
+
+    for (int i = 0; i < count; i++) {
+        size_t before = total;
+
+        if (crm_edit_find(edit, names[i]) == NULL)
+            gateway_objects(edit, names[i], &ids, &total);
+        if (total > before)
+            continue;
+        ids = hf_realloc(ids, total + 1, sizeof(*ids));
+        ids[total++] = hf_strdup(names[i]);
+    }
+    error = crm_edit_delete(edit, ids, total);
+    for (size_t i = 0; i < total; i++)
+        free(ids[i]);
+    free(ids);
+    return error;
+}
+
 static struct hf_error *delete_editor(struct crm_edit *edit, void *context)
 {
     const struct names_edit *wanted = context;
@@ -801,7 +826,7 @@ static struct hf_error *delete_editor(struct crm_edit *edit, void *context)
     struct hf_error *error;
 
     edit->force = wanted->session->force;
-    error = crm_edit_delete(edit, wanted->names, (size_t)wanted->count);
+    error = delete_named(edit, wanted->names, wanted->count);
     if (error == NULL)
         balancers_untrack(edit, attributes);
     return error;
@@ -833,7 +858,8 @@ static struct hf_error *confirm_deletion(struct session *session, int count, cha
     struct hf_error *error = session_cib(session, &cib);
 
     for (int i = 0; i < count && error == NULL; i++) {
-        const xmlNode *object = resource_in(cib, ids[i]);
+        HF_CLEANUP(hf_freep) char *of_gateway = gateway_part_id(ids[i], GATEWAY_CONNTRACKD);
+        const xmlNode *object = resource_in(cib, resource_in(cib, ids[i]) != NULL ? ids[i] : of_gateway);
 
         if (object != NULL && crm_is_resource(object))
             hf_buf_printf(&resources, "%s%s", resources.length > 0 ? ", " : "", ids[i]);
@@ -1264,6 +1290,12 @@ static const struct command commands[] = {
     {"service", "UNIT with VIP [id=NAME] [start-timeout=TIME] [stop-timeout=TIME] [gated=BOOLEAN] [requires=quorum]",
      "Run a systemd service or timer on the node that has a VIP", "myapp with vip", run_service,
      "UNIT with VIP [OPTION...]", COMMAND_WHOLE | COMMAND_DRY_RUN, COMPLETE_RESOURCES},
+    {"gateway",
+     "inside=ADDRESS/PREFIX outside=ADDRESS/PREFIX [inside-PARAMETER=VALUE...] [outside-PARAMETER=VALUE...] "
+     "[nodes=NODE,NODE] [sync=ADDRESS,ADDRESS] [port=N] [commit-timeout=TIME] [id=NAME]",
+     "Create or change a gateway whose connections survive a failover: two VIPs and conntrackd",
+     "inside=192.0.2.30/24 outside=203.0.113.30/24 nodes=node1,node2", run_gateway, "SETTING...",
+     COMMAND_WHOLE | COMMAND_DRY_RUN, COMPLETE_GATEWAY},
     STATEMENT("group", "ID PRIMITIVE... [meta ...]",
               "Define a group of primitives that run on the same node and start in order", "shop db web"),
     STATEMENT("clone", "ID RESOURCE [meta ...]", "Run a primitive or group on several nodes",

@@ -305,6 +305,8 @@ static struct hf_error *move_vip(struct session *session, const xmlDoc *cib, con
 
     if (error == NULL && !session->force)
         error = move_check_company(cib, &move);
+    if (error == NULL && !session->force)
+        error = move_check_table(session, cib, &move);
     if (error == NULL)
         error = place_vip(session, &move, done);
     if (error != NULL || !*done)

@@ -5,13 +5,15 @@
 #include <time.h>
 
 #include "cli/config/resources.h"
+#include "daemon/cib/query.h"
+#include "daemon/sched/gateway.h"
 #include "lib/clock.h"
 #include "status/render/status.h"
 #include "daemon/sched/sched.h"
 #include "lib/xml.h"
 #include "lib/zone.h"
 
-enum { LOOK_MS = 250, NOTICED_MS = 10000 };
+enum { LOOK_MS = 250, NOTICED_MS = 10000, TRANSFER_MS = 15000 };
 
 static struct hf_error *decide(const xmlDoc *cib, struct sched_output **output)
 {
@@ -54,6 +56,56 @@ struct hf_error *move_check_company(const xmlDoc *cib, const struct move *move)
             reason.remedy != NULL ? reason.remedy : "");
     sched_output_free(output);
     return error;
+}
+
+enum table { TABLE_THERE, TABLE_COMING, TABLE_MISSING };
+
+static enum table table_on_target(const xmlDoc *cib, const struct move *move)
+{
+    const xmlNode *root = xmlDocGetRootElement(cib), *resource = resource_in(cib, move->id);
+    const char *group =
+        cib_parameter(cib_is_promotable(resource) ? resource_member(resource) : resource, "sync_group");
+    HF_CLEANUP(hf_freep) char *name = hf_asprintf(GATEWAY_TABLE_ATTRIBUTE "%s", group != NULL ? group : "");
+    const char *target = cib_transient(cib_node_state(root, move->node), name), *sent = NULL;
+    HF_CLEANUP(hf_freep) char **owners = NULL;
+    int count = 0;
+    bool is_owner = false;
+
+    if (group != NULL)
+        hf_error_free(status_locate(cib, move->id, true, &owners, &count));
+    for (int i = 0; i < count; i++) {
+        is_owner = is_owner || strcmp(owners[i], move->node) == 0;
+        sent = cib_transient(cib_node_state(root, owners[i]), name);
+        free(owners[i]);
+    }
+    if (count == 0 || is_owner || (target == NULL && sent == NULL) || gateway_has_table(target, sent))
+        return TABLE_THERE;
+    return target == NULL || strcmp(target, GATEWAY_TABLE_UNREACHABLE) == 0 ? TABLE_MISSING : TABLE_COMING;
+}
+
+struct hf_error *move_check_table(struct session *session, const xmlDoc *cib, const struct move *move)
+{
+    enum table table =
+        cib_node(xmlDocGetRootElement(cib), move->node) == NULL ? TABLE_THERE : table_on_target(cib, move);
+
+    for (int waited = 0; table == TABLE_COMING && !session->dry_run && waited < TRANSFER_MS;
+         waited += LOOK_MS) {
+        HF_CLEANUP(hf_xml_doc_freep) xmlDoc *fresh = NULL;
+        struct hf_error *error;
+
+        hf_sleep_ms(LOOK_MS);
+        error = session_fresh(session, &fresh);
+        if (error != NULL)
+            return error;
+        table = resource_in(fresh, move->id) == NULL ? TABLE_THERE : table_on_target(fresh, move);
+    }
+    if (table == TABLE_THERE)
+        return NULL;
+    return hf_error_new(
+        HF_REFUSED,
+        "node %s has not received the connection table of '%s', so the move would break "
+        "connections\nhint: run 'holdfast status' to see why, or use --force to move it anyway",
+        move->node, move->id);
 }
 
 char *move_elsewhere(const xmlDoc *cib, const struct move *away)

@@ -19,6 +19,10 @@ xmlDoc *move_supposed(const xmlDoc *cib, const struct move *move);
 /* Returns HF_REFUSED if the move would separate the resource from a colocated one. For example, a VIP is
  * useless without its proxy. */
 struct hf_error *move_check_company(const xmlDoc *cib, const struct move *move) HF_MUST_CHECK;
+/* Returns HF_REFUSED if the VIP belongs to a gateway whose connection table the target node lacks.  A
+ * transfer that is in progress gets some time to finish. */
+struct hf_error *move_check_table(struct session *session, const xmlDoc *cib,
+                                  const struct move *move) HF_MUST_CHECK;
 /* Returns the node that a promoted resource would move to if it had to leave, or NULL. The caller frees the
  * result. */
 char *move_elsewhere(const xmlDoc *cib, const struct move *away);

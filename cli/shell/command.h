@@ -31,6 +31,7 @@ enum command_completion {
     COMPLETE_FILES,
     COMPLETE_STATEMENT,
     COMPLETE_VIP,
+    COMPLETE_GATEWAY,
     COMPLETE_SHADOWS,
 };
 
@@ -99,6 +100,7 @@ command_function run_set_value, run_filter, run_validate_all, run_ptest, run_sch
 command_function run_report;     /* cmd_report.c */
 command_function run_apply;      /* cmd_apply.c */
 command_function run_service;    /* `configure service', cmd_service.c */
+command_function run_gateway;    /* `configure gateway', cmd_gateway.c */
 command_function run_check;      /* cmd_check.c */
 command_function run_import_foreign; /* cmd_import.c */
 command_function run_export;         /* cmd_export.c */

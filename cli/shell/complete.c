@@ -147,6 +147,15 @@ static void offer_statement(struct completion *found, struct session *session, c
 }
 
 /* The parameters of the agent, as it describes them. */
+static void offer_gateway(struct completion *found, const char *word)
+{
+    static const char *const options[] = {"inside=", "outside=", "inside-nic=",     "outside-nic=", "nodes=",
+                                          "sync=",   "port=",    "commit-timeout=", "id="};
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(options); i++)
+        offer(found, word, options[i]);
+}
+
 static void offer_vip(struct completion *found, const char *word)
 {
     static const struct agent_name agent = {"ocf", "holdfast", "VIP"};
@@ -212,6 +221,9 @@ static void offer_arguments(struct completion *found, struct session *session, c
         break;
     case COMPLETE_VIP:
         offer_vip(found, word);
+        break;
+    case COMPLETE_GATEWAY:
+        offer_gateway(found, word);
         break;
     case COMPLETE_SHADOWS:
         offer_shadows(found, word);

@@ -33,6 +33,7 @@ table() {
 1 no --force apply --check /dev/null
 0 json configure show --short
 3 json --force configure service myapp with nobody
+2 json configure gateway port=0
 2 json backup web.backup
 2 json restore web.backup
 2 json setup web x y
