@@ -20,7 +20,7 @@ wan_connect() { # NODE: gives it eth1; needed again after each boot
     in_wan ip link delete "to-$1" 2>/dev/null
     nsenter -t "$(lab pid "$1")" -n ip link add eth1 type veth peer name "to-$1" netns "$(lab pid client)" &&
         on client ip link set "to-$1" netns wan && in_wan ip link set "to-$1" master wan0 up &&
-        on "$1" sh -c "sysctl -qw net.ipv4.ip_forward=1 && ip address add 203.0.113.${1#n}/24 dev eth1 && ip link set eth1 up"
+        on "$1" sh -c "sysctl -qw net.ipv4.ip_forward=${ip_forward:-1} && ip address add 203.0.113.${1#n}/24 dev eth1 && ip link set eth1 up"
 }
 
 pull_wan() { in_wan ip link set "to-$1" down; } # NODE: its eth1 loses the carrier
