@@ -39,6 +39,18 @@ has_no_nat_entries() { ! on "$1" conntrack -L --src-nat 2>/dev/null | grep -m 3 
 drop_replication() { on "$1" nft 'add table inet deaf; add chain inet deaf in { type filter hook input priority 0; }
     add rule inet deaf in udp dport 3780 drop'; }
 
+# Three connections from the same client ports as before, with other NAT ports.  They are made by hand, without packets.
+reuse_ports() { # NODE FIRST-NAT-PORT
+    on "$1" sh -ec "for i in 1 2 3; do
+        set -- -p tcp -s 10.77.0.250 -d $beyond --sport 2000\$i --dport 9
+        conntrack -D \$* || :
+        conntrack -I \$* --state SYN_RECV -t 300 -u SEEN_REPLY --src-nat $outer:\$(($2 + i))
+        conntrack -U \$* --state ESTABLISHED -t 300
+    done"
+}
+reused_ports() { on "$1" conntrack -L -p tcp --dport 9 2>/dev/null | grep -o 'sport=9 dport=[0-9]*' | cut -d= -f3 | sort | xargs; }
+has_copied_ports() { [ "$(on "$1" conntrackd -C "$table_conf" -e | grep -c 'dport=9 ')" = 3 ]; }
+
 story "one command"
 check "the lab is up" lab up --nodes 2 --arbiter --lease 1000 --token 1000
 [ "$failed" = 0 ] || finish
@@ -88,8 +100,15 @@ on n1 pkill -KILL -x conntrackd
 on n2 pkill -KILL -x conntrackd
 within 40 "the table is sent again" is_restarted
 check "the gateway has not moved" serves "$first"
+check "a client uses three ports" reuse_ports "$first" 1000
+within 10 "the backup node knows them" has_copied_ports "$second"
+on "$first" pkill -STOP -x conntrackd
+check "the client reuses them while conntrackd is busy" reuse_ports "$first" 60000
+on "$first" pkill -CONT -x conntrackd
+sleep 1 # only connections of that age have to survive
 began=$(lab off "$first")
 within 10 "the other node takes over" has_gateway "$second"
+equal "the reused ports have their new translation" "60001 60002 60003" "$(reused_ports "$second")"
 check "the connections survive" flows_survived "${began##* }"
 
 if [ -z "${HOLDFAST_FULL:-}" ]; then
