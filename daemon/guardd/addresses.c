@@ -71,6 +71,7 @@ struct addresses {
     struct blocking_calls *errands;
     struct uplinks *uplinks;
     size_t needs[UPLINKS_EVERYTHING + 1]; /* the number of entries with each need */
+    size_t forwarders;                    /* entries whose gate governs forwarding */
     bool awaits_uplinks;                  /* an address is not added until they are ready */
     addresses_handler *handler;
     void *context;
@@ -464,15 +465,6 @@ static void forward_check(struct addresses *addresses, struct entry *entry)
     }
 }
 
-void addresses_forward(struct addresses *addresses, const struct gate_address *key, const char *parent)
-{
-    struct entry *entry = sorted_find(&addresses->entries, key);
-
-    entry->forwards[0] = parent != NULL;
-    entry->forwards[1] = parent != NULL && strcmp(parent, entry->interface->name) != 0;
-    forward_check(addresses, entry);
-}
-
 /* --- many addresses --- */
 
 static bool slices_are_needed(const struct addresses *addresses)
@@ -652,7 +644,8 @@ static void needs_tell(const struct addresses *addresses)
 {
     enum uplinks_need need = UPLINKS_EVERYTHING;
 
-    while (need > UPLINKS_NOTHING && addresses->needs[need] == 0)
+    /* A packet that came in by a gateway's interface can leave by any other. */
+    while (need > UPLINKS_NOTHING && addresses->needs[need] == 0 && addresses->forwarders == 0)
         need--;
     uplinks_need(addresses->uplinks, need);
 }
@@ -710,6 +703,17 @@ void addresses_protect(struct addresses *addresses, const struct guard_update *u
         interface_unuse(addresses, outer_before, everywhere_before);
     }
     entry_report(addresses, entry);
+}
+
+void addresses_forward(struct addresses *addresses, const struct gate_address *key, const char *parent)
+{
+    struct entry *entry = sorted_find(&addresses->entries, key);
+
+    addresses->forwarders += (size_t)((parent != NULL) - entry->forwards[0]);
+    entry->forwards[0] = parent != NULL;
+    entry->forwards[1] = parent != NULL && strcmp(parent, entry->interface->name) != 0;
+    needs_tell(addresses);
+    forward_check(addresses, entry);
 }
 
 void addresses_inherit_route(struct addresses *addresses, const struct gate_address *key)

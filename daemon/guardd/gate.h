@@ -69,7 +69,7 @@ bool gate_look(const struct gate *gate, const struct gate_address *vip, struct g
 /* The VIPs of the kernel's map, the caller's to free; also those that an earlier guard armed. */
 size_t gate_list(const struct gate *gate, struct gate_address **vips);
 
-/* From now on, packets are forwarded to the interface only while the gate of forwarding->vip is open. */
+/* From now on, packets are forwarded to and from the interface only while the gate of forwarding->vip is open. */
 struct hf_error *gate_forwarding_set(struct gate *gate, int ifindex,
                                      const struct gate_forwarding *forwarding) HF_MUST_CHECK;
 /* Returns false if the interface's forwarding is not gated. */

@@ -247,7 +247,7 @@ const struct vip_parameter vip_parameters[] = {
         .summary = "Forward packets on the interface only as the owner",
         .description = "Whether the VIP's interface belongs to a gateway. The guard enables IPv4 forwarding "
                        "on it while the VIP is started. The gate drops all IPv4 and IPv6 packets that would "
-                       "be forwarded to it, unless this node is the owner.",
+                       "be forwarded to or from it, unless this node is the owner.",
     },
     {
         .name = "reset_clients",

@@ -25,10 +25,23 @@ forwards() { # NODE [6]
     on client sh -c "ip route replace $target via $router && ping -c 2 -i 0.05 -W 0.1 $target"
     in_wan nft list counter inet seen pings | grep 'packets [1-9]'
 }
-blocks() { ! forwards "$1" && ! forwards "$1" 6; } # NODE
+
+# A third network without a VIP, which exists only for this check.
+forwards_elsewhere() { # NODE
+    on "$1" sh -c 'ip link add side type veth peer name side-end && ip link set side-end up && ip link set side up &&
+        ip address add 198.51.100.1/24 dev side && ip neighbour add 198.51.100.2 lladdr 02:00:00:00:02:02 dev side &&
+        nft "add table netdev side; add counter netdev side pings
+            add chain netdev side in { type filter hook ingress device side-end priority 0; }
+            add rule netdev side in ip daddr 198.51.100.2 counter name pings"' 2>/dev/null
+    on "$1" nft reset counter netdev side pings >/dev/null
+    on client sh -c "ip route replace 198.51.100.2 via 10.77.0.${1#n} && ping -c 2 -i 0.05 -W 0.1 198.51.100.2"
+    on "$1" nft list counter netdev side pings | grep 'packets [1-9]'
+}
+blocks() { ! forwards "$1" && ! forwards "$1" 6 && ! forwards_elsewhere "$1"; } # NODE
 
 machine_state() { # NODE
-    on "$1" sh -c 'sysctl -a -r "\.forwarding$|nf_conntrack_events"; ip -br address; pgrep -x conntrackd; ls -d /run/holdfast/conntrackd*' 2>/dev/null
+    on "$1" sh -c 'sysctl -a -r "\.forwarding$|nf_conntrack_events"; ip -br address; pgrep -x conntrackd; ls -d /run/holdfast/conntrackd*' 2>/dev/null |
+        grep -v side
 }
 is_unchanged() { diff "$scratch/before-$1" <(machine_state "$1"); } # NODE
 reports() { hf n1 status | grep -E -- "$1"; }
@@ -66,7 +79,8 @@ check "300 connections are open" flows_start 300
 began=$((EPOCHSECONDS + 2))
 within 10 "the owner forwards IPv4" forwards "$first"
 within 10 "and IPv6" forwards "$first" 6
-check "the backup node forwards nothing" blocks "$second"
+within 10 "also to a new interface without a VIP" forwards_elsewhere "$first"
+within 10 "the backup node forwards nothing" blocks "$second"
 within 30 "it receives the table" can_take_over "$second"
 within 10 "the cluster is healthy" is_healthy
 
