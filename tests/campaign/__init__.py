@@ -15,6 +15,7 @@ tests/lab/campaign is the command.  The modules are:
     watchdog   a simulated watchdog device
     recovery   what a recovered cluster looks like
     checkers/  one module for each promise; add a new one to checkers.create()
+    gateway/   the campaign against a stateful gateway (--gateway)
     health/    the campaign that tests the health verdict (--health)
     report     the output, and the violations found
 """

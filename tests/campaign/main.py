@@ -3,6 +3,7 @@ import signal
 import sys
 
 from . import options as command_line
+from .gateway.run import GatewayCampaign
 from .health.run import HealthCampaign
 from .run import SafetyCampaign
 
@@ -10,5 +11,8 @@ from .run import SafetyCampaign
 def main():
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(128 + signal.SIGTERM))
     options = command_line.parse()
-    campaign = HealthCampaign(options) if options.health else SafetyCampaign(options)
+    if options.gateway:
+        campaign = GatewayCampaign(options)
+    else:
+        campaign = HealthCampaign(options) if options.health else SafetyCampaign(options)
     return campaign.report.conclude(campaign.run())

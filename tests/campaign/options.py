@@ -6,6 +6,7 @@ import time
 from pathlib import Path
 
 from . import faults
+from .gateway import faults as gateway_faults
 from .health import faults as health_faults, plan
 
 DESCRIPTION = """Injects random faults into a cluster of lab machines, and checks the cluster's promises.
@@ -31,7 +32,7 @@ def make_parser():
     add("--locks", action=argparse.BooleanOptionalAction, help="use lock servers with an arbiter (the default with two nodes)")
     add("--fence", action="store_true", help="add a fence device, which makes every resource exclusive")
     add("--gated", action="store_true", help="add two gated services, and use no watchdog and no drain time")
-    add("--no-gate", action="store_true", help="with --gated, leave out the gate as a control, which must show violations")
+    add("--no-gate", action="store_true", help="with --gated or --gateway, leave out the gate as a control, which must show violations")
     add("--peer", choices=["holdfast", "pacemaker", "keepalived"], default="holdfast",
         help="run another cluster manager as a control, which must show violations")
     add("--lease", type=int, default=1000, metavar="MS", help="the guards' lease")
@@ -41,6 +42,8 @@ def make_parser():
     add("--wild", action="store_true", help="with two nodes, allow second failures, after which a write may be lost")
     add("--keep", metavar="DIRECTORY", default=os.environ.get("LAB_KEEP_LOGS"),
         help="where to keep the logs of a violation (default: $LAB_KEEP_LOGS, or a new temporary directory)")
+    add("--gateway", action="store_true",
+        help="test a stateful gateway with NAT connections.  Its faults are: " + ", ".join(gateway_faults.KINDS))
     add = parser.add_argument_group("the health campaign", "Its faults are: " + ", ".join(health_faults.KINDS)).add_argument
     add("--health", action="store_true", help="compare the verdicts and alerts with what the client gets")
     add("--networks", type=int, choices=[1, 2], default=2, help="how many networks connect the machines (default: 2)")
@@ -65,8 +68,10 @@ def parse(arguments=None):
     options.watchdog = options.locks and not options.gated
     if options.gated and (options.fence or options.health or not options.locks):
         parser.error("--gated needs Holdfast with lock servers, without --fence and --health")
-    if options.no_gate and not options.gated:
-        parser.error("--no-gate needs --gated")
+    if options.gateway and (options.fence or options.health or options.gated or options.nodes != 2 or not options.locks):
+        parser.error("--gateway needs Holdfast on two nodes with an arbiter, without --fence, --gated and --health")
+    if options.no_gate and not (options.gated or options.gateway):
+        parser.error("--no-gate needs --gated or --gateway")
     if options.minutes <= 0 or options.round <= 0:
         parser.error("the duration and --round must be greater than 0")
     if options.health and (options.fence or not options.holdfast or options.locks != (options.nodes == 2)):
@@ -78,7 +83,7 @@ def parse(arguments=None):
     except ValueError as error:
         parser.error(str(error))
     kinds = plan.available(options) if options.health else [kind.name for kind in faults.available(options)]
-    if unknown := set(options.only or ()) - set(kinds):
+    if unknown := set(options.only or ()) - set(gateway_faults.KINDS if options.gateway else kinds):
         parser.error("this cluster has no such fault: " + ", ".join(sorted(unknown)))
     if options.holdfast and (problem := build_problem()):
         parser.error(problem)
