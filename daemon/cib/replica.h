@@ -172,6 +172,8 @@ uint64_t cib_replica_generation(const struct cib_replica *replica);
 /* Whether a change that had this number elsewhere is in the configuration (past.h). */
 enum cib_past_verdict cib_replica_past(const struct cib_replica *replica, uint64_t number,
                                        struct cib_digest change);
+/* Whether a member has sent nothing for so long that it would be expelled, if it were the only one. */
+bool cib_replica_member_is_silent(const struct cib_replica *replica, cib_member member);
 /* Whether a member is of the first release. */
 bool cib_replica_first_release(const struct cib_replica *replica);
 /* Writes the version of Holdfast that a member runs; false until its HELLO for this view has arrived. */

@@ -153,6 +153,14 @@ static unsigned silence(const struct cib_replica *replica, const struct peer *pe
     return since == 0 || since > replica->now ? 0 : (unsigned)((replica->now - since) / replica->ack_limit);
 }
 
+bool cib_replica_member_is_silent(const struct cib_replica *replica, cib_member member)
+{
+    for (const struct peer *peer = replica->peers; peer < replica->peers + replica->n_peers; peer++)
+        if (peer->member == member)
+            return peer->reported > 0 && silence(replica, peer) >= PATIENCE;
+    return false;
+}
+
 /* When patience is at its end one acts, and from the next time on everybody, since the one who should is silent
  * too. */
 static bool must_act(const struct cib_replica *replica, const struct peer *peer, bool most)

@@ -86,6 +86,8 @@ static void put_member(struct node *node, struct hf_buf *text, cib_member member
             hf_buf_printf(text, "\" departures=\"%u", node->names[i].departures);
     if (cib_replica_member_release(node->replica, member, version))
         hf_buf_printf(text, "\" version=\"%s", version);
+    if (cib_replica_member_is_silent(node->replica, member))
+        hf_buf_puts(text, "\" silent=\"true");
     hf_buf_printf(text, "\" uptime-order=\"%zu\" joined=\"%s\"/>", rank,
                   cib_replica_member_in_sync(node->replica, member) ? "true" : "false");
 }

@@ -25,6 +25,11 @@ bool evidence_daemon_is_gone(const struct status_report *report, const struct st
            hf_xml_child_by_id(report->input.node, "member", node->id) == NULL;
 }
 
+bool evidence_daemon_is_silent(const struct status_report *report, const struct status_node *node)
+{
+    return hf_xml_get(hf_xml_child_by_id(report->input.node, "member", node->id), "silent") != NULL;
+}
+
 bool evidence_is_joining(const struct status_report *report, const struct status_node *node)
 {
     return node->pending ||

@@ -8,6 +8,8 @@
 
 /* Whether the node's machine is reachable while its holdfastd is not running. */
 bool evidence_daemon_is_gone(const struct status_report *report, const struct status_node *node);
+/* Whether the node's holdfastd is still a member of the group, but has stopped sending messages. */
+bool evidence_daemon_is_silent(const struct status_report *report, const struct status_node *node);
 /* Whether the node's holdfastd runs, but has not reported its resources yet. */
 bool evidence_is_joining(const struct status_report *report, const struct status_node *node);
 /* The other node that holds the lock according to a majority of the lock servers, or NULL. */

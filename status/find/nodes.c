@@ -36,6 +36,10 @@ static struct finding *find_state(const struct status_report *report, const stru
         found = findings_add(findings, FINDING_DAEMON_NOT_RUNNING, SEVERITY_DEGRADED, "holdfastd", node->name,
                              "holdfastd is not running on %s", node->name);
         finding_set_remedy(found, "run 'holdfast cluster start' on %s", node->name);
+    } else if (evidence_daemon_is_silent(report, node)) {
+        found = findings_add(findings, FINDING_DAEMON_NOT_RUNNING, SEVERITY_DEGRADED, "holdfastd", node->name,
+                             "holdfastd is not responding on %s", node->name);
+        finding_set_remedy(found, "run 'systemctl restart holdfastd' on %s", node->name);
     } else if (node->pending) {
         found = add(findings, FINDING_NODE_JOINING, false, node, "is joining");
         finding_set_remedy(found, "if this lasts, run 'holdfast check' on %s", node->name);
