@@ -322,6 +322,7 @@ struct cluster *cluster_new(const struct cluster_options *options)
         cluster->options.lease_ms = USUAL_LEASE_MS;
     cluster->world = world_new(options->nodes, options->seed, &daemon_program, cluster);
     cluster->events = world_events(cluster->world);
+    process_begin(&cluster->provider, cluster->events);
     cluster->promises = promises_new();
     cluster->n_servers = count_servers(options);
     cluster->n_machines = options->locks ? cluster->n_servers : options->nodes;
@@ -355,6 +356,9 @@ void cluster_free(struct cluster *cluster)
     cluster->options.print = false;
     for (unsigned i = 0; i < cluster->n_machines; i++)
         machine_free(&cluster->machines[i]);
+    process_end(&cluster->provider);
+    for (unsigned vip = 0; vip < SIM_VIPS; vip++)
+        step_set_clear(&cluster->steps[vip].set);
     world_free(cluster->world);
     tcp_free(cluster);
     copydisks_reset();

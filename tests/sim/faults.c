@@ -110,6 +110,11 @@ static void faults_ail(struct machine *machine, const int64_t *has)
         .stop_percent = (unsigned)has[FAULT_BAD_STOPS],
         .lie_percent = (unsigned)has[FAULT_LIES],
         .agent_ms = has[FAULT_SLOW_AGENTS],
+        .steps = {.hookd_dead = has[FAULT_KILL_HOOKD] != 0,
+                  .api_down = has[FAULT_API_DOWN] != 0,
+                  .prepare_percent = (unsigned)has[FAULT_BAD_PREPARES],
+                  .step_ms = has[FAULT_SLOW_STEPS],
+                  .api_ms = has[FAULT_API_LAG]},
     };
     if (machine->clock.ppm != has[FAULT_DRIFT])
         machine_drift(machine, has[FAULT_DRIFT]);
@@ -137,6 +142,10 @@ static void faults_run_programs(struct machine *machine, const int64_t *has)
         return;
     (has[FAULT_KILL_GUARD] ? sim_guard_kill : sim_guard_start)(machine);
     process_stop(&machine->guard_process, has[FAULT_STOP_GUARD] != 0);
+    (has[FAULT_KILL_HOOKD] ? sim_hookd_kill : sim_hookd_start)(machine);
+    process_stop(&machine->hookd_process, has[FAULT_STOP_HOOKD] != 0);
+    for (unsigned vip = 0; vip < SIM_VIPS; vip++)
+        machine->steps[vip].unsupervised |= has[FAULT_STOP_HOOKD] != 0;
     (has[FAULT_KILL_RUNNER] ? sim_runner_kill : sim_runner_start)(machine);
     world_corosync(world, machine->number, !has[FAULT_COROSYNC]);
     if (has[FAULT_KILL_DAEMON]) {

@@ -12,6 +12,9 @@
 #define LINK_PAUSE_LAST (1000 * SIM_MS)
 #define OWNER UINT64_MAX /* holdfastd's client id; an agent's is made of its runner's life and its run */
 
+#define HOOKD (UINT64_MAX - 1)
+#define ROUND (250 * SIM_MS)
+
 enum { GUARD_PID = 3 };
 
 struct server_link {
@@ -29,7 +32,8 @@ struct sim_guard {
     struct server_link links[GUARD_SERVERS_MAX];
     struct guard_device watchdog;
     uint8_t boot[ORDERS_BOOT_BYTES];
-    bool greeted; /* by holdfastd */
+    bool greeted;      /* by holdfastd */
+    int64_t round_due; /* for holdfast-hookd */
     struct vip_state vips[SIM_VIPS];
 };
 
@@ -94,8 +98,10 @@ static const char *guard_set_gate(struct machine *machine, const struct gate_add
 {
     unsigned vip = guard_vip_of(address);
 
-    if (machine->ailments.gates_stuck)
+    if (machine->ailments.gates_stuck) {
+        machine->stuck_until = machine->cluster->events->now + 2000 * SIM_MS;
         return "the simulated kernel refuses";
+    }
     machine->gates[vip].until = until;
     machine->gates[vip].assigned = until != 0;
     owners_vip(machine, vip);
@@ -151,7 +157,11 @@ static void guard_tell(struct machine *machine, const struct guard_frame *frame)
 {
     if (frame->type == GUARD_VIP_STATE)
         machine->guard->vips[vip_agent_index(machine->cluster, frame->vip_state.id)] = frame->vip_state;
+    if (frame->type == GUARD_VIP_STATE || frame->type == GUARD_STEPS)
+        machine->guard->round_due = 0;
     promises_news(machine, frame);
+    step_rules_news(machine, frame);
+    sim_hookd_tell(machine, frame);
     guard_say(machine, frame);
 }
 
@@ -159,6 +169,8 @@ static void guard_reply(struct machine *machine, uint64_t client, const struct g
 {
     if (client == OWNER)
         guard_say(machine, frame);
+    else if (client == HOOKD)
+        sim_hookd_tell(machine, frame);
     else if (client >> 32 == machine->runner_process.life && frame->type == GUARD_ANSWER)
         vip_agent_answered(machine, (uint32_t)client, frame->answer.done);
 }
@@ -184,6 +196,21 @@ void sim_guard_read(void *context, const void *bytes, size_t length)
                                              .pid = GUARD_PID});
     guard_event(machine, (struct guard_event){.type = GUARD_ON_CLIENT, .client = OWNER});
     guard_say(machine, &(struct guard_frame){.type = GUARD_SYNCED});
+}
+
+void sim_guard_read_hookd(void *context, const void *bytes, size_t length)
+{
+    struct machine *machine = context;
+    struct guard_frame frame;
+
+    if (length == 0) {
+        machine->guard->round_due = 0;
+        guard_event(machine, (struct guard_event){.type = GUARD_ON_CLIENT, .client = HOOKD});
+    } else if (guard_decode(bytes, length, &frame) == NULL) {
+        guard_event(machine, (struct guard_event){.type = GUARD_ON_ORDER, .client = HOOKD, .frame = &frame});
+    } else {
+        abort();
+    }
 }
 
 void sim_guard_order(struct machine *machine, uint64_t run, const struct guard_frame *order)
@@ -298,6 +325,11 @@ static void guard_event(struct machine *machine, struct guard_event event)
         guard_reserve(guard->core, &event, &guard->updates);
         guard_step(guard->core, &event, &guard->updates);
     }
+    step_rules_gates(machine);
+    if (machine->hookd != NULL && event.now >= guard->round_due) {
+        guard->round_due = event.now + ROUND;
+        sim_hookd_tell(machine, &(struct guard_frame){.type = GUARD_SYNCED});
+    }
     alarm_set(&guard->tick, machine_when(machine, guard_deadline(guard->core)) + SIM_LOCAL_DELAY);
 }
 
@@ -407,6 +439,7 @@ void sim_guard_kill(struct machine *machine)
     process_end(&machine->guard_process);
     system_hang_up(machine, SIM_SOCKET_GUARD);
     vip_agents_hang_up(machine);
+    sim_hookd_tell(machine, NULL);
     guard_free(guard->core);
     guard_updates_free(&guard->updates);
     free(guard);

@@ -66,6 +66,20 @@ static void load_promotable(struct hf_buf *xml, const char *id, bool vip, const 
         id, id, id, id);
 }
 
+/* One member of the sync group has no prepare step, and must wait for the other's. */
+static void load_steps(struct hf_buf *xml, const char *id, bool releases)
+{
+    if (strcmp(id, "inner") != 0) {
+        hf_buf_printf(xml, "<create into='%s'>", id);
+        load_pair(xml, "instance_attributes", id, "prepare_step",
+                  releases ? "timeout=2 on-failure=release true" : "timeout=2 true");
+        hf_buf_puts(xml, "</create>");
+    }
+    hf_buf_printf(xml, "<create into='%s'>", id);
+    load_pair(xml, "instance_attributes", id, "announce_step", "timeout=3 interval=2 true");
+    hf_buf_puts(xml, "</create>");
+}
+
 static void load_options(struct hf_buf *xml, bool fencing)
 {
     HF_CLEANUP(hf_freep) char *timeout = hf_asprintf("%dms", PLAN_TIMEOUT_MS);
@@ -110,6 +124,9 @@ char *load_configuration(const struct plan *plan)
                     "<create into='constraints'><rsc_colocation id='pair' score='INFINITY' rsc='outer-clone' "
                     "rsc-role='Promoted' with-rsc='inner-clone' with-rsc-role='Promoted'/></create>");
     }
+    for (size_t i = 0; load_vips[i] != NULL && plan->load[LOAD_STEPS]; i++)
+        if (plan->load[i == 0 ? LOAD_VIP : LOAD_VIP_PAIR])
+            load_steps(&xml, load_vips[i], plan->load[LOAD_RELEASE]);
     if (plan->load[LOAD_PLAIN])
         load_primitive(&xml, "resources", "plain", false);
     if (plan->load[LOAD_LEASED])

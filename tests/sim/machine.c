@@ -98,6 +98,7 @@ void machine_halt(struct machine *machine)
     if (machine->number < machine->cluster->options.nodes)
         world_kill(machine->cluster->world, machine->number);
     sim_runner_kill(machine);
+    sim_hookd_kill(machine);
     sim_guard_kill(machine);
     sim_server_kill(machine);
     services_free(machine);
@@ -106,6 +107,7 @@ void machine_halt(struct machine *machine)
     for (unsigned i = 0; i < SIM_VIPS; i++) {
         machine->gates[i].until = 0;
         machine->gates[i].assigned = false;
+        machine->steps[i] = (struct machine_steps){0};
     }
     machine->restart.at = SIM_NEVER;
     machine->hindered_at = 0;

@@ -8,6 +8,7 @@
 #include "proto/guard/service_map.h"
 #include "daemon/node/node.h"
 #include "tests/sim/cluster.h"
+#include "tests/sim/steps.h"
 
 #define SIM_CLUSTER_NAME "sim"
 #define SIM_LOCAL_DELAY (30 * SIM_US) /* from one process of a machine to another */
@@ -29,6 +30,7 @@ struct ailments {
     unsigned start_percent, stop_percent; /* failure rates */
     unsigned lie_percent;                 /* rate of false results from starts and recurring monitors */
     int64_t agent_ms;                     /* maximum extra duration of any operation */
+    struct step_ailments steps;
 };
 
 /* One direction of a link, for all traffic except corosync's.  All zero means healthy. */
@@ -51,12 +53,14 @@ struct machine {
         int64_t wall_step;   /* offset of the wall clock in seconds */
     } clock;
     struct process kernel, guard_process, runner_process, server_process; /* kernel: runs while it is on */
+    struct process hookd_process;
 
     /* Each is private to its file, and NULL while that program is not running. */
     struct daemon *daemon;
     struct system *system;
     struct copier *copier;
     struct sim_guard *guard;
+    struct sim_hookd *hookd;
     struct sim_runner *runner;
     struct sim_server *server;
 
@@ -69,6 +73,7 @@ struct machine {
         int64_t until; /* by this machine's clock */
         bool assigned; /* the address is on the interface */
     } gates[SIM_VIPS];
+    struct machine_steps steps[SIM_VIPS];
     uint64_t asking[SIM_VIPS];      /* the run of an agent that waits for the guard; 0: none */
     struct alarm watchdog, restart; /* restart: of holdfastd */
 
@@ -86,6 +91,7 @@ struct machine {
     bool served_alone;  /* it was allowed to own locks without a majority */
     unsigned shots;
     int64_t halted_at;
+    int64_t stuck_until; /* until then, a gate may be shut because the kernel refused to open it */
     bool abandoned;      /* its maintenance was ended while it was unreachable */
     int64_t hindered_at; /* when it was last unable to stop what it runs; 0: never */
 };
@@ -101,6 +107,9 @@ struct cluster {
     struct connection **connections;
     size_t n_connections, connections_capacity;
     char vip_locks[SIM_VIPS][GUARD_NAME_MAX + 1];
+    struct cluster_steps steps[SIM_VIPS];
+    struct process provider;
+    uint64_t step_runs;
     struct promises *promises;
     struct written *ledger;
     size_t n_written, ledger_capacity;

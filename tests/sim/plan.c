@@ -39,6 +39,8 @@ static const struct field plan_fields[] = {
     {"gated-promotable", offsetof(struct plan, load[LOAD_GATED_PROMOTABLE]), NULL},
     {"bans", offsetof(struct plan, load[LOAD_BANS]), NULL},
     {"alert", offsetof(struct plan, load[LOAD_ALERT]), NULL},
+    {"steps", offsetof(struct plan, load[LOAD_STEPS]), NULL},
+    {"release", offsetof(struct plan, load[LOAD_RELEASE]), NULL},
     {"all-trials", offsetof(struct plan, all_trials), NULL},
     {NULL, 0, NULL},
 };
@@ -56,6 +58,11 @@ static const struct field fault_fields[] = {
 const char *fault_name(enum fault_kind kind)
 {
     return fault_names[kind];
+}
+
+bool fault_is_of_steps(const struct fault *fault)
+{
+    return fault->kind >= FAULT_KILL_HOOKD && fault->kind <= FAULT_API_LAG;
 }
 
 bool fault_is_active(const struct fault *fault, int64_t now)

@@ -48,7 +48,13 @@
     X(FAULT_LEAVE, "leave", "an operator has stopped holdfastd on @")                                        \
     X(FAULT_CARRIER, "carrier", "the outer interface of the sync group has no carrier on @")                 \
     X(FAULT_BAN, "ban", "an operator on & has banned the services from @, with bans=1")                      \
-    X(FAULT_LEAK, "leak", "gated resources that start on @ leave their cgroup")
+    X(FAULT_LEAK, "leak", "gated resources that start on @ leave their cgroup")                              \
+    X(FAULT_KILL_HOOKD, "kill-hookd", "holdfast-hookd is dead on @")                                         \
+    X(FAULT_STOP_HOOKD, "stop-hookd", "holdfast-hookd hangs on @")                                           \
+    X(FAULT_SLOW_STEPS, "slow-steps", "steps on @, and their results, take up to # ms")                      \
+    X(FAULT_BAD_PREPARES, "bad-prepares", "# % of the prepare steps on @ fail")                              \
+    X(FAULT_API_DOWN, "api-down", "the provider's API refuses the calls of @")                               \
+    X(FAULT_API_LAG, "api-lag", "the provider applies the calls of @ up to # ms late")
 
 enum fault_kind {
 #define FAULT_ENUM(kind, name, meaning) kind,
@@ -79,6 +85,8 @@ enum plan_load {
     LOAD_GATED_PROMOTABLE,
     LOAD_BANS,
     LOAD_ALERT,
+    LOAD_STEPS,
+    LOAD_RELEASE, /* on-failure=release */
     LOADS
 };
 
@@ -99,6 +107,8 @@ struct plan {
 };
 
 const char *fault_name(enum fault_kind kind);
+/* The faults from FAULT_KILL_HOOKD to FAULT_API_LAG. */
+bool fault_is_of_steps(const struct fault *fault);
 bool fault_is_active(const struct fault *fault, int64_t now);
 
 void plan_print(const struct plan *plan, FILE *to);

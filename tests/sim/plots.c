@@ -58,6 +58,11 @@ static int64_t size_of(struct scene *scene, enum fault_kind kind)
     case FAULT_SLOW_AGENTS:
         return one_in(scene->plotter, 5) ? 2 * PLAN_TIMEOUT_MS
                                          : between(scene->plotter, 500, PLAN_TIMEOUT_MS * 9 / 10);
+    case FAULT_SLOW_STEPS:
+        return between(scene->plotter, 100, 4000);
+    case FAULT_API_LAG:
+        return between(scene->plotter, 500, 10000);
+    case FAULT_BAD_PREPARES:
     case FAULT_BAD_STARTS:
     case FAULT_BAD_STOPS:
     case FAULT_LIES:
@@ -286,6 +291,38 @@ static void plot_gate(struct scene *scene)
         add(scene, FAULT_POWER, scene->peer, a_while(scene));
 }
 
+/* Steps have problems while the VIP changes its owner, perhaps several times. */
+static void plot_steps(struct scene *scene)
+{
+    static const enum fault_kind blows[] = {FAULT_STOP_GUARD, FAULT_STOP_GUARD, FAULT_KILL_GUARD, FAULT_POWER,
+                                            FAULT_ISOLATE,    FAULT_STANDBY,    FAULT_CUT};
+
+    for (int64_t count = between(scene->plotter, 1, 3); count > 0; count--)
+        add(scene, between(scene->plotter, FAULT_KILL_HOOKD, FAULT_API_LAG),
+            one_in(scene->plotter, 2) ? scene->victim : scene->peer, between(scene->plotter, 1000, 15000));
+    for (int64_t count = between(scene->plotter, 1, 4); count > 0; count--) {
+        add(scene, blows[between(scene->plotter, 0, HF_ARRAY_LENGTH(blows) - 1)],
+            count % 2 == 1 ? scene->victim : scene->peer,
+            between(scene->plotter, 1, 3 * scene->plan->lease_ms));
+        later(scene, 0, 2000);
+    }
+}
+
+/* One node loses the lock and wins it again, while the result of its first prepare step is on its way. */
+static void plot_slow_result(struct scene *scene)
+{
+    int64_t lease = scene->plan->lease_ms;
+
+    add(scene, FAULT_SLOW_STEPS, scene->victim, 15000);
+    for (int64_t node = 1; node <= scene->plan->nodes; node++)
+        if (node != scene->victim)
+            add(scene, FAULT_KILL_GUARD, node, 15000);
+    for (int64_t times = between(scene->plotter, 2, 5); times > 0; times--) {
+        add(scene, FAULT_STOP_GUARD, scene->victim, lease);
+        later(scene, lease, lease + 3000);
+    }
+}
+
 static void (*const plots[])(struct scene *) = {plot_single,   plot_turns,   plot_busy,    plot_contest,
                                                 plot_flutter,  plot_few,     plot_upgrade, plot_exile,
                                                 plot_handover, plot_amnesia, plot_blackout};
@@ -324,7 +361,9 @@ int64_t plots_draw(struct plotter *plotter, struct plan *plan, const struct clus
         plot_lasting(&scene);
         return INT64_MAX;
     }
-    if (has_gates(plan) && one_in(plotter, 3))
+    if (plan->load[LOAD_STEPS] && one_in(plotter, 2))
+        (one_in(plotter, 4) ? plot_slow_result : plot_steps)(&scene);
+    else if (has_gates(plan) && one_in(plotter, 3))
         plot_gate(&scene);
     else
         plots[one_in(plotter, 3) ? 0 : one_of(plotter, plotter->plots)](&scene);
@@ -343,6 +382,18 @@ static void add_gates(struct plotter plotter, struct plan *plan)
     plan->load[LOAD_GATED_PROMOTABLE] = !plan->load[LOAD_GATED] || one_in(&plotter, 3);
     if (one_in(&plotter, 2))
         plan->load[LOAD_PLAIN] = plan->load[LOAD_LEASED] = 0;
+}
+
+/* This has a generator of its own, for the same reason. */
+static void add_steps(struct plan *plan)
+{
+    struct plotter plotter = {.random = (uint64_t)plan->seed << 32};
+
+    if (!plan->load[LOAD_VIP] || !one_in(&plotter, 8))
+        return;
+    plan->load[LOAD_STEPS] = 1;
+    plan->load[LOAD_RELEASE] = one_in(&plotter, 2);
+    plan->load[LOAD_VIP_PAIR] |= one_in(&plotter, 4);
 }
 
 struct plotter plots_begin(int64_t seed, struct plan *plan)
@@ -376,5 +427,6 @@ struct plotter plots_begin(int64_t seed, struct plan *plan)
     plan->load[LOAD_BANS] = plan->load[LOAD_ALERT] = plotter.lasting;
     plan->all_trials = plotter.lasting && plan->nodes <= 3;
     add_gates(plotter, plan);
+    add_steps(plan);
     return plotter;
 }

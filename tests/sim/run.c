@@ -85,6 +85,9 @@ static const char *run_ailment(const struct cluster *cluster, const struct plan 
     *what = load_missing(cluster, plan);
     if (*what != NULL)
         return "everything runs again, once";
+    *what = sim_provider_misrouted(cluster);
+    if (*what != NULL)
+        return "the provider routes each VIP to its owner";
     *what = "the coordinator";
     return cluster_is_settled(cluster) ? NULL : "the cluster comes to rest";
 }

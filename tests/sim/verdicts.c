@@ -37,7 +37,8 @@ static uint64_t verdicts_state(const struct cluster *cluster)
 static bool verdicts_is_erratic(const struct fault *fault)
 {
     return fault->kind == FAULT_LAG_IN || fault->kind == FAULT_LAG_OUT || fault->kind == FAULT_GARBLE ||
-           fault->kind == FAULT_LIES || fault->kind == FAULT_SLOW_AGENTS || fault->kind == FAULT_SLOW_DISK;
+           fault->kind == FAULT_LIES || fault->kind == FAULT_SLOW_AGENTS || fault->kind == FAULT_SLOW_DISK ||
+           fault_is_of_steps(fault);
 }
 
 static int64_t verdicts_stable_ms(struct verdict_judge *judge, const struct cluster *cluster,

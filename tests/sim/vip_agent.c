@@ -54,12 +54,19 @@ static void vip_agent_configure(struct cluster *cluster, const struct operation 
                *tracked = agent_param(operation, "track_interface");
     HF_CLEANUP(hf_freep) char *nic = hf_asprintf("nic=%s", *interface == '\0' ? "eth0" : interface);
     HF_CLEANUP(hf_freep) char *track = hf_asprintf("track_interface=%s", tracked);
-    char *words[] = {ip, group, interval, nic, track};
+    HF_CLEANUP(hf_freep)
+    char *prepare = hf_asprintf("prepare_step=%s", agent_param(operation, "prepare_step"));
+    HF_CLEANUP(hf_freep)
+    char *announce_step = hf_asprintf("announce_step=%s", agent_param(operation, "announce_step"));
+    char *words[] = {prepare, announce_step, ip, group, interval, nic, track};
     struct vip_options options;
 
     if (vip_options_parse(operation->resource, words, HF_ARRAY_LENGTH(words), &options) != NULL)
         abort();
     *vip = options.vip;
+    cluster->steps[index].config = vip->steps;
+    step_set_take(&cluster->steps[index].set, prepare);
+    step_set_take(&cluster->steps[index].set, announce_step);
     guard_copy(cluster->vip_locks[index], sizeof(cluster->vip_locks[index]), vip->lock);
 }
 
@@ -72,6 +79,7 @@ static void vip_agent_order(struct machine *machine, uint64_t run, const struct 
     if (strcmp(operation->task, "start") == 0) {
         order.type = GUARD_VIP_START;
         vip_agent_configure(machine->cluster, operation, &order.vip);
+        sim_hookd_start(machine);
     } else if (strcmp(operation->task, "promote") == 0) {
         order.type = GUARD_VIP_PROMOTE;
         order.vip_order.wait_ms = (operation->timeout_ms - AGENT_SPARE_MS) / 10 * 9;
