@@ -243,6 +243,7 @@ static void write_doubts(struct hf_writer *writer, const xmlNode *configuration)
             write_doubt(writer, error);
         }
     }
+    write_doubt(writer, statements_check_steps(hf_xml_child(configuration, "resources")));
     write_doubt(writer, topology_check(&edit, hf_xml_child(configuration, "fencing-topology")));
     cib_configuration_each_absent(configuration, write_absent, writer);
     cib_each_unsupported(configuration, write_unsupported, writer);

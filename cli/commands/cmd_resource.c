@@ -7,6 +7,7 @@
 #include "cli/config/options.h"
 #include "cli/crm/print.h"
 #include "cli/config/resources.h"
+#include "cli/config/statements.h"
 #include "daemon/cib/query.h"
 #include "status/render/status.h"
 #include "lib/xml.h"
@@ -320,6 +321,8 @@ static struct hf_error *check_parameter(struct session *session, const char *id,
             error = agent_check_known(xmlDocGetRootElement(metadata), &name, parameter);
         if (error == NULL && metadata != NULL && resource == owner)
             error = check_value(&name, resource, parameter, value);
+        if (error == NULL && resource_is_vip(resource))
+            error = statements_check_step(parameter, value);
     }
     crm_edit_end(&look);
     return error;

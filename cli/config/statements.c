@@ -19,6 +19,7 @@
 #include "cli/config/resources.h"
 #include "lib/print.h"
 #include "lib/xml.h"
+#include "proto/guard/step_options.h"
 
 enum { LONGEST_ID = 200 };
 
@@ -115,6 +116,83 @@ static bool check_known(const char *parameter, void *context)
     return check->error != NULL;
 }
 
+static bool step_sets(const void *context, const char *parameter)
+{
+    const struct step *step = context;
+
+    for (unsigned i = 0; i < step->parameter_count; i++)
+        if (strcmp(step->parameters[i].name, parameter) == 0)
+            return true;
+    return false;
+}
+
+/* A step's agent is checked like a resource's. */
+static struct hf_error *check_step_agent(agent_cache *cache, const struct step *step)
+{
+    const struct agent_name name = {"ocf", step->provider, step->type};
+    const xmlNode *metadata;
+    struct hf_error *error = cached_metadata(cache, &name, &metadata);
+
+    for (unsigned i = 0; i < step->parameter_count && error == NULL; i++)
+        error = agent_check_known(metadata, &name, step->parameters[i].name);
+    return error != NULL ? error : agent_check_required(metadata, &name, step_sets, step);
+}
+
+static struct hf_error *check_step(agent_cache *cache, enum step_kind kind, const char *value)
+{
+    struct hf_error *error;
+    struct step step;
+
+    if (value == NULL || *value == '\0')
+        return NULL;
+    error = step_parse(kind, value, &step);
+    if (error != NULL || step.command != NULL)
+        return error;
+    return hf_error_wrap(check_step_agent(cache, &step), "%s", step_parameter_name(kind));
+}
+
+struct hf_error *statements_check_step(const char *parameter, const char *value)
+{
+    agent_cache *cache = xmlHashCreate(1);
+    struct hf_error *error = NULL;
+
+    for (enum step_kind kind = 0; kind < STEP_KINDS; kind++)
+        if (strcmp(parameter, step_parameter_name(kind)) == 0)
+            error = check_step(cache, kind, value);
+    xmlHashFree(cache, free_metadata);
+    return error;
+}
+
+static struct hf_error *check_steps(agent_cache *cache, const xmlNode *primitive)
+{
+    struct hf_error *error = NULL;
+
+    for (enum step_kind kind = 0; kind < STEP_KINDS && error == NULL && resource_is_vip(primitive); kind++)
+        error = check_step(cache, kind, cib_parameter(primitive, step_parameter_name(kind)));
+    return error;
+}
+
+static struct hf_error *check_steps_below(agent_cache *cache, const xmlNode *element)
+{
+    struct hf_error *error = NULL;
+
+    if (hf_xml_is(element, "primitive"))
+        return hf_error_wrap(check_steps(cache, element), "primitive %s", hf_xml_get_or(element, "id", ""));
+    HF_XML_EACH_ANY (child, element)
+        if (error == NULL)
+            error = check_steps_below(cache, child);
+    return error;
+}
+
+struct hf_error *statements_check_steps(const xmlNode *element)
+{
+    agent_cache *cache = xmlHashCreate(16);
+    struct hf_error *error = check_steps_below(cache, element);
+
+    xmlHashFree(cache, free_metadata);
+    return error;
+}
+
 static struct hf_error *check_agent(agent_cache *cache, const struct crm_edit *edit, const xmlNode *resource)
 {
     const xmlNode *template = template_of(edit, resource), *owner = template != NULL ? template : resource,
@@ -139,6 +217,8 @@ static struct hf_error *check_agent(agent_cache *cache, const struct crm_edit *e
         if (error == NULL && hf_xml_is(resource, "primitive") && resource_is_vip(resource) &&
             !is_set(&parameters, "ip") && !is_set(&parameters, "vrid"))
             error = hf_error_new(HF_REFUSED, "agent ocf:holdfast:VIP needs the parameter 'ip', which is not set");
+        if (error == NULL)
+            error = check_steps(cache, resource);
     }
     return hf_error_wrap(error, "%s %s", (const char *)resource->name, hf_xml_get_or(resource, "id", ""));
 }

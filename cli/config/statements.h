@@ -29,6 +29,11 @@ struct hf_error *statements_change(const struct statements_edit *edit, bool *cha
  * replaces old words and host names in the statements.  The second one needs the finished edit. */
 struct hf_error *statements_prepare(const struct statements_edit *wanted) HF_MUST_CHECK;
 struct hf_error *statements_check(const struct statements_edit *wanted, const struct crm_edit *edit) HF_MUST_CHECK;
+/* Checks the steps of the VIPs in this element: their syntax, and their agents' parameters.  Returns the first
+ * problem. */
+struct hf_error *statements_check_steps(const xmlNode *element) HF_MUST_CHECK;
+/* The same for one parameter of a VIP.  Any parameter that is not a step passes. */
+struct hf_error *statements_check_step(const char *parameter, const char *value) HF_MUST_CHECK;
 /* Reads a text: crm statements, or XML (<cib>, <configuration> or one object) if it begins with '<'. */
 bool statements_are_xml(const char *text, size_t length);
 struct hf_error *statements_read(const char *text, size_t length, const char *source,

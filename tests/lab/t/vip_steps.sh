@@ -7,6 +7,8 @@
 install_step() { # NODE
     on "$1" sh -c 'cat >/usr/local/bin/step && chmod 755 /usr/local/bin/step && install -m 666 /dev/null /tmp/steps' <<'SCRIPT'
 #!/bin/sh
+[ "$1" != meta-data ] || exec echo '<resource-agent name="step"><parameters><parameter name="password"/></parameters>
+    <actions><action name="start"/><action name="stop"/><action name="monitor"/></actions></resource-agent>'
 echo "$HOLDFAST_STEP $HOLDFAST_ACTION $HOLDFAST_VIP_ID $HOLDFAST_ADDRESSES $(id -un) $(ip -o address | grep -c '10.77.0.10[01]/')" >>/tmp/steps
 while [ -e "/tmp/wait-$HOLDFAST_STEP" ]; do sleep 0.05; done
 [ ! -e "/tmp/fail-$HOLDFAST_STEP" ] || { echo "ocf-exit-reason:no luck with ${OCF_RESKEY_password:-it}" >&2; exit 1; }
@@ -38,11 +40,14 @@ for n in n1 n2; do install_step $n; done
     echo "location only lan-clone role=Promoted -inf: n2"
 } | put n1 /root/steps.crm
 check "it is configured" hf n1 --wait=60 configure load update /root/steps.crm
+[ "$failed" = 0 ] || finish
 within 20 "n1 serves" serves n1
 within 5 "and verifies its announcement" ran n1 "announce monitor lan 10.77.0.100 nobody 2"
 check "a wrong option is refused" says "expected on-failure=continue" hf n1 resource param wan set prepare_step "on-failure=stop true"
+check "an agent's parameters are checked" says "prepare_step: .*colour" hf n1 configure vip 10.77.0.102/24 "prepare_step=ocf:lab:step colour=red"
 on n2 chmod -x /usr/lib/ocf/resource.d/lab/step
 within 20 "status reports an agent that the backup lacks" finding n1 hook-cannot-run "n2.*ocf:lab:step is not installed"
+check "and so does verify there" sh -c "lab exec n2 holdfast configure verify 2>&1 | grep 'wan: prepare_step: .*ocf:lab:step'"
 on n2 chmod +x /usr/lib/ocf/resource.d/lab/step
 
 story "a planned move waits for the prepare step"
@@ -83,14 +88,14 @@ on n2 pkill -CONT -x holdfast-guard
 within 30 "n2 serves again" ran n2 "announce monitor lan 10.77.0.100 nobody 2"
 check "after it has prepared again" ran n2 "prepare start wan 10.77.0.101 root 0"
 within 10 "status has the reason, without the password" finding n1 prepare-failed 'n1.*no luck with \*+'
-check "the step is edited" hf n1 --wait=30 resource param wan set prepare_step "timeout=0.3 step"
+check "the step is edited" hf n1 --wait=30 resource param wan set prepare_step "timeout=0.3 step slowly"
 within 15 "which ends the fault" healthy n1
 
 story "a prepare step times out"
 on n1 touch /tmp/wait-prepare
 check "the group is moved" move_to n1
 within 20 "n1 serves all the same" serves n1
-check "the step was killed" exits 1 on n1 pgrep -f 'bin/step.*prepare|^sh -c.*prepare_step'
+check "the step was killed" exits 1 on n1 pgrep -f 'step slowly'
 within 10 "status warns" finding n1 prepare-failed "timed out after 0.3 s"
 
 story "the VIPs are deleted during a step"
