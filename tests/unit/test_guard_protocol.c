@@ -266,6 +266,31 @@ static void test_alone_bytes(void **state)
     assert_int_equal(frame.alone.seen_at, 256);
 }
 
+static void test_step_bytes(void **state)
+{
+    static const char request[] = "\x01\x78\0\0\0\x01v\x03"
+                                  "\0\0\0\0\0\0\0\x07\0\0\0\0\0\0\0\x09\0\0\0\0\0\0\x01\0"
+                                  "\x01\0\0\0\0\x03\0\0\0\x02no";
+    static const char result[] = "\x01\x79\0\0\0\x01v\0\0\0\0\0\0\0\x07\0\0\0\0\x02no";
+    static const char extension[] = "\x10\0\0\x13\x88\0\0\x75\x30\x01\x02\x01";
+    struct guard_frame frame = {.type = GUARD_VIP_START, .vip = example_vip()};
+    struct hf_buf bytes = {0};
+
+    frame.vip.steps = (struct vip_steps){5000, 30000, 0x0102, true};
+    encode(&frame, &bytes);
+    assert_non_null(memmem(bytes.data, bytes.length, extension, sizeof(extension) - 1));
+    assert_null(guard_decode(request, sizeof(request) - 1, &frame));
+    assert_true(frame.steps.phase == STEP_PHASE_SERVING && frame.steps.ticket == 7 && frame.steps.token == 9);
+    assert_true(frame.steps.deadline == 256 && frame.steps.outcomes[STEP_PREPARE] == STEP_SUCCEEDED);
+    assert_int_equal(frame.steps.outcomes[STEP_ANNOUNCE], STEP_LAPSED);
+    assert_string_equal(frame.steps.reasons[STEP_ANNOUNCE], "no");
+    assert_null(guard_decode(result, sizeof(result) - 1, &frame));
+    assert_true(frame.step_result.ticket == 7 && !frame.step_result.succeeded);
+    encode(&frame, &bytes);
+    assert_memory_equal(bytes.data, result, sizeof(result) - 1);
+    hf_buf_free(&bytes);
+}
+
 static void test_cut_and_long(void **state)
 {
     struct guard_frame frames[32];
@@ -499,6 +524,7 @@ int main(void)
         cmocka_unit_test(test_cut_and_long), cmocka_unit_test(test_path_bytes),
         cmocka_unit_test(test_link_fault_bytes),
         cmocka_unit_test(test_alone_bytes),
+        cmocka_unit_test(test_step_bytes),
         cmocka_unit_test(test_malformed),
         cmocka_unit_test(test_limits),
         cmocka_unit_test(test_addresses),
