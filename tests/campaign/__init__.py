@@ -17,5 +17,6 @@ tests/lab/campaign is the command.  The modules are:
     checkers/  one module for each promise; add a new one to checkers.create()
     gateway/   the campaign against a stateful gateway (--gateway)
     health/    the campaign that tests the health verdict (--health)
+    cloud/     the campaign against a VIP in a model of a cloud (--cloud)
     report     the output, and the violations found
 """

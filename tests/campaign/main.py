@@ -3,6 +3,7 @@ import signal
 import sys
 
 from . import options as command_line
+from .cloud.run import CloudCampaign
 from .gateway.run import GatewayCampaign
 from .health.run import HealthCampaign
 from .run import SafetyCampaign
@@ -13,6 +14,8 @@ def main():
     options = command_line.parse()
     if options.gateway:
         campaign = GatewayCampaign(options)
+    elif options.cloud:
+        campaign = CloudCampaign(options)
     else:
         campaign = HealthCampaign(options) if options.health else SafetyCampaign(options)
     return campaign.report.conclude(campaign.run())

@@ -6,6 +6,7 @@ import time
 from pathlib import Path
 
 from . import faults
+from .cloud import faults as cloud_faults
 from .gateway import faults as gateway_faults
 from .health import faults as health_faults, plan
 
@@ -33,6 +34,7 @@ def make_parser():
     add("--fence", action="store_true", help="add a fence device, which makes every resource exclusive")
     add("--gated", action="store_true", help="add two gated services, and use no watchdog and no drain time")
     add("--no-gate", action="store_true", help="with --gated or --gateway, leave out the gate as a control, which must show violations")
+    add("--cloud", action="store_true", help="test a VIP in a model of a cloud.  Its faults are: " + ", ".join(cloud_faults.NAMES))
     add("--peer", choices=["holdfast", "pacemaker", "keepalived"], default="holdfast",
         help="run another cluster manager as a control, which must show violations")
     add("--lease", type=int, default=1000, metavar="MS", help="the guards' lease")
@@ -76,6 +78,8 @@ def parse(arguments=None):
         parser.error("the duration and --round must be greater than 0")
     if options.health and (options.fence or not options.holdfast or options.locks != (options.nodes == 2)):
         parser.error("--health needs Holdfast without --fence, on two nodes with an arbiter or on three nodes without one")
+    if options.cloud and (options.fence or options.health or options.gated or options.gateway or not options.locks):
+        parser.error("--cloud needs Holdfast with lock servers, without --fence, --gated, --gateway and --health")
     if options.play and not options.health:
         parser.error("--play needs --health")
     try:
@@ -83,6 +87,7 @@ def parse(arguments=None):
     except ValueError as error:
         parser.error(str(error))
     kinds = plan.available(options) if options.health else [kind.name for kind in faults.available(options)]
+    kinds = cloud_faults.NAMES if options.cloud else kinds
     if unknown := set(options.only or ()) - set(gateway_faults.KINDS if options.gateway else kinds):
         parser.error("this cluster has no such fault: " + ", ".join(sorted(unknown)))
     if options.holdfast and (problem := build_problem()):

@@ -9,7 +9,7 @@ from ..machines import processes
 from ..report import in_background, now
 from .base import Checker
 
-DAEMONS = "holdfastd", "holdfast-guard", "holdfast-runner", "holdfast-arbite"  # The kernel keeps 15 characters of a name.
+DAEMONS = "holdfastd", "holdfast-guard", "holdfast-runner", "holdfast-hookd", "holdfast-arbite"  # The kernel keeps 15 characters of a name.
 INTERVAL_S = 10
 WARM_UP_S = 40  # What a daemon allocates in this time is not growth.
 SHORTEST_LIFE_S = 240
