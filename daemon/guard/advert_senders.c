@@ -42,6 +42,19 @@ void advert_senders_assign(struct guard *guard)
     }
 }
 
+/* Missing adverts end a hold-down when the master fails.  A VIP without layer 2 has none, so its hold-down
+ * ends as soon as another node has gone first. */
+static void advert_senders_end_hold_down(struct guard *guard, const struct group *group)
+{
+    struct lease_lock_status status;
+
+    for (const struct vip *vip = group->vips; vip != NULL; vip = vip->next)
+        if (vip_has_layer2(&vip->config))
+            return;
+    if (lease_lock_status(guard->lease, group->name, &status) && status.not_before > guard->now)
+        locks_urge(guard, group->lock);
+}
+
 /* A VIP that expects adverts may have a silent master, on a node with more VIPs.  It accepts the lock as
  * proof of a master once the lease must have been renewed. */
 void advert_senders_follow_lock(struct guard *guard, struct group *group)
@@ -50,6 +63,7 @@ void advert_senders_follow_lock(struct guard *guard, struct group *group)
 
     if (group->lock == NULL || !group->lock->taken)
         return;
+    advert_senders_end_hold_down(guard, group);
     renewed = guard->now - group->lock->taken_at > 2 * MS * guard->settings.lease.lease_ms;
     for (struct vip *vip = group->vips; vip != NULL; vip = vip->next) {
         bool heard = vip_is_mute(vip) || (renewed && vip->config.vrid == 0);

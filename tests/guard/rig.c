@@ -155,6 +155,7 @@ static void note_gate(struct rig *rig, const struct guard_update *update)
         if (gate->until == 0)
             hf_buf_printf(&rig->done, "open %s; ", gate->id);
         gate->until = update->gate.until;
+        rig->metric = update->gate.metric;
     } else if (update->action == GUARD_DO_SHUT) {
         hf_buf_printf(&rig->done, "shut %s; ", gate->id);
         gate->until = 0;

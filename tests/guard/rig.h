@@ -28,6 +28,7 @@ struct rig {
     struct guard_address gates[GATE_VIPS_MAX];
     size_t gate_count;
     unsigned counts[GUARD_DO_LOG + 1];
+    uint32_t metric;                        /* of the last GUARD_DO_OPEN */
     int64_t service_until;                  /* of the last GUARD_DO_SERVICE_GATE */
     struct guard_frame told[UINT8_MAX + 1]; /* the last of each type */
     struct orders saved;

@@ -134,6 +134,18 @@ situation "conntrackd runs nowhere" 'degraded resource-stopped (table-not-receiv
 
 situation "the backup has a fault" 'degraded vip-fault no-failover' 'fault n2'
 situation "all nodes have a fault" 'down vip-not-served vip-fault vip-fault' 'fault n1 && fault n2 && settle'
+no_session() {
+    local fault='no BGP session is established for IPv4'
+    guard "$1" FAULT lock-missing "$fault" && attribute "$1" holdfast-unfit-vip "no $fault"
+}
+situation "the backup has no BGP session" 'degraded bgp-no-session no-failover' 'no_session n2'
+says "node n2 is not eligible: no BGP session is established for IPv4"
+situation "no node has a BGP session" 'down bgp-no-session bgp-no-session vip-not-served' 'no_session n1 && no_session n2 && settle'
+situation "the owner does not export its route" 'down bgp-not-exported' \
+    'guard n1 MASTER lock "the routing daemon does not export the route"'
+situation "the owner sends no MED" 'degraded bgp-wrong-med' \
+    "guard n1 MASTER lock \"the routing daemon does not send the route's metric as the MED\""
+situation "a former owner's warning is out of date" healthy 'guard n2 BACKUP lock-missing "the routing daemon does not export the route"'
 situation "the VIP is promoted nowhere" 'down vip-not-served' \
     'sed -i "/n[12]-score/s/100/-1000000/" cib.xml && guard n1 BACKUP lock-missing && settle'
 situation "the owner has lost the lock" 'down vip-not-served' 'guard n1 MASTER lock-missing'

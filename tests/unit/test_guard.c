@@ -9,6 +9,7 @@
 
 #include <cmocka.h>
 
+#include "proto/guard/bgp.h"
 #include "tests/guard/rig.h"
 
 static struct rig *rig;
@@ -767,6 +768,92 @@ static void a_vip_joins_a_group_whose_lease_has_just_expired(void **state)
 #define STEPS (rig->told[GUARD_STEPS].steps)
 #define OPENED "open web/1; add route; announce web/1 5; "
 
+static void make_bgp_master(void)
+{
+    struct vip_config config = vip("web", "vip/web");
+
+    config.vrid = 0;
+    config.announce = VIP_ANNOUNCE_BGP;
+    start(config);
+    promote("web");
+    await(VRRP_MASTER);
+    forget();
+}
+
+static void report_bgp(int32_t condition)
+{
+    order((struct guard_frame){.type = GUARD_VIP_TRACK,
+                               .vip_order = {.id = "web", .track = BGP_TRACK, .amount = condition}});
+}
+
+static void the_metric_follows_the_token(void **state)
+{
+    make_bgp_master();
+    assert_int_equal(rig->metric, BGP_METRIC_TERMS - 7);
+    rig_start(rig);
+    assert_int_equal(rig->metric, BGP_METRIC_TERMS - 8);
+    rig->settings.lease.lease_ms = 100;
+    rig->cut = true;
+    rig_start(rig); /* This guard shortens the gate before it has a token. */
+    assert_int_equal(rig->metric, BGP_METRIC_INHERITED);
+}
+
+static void a_settled_owner_prepares_for_the_metric_to_wrap(void **state)
+{
+    rig->settings.lease.floor = BGP_METRIC_TERMS - 2;
+    rig_start(rig);
+    make_bgp_master();
+    rig_elapse(rig, (BGP_SETTLE_S - 1) * SECOND);
+    assert_int_equal(rig->metric, 1);
+    rig_elapse(rig, 2 * SECOND);
+    assert_int_equal(rig->metric, BGP_METRIC_WORST);
+    rig_start(rig);
+    assert_int_equal(rig->metric, BGP_METRIC_TERMS);
+}
+
+static void a_node_without_a_bgp_session_is_not_eligible(void **state)
+{
+    make_bgp_master();
+    report_bgp(BGP_NO_SESSION4);
+    rig_elapse(rig, 2 * SECOND);
+    did("shut web/1; release vip/web; ");
+    assert_int_equal(VIP.state, VRRP_FAULT);
+    says(VIP.fault, "no BGP session is established for IPv4");
+    report_bgp(BGP_CONDITIONS);
+    says(ANSWER.text, "unknown BGP condition");
+    report_bgp(BGP_READY);
+    promote("web");
+    await(VRRP_MASTER);
+}
+
+static void a_new_owner_ends_the_hold_down_of_a_vip_without_adverts(void **state)
+{
+    make_bgp_master();
+    for (int loss = 0; loss < 5; loss++) {
+        lose_the_lock();
+        rig_rival(rig, "vip/web", true);
+        rig_elapse(rig, SECOND);
+        rig->cut = false;
+        rig_elapse(rig, SECOND);
+        assert_int_equal(VIP.state, VRRP_BACKUP);
+        rig_rival(rig, "vip/web", false);
+        rig_elapse(rig, RIG_LEASE_MS * MS / 2);
+        assert_int_equal(VIP.state, VRRP_MASTER);
+    }
+}
+
+static void a_wrong_export_is_only_a_warning(void **state)
+{
+    make_bgp_master();
+    report_bgp(BGP_NOT_EXPORTED);
+    rig_elapse(rig, 20 * SECOND);
+    did("");
+    says(VIP.fault, "does not export");
+    assert_false(POOR);
+    report_bgp(BGP_READY);
+    assert_string_equal(VIP.fault, "");
+}
+
 static struct vip_config with_steps(struct vip_config config, bool releases)
 {
     config.steps = (struct vip_steps){.prepare_ms = 2000, .announce_ms = 1000, .releases = releases};
@@ -1499,6 +1586,11 @@ int main(void)
         STORY(what_another_machine_has_is_not_taken),
         STORY(who_takes_over_does_not_ask),
         STORY(a_vip_joins_a_group_whose_lease_has_just_expired),
+        STORY(the_metric_follows_the_token),
+        STORY(a_settled_owner_prepares_for_the_metric_to_wrap),
+        STORY(a_node_without_a_bgp_session_is_not_eligible),
+        STORY(a_new_owner_ends_the_hold_down_of_a_vip_without_adverts),
+        STORY(a_wrong_export_is_only_a_warning),
         STORY(the_gate_waits_for_the_prepare_step),
         STORY(a_vip_without_a_lock_advertises_while_it_prepares),
         STORY(a_result_from_an_earlier_term_opens_nothing),
