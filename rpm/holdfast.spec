@@ -63,6 +63,7 @@ Requires:       psmisc
 Requires(post): systemd
 Recommends:     resource-agents
 Recommends:     socat
+Suggests:       (bird or frr)
 Suggests:       conntrack-tools
 Suggests:       holdfast-doc
 

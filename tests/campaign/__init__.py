@@ -16,6 +16,7 @@ tests/lab/campaign is the command.  The modules are:
     recovery   what a recovered cluster looks like
     checkers/  one module for each promise; add a new one to checkers.create()
     gateway/   the campaign against a stateful gateway (--gateway)
+    routed/    the campaign against a VIP that is announced by BGP (--routed)
     health/    the campaign that tests the health verdict (--health)
     cloud/     the campaign against a VIP in a model of a cloud (--cloud)
     report     the output, and the violations found

@@ -6,6 +6,7 @@ from . import options as command_line
 from .cloud.run import CloudCampaign
 from .gateway.run import GatewayCampaign
 from .health.run import HealthCampaign
+from .routed.run import RoutedCampaign
 from .run import SafetyCampaign
 
 
@@ -16,6 +17,8 @@ def main():
         campaign = GatewayCampaign(options)
     elif options.cloud:
         campaign = CloudCampaign(options)
+    elif options.routed:
+        campaign = RoutedCampaign(options)
     else:
         campaign = HealthCampaign(options) if options.health else SafetyCampaign(options)
     return campaign.report.conclude(campaign.run())

@@ -9,6 +9,7 @@ from . import faults
 from .cloud import faults as cloud_faults
 from .gateway import faults as gateway_faults
 from .health import faults as health_faults, plan
+from .routed import faults as routed_faults
 
 DESCRIPTION = """Injects random faults into a cluster of lab machines, and checks the cluster's promises.
 
@@ -46,6 +47,7 @@ def make_parser():
         help="where to keep the logs of a violation (default: $LAB_KEEP_LOGS, or a new temporary directory)")
     add("--gateway", action="store_true",
         help="test a stateful gateway with NAT connections.  Its faults are: " + ", ".join(gateway_faults.KINDS))
+    add("--routed", action="store_true", help="test a VIP that is announced by BGP.  Its faults are: " + ", ".join(routed_faults.NAMES))
     add = parser.add_argument_group("the health campaign", "Its faults are: " + ", ".join(health_faults.KINDS)).add_argument
     add("--health", action="store_true", help="compare the verdicts and alerts with what the client gets")
     add("--networks", type=int, choices=[1, 2], default=2, help="how many networks connect the machines (default: 2)")
@@ -72,6 +74,9 @@ def parse(arguments=None):
         parser.error("--gated needs Holdfast with lock servers, without --fence and --health")
     if options.gateway and (options.fence or options.health or options.gated or options.nodes != 2 or not options.locks):
         parser.error("--gateway needs Holdfast on two nodes with an arbiter, without --fence, --gated and --health")
+    if options.routed and (options.fence or options.health or options.gated or options.gateway or options.cloud or
+                           not options.locks):
+        parser.error("--routed needs Holdfast with lock servers, without --fence, --gated, --gateway, --cloud and --health")
     if options.no_gate and not (options.gated or options.gateway):
         parser.error("--no-gate needs --gated or --gateway")
     if options.minutes <= 0 or options.round <= 0:
@@ -88,6 +93,7 @@ def parse(arguments=None):
         parser.error(str(error))
     kinds = plan.available(options) if options.health else [kind.name for kind in faults.available(options)]
     kinds = cloud_faults.NAMES if options.cloud else kinds
+    kinds = routed_faults.NAMES if options.routed else kinds
     if unknown := set(options.only or ()) - set(gateway_faults.KINDS if options.gateway else kinds):
         parser.error("this cluster has no such fault: " + ", ".join(sorted(unknown)))
     if options.holdfast and (problem := build_problem()):
