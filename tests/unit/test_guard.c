@@ -816,7 +816,7 @@ static void a_node_without_a_bgp_session_is_not_eligible(void **state)
     make_bgp_master();
     report_bgp(BGP_NO_SESSION4);
     rig_elapse(rig, 2 * SECOND);
-    did("shut web/1; release vip/web; ");
+    did("shut web/1; release vip/web to ''; done; ");
     assert_int_equal(VIP.state, VRRP_FAULT);
     says(VIP.fault, "no BGP session is established for IPv4");
     report_bgp(BGP_CONDITIONS);
@@ -847,7 +847,7 @@ static void a_wrong_export_is_only_a_warning(void **state)
     make_bgp_master();
     report_bgp(BGP_NOT_EXPORTED);
     rig_elapse(rig, 20 * SECOND);
-    did("");
+    did("done; ");
     says(VIP.fault, "does not export");
     assert_false(POOR);
     report_bgp(BGP_READY);
