@@ -260,39 +260,69 @@ static struct hf_error *watcher_claim(const struct watcher *watcher, int *lock)
     return hf_socket_claim(path, lock, &taken);
 }
 
+/* The watcher's command line, and the file that it runs. */
+struct program {
+    char path[PATH_MAX];
+    char *words[5];
+    struct stat file;
+};
+
+static struct hf_error *program_find(const char *socket, struct program *program)
+{
+    *program = (struct program){.words = {program->path, (char *)"bgp-watch",
+                                          socket != NULL ? (char *)"--socket" : NULL, (char *)socket}};
+    if (readlink("/proc/self/exe", program->path, sizeof(program->path) - 1) < 0 ||
+        stat(program->path, &program->file) != 0)
+        return hf_error_errno(errno, "cannot find the program holdfast-vip");
+    return NULL;
+}
+
+/* After an upgrade, only the new program is certain to understand the guard's orders. */
+static void program_follow_upgrade(const struct program *program)
+{
+    struct stat file;
+
+    if (stat(program->path, &file) == 0 && file.st_ino != program->file.st_ino)
+        execv(program->path, program->words);
+}
+
 /* The orders are read again after the lock is released, because an agent that has just started a VIP may have
  * found the lock taken. */
 struct hf_error *bgp_watch_run(const char *socket)
 {
     HF_CLEANUP(watcher_free) struct watcher watcher = watcher_new(socket);
+    struct program program;
+    struct hf_error *error = program_find(socket, &program);
 
-    while (watcher_read_orders(&watcher)) {
+    while (error == NULL && watcher_read_orders(&watcher)) {
         int lock;
-        struct hf_error *error = watcher_claim(&watcher, &lock);
 
+        error = watcher_claim(&watcher, &lock);
         if (lock < 0)
-            return error;
-        for (; watcher_read_orders(&watcher); hf_sleep_ms(POLL_MS))
+            break;
+        for (; watcher_read_orders(&watcher); hf_sleep_ms(POLL_MS)) {
+            program_follow_upgrade(&program);
             watcher_turn(&watcher);
+        }
         close(lock);
     }
-    return NULL;
+    return error;
 }
 
 struct hf_error *bgp_watch_ensure(const char *socket)
 {
     HF_CLEANUP(watcher_free) struct watcher watcher = watcher_new(socket);
-    char program[PATH_MAX] = "";
-    char *const words[] = {program, (char *)"bgp-watch", socket != NULL ? (char *)"--socket" : NULL,
-                           (char *)socket, NULL};
+    struct program program;
     int lock, number;
     struct hf_error *error = watcher_claim(&watcher, &lock);
 
     if (lock < 0)
         return error;
     close(lock);
-    number = readlink("/proc/self/exe", program, sizeof(program) - 1) < 0 ? errno
-                                                                          : hf_child_detach(program, words);
+    error = program_find(socket, &program);
+    if (error != NULL)
+        return error;
+    number = hf_child_detach(program.path, program.words);
     return number == 0 ? NULL : hf_error_errno(number, "cannot start the BGP watcher");
 }
 

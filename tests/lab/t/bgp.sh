@@ -43,6 +43,9 @@ on n1 sh -c 'ip -4 route flush table 179; ip -6 route flush table 179'
 within 10 "the guard restores deleted routes" served_by n1
 on n1 pkill -KILL -f 'holdfast-vip bgp-watch'
 within 30 "the monitor restarts the BGP watcher" watcher_runs n1
+on n1 sh -c 'cd /usr/sbin && cp holdfast-vip new && mv new holdfast-vip'
+within 10 "after an upgrade, the watcher runs the new program" \
+    on n1 sh -c 'test "$(readlink /proc/$(pgrep -f "^[^ ]*holdfast-vip bgp-watch")/exe)" = /usr/sbin/holdfast-vip'
 
 story "the export is misconfigured"
 check "BIRD exports without the MED" bird_exports 'where holdfast_route()'
