@@ -6,6 +6,7 @@
 . "$top/tests/lab/faults.sh"
 . "$top/tests/lab/routed.sh"
 need bird birdc vtysh
+overlap=
 
 status_says() { hf "$1" status | grep -E -- "$2"; } # NODE PATTERN
 has_finding() { hf "$1" --json status | grep -F "\"$2\"" >/dev/null || { hf "$1" status; return 1; }; } # NODE CODE

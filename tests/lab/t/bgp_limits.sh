@@ -130,5 +130,6 @@ part_wrap() {
     check "although the routers still have the old route" advertises "$owner"
 }
 
-for part in ${*:-systems uplink restarts wrap}; do "part_$part"; done
+[ $# -gt 0 ] || set -- systems uplink restarts wrap
+for part; do "part_$part"; done
 finish
