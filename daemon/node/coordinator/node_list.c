@@ -89,6 +89,8 @@ void node_list_write(struct node *node)
     char id[12];
     size_t head;
 
+    if (version_bans_are_due(node))
+        node->controller->nodes_written = false;
     if (node->controller->nodes_written || node->controller->nodes_retry > node->now ||
         !cib_replica_open(node->replica))
         return;
@@ -105,6 +107,7 @@ void node_list_write(struct node *node)
         hf_buf_puts(&change, "\"/></create>");
     }
     rename_change(configuration, node->names, node->n_names, &change, log_renamed, node);
+    version_bans_put(node, &change);
     node->controller->nodes_written = true;
     if (change.length > head) {
         hf_buf_puts(&change, "</change>");

@@ -169,6 +169,9 @@ struct controller {
     bool marking;        /* an update that marks lost nodes is not applied yet */
     bool nodes_written;  /* <nodes> has them all, or is about to */
     int64_t nodes_retry; /* ms: retry time after a refused write of <nodes> */
+    /* What version_bans.c has examined last. */
+    struct cib_digest bans_configuration;
+    uint64_t bans_members;
     struct held_request *fencings;
     size_t n_fencings, fencings_capacity;
 
@@ -276,6 +279,13 @@ bool members_awaited(const struct node *node);
 /* Whether <nodes> lacks a required node. */
 bool node_list_is_incomplete(const struct node *node);
 void node_list_write(struct node *node);
+
+/* --- version_bans.c --- */
+
+/* Whether the members or the configuration have changed in a way that adds or removes a ban. */
+bool version_bans_are_due(struct node *node);
+/* Appends the operations of a <change> that do so. */
+void version_bans_put(struct node *node, struct hf_buf *change);
 
 /* --- peers.c --- */
 
