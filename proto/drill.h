@@ -9,6 +9,9 @@
 #define DRILL_POWER_CUT "power-cut"
 #define DRILL_HANG "hang"
 
+/* Ends the question if the VIP has no layer 2, so that the observer sends pings instead of ARP requests. */
+#define DRILL_BY_PING "ping"
+
 /* The keywords of the answers. */
 #define DRILL_DONE "done"
 #define DRILL_FAILED "failed"

@@ -83,6 +83,7 @@
     X(BGP_WRONG_MED, "bgp-wrong-med")                                                                        \
     X(VIP_FAULT, "vip-fault")                                                                                \
     X(VIP_CONTESTED, "vip-contested")                                                                        \
+    X(VIP_ANYCAST, "vip-anycast")                                                                            \
     X(VIP_NOT_SERVED, "vip-not-served")                                                                      \
     X(RESOURCE_STOPPED, "resource-stopped")                                                                  \
     X(RESOURCE_WAITING, "resource-waiting")                                                                  \

@@ -109,6 +109,15 @@ static int64_t advert_ms(const xmlNode *vip)
     return ms;
 }
 
+static void read_announce(const xmlNode *element, struct status_vip *vip)
+{
+    const char *announce = cib_parameter(element, "announce");
+
+    vip->announce = announce != NULL && *announce != '\0' ? announce : "arp";
+    vip->has_layer2 = strcmp(vip->announce, "arp") == 0;
+    vip->is_anycast = strcmp(vip->announce, "anycast") == 0;
+}
+
 static void collect(const xmlNode *parent, struct status_vips *vips)
 {
     HF_XML_EACH_ANY (child, parent) {
@@ -120,6 +129,7 @@ static void collect(const xmlNode *parent, struct status_vips *vips)
                                                             .ip = cib_parameter(child, "ip"),
                                                             .advert_ms = advert_ms(child),
                                                             .netmask = cib_parameter(child, "cidr_netmask")};
+            read_announce(child, &vips->item[vips->count - 1]);
         }
     }
 }

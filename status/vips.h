@@ -26,10 +26,13 @@ struct status_vip {
     const char *id;
     const char *ip, *netmask; /* the parameters, or NULL */
     const char *name;         /* for messages: the first address, or else the id */
-    int64_t advert_ms;        /* the time between VRRP adverts */
+    const char *announce;     /* the parameter, or its default */
+    bool has_layer2, is_anycast;
+    int64_t advert_ms; /* the time between VRRP adverts */
     const struct status_vip_node *nodes;
     int n_nodes;
-    const struct status_vip_node *owner; /* the online node that answers for it, or NULL */
+    const struct status_vip_node
+        *owner; /* the online node that answers for it (anycast: one of them), or NULL */
 };
 
 struct status_vips {

@@ -182,6 +182,23 @@ static void try_proxy_ports(struct survey *survey, const char *rules, const xmlN
     }
 }
 
+/* Tests the probe ports of VIPs. */
+static void try_probe_ports(struct survey *survey, const char *rules, const xmlNode *element)
+{
+    const char *text = resource_is_own(element, "VIP") ? cib_parameter(element, "probe_port") : NULL;
+    HF_CLEANUP(hf_freep) char *cure = NULL, *what = NULL;
+    int64_t port;
+
+    HF_XML_EACH_ANY (child, element)
+        try_probe_ports(survey, rules, child);
+    if (text == NULL || !hf_parse_int64(text, &port))
+        return;
+    cure = firewall_cure(rules, &(struct firewall_packet){.protocol = "tcp", .port = (unsigned)port});
+    what = hf_asprintf("TCP %s (probe port of %s)", text, hf_xml_get_or(element, "id", ""));
+    if (cure != NULL)
+        SURVEY_FACT(survey, FACT_FIREWALL, what, cure, "tcp", text, hf_xml_get_or(element, "id", ""));
+}
+
 static void add_firewall(struct survey *survey, const struct link *links)
 {
     char *argv[] = {(char *)"nft", (char *)"--terse", (char *)"list", (char *)"ruleset", NULL};
@@ -206,6 +223,7 @@ static void add_firewall(struct survey *survey, const struct link *links)
         if (!is_arbiter())
             try_packet(survey, hf_buf_text(&rules), &links[0], "vrrp", 0, "VRRP (IP protocol 112)");
         try_proxy_ports(survey, hf_buf_text(&rules), cib_section(survey->cib, "resources"));
+        try_probe_ports(survey, hf_buf_text(&rules), cib_section(survey->cib, "resources"));
     }
     hf_error_free(error);
 }

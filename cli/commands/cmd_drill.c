@@ -2,7 +2,7 @@
  *
  * A drill has two rounds. In the first, the owner stops answering at once, which gives the outage of a power
  * cut. In the second, the owner answers until its lease expires, which would reveal an overlap with its
- * successor. */
+ * successor. A VIP without layer 2 has only the first round, because its overlap cannot be measured. */
 #include "cli/commands/cmd_drill.h"
 
 #include <inttypes.h>
@@ -95,10 +95,15 @@ static struct hf_error *drill_plan_round(const struct status_report *report, con
         return error;
     if (vip == NULL || vip->owner == NULL)
         return hf_error_new(HF_REFUSED, "no node owns VIP %s", id);
+    if (vip->is_anycast)
+        return hf_error_new(HF_REFUSED,
+                            "VIP %s is an anycast address, so it has no owner that could fail over", id);
     if (strcmp(vip->owner->right, "lock") != 0)
         return hf_error_new(HF_REFUSED, "VIP %s has no lease, because it does not use lock servers", id);
-    *round = (struct drill_round){
-        .vip = vip->id, .owner = vip->owner->node, .observer = drill_choose_observer(report, vip)};
+    *round = (struct drill_round){.vip = vip->id,
+                                  .owner = vip->owner->node,
+                                  .observer = drill_choose_observer(report, vip),
+                                  .pings = !vip->has_layer2};
     return round->observer != NULL ? NULL
                                    : hf_error_new(HF_REFUSED, "no other node can take over VIP %s", id);
 }
@@ -136,8 +141,9 @@ static void drill_write_round(struct hf_writer *writer, const char *step, const 
     int64_t outage_ms = (round->outage_us + 500) / 1000, overlap_ms = (round->overlap_us + 999) / 1000;
     int64_t resolution_ms = (round->resolution_us + 999) / 1000;
     HF_CLEANUP(hf_freep)
-    char *overlap =
-        overlap_ms == 0 ? hf_strdup("no overlap") : hf_asprintf("overlap %" PRId64 " ms", overlap_ms);
+    char *overlap = round->pings      ? hf_strdup("overlap unknown")
+                    : overlap_ms == 0 ? hf_strdup("no overlap")
+                                      : hf_asprintf("overlap %" PRId64 " ms", overlap_ms);
 
     hf_write_object(writer, NULL);
     hf_write_string(writer, "fault", NULL, step);
@@ -146,12 +152,19 @@ static void drill_write_round(struct hf_writer *writer, const char *step, const 
         hf_write_string(writer, "successor", NULL, successor);
     hf_write_string(writer, "observer", NULL, round->observer);
     hf_write_int(writer, "outage-ms", NULL, outage_ms);
-    hf_write_int(writer, "overlap-ms", NULL, overlap_ms);
+    if (round->pings)
+        hf_write_string(writer, "overlap-ms", NULL, NULL);
+    else
+        hf_write_int(writer, "overlap-ms", NULL, overlap_ms);
     hf_write_int(writer, "resolution-ms", NULL, resolution_ms);
     hf_write_end(writer);
     hf_write_line(writer, "Simulated %s of %s: %s took over. Outage %" PRId64 " ms, %s (measured on %s).",
                   strcmp(step, DRILL_POWER_CUT) == 0 ? "power cut" : "hang", round->owner,
                   successor != NULL ? successor : "another node", outage_ms, overlap, round->observer);
+    if (round->pings && round->observer_took_over)
+        hf_write_line(writer,
+                      "  %s pinged itself, so this excludes the time until the network routes the VIP there.",
+                      round->observer);
     if (resolution_ms > 10 && resolution_ms > outage_ms / 10)
         hf_write_line(writer, "  %s was busy, so these figures may be off by %" PRId64 " ms.",
                       round->observer, resolution_ms);
@@ -186,7 +199,7 @@ static struct hf_error *drill_play_rounds(struct session *session, struct drill_
 
     hf_write_list(session->writer, "rounds");
     error = drill_play(session, DRILL_POWER_CUT, first, &between, &second);
-    if (error == NULL)
+    if (error == NULL && !first->pings)
         error = drill_play(session, DRILL_HANG, &second, &after, &unused);
     hf_write_end(session->writer);
     return error;
@@ -276,9 +289,9 @@ static struct hf_error *drill_begin(struct session *session, const char *name, b
         return error;
     if (!confirmed)
         return command_confirm(session,
-                               "%s and the resources that follow it will fail over twice, which interrupts "
+                               "%s and the resources that follow it will fail over %s, which interrupts "
                                "its clients. Continue?",
-                               vip->name);
+                               vip->name, first.pings ? "and back" : "twice");
     drill_carry_out(session, before.report, vip, &first);
     return NULL;
 }

@@ -240,6 +240,8 @@ static void write_doubts(struct hf_writer *writer, const xmlNode *configuration)
                 error = review_colocation(element);
             if (error == NULL && strcmp(name, "resources") == 0)
                 error = role_check(element);
+            if (error == NULL)
+                error = review_vip(element);
             write_doubt(writer, error);
         }
     }

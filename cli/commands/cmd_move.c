@@ -441,8 +441,14 @@ static struct hf_error *carry_out(struct session *session, int argc, char **argv
 {
     HF_CLEANUP(hf_freep) char *here = NULL;
     struct move_edit *wanted = &request->wanted;
-    struct hf_error *error = read_arguments(argc, argv, request->before, wanted, &here);
+    struct hf_error *error;
 
+    if (!request->ban && resource_is_anycast(resource_in(request->before, argv[1])))
+        return hf_error_new(HF_REFUSED,
+                            "%s is an anycast VIP, so it has no owner that could change\n"
+                            "hint: to withdraw it from a node, run 'holdfast resource ban %s NODE'",
+                            argv[1], argv[1]);
+    error = read_arguments(argc, argv, request->before, wanted, &here);
     if (error == NULL && !request->ban && request->live && wanted->until[0] == '\0' &&
         resource_is_vip(resource_in(request->before, argv[1])))
         error = move_vip(session, request->before, &wanted->move, &request->placed);

@@ -47,8 +47,8 @@ static struct hf_error *drill_round_read_answer(const xmlDoc *reply, const char 
 struct hf_error *drill_round_run(struct session *session, const char *step, struct drill_round *round)
 {
     HF_CLEANUP(hf_freep)
-    char *question =
-        hf_asprintf(DRILL_QUESTION " %s %s %s %s", step, round->vip, round->owner, round->observer);
+    char *question = hf_asprintf(DRILL_QUESTION " %s %s %s %s%s", step, round->vip, round->owner,
+                                 round->observer, round->pings ? " " DRILL_BY_PING : "");
     HF_CLEANUP(hf_buf_free) struct hf_buf request = {0};
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;
     struct hf_error *error;

@@ -7,6 +7,7 @@
 
 struct drill_round {
     const char *vip, *owner, *observer;
+    bool pings; /* the VIP has no layer 2; pings cannot show which node answers, and so no overlap */
     /* The results. */
     bool measured;
     int64_t outage_us, overlap_us, resolution_us;

@@ -334,6 +334,28 @@ void balancers_untrack(struct crm_edit *edit, const char *before)
         untrack_below(edit, hf_xml_child(edit->configuration, "resources"), before, now);
 }
 
+/* The colocation makes a node withdraw an anycast VIP before its service stops. */
+static struct hf_error *tie_anycast(struct crm_edit *edit, const struct balancer *balancer)
+{
+    const xmlNode *vip = balancer->vip == NULL ? NULL : crm_edit_find(edit, balancer->vip);
+
+    if (balancer->clone == NULL || !resource_is_anycast(vip) || !cib_is_promotable(vip->parent))
+        return NULL;
+
+    HF_CLEANUP(hf_freep) char *id = hf_asprintf("%s-with-%s", balancer->vip, balancer->clone);
+    HF_CLEANUP(hf_freep) char *promoted = hf_asprintf("%s:Promoted", hf_xml_get_or(vip->parent, "id", ""));
+    const char *const words[] = {"colocation", id, "1000:", promoted, balancer->clone};
+    HF_CLEANUP(crm_statements_free) struct crm_statements statements = {0};
+    struct sentence sentence = {0};
+    struct hf_error *error;
+
+    if (crm_edit_find(edit, id) != NULL)
+        return NULL;
+    sentence_say_all(&sentence, words, HF_ARRAY_LENGTH(words));
+    error = sentence_end(&sentence, &statements);
+    return error != NULL ? error : crm_edit_apply_all(edit, &statements, CRM_CREATE);
+}
+
 /* Makes the VIP track the service, so that it leaves a node with too few healthy servers if another node has
  * enough. */
 static void have_vip_follow(struct crm_edit *edit, struct balancer *balancer)
@@ -394,5 +416,5 @@ struct hf_error *balancer_edit(struct crm_edit *edit, void *context)
     free(HF_STEAL(balancer->vip));
     balancer->clone = hf_strdup(hf_xml_is(found->parent, "clone") ? hf_xml_get(found->parent, "id") : NULL);
     have_vip_follow(edit, balancer);
-    return NULL;
+    return tie_anycast(edit, balancer);
 }

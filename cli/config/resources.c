@@ -73,6 +73,14 @@ bool resource_is_own(const xmlNode *element, const char *type)
            strcmp(hf_xml_get_or(resource_agent(element), "type", ""), type) == 0;
 }
 
+bool resource_is_anycast(const xmlNode *resource)
+{
+    const xmlNode *vip = hf_xml_is(resource, "clone") ? resource_member(resource) : resource;
+    const char *announce = resource_is_own(vip, "VIP") ? cib_parameter(vip, "announce") : NULL;
+
+    return announce != NULL && strcmp(announce, "anycast") == 0;
+}
+
 bool resource_is_vip(const xmlNode *resource)
 {
     while (resource != NULL && !hf_xml_is(resource, "primitive"))

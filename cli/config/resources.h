@@ -24,6 +24,8 @@ const xmlNode *resource_agent(const xmlNode *primitive);
 bool resource_is_own(const xmlNode *element, const char *type);
 /* Whether the resource is or contains an ocf:holdfast:VIP primitive. */
 bool resource_is_vip(const xmlNode *resource);
+/* Whether it is a VIP with announce=anycast, or the clone of one. */
+bool resource_is_anycast(const xmlNode *resource);
 /* Whether an id from the history or the scheduler ("web:1", "proxy-docker-0") is the resource or a part of
  * it. */
 bool resource_covers(const xmlNode *resource, const char *id);

@@ -18,6 +18,8 @@
 #include "lib/print.h"
 #include "lib/xml.h"
 #include "proto/alert.h"
+#include "proto/guard/vip_options.h"
+#include "proto/guard/vip_parameters.h"
 
 enum { CALL_OVERHEAD = 1024 /* bytes of an agent call besides the resource's parameters */ };
 
@@ -122,10 +124,72 @@ static struct hf_error *refuse_vmac(const xmlNode *before, const xmlNode *primit
                         hf_xml_get_or(primitive, "id", ""));
 }
 
+/* Only VIPs with these parameters are checked, because earlier versions accepted any others. */
+static bool has_announce_or_port(const xmlNode *primitive)
+{
+    return resource_is_own(primitive, "VIP") && *parameter(primitive, "ip") != '\0' &&
+           (*parameter(primitive, "announce") != '\0' || *parameter(primitive, "probe_port") != '\0');
+}
+
+/* Returns another VIP that has the same probe port, or NULL. */
+static const xmlNode *port_rival(const xmlNode *element, const xmlNode *vip)
+{
+    const xmlNode *found = NULL;
+
+    if (element != vip && resource_is_own(element, "VIP") &&
+        strcmp(parameter(element, "probe_port"), parameter(vip, "probe_port")) == 0)
+        return element;
+    HF_XML_EACH_ANY (child, element)
+        found = found != NULL ? found : port_rival(child, vip);
+    return found;
+}
+
+static struct hf_error *parse_vip(const xmlNode *primitive)
+{
+    HF_CLEANUP(hf_freep) struct vip_options *options = hf_calloc(1, sizeof(*options));
+    HF_CLEANUP(hf_freep) char **words = hf_calloc(vip_parameter_count, sizeof(*words));
+    struct hf_error *error;
+
+    for (size_t i = 0; i < vip_parameter_count; i++)
+        words[i] = hf_asprintf("%s=%s", vip_parameters[i].name, parameter(primitive, vip_parameters[i].name));
+    error = vip_options_parse(hf_xml_get_or(primitive, "id", ""), words, (int)vip_parameter_count, options);
+    for (size_t i = 0; i < vip_parameter_count; i++)
+        free(words[i]);
+    return error;
+}
+
+struct hf_error *review_vip(const xmlNode *resource)
+{
+    const xmlNode *vip = hf_xml_is(resource, "clone") ? resource_member(resource) : resource, *rival = NULL;
+    struct hf_error *error;
+
+    if (!has_announce_or_port(vip))
+        return NULL;
+    error = parse_vip(vip);
+    if (error == NULL && *parameter(vip, "probe_port") != '\0')
+        rival = port_rival(cib_section(vip, "resources"), vip);
+    if (rival != NULL)
+        error = hf_error_new(HF_REFUSED, "probe_port: %s also belongs to VIP %s",
+                             parameter(vip, "probe_port"), hf_xml_get_or(rival, "id", ""));
+    return hf_error_wrap(error, "%s", hf_xml_get_or(vip, "id", ""));
+}
+
+/* A VIP that was invalid before does not block other changes. */
+static struct hf_error *refuse_vip(const xmlNode *before, const xmlNode *primitive)
+{
+    HF_CLEANUP(hf_error_freep) struct hf_error *error = review_vip(primitive), *old = NULL;
+
+    if (error != NULL)
+        old = review_vip(earlier(before, primitive));
+    return old == NULL ? HF_STEAL(error) : NULL;
+}
+
 struct hf_error *review_refuse(const xmlNode *before, const xmlNode *after)
 {
     struct hf_error *error = each_primitive(before, hf_xml_child(after, "resources"), refuse_size);
 
+    if (error == NULL)
+        error = each_primitive(before, hf_xml_child(after, "resources"), refuse_vip);
     return error != NULL ? error : each_primitive(before, hf_xml_child(after, "resources"), refuse_vmac);
 }
 

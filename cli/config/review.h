@@ -8,9 +8,11 @@
 
 #include "lib/error.h"
 
-/* HF_REFUSED if an IPVS service grows beyond the size that can be started, or if a VIP gets use_vmac without
- * vrid. */
+/* HF_REFUSED if an IPVS service grows beyond the size that can be started, if a VIP gets use_vmac without
+ * vrid, or if review_vip() finds a new fault. */
 struct hf_error *review_refuse(const xmlNode *before, const xmlNode *after) HF_MUST_CHECK;
+/* HF_REFUSED if the resource is a VIP with announce or probe_port, or its clone, and cannot be started. */
+struct hf_error *review_vip(const xmlNode *resource) HF_MUST_CHECK;
 /* Returns a warning if the element is a colocation that names a VIP's clone without the promoted role. */
 struct hf_error *review_colocation(const xmlNode *element) HF_MUST_CHECK;
 /* Prints warnings on standard error. */

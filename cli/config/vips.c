@@ -182,7 +182,10 @@ static struct hf_error *make_statements(const char *id, int addresses, int count
     const char *const primitive[] = {"primitive", id, VIP_AGENT, "params"};
     const char *const around[] = {"clone", clone, id};
     struct hf_error *error;
+    bool anycast = false;
 
+    for (int i = addresses; i < count; i++)
+        anycast = anycast || strcmp(words[i], "announce=anycast") == 0;
     sentence_say_all(&sentence, primitive, HF_ARRAY_LENGTH(primitive));
     say_addresses(&sentence, addresses, words);
     for (int i = addresses; i < count; i++)
@@ -191,7 +194,9 @@ static struct hf_error *make_statements(const char *id, int addresses, int count
     sentence_say_all(&sentence, operations, HF_ARRAY_LENGTH(operations));
     error = sentence_end(&sentence, statements);
     sentence_say_all(&sentence, around, HF_ARRAY_LENGTH(around));
-    sentence_say_all(&sentence, clone_meta, HF_ARRAY_LENGTH(clone_meta));
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(clone_meta); i++)
+        if (!anycast || strcmp(clone_meta[i], "promoted-max=1") != 0) /* all its instances are promoted */
+            sentence_say(&sentence, clone_meta[i]);
     return error != NULL ? error : sentence_end(&sentence, statements);
 }
 

@@ -22,7 +22,7 @@ uint32_t bgp_route_metric(const struct guard *guard, const struct vip *vip)
     if (!vip_uses_bgp(&vip->config))
         return BGP_METRIC_NONE;
     if (lock == NULL)
-        return bgp_metric(0, 0);
+        return vip->group->withdrawn_until != 0 ? BGP_METRIC_WITHDRAWN : bgp_metric(0, 0);
     if (lock->token == 0)
         return BGP_METRIC_INHERITED; /* the gate is open from before a restart */
     return bgp_metric(lock->token, (guard->now - lock->acquired_at) / (1000 * MS));
@@ -32,6 +32,9 @@ const char *bgp_fault(const struct vip *vip)
 {
     enum bgp_condition condition = vip->health.bgp;
 
+    /* A daemon that hangs cannot withdraw the route, so the routers keep sending clients to this node. */
+    if (vip->config.announce == VIP_ANNOUNCE_ANYCAST && condition == BGP_NO_ANSWER)
+        return NULL;
     return vip_uses_bgp(&vip->config) && bgp_conditions[condition].ineligible ? bgp_conditions[condition].text
                                                                               : NULL;
 }

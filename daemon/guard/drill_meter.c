@@ -34,6 +34,15 @@ void drill_meter_answered(struct drill_meter *meter, const uint8_t mac[6], bool 
     }
 }
 
+void drill_meter_echoed(struct drill_meter *meter, int64_t silence, int64_t now)
+{
+    /* Unanswered probes tell a silent owner from an observer that was paused. */
+    bool was_silent = now - meter->owner_at >= silence && meter->unanswered > DRILL_SILENT_PROBES;
+    const uint8_t sender[6] = {meter->owner_at != 0 && was_silent};
+
+    drill_meter_answered(meter, sender, false, now);
+}
+
 bool drill_meter_is_complete(const struct drill_meter *meter)
 {
     return meter->successor_at != 0 && meter->unanswered > DRILL_SILENT_PROBES;

@@ -28,6 +28,9 @@ void drill_meter_probed(struct drill_meter *meter, int64_t now);
 /* A frame from this MAC address claims the address. `outgoing' is set if the observer has sent it. */
 void drill_meter_answered(struct drill_meter *meter, const uint8_t mac[6], bool outgoing, int64_t now);
 
+/* An answer that does not tell its sender.  The first one after this much silence is the successor's. */
+void drill_meter_echoed(struct drill_meter *meter, int64_t silence, int64_t now);
+
 /* Whether a successor has answered and the old owner has stopped. */
 bool drill_meter_is_complete(const struct drill_meter *meter);
 /* The time for which no machine answered, and for which two did. Both are 0 before a successor has answered.

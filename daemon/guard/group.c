@@ -3,7 +3,9 @@
  *   lock    The owner of the group's lock is MASTER, and the lease controls the gates. A group that may
  *           take over always queues for its lock, and the servers report when the lock is free.
  *   quorum  VRRP elects among the quorate nodes, and each advert opens the gates for a limited time.
- *   none    As with quorum, but all VRRP routers take part. */
+ *   none    As with quorum, but all VRRP routers take part.
+ *
+ * Anycast VIPs have no owner, and anycast.c decides for them. */
 #include "daemon/guard/private.h"
 
 enum {
@@ -149,6 +151,8 @@ static bool group_tenure_step(struct guard *guard, struct group *group, enum ten
 void group_give_way(struct guard *guard, struct group *group, const char *successor)
 {
     agenda_touch(guard, group);
+    if (group_is_anycast(group))
+        return; /* anycast_settle() withdraws it */
     if (group->right != VRRP_RIGHT_LOCK)
         group_resign(guard, group);
     else if (group_tenure_step(guard, group, TENURE_ON_GIVE_WAY))
@@ -322,6 +326,8 @@ static void group_schedule(struct guard *guard, struct group *group)
 
     group->soonest = NULL;
     group->others_due = earlier(earlier(group->shut_again_at, group->prepare_due), group_lapses_at(group));
+    if (group->withdrawn_until != 0)
+        group->others_due = earlier(group->others_due, group->withdrawn_until);
     for (struct vip *vip = group->vips; vip != NULL; vip = vip->next) {
         for (unsigned i = 0; i < vip->family_count; i++) {
             int64_t due = group_family_due(&vip->families[i]);
@@ -337,8 +343,10 @@ static void group_schedule(struct guard *guard, struct group *group)
 
 void group_settle(struct guard *guard, struct group *group)
 {
-    bool takes_over = group_may_take_over(guard, group);
+    bool takes_over = !group_is_anycast(group) && group_may_take_over(guard, group);
 
+    if (group_is_anycast(group))
+        anycast_settle(guard, group);
     if (group->lock != NULL)
         group_follow_lock(guard, group);
     for (struct vip *vip = group->vips; vip != NULL; vip = vip->next) {

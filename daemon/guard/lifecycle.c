@@ -22,7 +22,8 @@ static bool lifecycle_keeps_group(const struct guard *guard, const struct vip *o
                                   const struct vip_config *config)
 {
     return old != NULL && strcmp(old->group->name, group_name_for(config)) == 0 &&
-           old->group->right == group_right_for(guard, config);
+           old->group->right == group_right_for(guard, config) &&
+           group_is_anycast(old->group) == (config->announce == VIP_ANNOUNCE_ANYCAST);
 }
 
 static bool lifecycle_group_admits(const struct guard *guard, const struct vip *old,
@@ -35,6 +36,11 @@ static bool lifecycle_group_admits(const struct guard *guard, const struct vip *
     if (old != NULL && !lifecycle_keeps_group(guard, old, config) && !group_is_idle(old->group))
         return lifecycle_refuse(why, "VIP %s is MASTER; demote or stop it before changing its lock or group",
                                 config->id);
+    if (group != NULL && (group_is_anycast(group) || config->announce == VIP_ANNOUNCE_ANYCAST) &&
+        (group->vips != old || old->next != NULL || !lifecycle_keeps_group(guard, old, config)))
+        return lifecycle_refuse(why,
+                                "VIP %s: %s is already the name of a VIP of another kind, or of a sync group",
+                                config->id, group->name);
     if (group != NULL && group->right != right)
         return lifecycle_refuse(why, "VIP %s: group %s cannot mix VIPs with and without a lock", config->id,
                                 group->name);

@@ -141,12 +141,13 @@ struct group {
     bool served_unsound; /* it was MASTER when it became unsound */
     int64_t open_until;  /* the deadline of its gates; 0: they must be shut */
     int64_t shut_again_at;
-    int64_t granted_until;  /* the end of its ownership, even while its gates are held; or 0 */
-    bool holding, held;     /* some of its VIPs wait for prepare steps; all of them do */
-    bool has_steps;         /* one of its VIPs has or had a step */
-    int64_t prepare_due;    /* when a prepare step counts as failed */
-    struct family *soonest; /* the instance due first when last settled, or NULL */
-    int64_t others_due;     /* the earliest other deadline */
+    int64_t withdrawn_until; /* anycast: it serves without a route until then; or 0 */
+    int64_t granted_until;   /* the end of its ownership, even while its gates are held; or 0 */
+    bool holding, held;      /* some of its VIPs wait for prepare steps; all of them do */
+    bool has_steps;          /* one of its VIPs has or had a step */
+    int64_t prepare_due;     /* when a prepare step counts as failed */
+    struct family *soonest;  /* the instance due first when last settled, or NULL */
+    int64_t others_due;      /* the earliest other deadline */
     /* Used by agenda.c. */
     struct group *next[AGENDA_LISTS];
     bool all_touched; /* each of its VIPs may have news */
@@ -397,6 +398,17 @@ void family_resign_if_shut(struct guard *guard, struct vip *vip);
 void family_route(struct guard *guard, struct vip *vip, bool add);
 /* Makes or removes the interface with the virtual MAC address. */
 void family_macvlan(struct guard *guard, const struct family *family, bool add);
+
+/* --- anycast.c: VIPs without an owner --- */
+
+/* An anycast VIP is always alone in its group. */
+static inline bool group_is_anycast(const struct group *group)
+{
+    return group->vips->config.announce == VIP_ANNOUNCE_ANYCAST;
+}
+
+/* Begins or ends the service, as the VIP's role and health require. */
+void anycast_settle(struct guard *guard, struct group *group);
 
 /* --- group.c: ownership --- */
 

@@ -1,13 +1,15 @@
 /* drill_main.c - holdfast-drill, each node's part of `holdfast drill'.
  *
- * holdfastd starts it on all nodes at the same time, with "STEP VIP OWNER OBSERVER" on standard input. The
- * owner lets the VIP's lease expire, the observer measures the takeover, and the other nodes do nothing. */
+ * holdfastd starts it on all nodes at the same time, with "STEP VIP OWNER OBSERVER [ping]" on standard input.
+ * The owner lets the VIP's lease expire, the observer measures the takeover, and the other nodes do nothing.
+ */
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "daemon/guardd/drill_observer.h"
+#include "daemon/guardd/drill_ping.h"
 #include "lib/clock.h"
 #include "lib/control.h"
 #include "lib/error_hint.h"
@@ -29,6 +31,7 @@ enum {
 
 struct request {
     const char *step, *vip, *owner, *observer;
+    bool pings;
 };
 
 static struct hf_error *drill_find_vip(const struct guard_status *guard, const char *id,
@@ -80,15 +83,22 @@ static struct hf_error *drill_measure(const struct request *request, const struc
     const struct gate_address *address = &vip->addresses[0].address;
     struct drill_meter meter = {0};
     char text[46];
-    struct hf_error *error = drill_observe(vip->interface, address,
-                                           checks                    ? CHECK_MS
-                                           : watch_ms < WATCH_MAX_MS ? watch_ms
-                                                                     : WATCH_MAX_MS,
-                                           &meter);
+    int64_t limit_ms = checks                                       ? CHECK_MS
+                       : watch_ms < WATCH_MAX_MS && !request->pings ? watch_ms
+                                                                    : WATCH_MAX_MS;
+    /* The successor waits for the rest of the lease, which is at least two thirds of it. */
+    struct hf_error *error = request->pings
+                                 ? drill_ping(address, limit_ms, checks ? limit_ms : lease_ms / 2, &meter)
+                                 : drill_observe(vip->interface, address, limit_ms, &meter);
 
     guard_address_text(address, text);
     if (error != NULL)
         return error;
+    if (meter.owner_at == 0 && request->pings)
+        return hf_error_new(HF_REFUSED,
+                            "%s does not answer pings from this node\n"
+                            "hint: a drill needs a route to the VIP, and the parameter local_clients=true",
+                            text);
     if (meter.owner_at == 0)
         return hf_error_new(HF_REFUSED, "%s does not answer probes on %s", text, vip->interface);
     if (checks)
@@ -122,6 +132,7 @@ static bool drill_read_request(char *text, struct request *request)
     request->vip = strsep(&text, " ");
     request->owner = strsep(&text, " ");
     request->observer = strsep(&text, " \n");
+    request->pings = text != NULL && strcmp(strsep(&text, " \n"), DRILL_BY_PING) == 0;
     return request->observer != NULL &&
            (strcmp(request->step, DRILL_CHECK) == 0 || strcmp(request->step, DRILL_POWER_CUT) == 0 ||
             strcmp(request->step, DRILL_HANG) == 0);

@@ -193,6 +193,31 @@ static void unpack_order(struct run *run, xmlNode *xml)
         sc_unpack_order(run, expanded);
 }
 
+/* An anycast VIP is promoted on every node that allows it, so a mere preference for a service would mean
+ * nothing.  The colocation therefore becomes mandatory, and the VIP is withdrawn before the service stops. */
+static xmlNode *tie_anycast(struct run *run, xmlNode *xml)
+{
+    const char *id = hf_xml_get(xml, "rsc"), *service = hf_xml_get(xml, "with-rsc");
+    const struct resource *vip = id == NULL || service == NULL ? NULL : sc_constraint_rsc(run, id);
+    xmlNode *order, *mandatory;
+    int score = 0;
+
+    if (vip == NULL || !sc_is_anycast(vip) || sc_role_parse(hf_xml_get(xml, "rsc-role")) != ROLE_PROMOTED ||
+        !sc_score(run, hf_xml_get_or(xml, "score", "0"), &score) || score <= 0)
+        return xml;
+    order = hf_xml_add(xmlDocGetRootElement(run->scratch), "rsc_order");
+    hf_xml_set(order, "id", hf_xml_get(xml, "id"));
+    hf_xml_set(order, "first", service);
+    hf_xml_set(order, "first-action",
+               sc_role_parse(hf_xml_get(xml, "with-rsc-role")) == ROLE_PROMOTED ? "promote" : "start");
+    hf_xml_set(order, "then", id);
+    hf_xml_set(order, "then-action", "promote");
+    unpack_order(run, order);
+    mandatory = scratch_copy(run, xml);
+    hf_xml_set(mandatory, "score", "INFINITY");
+    return mandatory;
+}
+
 void sc_unpack_orders(struct run *run)
 {
     run->orders_known = true;
@@ -211,7 +236,7 @@ void sc_unpack_constraints(struct run *run)
             if (!run->orders_known)
                 unpack_order(run, xml);
         } else if (hf_xml_is(xml, "rsc_colocation")) {
-            expanded = expand_colocation(run, xml);
+            expanded = expand_colocation(run, tie_anycast(run, xml));
             if (expanded != NULL)
                 sc_unpack_colocation(run, expanded);
         } else if (hf_xml_is(xml, "rsc_location")) {

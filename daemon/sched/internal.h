@@ -510,6 +510,8 @@ void sc_sync_group_decide(struct run *run, struct sync_group *group);
 
 /* --- vip.c --- */
 bool sc_is_vip(const struct resource *rsc);
+/* Whether it is the clone of a VIP that all nodes serve at once. */
+bool sc_is_anycast(const struct resource *clone);
 int sc_vip_faults(struct run *run, const struct resource *rsc, const struct node *node);
 struct vip_placed sc_vip_placed(struct run *run, const struct resource *rsc, const struct node *node);
 /* Whether it has a preempt_delay, and the node has not been free of faults for that long. */

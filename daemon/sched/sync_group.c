@@ -42,7 +42,7 @@ struct sync_group {
 static struct resource *vip_of(const struct resource *clone)
 {
     if (clone->kind != KIND_CLONE || !(clone->flags & RSC_PROMOTABLE) || (clone->flags & RSC_UNIQUE) ||
-        clone->clone->promoted_max != 1 || clone->children.n == 0)
+        clone->clone->promoted_max != 1 || clone->children.n == 0 || sc_is_anycast(clone))
         return NULL;
     return sc_is_vip(clone->children.at[0]) ? clone->children.at[0] : NULL;
 }

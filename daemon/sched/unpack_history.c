@@ -1053,6 +1053,8 @@ void sc_settle_promotions(struct resource *rsc)
 {
     int64_t newest = 0;
 
+    if (sc_is_anycast(rsc))
+        return;
     for (int i = 0; i < rsc->children.n; i++) {
         const struct resource *child = rsc->children.at[i];
 

@@ -409,6 +409,8 @@ static bool unpack_clone(struct run *run, struct resource *rsc)
     for (int i = 0; i < (data->max > 0 ? data->max : 1); i++)
         if (sc_clone_child(run, rsc) == NULL)
             return false;
+    if ((rsc->flags & RSC_PROMOTABLE) && sc_is_anycast(rsc))
+        data->promoted_max = data->max;
     return true;
 }
 

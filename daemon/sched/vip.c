@@ -6,6 +6,7 @@
  * creating one. */
 #include <stdlib.h>
 
+#include "daemon/cib/query.h"
 #include "daemon/sched/history.h"
 #include "daemon/sched/model.h"
 #include "lib/duration.h"
@@ -15,6 +16,14 @@ enum { FAULTS_MAX = 255 };
 bool sc_is_vip(const struct resource *rsc)
 {
     return sc_ieq(rsc->type, "VIP") && sc_ieq(rsc->provider, "holdfast");
+}
+
+bool sc_is_anycast(const struct resource *clone)
+{
+    const struct resource *vip =
+        clone->kind == KIND_CLONE && clone->children.n > 0 ? clone->children.at[0] : NULL;
+
+    return vip != NULL && sc_is_vip(vip) && sc_eq(cib_parameter(vip->xml, "announce"), "anycast");
 }
 
 static const char *said_of(struct run *run, const struct resource *rsc, const struct node *node,

@@ -276,9 +276,10 @@ static void vip_line(struct hf_buf *line, const struct vip_state *vip, const cha
                   vip->id, vip_state_name(vip->state), to_ms(now - vip->since) / 1000, vip->vrid,
                   vip->vrid_chosen ? " (chosen)" : "", vip->interface, vip->version, vip->priority,
                   vip_right_name(vip->right),
-                  vip->right == VRRP_RIGHT_NONE ? " (only VRRP protects it from split-brain)"
-                  : vip->has_right              ? ""
-                                                : " (not here)");
+                  vip->right == VRRP_RIGHT_NONE && vip->vrid == 0 ? " (anycast)"
+                  : vip->right == VRRP_RIGHT_NONE ? " (only VRRP protects it from split-brain)"
+                  : vip->has_right                ? ""
+                                                  : " (not here)");
     if (vip->token != 0)
         hf_buf_printf(line, ", token %" PRIu64, vip->token);
     if (vip->stands_back)

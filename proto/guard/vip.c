@@ -184,7 +184,11 @@ static const char *announce_fault(const struct vip_config *vip)
         return "probe_port requires an address in ip";
     if (vip_has_layer2(vip))
         return NULL;
-    if (vip->lock[0] == '\0')
+    if (vip->announce == VIP_ANNOUNCE_ANYCAST && (vip->lock[0] != '\0' || vip->group[0] != '\0'))
+        return "an anycast VIP has no owner, so it cannot have a lock or a sync group";
+    if (vip->withdraw_ms > VIP_WITHDRAW_MAX_MS)
+        return "withdraw_delay must be at most 15 seconds";
+    if (vip->announce != VIP_ANNOUNCE_ANYCAST && vip->lock[0] == '\0')
         return "lock=none requires announce=arp, because only VRRP could choose the owner";
     if (vip->vrid != 0 || (vip->flags & VIP_VMAC) || vip->peer_count > 0 || vip->advert_interface[0] != '\0')
         return "vrid, use_vmac, unicast_peer and advert_nic require announce=arp; "
@@ -507,6 +511,13 @@ static void get_rule_extension(struct hf_reader *reader, struct vip_rule *rule)
     guard_get_text(reader, rule->output, sizeof(rule->output));
 }
 
+static void get_announce_extension(struct hf_reader *reader, struct vip_config *vip)
+{
+    vip->announce = hf_get_u8(reader);
+    if (vip->announce == VIP_ANNOUNCE_ANYCAST)
+        vip->withdraw_ms = hf_get_u32(reader);
+}
+
 static void put_extensions(struct hf_buf *buf, const struct vip_config *vip)
 {
     for (uint8_t i = 0; i < vip->route_count; i++)
@@ -520,6 +531,8 @@ static void put_extensions(struct hf_buf *buf, const struct vip_config *vip)
     if (vip->announce != VIP_ANNOUNCE_ARP) {
         hf_put_u8(buf, EXTENSION_ANNOUNCE);
         hf_put_u8(buf, vip->announce);
+        if (vip->announce == VIP_ANNOUNCE_ANYCAST)
+            hf_put_u32(buf, vip->withdraw_ms);
     }
     if (vip->probe_port != 0) {
         hf_put_u8(buf, EXTENSION_PROBE_PORT);
@@ -547,7 +560,7 @@ static void get_extensions(struct hf_reader *reader, struct vip_config *vip)
         else if (tag == EXTENSION_ADVERT_INTERFACE)
             guard_get_text(reader, vip->advert_interface, sizeof(vip->advert_interface));
         else if (tag == EXTENSION_ANNOUNCE)
-            vip->announce = hf_get_u8(reader);
+            get_announce_extension(reader, vip);
         else if (tag == EXTENSION_PROBE_PORT)
             vip->probe_port = hf_get_u16(reader);
         else

@@ -33,6 +33,7 @@ enum {
     VIP_ROUTES_MAX = 16,
     VIP_RULES_MAX = 16,
     VIP_PASSWORD_MAX = 8,
+    VIP_WITHDRAW_MAX_MS = 15000, /* a demotion waits for it, and has a timeout of 20 s by default */
     VIP_STEP_MAX_MS = 3600000,
 };
 
@@ -156,6 +157,7 @@ struct vip_config {
     struct vip_route routes[VIP_ROUTES_MAX];
     uint8_t rule_count;
     struct vip_rule rules[VIP_RULES_MAX];
+    uint32_t withdraw_ms; /* anycast: how long it serves after withdrawing its route */
     struct vip_steps steps;
     char advert_interface[GUARD_INTERFACE_MAX + 1]; /* "": adverts use `interface' */
     uint8_t announce;                               /* enum vip_announce */

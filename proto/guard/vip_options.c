@@ -199,7 +199,7 @@ static struct hf_error *take_lock(struct parser *parser, const char *name, char 
 
 static struct hf_error *take_announce(struct vip_config *vip, const char *name, const char *value)
 {
-    static const enum vip_announce known[] = {VIP_ANNOUNCE_ARP, VIP_ANNOUNCE_NONE, VIP_ANNOUNCE_BGP};
+    static const enum vip_announce known[] = {VIP_ANNOUNCE_ARP, VIP_ANNOUNCE_NONE, VIP_ANNOUNCE_BGP, VIP_ANNOUNCE_ANYCAST};
 
     for (size_t i = 0; i < HF_ARRAY_LENGTH(known); i++) {
         if (strcmp(value, vip_announce_name(known[i])) != 0)
@@ -207,7 +207,7 @@ static struct hf_error *take_announce(struct vip_config *vip, const char *name, 
         vip->announce = known[i];
         return NULL;
     }
-    return expected(name, "arp, none or bgp", value);
+    return expected(name, "arp, none, bgp or anycast", value);
 }
 
 static struct hf_error *take_port(const char *name, const char *value, uint16_t *member)
@@ -555,7 +555,7 @@ static void set_lock(struct parser *parser)
 {
     struct vip_config *vip = &parser->options->vip;
 
-    if (!parser->lockless)
+    if (!parser->lockless && vip->announce != VIP_ANNOUNCE_ANYCAST)
         snprintf(vip->lock, sizeof(vip->lock), "vip/%.58s",
                  vip->group[0] != '\0' ? vip->group : vip->id);
 }

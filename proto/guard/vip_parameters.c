@@ -53,6 +53,7 @@ const struct vip_parameter vip_parameters[] = {
     {
         .name = "announce",
         .syntax = VIP_SYNTAX_ANNOUNCE,
+        .restarts = true,
         .by_default = "arp",
         .example = "none",
         .wrong = "maybe",
@@ -60,9 +61,21 @@ const struct vip_parameter vip_parameters[] = {
         .description =
             "With arp, the owner sends gratuitous ARP or neighbour advertisements. With none, "
             "something else must route the addresses to the owner. With bgp, the owner's BIRD or FRR "
-            "exports a route to each address. Any value but arp makes a VIP "
-            "without layer 2: it needs lock servers, sends no probes or adverts, and is blocked "
-            "on every interface of the other nodes.",
+            "exports a route to each address. With anycast, every healthy node serves and exports them. "
+            "Any value but arp makes a VIP without layer 2: it sends no probes or adverts, and is blocked "
+            "on every interface of the other nodes. The values none and bgp need lock servers.",
+    },
+    {
+        .name = "withdraw_delay",
+        TIME(withdraw_ms),
+        .needs = "announce=anycast",
+        .by_default = "2",
+        .example = "5",
+        .wrong = "soon",
+        .summary = "Anycast: time between the withdrawal and the end of the service, in seconds",
+        .description =
+            "With announce=anycast: how long a demoted node keeps serving after it has withdrawn its "
+            "route, in seconds, at most 15. The routers must choose the other nodes in that time.",
     },
     {
         .name = "probe_port",

@@ -61,7 +61,7 @@ static bool is_served(const struct status_report *report, const struct sched_ser
     if (vip->owner != NULL)
         return true;
     /* With lock=none, a sound backup means that a router outside the cluster is the master. */
-    for (int i = 0; i < vip->n_nodes; i++)
+    for (int i = 0; i < vip->n_nodes && !vip->is_anycast; i++)
         if (vip->nodes[i].online && !vip->nodes[i].guard_down && strcmp(vip->nodes[i].right, "none") == 0 &&
             strcmp(vip->nodes[i].state, "BACKUP") == 0 && vip->nodes[i].priority > 0)
             return true;

@@ -36,6 +36,21 @@ static void set_fault_remedy(const struct status_report *report, struct finding 
             finding_set_remedy(finding, "%s", reasons[i].remedy);
 }
 
+/* These faults have remedies that are more than one command. */
+static void advise(const struct status_vip *vip, const struct status_vip_node *node, struct finding *finding)
+{
+    enum phrase_code code = phrase_decode(PHRASE_IN_VIP_FAULT, node->fault).code;
+
+    if (code == PHRASE_ADDRESS_IN_USE)
+        finding_set_remedy(
+            finding,
+            "remove the address from that machine; or, if the network answers every ARP request, "
+            "as in a cloud, run 'holdfast resource param %s set announce none'",
+            vip->id);
+    else if (code == PHRASE_NEEDS_LOCK_SERVERS)
+        finding_set_remedy(finding, "add an arbiter or a third node; see setup.md in the manual");
+}
+
 /* Returns whether the node's fault is about BGP. */
 static bool find_bgp_fault(const struct status_report *report, const struct status_vip *vip,
                            const struct status_vip_node *node, struct findings *findings)
@@ -72,12 +87,17 @@ static void find_on_node(const struct status_report *report, const struct status
     bool stuck = node == vip->owner && !has_sound_node(vip);
 
     if (!find_bgp_fault(report, vip, node, findings) && node->unfit)
-        set_fault_remedy(
-            report, findings_add(findings, FINDING_VIP_FAULT, stuck ? SEVERITY_DOWN : SEVERITY_DEGRADED,
-                                 vip->id, node->node, "%s: %s %s has a fault: %s", vip->name,
-                                 node == vip->owner ? "its owner" : "backup node", node->node, node->fault));
+        set_fault_remedy(report,
+                         findings_add(findings, FINDING_VIP_FAULT, stuck ? SEVERITY_DOWN : SEVERITY_DEGRADED,
+                                      vip->id, node->node, "%s: %s %s has a fault: %s", vip->name,
+                                      vip->is_anycast      ? "node"
+                                      : node == vip->owner ? "its owner"
+                                                           : "backup node",
+                                      node->node, node->fault));
     if (node->unfit && findings_find(findings, FINDING_PREPARE_FAILED, vip->id, node->node) != NULL)
         findings_find(findings, FINDING_VIP_FAULT, vip->id, node->node)->cause = FINDING_PREPARE_FAILED;
+    if (findings_find(findings, FINDING_VIP_FAULT, vip->id, node->node) != NULL)
+        advise(vip, node, findings_find(findings, FINDING_VIP_FAULT, vip->id, node->node));
     if (node->contested)
         finding_set_remedy(findings_add(findings, FINDING_VIP_CONTESTED, SEVERITY_DEGRADED, vip->id,
                                         node->node, "%s is also advertised by a router outside the cluster",
@@ -93,5 +113,8 @@ void find_vip_problems(const struct status_report *report, struct findings *find
         for (int n = 0; n < vip->n_nodes; n++)
             if (vip->nodes[n].online)
                 find_on_node(report, vip, &vip->nodes[n], findings);
+        if (vip->is_anycast && vip->owner != NULL)
+            findings_add(findings, FINDING_VIP_ANYCAST, SEVERITY_INFO, vip->id, NULL,
+                         "%s is an anycast address, so it has no single owner", vip->name);
     }
 }

@@ -24,6 +24,17 @@ static void find_configuration(const struct observed *observed, const struct mac
     }
 }
 
+/* A cluster without VIPs counts as needing VRRP, because that is the default for its first VIP. */
+static bool needs_vrrp(const struct observed *observed)
+{
+    size_t count = observed->report == NULL ? 0 : observed->report->vips.count;
+
+    for (size_t i = 0; i < count; i++)
+        if (observed->report->vips.item[i].has_layer2)
+            return true;
+    return count == 0;
+}
+
 /* Version 0.2.0 names the traffic only in words. A rule against corosync is harmless while all nodes are
  * members: each node's own packets open the firewall for the others, or corosync uses another port. */
 static void find_blocked_ports(const struct observed *observed, const struct machine *machine)
@@ -37,6 +48,7 @@ static void find_blocked_ports(const struct observed *observed, const struct mac
         struct finding *finding;
 
         if ((complete && strncasecmp(subject, "udp", 3) == 0) ||
+            (fact_is(fact, 2, "vrrp") && !needs_vrrp(observed)) ||
             !observed_matters(observed, machine, fact->field[4]))
             continue;
         finding = findings_add(observed->findings, FINDING_PORT_BLOCKED, SEVERITY_DEGRADED, subject,
@@ -113,7 +125,8 @@ static bool needs_multicast(const struct observed *observed)
     size_t count = observed->report == NULL ? 0 : observed->report->vips.count;
 
     for (size_t i = 0; i < count; i++)
-        if (!uses_unicast(observed_resource(observed, observed->report->vips.item[i].id)))
+        if (observed->report->vips.item[i].has_layer2 &&
+            !uses_unicast(observed_resource(observed, observed->report->vips.item[i].id)))
             return true;
     return count == 0;
 }

@@ -95,6 +95,10 @@ static void write_instance(struct survey *survey, const struct status_resource *
 /* everywhere is set inside an anonymous clone, where only a promoted instance is exclusive. */
 static void survey_resource(struct survey *survey, const struct status_resource *resource, bool everywhere)
 {
+    const struct status_vip *vip = status_vips_find(&survey->report->vips, resource->id);
+
+    if (vip != NULL && vip->is_anycast)
+        return; /* it is not exclusive, and does not fail over */
     for (int i = 0; i < resource->n_children; i++)
         survey_resource(survey, &resource->children[i],
                         everywhere || (resource->kind == STATUS_CLONE && !resource->unique));

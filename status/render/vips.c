@@ -47,6 +47,17 @@ static void write_node_text(struct hf_writer *writer, const struct status_vip_no
                       node->failover_ms, hf_buf_text(&lease));
 }
 
+static void write_anycast_node(struct hf_writer *writer, const struct status_vip_node *node)
+{
+    const char *state = !node->online     ? "offline"
+                        : node->guard_down ? "unknown, because the guard is down"
+                        : node->master    ? "announcing"
+                                          : "withdrawn";
+
+    hf_write_line(writer, "    * %s: %s%s%s", node->node, state, node->fault[0] != '\0' ? ", FAULT: " : "",
+                  node->fault);
+}
+
 static void write_ownership(struct hf_writer *writer, const struct status_vip *vip)
 {
     const char *right = vip->n_nodes > 0 ? vip->nodes[vip->n_nodes - 1].right : NULL;
@@ -59,15 +70,21 @@ static void write_ownership(struct hf_writer *writer, const struct status_vip *v
     hf_write_string(writer, "right", NULL, right);
     hf_write_string(writer, "vrid", NULL, vrid);
     hf_write_int(writer, "overlap-ms", NULL, overlap_ms);
-    if (vip->n_nodes <= 0)
+    hf_write_string(writer, "announce", NULL, vip->announce);
+    hf_write_bool(writer, "single-owner", NULL, right != NULL && strcmp(right, "lock") == 0);
+    if (vip->is_anycast)
+        hf_write_line(writer, "    * Anycast: there is no single owner, and every healthy node serves the address");
+    if (vip->n_nodes <= 0 || vip->is_anycast)
         return;
     if (strcmp(vrid, "0") == 0)
         vrid = "none";
-    if (strcmp(right, "none") == 0)
+    if (!vip->has_layer2)
+        hf_write_line(writer, "    * No layer 2 (announce=%s), ownership by lock", vip->announce);
+    else if (strcmp(right, "none") == 0)
         hf_write_line(writer, "    * VRID %s, lock=none: a router outside the cluster may also own it", vrid);
     else
         hf_write_line(writer, "    * VRID %s, ownership by %s", vrid, right);
-    if (overlap_ms > 0)
+    if (overlap_ms > 0 && vip->has_layer2)
         hf_write_line(writer,
                       "    * A partition can cause split-brain for %.1f s, or longer if it is partial",
                       (double)overlap_ms / 1000);
@@ -79,7 +96,7 @@ static void write_vip(struct hf_writer *writer, const struct status_vip *vip)
     bool with_netmask = vip->netmask != NULL && (vip->ip == NULL || strchr(vip->ip, '/') == NULL);
 
     for (int i = 0; i < vip->n_nodes; i++)
-        if (vip->nodes[i].master && !vip->nodes[i].guard_down)
+        if (vip->nodes[i].master && !vip->nodes[i].guard_down && (vip->nodes[i].online || !vip->is_anycast))
             hf_buf_printf(&owners, "%s%s", owners.length > 0 ? " " : "", vip->nodes[i].node);
     hf_write_object(writer, NULL);
     hf_write_string(writer, "id", NULL, vip->id);
@@ -93,7 +110,7 @@ static void write_vip(struct hf_writer *writer, const struct status_vip *vip)
     hf_write_list(writer, "nodes");
     for (int i = 0; i < vip->n_nodes; i++) {
         write_node_json(writer, &vip->nodes[i]);
-        write_node_text(writer, &vip->nodes[i]);
+        (vip->is_anycast ? write_anycast_node : write_node_text)(writer, &vip->nodes[i]);
     }
     hf_write_end(writer);
     hf_write_end(writer);

@@ -167,6 +167,8 @@ $ holdfast --file none.xml --json status | sed -n '/"vips"/,$p'
       "right": "none",
       "vrid": "51",
       "overlap-ms": 0,
+      "announce": "arp",
+      "single-owner": false,
       "nodes": [
         {
           "node": "n1",

@@ -155,6 +155,13 @@ same "the owner" nowhere "$(owner)"
 situation "the backup took over from a hung guard" 'degraded daemon-not-running' \
     'guard n1 MASTER none && guard n2 MASTER none && fact n1 daemons daemon holdfast-guard hung'
 same "the owner" n2 "$(owner)"
+anycast='holdfast --force resource param vip set announce anycast && guard n1 MASTER none && guard n2 MASTER none && settle && settle'
+situation "an anycast VIP" 'healthy (vip-anycast)' "$anycast"
+same "its nodes" "n1 n2" "$(owner)"
+situation "an anycast VIP has a fault on one node" 'degraded vip-fault no-failover (vip-anycast)' "$anycast && fault n2 && settle"
+same "its nodes" n1 "$(owner)"
+situation "no node announces an anycast VIP" 'down vip-not-served' \
+    "$anycast && sed -i '/n[12]-score/s/100/-1000000/' cib.xml && guard n1 BACKUP none && guard n2 BACKUP none && settle"
 situation "the VIP is banned from the backup" 'degraded no-failover' 'holdfast resource ban vip-clone n2 && settle'
 situation "the backup's proxy fails" 'degraded instance-stopped no-failover (operation-failed)' 'fail_start n2 proxy'
 says "192.0.2.10 has no node to fail over to, because it needs proxies"

@@ -65,10 +65,25 @@ static void test_the_observer_takes_over_with_the_same_mac_address(void **state)
     assert_int_equal(40500, drill_meter_outage(&meter));
 }
 
+static void test_pings_show_an_outage_but_not_a_pause_of_the_observer(void **state)
+{
+    struct drill_meter meter = {0};
+
+    drill_meter_echoed(&meter, 150000, 1000);
+    drill_meter_echoed(&meter, 150000, 500000);
+    probe(&meter, 501, 540, NULL, NULL);
+    drill_meter_echoed(&meter, 150000, 540000);
+    assert_int_equal(0, drill_meter_outage(&meter));
+    probe(&meter, 541, 800, NULL, NULL);
+    drill_meter_echoed(&meter, 150000, 800000);
+    assert_int_equal(260000, drill_meter_outage(&meter));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_an_outage_ends_with_the_successor),
+        cmocka_unit_test(test_pings_show_an_outage_but_not_a_pause_of_the_observer),
         cmocka_unit_test(test_an_overlap_lasts_until_the_owner_stops),
         cmocka_unit_test(test_the_observer_takes_over_with_the_same_mac_address),
     };

@@ -1387,6 +1387,79 @@ static void a_silent_vip_stands_back_until_its_lock_has_a_holder(void **state)
     assert_int_equal(open_gates(), 1);
 }
 
+static struct vip_config routed_vip(enum vip_announce announce)
+{
+    struct vip_config config = vip("web", announce == VIP_ANNOUNCE_ANYCAST ? "" : "vip/web");
+
+    config.vrid = 0;
+    config.announce = announce;
+    config.withdraw_ms = announce == VIP_ANNOUNCE_ANYCAST ? 2000 : 0;
+    return config;
+}
+
+static void without_layer_2_a_backup_takes_over_and_sends_nothing(void **state)
+{
+    start(routed_vip(VIP_ANNOUNCE_NONE));
+    claim(address("10.0.0.100"));
+    rig_rival(rig, "vip/web", true);
+    rig_elapse(rig, SECOND);
+    assert_int_equal(open_gates(), 0);
+    rig_rival(rig, "vip/web", false);
+    rig_elapse(rig, RIG_LEASE_MS * MS);
+    assert_int_equal(open_gates(), 1);
+    rig_elapse(rig, 70 * SECOND);
+    tell(GUARD_VIP_STOP, "web", "");
+    assert_int_equal(
+        rig->counts[GUARD_DO_ADVERT] + rig->counts[GUARD_DO_ANNOUNCE] + rig->counts[GUARD_DO_PROBE], 0);
+}
+
+static void without_layer_2_quorum_is_not_enough(void **state)
+{
+    rig->settings.lease.servers = 0;
+    rig_start(rig);
+    quorum(true);
+    start(routed_vip(VIP_ANNOUNCE_NONE));
+    promote("web");
+    rig_elapse(rig, 5 * SECOND);
+    assert_int_equal(open_gates(), 0);
+    says(VIP.fault, "announce=none needs lock servers");
+}
+
+static void an_anycast_vip_serves_on_for_a_while_after_its_demotion(void **state)
+{
+    start(routed_vip(VIP_ANNOUNCE_ANYCAST));
+    rig_elapse(rig, 10 * SECOND);
+    assert_int_equal(open_gates(), 0);
+    promote("web");
+    rig_elapse(rig, 10 * SECOND);
+    rig_start(rig);
+    assert_int_equal(open_gates(), 1);
+    tell(GUARD_VIP_DEMOTE, "web", "");
+    rig_elapse(rig, SECOND);
+    promote("web");
+    rig_elapse(rig, 10 * SECOND);
+    tell(GUARD_VIP_DEMOTE, "web", "");
+    rig_elapse(rig, 1900 * MS);
+    assert_int_equal(open_gates(), 1);
+    rig_elapse(rig, 200 * MS);
+    assert_int_equal(open_gates(), 0);
+    assert_int_equal(VIP.state, VRRP_BACKUP);
+}
+
+static void an_anycast_vip_waits_for_a_promotion_after_a_fault(void **state)
+{
+    start(routed_vip(VIP_ANNOUNCE_ANYCAST));
+    promote("web");
+    rig->eth[0].carrier = false;
+    network_changed();
+    assert_int_equal(open_gates(), 0);
+    rig->eth[0].carrier = true;
+    rig_elapse(rig, 10 * SECOND);
+    assert_int_equal(open_gates(), 0);
+    promote("web");
+    assert_int_equal(open_gates(), 1);
+}
+
 static void a_new_master_may_answer_before_its_advert_is_read(void **state)
 {
     start(vip("web", "vip/web"));
@@ -1603,6 +1676,10 @@ int main(void)
         STORY(orders_end_a_prepare_step),
         STORY(a_failed_announce_step_moves_nothing),
         STORY(the_right_to_decide_is_left_while_holdfastd_is_away),
+        STORY(without_layer_2_a_backup_takes_over_and_sends_nothing),
+        STORY(without_layer_2_quorum_is_not_enough),
+        STORY(an_anycast_vip_serves_on_for_a_while_after_its_demotion),
+        STORY(an_anycast_vip_waits_for_a_promotion_after_a_fault),
         STORY(a_service_gate_follows_its_lease),
         STORY(only_a_running_resource_keeps_its_lock_while_holdfastd_is_away),
         STORY(a_new_serial_is_news),

@@ -298,6 +298,17 @@ static void without_layer_2_there_is_no_vrrp(void **state)
     }
 }
 
+static void announce_and_probe_port_keep_their_encoding(void **state)
+{
+    static const uint8_t fixture[] = {4, 3, 0, 0, 0x07, 0xd0, 5, 0xf2, 0x30};
+    struct vip_options options = PARSED("ip=192.0.2.7", "announce=anycast", "probe_port=62000");
+    HF_CLEANUP(hf_buf_free) struct hf_buf bytes = {0};
+
+    vip_config_put(&bytes, &options.vip);
+    assert_memory_equal(bytes.data + bytes.length - sizeof(fixture), fixture, sizeof(fixture));
+    assert_string_equal(options.vip.lock, "");
+}
+
 static void each_example_reaches_the_guard(void **state)
 {
     for (size_t i = 0; i < vip_parameter_count; i++)
@@ -335,6 +346,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(one_address_is_enough),
         cmocka_unit_test(netmasks),
+        cmocka_unit_test(announce_and_probe_port_keep_their_encoding),
         cmocka_unit_test(without_layer_2_the_addresses_are_host_addresses_on_lo),
         cmocka_unit_test(without_layer_2_there_is_no_vrrp),
         cmocka_unit_test(every_parameter_arrives),

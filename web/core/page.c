@@ -64,7 +64,7 @@ static void page_instances(json_t *resource, json_t *rows)
     json_array_append(json_object_get(rows, id), resource);
 }
 
-static void page_instance(struct hf_buf *out, const json_t *instance)
+static void page_instance(struct hf_buf *out, const json_t *instance, bool anycast)
 {
     bool vip = js_is(instance, "agent", "ocf:holdfast:VIP");
     const char *level = "ok", *words = "running";
@@ -77,7 +77,7 @@ static void page_instance(struct hf_buf *out, const json_t *instance)
         words = js_text(instance, "pending");
     } else if (js_is(instance, "role", "Unpromoted")) {
         level = "idle";
-        words = vip ? "backup" : "unpromoted";
+        words = anycast ? "withdrawn" : vip ? "backup" : "unpromoted";
     } else if (js_is(instance, "role", "Promoted")) {
         words = vip ? "has the address" : "promoted";
     }
@@ -86,7 +86,8 @@ static void page_instance(struct hf_buf *out, const json_t *instance)
         html(out, " <span class='state warn'>unmanaged</span>");
 }
 
-static void page_cell(struct hf_buf *out, const json_t *top, const json_t *instances, const json_t *node)
+static void page_cell(struct hf_buf *out, const json_t *top, const json_t *instances, const json_t *node,
+                      bool anycast)
 {
     const char *name = js_text(node, "name");
     const json_t *here = NULL;
@@ -100,8 +101,8 @@ static void page_cell(struct hf_buf *out, const json_t *top, const json_t *insta
     if (here != NULL && (!js_flag(node, "online") || js_flag(node, "unclean")))
         html(out, "<span class='state bad'>unknown</span>");
     else if (here != NULL)
-        page_instance(out, here);
-    if (movable && js_is(node, "state", "online"))
+        page_instance(out, here, anycast);
+    if (movable && !anycast && js_is(node, "state", "online"))
         html(out,
              " <span class=actions><a href='/do/resource/move?resource=%s&amp;node=%s' aria-label='move "
              "here: %s to %s'>move here</a></span>",
@@ -118,6 +119,7 @@ static void page_rows(struct hf_buf *out, const json_t *status, json_t *top)
     page_instances(top, rows);
     json_object_foreach (rows, id, instances) {
         const json_t *move = js_find(json_object_get(status, "moves"), "resource", js_text(top, "id"));
+        bool anycast = js_is(js_find(json_object_get(status, "vips"), "id", id), "announce", "anycast");
         size_t places = 0;
 
         JS_EACH (instance, instances)
@@ -138,7 +140,7 @@ static void page_rows(struct hf_buf *out, const json_t *status, json_t *top)
             html(out, " in %s", js_text(top, "id"));
         html(out, "</small></th>");
         JS_EACH (node, json_object_get(status, "nodes"))
-            page_cell(out, top, instances, node);
+            page_cell(out, top, instances, node, anycast);
         html(out, "</tr>");
     }
 }
@@ -189,11 +191,14 @@ static void page_vip(struct hf_buf *out, const json_t *vip)
 {
     const char *owner = js_text(vip, "owner");
     const json_t *master = js_find(json_object_get(vip, "nodes"), "node", owner);
+    bool anycast = js_is(vip, "announce", "anycast");
 
     html(out, "<tr><th scope=row>%s<small>%s</small></th>", js_text(vip, "ip"), js_text(vip, "id"));
-    html(out, "<td><span class='state %s'>%s</span></td>", master != NULL ? "ok" : "bad",
-         *owner != '\0' ? owner : "nowhere");
-    if (js_is(master, "right", "lock"))
+    html(out, "<td><span class='state %s'>%s</span></td>",
+         master != NULL || (anycast && *owner != '\0') ? "ok" : "bad", *owner != '\0' ? owner : "nowhere");
+    if (anycast)
+        html(out, "<td>none (anycast: no single owner)</td>");
+    else if (js_is(master, "right", "lock"))
         html(out, "<td>term %lld</td>", js_number(master, "term"));
     else
         html(out, "<td>%s</td>", js_is(master, "right", "quorum") ? "none (follows quorum)" : "none");

@@ -159,6 +159,15 @@ static char *address_of(const struct node *node, const char *resource)
     return vip_display_name(resource, ip);
 }
 
+/* An anycast VIP has no owner, so it never moves. */
+static bool is_anycast(const struct node *node, const char *resource)
+{
+    const xmlNode *vip = cib_document_find(cib_replica_document(node->replica), resource);
+    const char *announce = cib_parameter(vip, "announce");
+
+    return announce != NULL && strcmp(announce, "anycast") == 0;
+}
+
 static void report_vip(struct node *node, const struct move *move, uint32_t from, bool ordered)
 {
     bool failover = false;
@@ -208,7 +217,7 @@ void moves_vip(struct node *node, const char *node_id, const char *resource)
     struct owner *owner;
     struct move *move;
 
-    if (!alerts_follow_health(node))
+    if (!alerts_follow_health(node) || is_anycast(node, resource))
         return;
     owner = owner_of(node, resource);
     if (!is_master(node, id, resource)) {
