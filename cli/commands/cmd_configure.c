@@ -229,7 +229,8 @@ static struct hf_error *run_haproxy(struct session *session, int argc, char **ar
 
         hf_write_string(session->writer, "vip", NULL, vip);
         hf_write_string(session->writer, "clone", NULL, proxy);
-        hf_write_line(session->writer, "%s will be placed on a node where %s is running.", vip, proxy);
+        hf_write_line(session->writer, "%s will be placed on %s node where %s is running.", vip,
+                      resource_is_anycast(statements.statement[0].element) ? "every" : "a", proxy);
     }
     crm_statements_free(&statements);
     return error;

@@ -36,17 +36,16 @@ static void set_fault_remedy(const struct status_report *report, struct finding 
             finding_set_remedy(finding, "%s", reasons[i].remedy);
 }
 
-/* These faults have remedies that are more than one command. */
+/* Adds the advice that the scheduler's remedy, which is always one command, cannot give. */
 static void advise(const struct status_vip *vip, const struct status_vip_node *node, struct finding *finding)
 {
     enum phrase_code code = phrase_decode(PHRASE_IN_VIP_FAULT, node->fault).code;
 
     if (code == PHRASE_ADDRESS_IN_USE)
-        finding_set_remedy(
-            finding,
-            "remove the address from that machine; or, if the network answers every ARP request, "
-            "as in a cloud, run 'holdfast resource param %s set announce none'",
-            vip->id);
+        finding_append(finding,
+                       "; if the network answers every ARP request, as in a cloud, run "
+                       "'holdfast resource param %s set announce none'",
+                       vip->id);
     else if (code == PHRASE_NEEDS_LOCK_SERVERS)
         finding_set_remedy(finding, "add an arbiter or a third node; see setup.md in the manual");
 }

@@ -341,6 +341,17 @@ static void a_root_cause_is_shown_once(void **state)
     assert_string_equal(page_write(&out, &(struct page){.status = status}), "Status unknown");
 }
 
+static void an_anycast_address_is_served_without_an_owner(void **state)
+{
+    json_auto_t *status =
+        parsed("{'nodes': [], 'vips': [{'id': 'v', 'announce': 'anycast', 'owner': 'a b'}]}");
+    HF_CLEANUP(hf_buf_free) struct hf_buf out = {0};
+
+    page_write(&out, &(struct page){.status = status});
+    assert_non_null(
+        strstr(hf_buf_text(&out), "'state ok'>a b</span></td><td>none (anycast: no single owner)"));
+}
+
 static void versions_are_shown_while_they_differ(void **state)
 {
     json_auto_t *status = parsed("{'nodes': [{'name': 'a'}, {'name': 'b'}, {'name': 'c'}], 'node-versions': "
@@ -374,6 +385,7 @@ int main(void)
         cmocka_unit_test(versions_are_shown_while_they_differ),
         cmocka_unit_test(text_stays_text),
         cmocka_unit_test(a_root_cause_is_shown_once),
+        cmocka_unit_test(an_anycast_address_is_served_without_an_owner),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

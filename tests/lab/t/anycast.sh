@@ -72,6 +72,10 @@ within 20 "so that node does not announce" announced_by n1 n3
 check "the others serve all clients" answered_by n1 n3
 check "the ban is lifted" hf n1 --wait=60 resource clear haproxy-clone
 within 20 "it announces again" announced_by n1 n2 n3
+check "the VIP is banned from a node" hf n1 --wait=60 resource ban vip-clone n1
+within 20 "so that node does not announce" announced_by n2 n3
+check "the ban is lifted" hf n1 --wait=60 resource clear vip-clone
+within 20 "it announces again" announced_by n1 n2 n3
 routed stop n2
 within 20 "status names a node without a routing daemon" status_says 'node n2 is not eligible'
 routed start n2
