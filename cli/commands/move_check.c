@@ -60,6 +60,18 @@ struct hf_error *move_check_company(const xmlDoc *cib, const struct move *move)
 
 enum table { TABLE_THERE, TABLE_COMING, TABLE_MISSING };
 
+static bool is_gateway(const xmlNode *root, const char *group)
+{
+    HF_XML_EACH (clone, cib_section(root, "resources"), "clone") {
+        const xmlNode *member = resource_member(clone);
+        const char *own = resource_is_own(member, "conntrackd") ? cib_parameter(member, "sync_group") : NULL;
+
+        if (own != NULL && strcmp(own, group) == 0)
+            return true;
+    }
+    return false;
+}
+
 static enum table table_on_target(const xmlDoc *cib, const struct move *move)
 {
     const xmlNode *root = xmlDocGetRootElement(cib), *resource = resource_in(cib, move->id);
@@ -71,14 +83,14 @@ static enum table table_on_target(const xmlDoc *cib, const struct move *move)
     int count = 0;
     bool is_owner = false;
 
-    if (group != NULL)
+    if (group != NULL && is_gateway(root, group))
         hf_error_free(status_locate(cib, move->id, true, &owners, &count));
     for (int i = 0; i < count; i++) {
         is_owner = is_owner || strcmp(owners[i], move->node) == 0;
         sent = cib_transient(cib_node_state(root, owners[i]), name);
         free(owners[i]);
     }
-    if (count == 0 || is_owner || (target == NULL && sent == NULL) || gateway_has_table(target, sent))
+    if (count == 0 || is_owner || gateway_has_table(target, sent))
         return TABLE_THERE;
     return target == NULL || strcmp(target, GATEWAY_TABLE_UNREACHABLE) == 0 ? TABLE_MISSING : TABLE_COMING;
 }

@@ -8,6 +8,12 @@ static const char *stamp_of(const char *value, const char *prefix)
     return value != NULL && strncmp(value, prefix, strlen(prefix)) == 0 ? value + strlen(prefix) : NULL;
 }
 
+bool gateway_is_conntrackd(const char *provider, const char *type)
+{
+    return provider != NULL && type != NULL && strcmp(provider, "holdfast") == 0 &&
+           strcmp(type, "conntrackd") == 0;
+}
+
 bool gateway_has_table(const char *backup, const char *owner)
 {
     const char *received = stamp_of(backup, "received:"), *sent = stamp_of(owner, "sent:");

@@ -12,6 +12,8 @@
 /* The value of a backup node to which the owner does not send. */
 #define GATEWAY_TABLE_UNREACHABLE "unreachable"
 
+/* Either argument may be NULL. */
+bool gateway_is_conntrackd(const char *provider, const char *type);
 /* Compares the values of a backup node and of the owner.  Either is NULL if the attribute is not set. */
 bool gateway_has_table(const char *backup, const char *owner);
 /* Whether the node has the table of some owner, which counts while the gateway has no owner. */

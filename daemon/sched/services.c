@@ -5,6 +5,7 @@
 #include "daemon/sched/services.h"
 
 #include "daemon/sched/explain.h"
+#include "daemon/sched/gateway.h"
 
 enum { COLOCATIONS_MAX = 100 }; /* how many colocations are followed; they may form a cycle */
 
@@ -298,8 +299,8 @@ static void add_service(struct run *run, struct resource *rsc, struct services *
                                     .is_clone = rsc->kind == KIND_CLONE,
                                     .is_promotable = rsc->flags & RSC_PROMOTABLE,
                                     .is_fence_device = primitive->flags & RSC_FENCE_DEVICE,
-                                    .is_conntrackd = sc_ieq(primitive->type, "conntrackd") &&
-                                                     sc_ieq(primitive->provider, "holdfast"),
+                                    .is_conntrackd =
+                                        gateway_is_conntrackd(primitive->provider, primitive->type),
                                     .is_critical = primitive->flags & RSC_CRITICAL,
                                     .is_disabled = run->stop_all || sc_is_disabled(primitive),
                                     .is_coming = is_coming(rsc, NULL)};

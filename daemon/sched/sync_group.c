@@ -28,7 +28,7 @@ struct candidate {
 };
 
 struct sync_group {
-    const char *name;         /* NULL for a single VIP */
+    const char *gateway;      /* the group's name if conntrackd replicates its connections, or NULL */
     struct resources members; /* clones */
     struct colocations ties;  /* mandatory colocations between the promoted roles of members */
     struct candidate *nodes;  /* by node index; NULL until the ranking begins */
@@ -61,6 +61,25 @@ static void find_owner(struct sync_group *group, const struct resource *clone)
     }
 }
 
+static void find_gateways(struct run *run, const struct names *by_name)
+{
+    for (int i = 0; i < run->resources.n; i++) {
+        const struct resource *clone = run->resources.at[i];
+
+        if (clone->kind != KIND_CLONE || clone->children.n == 0)
+            continue;
+
+        struct resource *instance = clone->children.at[0];
+        const char *name = gateway_is_conntrackd(instance->provider, instance->type)
+                               ? sc_attr(sc_params(run, instance, NULL), "sync_group")
+                               : NULL;
+        struct sync_group *group = name == NULL ? NULL : sc_names_get(by_name, name);
+
+        if (group != NULL)
+            group->gateway = name;
+    }
+}
+
 void sc_find_sync_groups(struct run *run)
 {
     struct names by_name = {0};
@@ -75,7 +94,6 @@ void sc_find_sync_groups(struct run *run)
             continue;
         if (group == NULL) {
             group = HF_ARENA_NEW(run->arena, struct sync_group);
-            group->name = named ? name : NULL;
             if (named)
                 sc_names_put(run, &by_name, name, group, false);
         }
@@ -83,6 +101,7 @@ void sc_find_sync_groups(struct run *run)
         clone->clone->sync = group;
         find_owner(group, clone);
     }
+    find_gateways(run, &by_name);
 }
 
 static struct sync_group *group_of(const struct resource *rsc)
@@ -200,16 +219,12 @@ static void collect_candidates(struct run *run, struct sync_group *group)
     }
 }
 
-/* A group is a gateway if any node reports on its connection table. */
 static void compare_tables(struct run *run, struct sync_group *group)
 {
-    const char *name = hf_arena_printf(run->arena, GATEWAY_TABLE_ATTRIBUTE "%s", group->name);
+    const char *name = hf_arena_printf(run->arena, GATEWAY_TABLE_ATTRIBUTE "%s", group->gateway);
     const char *sent = group->owner == NULL ? NULL : sc_node_attr(group->owner, name, NULL, false);
-    bool is_gateway = false;
 
-    for (int n = 0; n < run->nodes.n; n++)
-        is_gateway |= sc_node_attr(run->nodes.at[n], name, NULL, false) != NULL;
-    for (int n = 0; n < run->nodes.n && is_gateway; n++) {
+    for (int n = 0; n < run->nodes.n; n++) {
         const char *value = sc_node_attr(run->nodes.at[n], name, NULL, false);
 
         group->nodes[n].no_table = group->owner == NULL
@@ -345,7 +360,7 @@ void sc_sync_group_decide(struct run *run, struct sync_group *group)
         return;
     group->nodes = hf_arena_alloc(run->arena, (size_t)run->nodes.n * sizeof(*group->nodes));
     collect_candidates(run, group);
-    if (group->name != NULL)
+    if (group->gateway != NULL)
         compare_tables(run, group);
     hold_back(run, group);
     choose_node(run, group);

@@ -38,8 +38,7 @@ static void find_on_backup(const struct status_report *report, const xmlNode *co
 
 static bool is_conntrackd(const xmlNode *primitive)
 {
-    return strcmp(hf_xml_get_or(primitive, "provider", ""), "holdfast") == 0 &&
-           strcmp(hf_xml_get_or(primitive, "type", ""), "conntrackd") == 0 &&
+    return gateway_is_conntrackd(hf_xml_get(primitive, "provider"), hf_xml_get(primitive, "type")) &&
            cib_parameter(primitive, "sync_group") != NULL && cib_parameter(primitive, "vip") != NULL;
 }
 

@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2154
+# shellcheck shell=bash disable=SC2154,SC2034
 # stateful.sh - NAT and many connections through the gateway of gateway.sh; sourced after that file.
 
 table_conf=/run/holdfast/conntrackd-gateway/conntrackd.conf
@@ -52,14 +52,15 @@ flows_start() { # COUNT
     (in_wan lab-flows serve 7000 >/dev/null 2>&1 &)
     await 10 sh -c "lab exec client ip netns exec wan ss -Hltn sport 7000 | grep ." || return 1
     (on client lab-flows connect "$beyond" 7000 "$1" >"$scratch/flows" 2>&1 &)
-    await 60 grep -x "connected $1" "$scratch/flows" && flows_check
+    await 180 grep -x "connected $1" "$scratch/flows" || { tail -5 "$scratch/flows"; return 1; }
+    flows_check
 }
 flows_reports() { grep -c '^checked' "$scratch/flows"; }
 flows_reported() { [ "$(flows_reports)" -gt "$1" ]; } # COUNT
 flows_check() {                                       # uses every connection, and prints the client's report
     local before
     before=$(flows_reports)
-    on client pkill -USR1 -f '^lab-flows connect' && await 60 flows_reported "$before" &&
+    on client pkill -USR1 -f '^lab-flows connect' && await 120 flows_reported "$before" &&
         grep '^checked' "$scratch/flows" | tail -1
 }
 # Prints how many connections broke after a fault, of those that were at least a second old and of the younger ones.

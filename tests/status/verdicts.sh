@@ -127,6 +127,9 @@ same "the promoted node" n1 "$(promoted)"
 sed -i 's/"waiting"/"received:new"/' cib.xml && settle >steps.log 2>&1
 same "the promoted node when the table has arrived" n2 "$(promoted)"
 cp settled.xml cib.xml
+{ gateway waiting && sed -i /holdfast-table-gw/d cib.xml && eval "$prefer_backup"; } >steps.log 2>&1
+same "the promoted node while conntrackd restarts on both nodes" n1 "$(promoted)"
+cp settled.xml cib.xml
 { gateway unreachable && holdfast node standby n1 && settle; } >steps.log 2>&1
 same "the promoted node when the owner leaves" n2 "$(promoted)"
 situation "conntrackd runs nowhere" 'degraded resource-stopped (table-not-received)' \

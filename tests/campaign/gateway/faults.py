@@ -24,7 +24,9 @@ def kill(site: Site, node: str, program: str) -> Undo:
 
 
 def administer(site: Site, *command: str) -> None:
-    site.machines.must_run("n1", "holdfast", "--wait=60", *command)
+    """With --wait, a command would fail because of an earlier round's failures."""
+    site.machines.must_run("n1", "holdfast", *command)
+    site.machines.run("n1", "holdfast", "cluster", "settle", "--wait=60", timeout=70)
 
 
 @kind

@@ -2,7 +2,9 @@
 # stateful.sh - `configure gateway`: NAT connections survive moves and failures, and only the owner forwards.
 # shellcheck source=tests/lab/stories.sh
 . "$(dirname "$0")/../stories.sh"
+# shellcheck source=tests/lab/gateway.sh
 . "$top/tests/lab/gateway.sh"
+# shellcheck source=tests/lab/stateful.sh
 . "$top/tests/lab/stateful.sh"
 need ping nsenter nft conntrackd conntrack
 ip_forward=0
