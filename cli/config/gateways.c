@@ -16,6 +16,7 @@
 
 #define AGENT "ocf:holdfast:conntrackd"
 #define DEFAULT_COMMIT_TIMEOUT "5"
+#define ID_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._-"
 #define NODES_CONSTRAINT "%s-nodes"
 #define ORDER_CONSTRAINT "%s-conntrackd-first"
 
@@ -156,7 +157,8 @@ static struct hf_error *check_values(const struct gateway *gateway)
     const char *port = option(gateway, "port"), *timeout = option(gateway, "commit-timeout");
     int64_t number;
 
-    if (!crm_is_id(gateway->id) || strlen(gateway->id) > ID_MAX || strchr(gateway->id, ':') != NULL)
+    if (!crm_is_id(gateway->id) || strlen(gateway->id) > ID_MAX ||
+        gateway->id[strspn(gateway->id, ID_CHARACTERS)] != '\0')
         return hf_error_new(HF_USAGE, "found 'id=%.60s', expected at most %d letters, digits and . _ -",
                             gateway->id, ID_MAX);
     if (is_given(port) && (!hf_parse_int64(port, &number) || number < 1 || number > PORT_MAX))

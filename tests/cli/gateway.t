@@ -122,3 +122,5 @@ Created resource other-inside.
 holdfast: 'other-inside' already exists and is not part of this gateway
 hint: choose another name with id=NAME
 [3]
+$ holdfast --force configure gateway id=$'s\325cond' inside=10.2.0.10/24 outside=10.3.0.10/24 2>/dev/null
+[2]
