@@ -484,7 +484,8 @@ static struct hf_error *edit_conntrackd(struct crm_edit *edit, const struct gate
 
 /* --- the whole --- */
 
-/* The order is optional, so that a restart of conntrackd does not demote the VIPs. */
+/* The promotion of either VIP takes the lock and runs the commit.  The order is optional, so that a restart
+ * of conntrackd does not demote the VIPs. */
 static struct hf_error *edit_constraints(struct crm_edit *edit, const char *id, const struct list *nodes)
 {
     const char *inside = clone_of(edit, id, GATEWAY_INSIDE), *outside = clone_of(edit, id, GATEWAY_OUTSIDE),
@@ -492,13 +493,14 @@ static struct hf_error *edit_constraints(struct crm_edit *edit, const char *id, 
     HF_CLEANUP(hf_freep) char *location_id = hf_asprintf(NODES_CONSTRAINT, id);
     HF_CLEANUP(hf_freep) char *order_id = hf_asprintf(ORDER_CONSTRAINT, id);
     HF_CLEANUP(hf_freep) char *first = hf_asprintf("%s:start", conntrackd);
-    HF_CLEANUP(hf_freep) char *then = hf_asprintf("%s:promote", inside);
+    HF_CLEANUP(hf_freep) char *then_inside = hf_asprintf("%s:promote", inside);
+    HF_CLEANUP(hf_freep) char *then_outside = hf_asprintf("%s:promote", outside);
     /* clang-format off */
     const char *const location[] = {"location", location_id, "{", inside, outside, conntrackd, "}",
                                     "rule", "-inf:", "#uname", "ne", nodes->item[0],
                                     "and", "#uname", "ne", nodes->item[1]};
     /* clang-format on */
-    const char *const order[] = {"order", order_id, "Optional:", first, then};
+    const char *const order[] = {"order", order_id, "Optional:", first, "(", then_inside, then_outside, ")"};
     struct hf_error *error = define(edit, location, HF_ARRAY_LENGTH(location), CRM_UPDATE);
 
     return error != NULL ? error : define(edit, order, HF_ARRAY_LENGTH(order), CRM_UPDATE);

@@ -159,15 +159,28 @@ static void add_instance(struct run *run, const struct resource *rsc, const stru
             node->name, reason);
 }
 
-/* Reports the online nodes that have no instance. */
+static bool has_all_instances(const struct run *run, struct resource *rsc)
+{
+    int count = 0;
+
+    for (int i = 0; i < run->by_name.n; i++)
+        count += is_on(rsc, run->by_name.at[i], false);
+    return rsc->kind == KIND_CLONE && count >= rsc->clone->max;
+}
+
+/* Reports the online nodes that have no instance.  If clone-max instances run, a constraint only selects
+ * their nodes.
+ */
 static void check_instances(struct run *run, struct resource *rsc, struct troubles *list)
 {
+    bool is_complete = has_all_instances(run, rsc);
+
     for (int i = 0; i < run->by_name.n; i++) {
         struct node *node = run->by_name.at[i];
         if (node->remote || !node->online || is_on(rsc, node, false) || is_moving_to(rsc, node, false))
             continue;
         struct sched_reason reason = sc_main_reason(run, rsc, node->name);
-        if (reason.cause != NULL)
+        if (reason.cause != NULL && !(is_complete && reason.kind == SCHED_CAUSE_CONSTRAINT))
             add_instance(run, rsc, node, reason, list);
     }
 }

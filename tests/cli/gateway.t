@@ -30,7 +30,7 @@ primitive gateway-conntrackd ocf:holdfast:conntrackd \
 	op monitor interval=2s timeout=30s
 location gateway-nodes { gateway-inside-clone gateway-outside-clone gateway-conntrackd-clone } \
 	rule -inf: #uname ne n1 and #uname ne n2
-order gateway-conntrackd-first Optional: gateway-conntrackd-clone:start gateway-inside-clone:promote
+order gateway-conntrackd-first Optional: gateway-conntrackd-clone:start ( gateway-inside-clone:promote gateway-outside-clone:promote )
 $ holdfast --force configure gateway inside=10.0.0.10/24 outside=10.1.0.10/24
 Nothing changed.
 $ holdfast --force resource param gateway-outside set track_interface eth2
@@ -124,3 +124,6 @@ hint: choose another name with id=NAME
 [3]
 $ holdfast --force configure gateway id=$'s\325cond' inside=10.2.0.10/24 outside=10.3.0.10/24 2>/dev/null
 [2]
+$ holdfast configure delete other-inside; holdfast simulate -x cib.xml --node-up n1 --node-up n2 --node-up n3 --quorum true -S -O up.xml >/dev/null; holdfast --file up.xml status --brief | grep conntrackd
+Deleted resource other-inside.
+! edge-conntrackd-clone is not running
