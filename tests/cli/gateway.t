@@ -126,4 +126,4 @@ $ holdfast --force configure gateway id=$'s\325cond' inside=10.2.0.10/24 outside
 [2]
 $ holdfast configure delete other-inside; holdfast simulate -x cib.xml --node-up n1 --node-up n2 --node-up n3 --quorum true -S -O up.xml >/dev/null; holdfast --file up.xml status --brief | grep conntrackd
 Deleted resource other-inside.
-! edge-conntrackd-clone is not running
+  edge-conntrackd-clone n1 n3
