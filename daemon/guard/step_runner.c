@@ -15,22 +15,22 @@ enum process_state { PROCESS_NONE, PROCESS_RUNNING, PROCESS_TIMED_OUT, PROCESS_C
 /* A VIP for which a step is requested, or still has a process. */
 struct task {
     struct step_job job; /* begins with the key */
-    enum process_state process;
     int64_t kill_at;
+    enum process_state process;
     bool outdated; /* the process belongs to an earlier request, or to an earlier command */
     /* The guard's request. */
     uint64_t ticket, token;
-    enum step_kind kind;
     int64_t deadline;
+    enum step_kind kind;
     /* The step as configured. */
-    struct step_set set;
-    uint32_t timeout_ms, interval_ms;
     bool is_agent;
+    uint32_t timeout_ms, interval_ms;
+    struct step_set set;
     /* Progress. */
-    int64_t due; /* of the next run */
+    int64_t due;   /* of the next run */
+    int64_t pause; /* after the next monitor */
     bool monitors_next;
     bool verified;                          /* the last monitor succeeded */
-    int64_t pause;                          /* after the next monitor */
     char start_failure[GUARD_TEXT_MAX + 1]; /* of the start before this monitor, or "" */
     bool has_result;
     struct guard_step_result result;
