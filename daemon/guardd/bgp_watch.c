@@ -182,7 +182,7 @@ static bool watcher_report(const struct watcher *watcher, uint64_t *tokens)
         error = post_condition(agent, state->id, watched_condition(&watcher->vips[i]));
     }
     if (error == NULL)
-        error = guard_agent_post(agent, NULL);
+        hf_error_free(guard_agent_post(agent, NULL)); /* The next report repeats everything. */
     guard_agent_close(agent);
     return true;
 }
