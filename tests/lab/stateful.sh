@@ -3,7 +3,8 @@
 
 table_conf=/run/holdfast/conntrackd-gateway/conntrackd.conf
 
-# With random ports, a node that lacks a connection cannot find its translation again by luck.
+# With random ports, a node that lacks a connection cannot find its translation again by luck.  Packets to other hosts keep
+# their source, so that only the gate for forwarded packets can stop them.
 load_nat() { # NODE: needed again after each boot
     on "$1" nft -f - <<RULES
 table inet gateway {
@@ -14,7 +15,7 @@ table inet gateway {
     }
     chain postrouting {
         type nat hook postrouting priority srcnat;
-        oifname "eth1" ip saddr 10.77.0.0/24 snat ip to $outer fully-random
+        oifname "eth1" ip daddr $beyond snat ip to $outer fully-random
     }
 }
 RULES
