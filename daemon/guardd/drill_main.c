@@ -154,7 +154,7 @@ static struct hf_error *drill_take_part(char *text)
     error = guard_ask(NULL, ASK_MS, &guard);
     if (error == NULL)
         error = drill_find_vip(&guard, request.vip, &vip);
-    if (error != NULL)
+    if (error != NULL || vip == NULL)
         return error;
     return strcmp(self, request.owner) == 0 ? drill_fail_over(&request, vip)
                                             : drill_measure(&request, vip, guard.lease.lease_ms);

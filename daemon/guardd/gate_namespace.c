@@ -36,16 +36,16 @@ static const struct object {
 };
 
 static const struct link {
-    enum gate_namespace_hook hook;
     const char *pin, *program;
+    enum gate_namespace_hook hook;
     uint32_t family, netfilter_hook;
     int32_t priority;
 } links[] = {
-    {GATE_HOOK_SOCKET, "socket-link", "hf_gate_socket", 0, 0, 0},
-    {GATE_HOOK_NETFILTER, "ipv4-in-link", "hf_gate_nf_in", NETFILTER_IPV4, PRE_ROUTING, PRIORITY_IN},
-    {GATE_HOOK_NETFILTER, "ipv4-out-link", "hf_gate_nf_out", NETFILTER_IPV4, POST_ROUTING, PRIORITY_OUT},
-    {GATE_HOOK_NETFILTER, "ipv6-in-link", "hf_gate_nf_in", NETFILTER_IPV6, PRE_ROUTING, PRIORITY_IN},
-    {GATE_HOOK_NETFILTER, "ipv6-out-link", "hf_gate_nf_out", NETFILTER_IPV6, POST_ROUTING, PRIORITY_OUT},
+    {"socket-link", "hf_gate_socket", GATE_HOOK_SOCKET, 0, 0, 0},
+    {"ipv4-in-link", "hf_gate_nf_in", GATE_HOOK_NETFILTER, NETFILTER_IPV4, PRE_ROUTING, PRIORITY_IN},
+    {"ipv4-out-link", "hf_gate_nf_out", GATE_HOOK_NETFILTER, NETFILTER_IPV4, POST_ROUTING, PRIORITY_OUT},
+    {"ipv6-in-link", "hf_gate_nf_in", GATE_HOOK_NETFILTER, NETFILTER_IPV6, PRE_ROUTING, PRIORITY_IN},
+    {"ipv6-out-link", "hf_gate_nf_out", GATE_HOOK_NETFILTER, NETFILTER_IPV6, POST_ROUTING, PRIORITY_OUT},
 };
 
 /* The start of union bpf_attr for BPF_LINK_CREATE. */

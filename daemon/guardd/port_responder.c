@@ -130,7 +130,7 @@ int port_responder_start(uint16_t port, struct port_responder **responder)
         return -fd;
     copy = fcntl(fd, F_DUPFD_CLOEXEC, 0);
     /* NOLINTNEXTLINE(performance-no-int-to-ptr) */
-    result = copy < 0 ? errno : pthread_create(&thread, NULL, serve, (void *)(intptr_t)copy);
+    result = copy < 0 ? EMFILE : pthread_create(&thread, NULL, serve, (void *)(intptr_t)copy);
     if (result != 0) {
         if (copy >= 0)
             close(copy);

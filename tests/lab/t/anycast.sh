@@ -11,7 +11,7 @@ announced_by() { # NODE...: both routers use exactly these nodes for both addres
     local k address found
     for k in 1 2; do
         for address in $vip $vip6; do
-            found=$(routed via $k $address | xargs -n 1 | sort | xargs)
+            found=$(routed via $k "$address" | xargs -n 1 | sort | xargs)
             [ "$found" = "$*" ] || { echo "router $k forwards $address to: $found"; return 1; }
         done
     done

@@ -4,7 +4,7 @@
 . "$(dirname "$0")/../stories.sh"
 . "$top/tests/lab/released.sh"
 
-choose_released 0.2.0 || { skip "an older node" "the tree has no history with version $released"; finish; }
+choose_released 0.2.0 || { skip "an older node" "the tree has no history with version 0.2.0"; finish; }
 
 upgrade() { replaced "$1" && lab start "$1"; } # NODE
 has_instance() { on "$1" holdfast-guard --status | grep '^router vip:'; }
