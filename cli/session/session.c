@@ -399,7 +399,8 @@ static struct hf_error *review_versions(struct session *session, xmlDoc *before,
     struct cib_new_parameter use;
     struct hf_error *error;
 
-    if (session->file != NULL || !old_nodes_find_new_use(configuration_of(before), configuration_of(after), &use))
+    if (session->file != NULL ||
+        !old_nodes_find_new_use(configuration_of(before), configuration_of(after), &use))
         return NULL;
     error = session_call(session, "<query what=\"node\"/>", SESSION_CALL_MS, &reply);
     if (error != NULL)

@@ -544,9 +544,11 @@ static int load_copy(struct gate *gate, int which)
     if (result == 0)
         result = -bpf_map__reuse_fd(bpf_object__find_map_by_name(object, "hooks"), bpf_map__fd(gate->hooks));
     if (result == 0)
-        result = -bpf_map__reuse_fd(bpf_object__find_map_by_name(object, "uplinks"), gate_map_fd(gate, "uplinks"));
+        result =
+            -bpf_map__reuse_fd(bpf_object__find_map_by_name(object, "uplinks"), gate_map_fd(gate, "uplinks"));
     if (result == 0)
-        result = -bpf_map__reuse_fd(bpf_object__find_map_by_name(object, "ports"), gate_map_fd(gate, "ports"));
+        result =
+            -bpf_map__reuse_fd(bpf_object__find_map_by_name(object, "ports"), gate_map_fd(gate, "ports"));
     if (result == 0)
         result = -bpf_map__reuse_fd(bpf_object__find_map_by_name(object, "forwarding"),
                                     bpf_map__fd(gate->forwarding));

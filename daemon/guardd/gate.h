@@ -42,12 +42,14 @@ const char *gate_hook(const struct gate *gate);
 /* For tests: as on a kernel without tcx. */
 void gate_avoid_tcx(struct gate *gate);
 
-/* For gate_namespace.c: the directory of pins, and the descriptor of a map of gate.bpf.c.  Both are borrowed. */
+/* For gate_namespace.c: the directory of pins, and the descriptor of a map of gate.bpf.c.  Both are borrowed.
+ */
 const char *gate_pins(const struct gate *gate);
 int gate_map_fd(const struct gate *gate, const char *name);
 
 /* Ties a TCP port to the VIP's gate.  NULL releases the port.  This needs GATE_HOOK_SOCKET to take effect. */
-struct hf_error *gate_set_port(struct gate *gate, uint16_t port, const struct gate_address *vip) HF_MUST_CHECK;
+struct hf_error *gate_set_port(struct gate *gate, uint16_t port,
+                               const struct gate_address *vip) HF_MUST_CHECK;
 
 /* From now on the address is a VIP, and shut unless it was one before: then its deadline holds. */
 struct hf_error *gate_arm(struct gate *gate, const struct gate_address *vip, uint32_t flags) HF_MUST_CHECK;

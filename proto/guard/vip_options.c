@@ -199,7 +199,8 @@ static struct hf_error *take_lock(struct parser *parser, const char *name, char 
 
 static struct hf_error *take_announce(struct vip_config *vip, const char *name, const char *value)
 {
-    static const enum vip_announce known[] = {VIP_ANNOUNCE_ARP, VIP_ANNOUNCE_NONE, VIP_ANNOUNCE_BGP, VIP_ANNOUNCE_ANYCAST};
+    static const enum vip_announce known[] = {VIP_ANNOUNCE_ARP, VIP_ANNOUNCE_NONE, VIP_ANNOUNCE_BGP,
+                                              VIP_ANNOUNCE_ANYCAST};
 
     for (size_t i = 0; i < HF_ARRAY_LENGTH(known); i++) {
         if (strcmp(value, vip_announce_name(known[i])) != 0)

@@ -73,7 +73,8 @@ static void write_ownership(struct hf_writer *writer, const struct status_vip *v
     hf_write_string(writer, "announce", NULL, vip->announce);
     hf_write_bool(writer, "single-owner", NULL, right != NULL && strcmp(right, "lock") == 0);
     if (vip->is_anycast)
-        hf_write_line(writer, "    * Anycast: there is no single owner, and every healthy node serves the address");
+        hf_write_line(writer,
+                      "    * Anycast: there is no single owner, and every healthy node serves the address");
     if (right == NULL || vrid == NULL || vip->is_anycast)
         return;
     if (strcmp(vrid, "0") == 0)
