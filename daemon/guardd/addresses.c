@@ -62,6 +62,7 @@ struct entry {
     int port_error;                   /* why it could not be opened */
     bool forwards[2]; /* whether its gate is to govern the forwarding on interface, and on outer */
     int governed[2];  /* the indexes of those interfaces once it does, or 0 */
+    bool enabled[2];  /* IPv4 forwarding has been turned on there */
     char fault[GUARD_TEXT_MAX + 1];
 };
 
@@ -433,31 +434,34 @@ static void forward_leave(struct addresses *addresses, struct entry *entry, size
         struct entry *heir = addresses->entries.items[i];
 
         if (heir->governed[0] == ifindex || heir->governed[1] == ifindex) {
-            entry_note(heir,
-                       forwarding_govern(addresses->gate, addresses->network, ifindex, &heir->state.address));
+            entry_note(heir, forwarding_govern(addresses->gate, addresses->network, ifindex,
+                                               &heir->state.address, false));
             return;
         }
     }
     forwarding_release(addresses->gate, addresses->network, ifindex);
 }
 
-/* Follows the interfaces as they come and go.  Forwarding is enabled only behind an attached gate. */
+/* Follows the interfaces as they come and go.  Forwarding is enabled only when the gate is on every interface
+ * by which a packet could leave. */
 static void forward_check(struct addresses *addresses, struct entry *entry)
 {
     const struct interface *sides[] = {entry->interface, entry->outer};
+    bool enable = uplinks_have_programs(addresses->uplinks);
 
     for (size_t side = 0; side < HF_ARRAY_LENGTH(sides); side++) {
         int ifindex = entry->forwards[side] ? sides[side]->found.ifindex : 0;
 
         if (entry->governed[side] != 0 && entry->governed[side] != ifindex)
             forward_leave(addresses, entry, side);
-        if (ifindex == entry->governed[side] ||
+        if (ifindex == 0 || (ifindex == entry->governed[side] && (entry->enabled[side] || !enable)) ||
             (!sides[side]->attached && gate_mode(addresses->gate) == GATE_KERNEL))
             continue;
 
         struct hf_error *error =
-            forwarding_govern(addresses->gate, addresses->network, ifindex, &entry->state.address);
+            forwarding_govern(addresses->gate, addresses->network, ifindex, &entry->state.address, enable);
 
+        entry->enabled[side] = enable && error == NULL;
         if (error == NULL)
             entry->governed[side] = ifindex;
         else
@@ -657,6 +661,8 @@ static void on_uplinks(void *context)
     bool awaited = addresses->awaits_uplinks;
 
     addresses->awaits_uplinks = false;
+    for (size_t i = 0; i < addresses->entries.count && addresses->forwarders > 0; i++)
+        forward_check(addresses, addresses->entries.items[i]);
     for (size_t i = 0; i < addresses->entries.count; i++) {
         struct entry *entry = addresses->entries.items[i];
 

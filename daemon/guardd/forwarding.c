@@ -2,10 +2,10 @@
 #include "daemon/guardd/forwarding.h"
 
 struct hf_error *forwarding_govern(struct gate *gate, struct network *network, int ifindex,
-                                   const struct gate_address *vip)
+                                   const struct gate_address *vip, bool enable)
 {
     struct gate_forwarding forwarding = {0};
-    bool is_off = !network_forwards_ipv4(network, ifindex);
+    bool is_off = enable && !network_forwards_ipv4(network, ifindex);
     struct hf_error *error;
     int result;
 

@@ -9,9 +9,9 @@
 #include "daemon/guardd/gate.h"
 #include "daemon/guardd/network.h"
 
-/* Ties the interface's forwarding to the gate of vip, and then enables it for IPv4. */
+/* Ties the interface's forwarding to the gate of vip, and then enables it for IPv4 if enable is true. */
 struct hf_error *forwarding_govern(struct gate *gate, struct network *network, int ifindex,
-                                   const struct gate_address *vip) HF_MUST_CHECK;
+                                   const struct gate_address *vip, bool enable) HF_MUST_CHECK;
 /* Restores the interface's earlier setting, and then unties it.  The interface may be gone. */
 void forwarding_release(struct gate *gate, struct network *network, int ifindex);
 void forwarding_release_all(struct gate *gate, struct network *network);

@@ -22,6 +22,7 @@ struct coverage {
     enum uplinks_need served;
     bool socket, netfilter; /* these hooks are attached */
     bool interfaces;        /* so are the programs of all interfaces */
+    bool visited;           /* a round has attached the programs wherever that is possible */
     char limit[TEXT_SIZE];  /* why there is no netfilter hook */
     char fault[TEXT_SIZE];  /* what else could not be attached */
 };
@@ -136,6 +137,7 @@ static void round_run(struct round *round)
         gate_namespace_detach(round->gate, GATE_HOOK_SOCKET);
         coverage->socket = false;
     }
+    coverage->visited = round->need == UPLINKS_EVERYTHING && !round->unfinished;
     coverage->served = round->need;
 }
 
@@ -211,6 +213,11 @@ bool uplinks_are_ready(const struct uplinks *uplinks, enum uplinks_need need)
 {
     return gate_mode(uplinks->round.gate) == GATE_USER_SPACE ||
            (uplinks->coverage.served >= need && (!uplinks->running || uplinks->round.need >= need));
+}
+
+bool uplinks_have_programs(const struct uplinks *uplinks)
+{
+    return uplinks->coverage.visited && uplinks_are_ready(uplinks, UPLINKS_EVERYTHING);
 }
 
 bool uplinks_are_gated(const struct uplinks *uplinks, enum uplinks_need need)

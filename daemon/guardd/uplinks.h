@@ -37,6 +37,8 @@ void uplinks_start(struct uplinks *uplinks);
 
 /* Whether a round has attached all that it can for this need. */
 bool uplinks_are_ready(const struct uplinks *uplinks, enum uplinks_need need);
+/* Whether the interfaces have their own programs, as far as possible.  Only those check forwarded packets. */
+bool uplinks_have_programs(const struct uplinks *uplinks);
 /* Whether the kernel covers all that this need asks for. */
 bool uplinks_are_gated(const struct uplinks *uplinks, enum uplinks_need need);
 
