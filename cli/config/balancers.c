@@ -339,7 +339,8 @@ static struct hf_error *tie_anycast(struct crm_edit *edit, const struct balancer
 {
     const xmlNode *vip = balancer->vip == NULL ? NULL : crm_edit_find(edit, balancer->vip);
 
-    if (balancer->clone == NULL || !resource_is_anycast(vip) || !cib_is_promotable(vip->parent))
+    if (balancer->clone == NULL || vip == NULL || !resource_is_anycast(vip) ||
+        !cib_is_promotable(vip->parent))
         return NULL;
 
     HF_CLEANUP(hf_freep) char *id = hf_asprintf("%s-with-%s", balancer->vip, balancer->clone);

@@ -65,12 +65,9 @@ static void find_gateways(struct run *run, const struct names *by_name)
 {
     for (int i = 0; i < run->resources.n; i++) {
         const struct resource *clone = run->resources.at[i];
-
-        if (clone->kind != KIND_CLONE || clone->children.n == 0)
-            continue;
-
-        struct resource *instance = clone->children.at[0];
-        const char *name = gateway_is_conntrackd(instance->provider, instance->type)
+        struct resource *instance =
+            clone->kind == KIND_CLONE && clone->children.n > 0 ? clone->children.at[0] : NULL;
+        const char *name = instance != NULL && gateway_is_conntrackd(instance->provider, instance->type)
                                ? sc_attr(sc_params(run, instance, NULL), "sync_group")
                                : NULL;
         struct sync_group *group = name == NULL ? NULL : sc_names_get(by_name, name);
