@@ -45,10 +45,14 @@ stands_by() { # NODE: its guard would take over at once
     return 1
 }
 
+# After a power cut, a router lists the old session as established until it sends its next keepalive.
+has_own_sessions() { [ "$(on "$1" ss -Htn state established '( dport = :179 or sport = :179 )' | wc -l)" -ge 4 ]; } # NODE
+
 healthy() {
     local owner
     owner=$(vip_owner) || { echo "the VIP has no owner"; return 1; }
-    stands_by "$(other "$owner")" && online n1 n1 n2 && settled n1 5 && routed established && routed_to "$owner"
+    has_own_sessions "$(other "$owner")" && stands_by "$(other "$owner")" && online n1 n1 n2 && settled n1 5 &&
+        routed established && routed_to "$owner"
 }
 
 # As in faults.sh, but from router 1.  $asked may be $vip6.
