@@ -324,7 +324,7 @@ void holds_cancel(struct group *group);
 uint32_t bgp_route_metric(const struct guard *guard, const struct vip *vip);
 /* Why this node is not eligible, or NULL. */
 const char *bgp_fault(const struct vip *vip);
-/* What is wrong with the owner's export, or "". */
+/* Describes a problem with the export of the owner's route.  Returns "" if there is none. */
 const char *bgp_warning(const struct vip *vip);
 /* Returns false if the condition is unknown. */
 bool bgp_take_condition(struct guard *guard, struct vip *vip, int32_t condition);
