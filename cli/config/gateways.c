@@ -230,18 +230,6 @@ void gateway_objects(const struct crm_edit *edit, const char *id, char ***ids, s
     }
 }
 
-static struct hf_error *define(struct crm_edit *edit, const char *const *words, size_t count,
-                               enum crm_mode mode)
-{
-    HF_CLEANUP(crm_statements_free) struct crm_statements statements = {0};
-    struct sentence sentence = {0};
-    struct hf_error *error;
-
-    sentence_say_all(&sentence, words, count);
-    error = sentence_end(&sentence, &statements);
-    return error != NULL ? error : crm_edit_apply(edit, &statements.statement[0], mode);
-}
-
 static const char *parameter(const xmlNode *primitive, const char *name)
 {
     const char *value = cib_parameter(primitive, name);
@@ -438,8 +426,8 @@ static struct hf_error *create_conntrackd(struct crm_edit *edit, const char *id)
     struct hf_error *error = check_id_is_free(edit, own_id);
 
     if (error == NULL)
-        error = define(edit, primitive, HF_ARRAY_LENGTH(primitive), CRM_CREATE);
-    return error != NULL ? error : define(edit, clone, HF_ARRAY_LENGTH(clone), CRM_CREATE);
+        error = sentence_apply(edit, primitive, HF_ARRAY_LENGTH(primitive), CRM_CREATE);
+    return error != NULL ? error : sentence_apply(edit, clone, HF_ARRAY_LENGTH(clone), CRM_CREATE);
 }
 
 static char *vip_addresses(const struct crm_edit *edit, const char *id)
@@ -501,9 +489,9 @@ static struct hf_error *edit_constraints(struct crm_edit *edit, const char *id, 
                                     "and", "#uname", "ne", nodes->item[1]};
     /* clang-format on */
     const char *const order[] = {"order", order_id, "Optional:", first, "(", then_inside, then_outside, ")"};
-    struct hf_error *error = define(edit, location, HF_ARRAY_LENGTH(location), CRM_UPDATE);
+    struct hf_error *error = sentence_apply(edit, location, HF_ARRAY_LENGTH(location), CRM_UPDATE);
 
-    return error != NULL ? error : define(edit, order, HF_ARRAY_LENGTH(order), CRM_UPDATE);
+    return error != NULL ? error : sentence_apply(edit, order, HF_ARRAY_LENGTH(order), CRM_UPDATE);
 }
 
 struct hf_error *gateway_edit(struct crm_edit *edit, const struct gateway *gateway)

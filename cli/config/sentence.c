@@ -37,3 +37,15 @@ struct hf_error *sentence_end(struct sentence *sentence, struct crm_statements *
     statements->statement[statements->count++] = statement;
     return NULL;
 }
+
+struct hf_error *sentence_apply(struct crm_edit *edit, const char *const *words, size_t count,
+                                enum crm_mode mode)
+{
+    HF_CLEANUP(crm_statements_free) struct crm_statements statements = {0};
+    struct sentence sentence = {0};
+    struct hf_error *error;
+
+    sentence_say_all(&sentence, words, count);
+    error = sentence_end(&sentence, &statements);
+    return error != NULL ? error : crm_edit_apply(edit, &statements.statement[0], mode);
+}

@@ -141,17 +141,6 @@ void unit_service_clear(struct unit_service *service)
 
 /* --- the configuration --- */
 
-static struct hf_error *define(struct crm_edit *edit, const char *const *words, size_t count)
-{
-    HF_CLEANUP(crm_statements_free) struct crm_statements statements = {0};
-    struct sentence sentence = {0};
-    struct hf_error *error;
-
-    sentence_say_all(&sentence, words, count);
-    error = sentence_end(&sentence, &statements);
-    return error != NULL ? error : crm_edit_apply(edit, &statements.statement[0], CRM_UPDATE);
-}
-
 /* The constraints are named after the VIP's primitive, even if the user names its clone. */
 static const char *vip_name(const xmlNode *resource)
 {
@@ -169,9 +158,9 @@ static struct hf_error *attach(struct crm_edit *edit, const char *id, const xmlN
     HF_CLEANUP(hf_freep) char *then = hf_asprintf("%s:start", id);
     const char *const colocation[] = {"colocation", colocation_id, "inf:", id, owner};
     const char *const order[] = {"order", order_id, "Mandatory:", first, then};
-    struct hf_error *error = define(edit, colocation, HF_ARRAY_LENGTH(colocation));
+    struct hf_error *error = sentence_apply(edit, colocation, HF_ARRAY_LENGTH(colocation), CRM_UPDATE);
 
-    return error != NULL ? error : define(edit, order, HF_ARRAY_LENGTH(order));
+    return error != NULL ? error : sentence_apply(edit, order, HF_ARRAY_LENGTH(order), CRM_UPDATE);
 }
 
 const char *unit_service_detach(struct crm_edit *edit, const char *id, const char *kept)
@@ -205,7 +194,7 @@ static struct hf_error *ensure_primitive(struct crm_edit *edit, const struct uni
     const char *const words[] = {"primitive", service->id, agent, "op", "monitor", "interval=5s"};
 
     if (old == NULL || hf_xml_is(old, "node"))
-        return define(edit, words, HF_ARRAY_LENGTH(words));
+        return sentence_apply(edit, words, HF_ARRAY_LENGTH(words), CRM_UPDATE);
     if (strcmp(hf_xml_get_or(old, "class", ""), "systemd") != 0 || strcmp(old_unit, service->unit) != 0)
         return hf_error_new(HF_REFUSED,
                             "'%s' already exists and is not %s\nhint: choose another name with id=NAME",
