@@ -21,6 +21,8 @@
 
 const char *const netlab_names[NETLAB_QUESTIONS] = {"ARP", "ICMP", "ND", "ICMPv6", "ARP of another address"};
 
+enum { PATIENCE_MS = 30000 };
+
 static const uint8_t mac0[6] = {2, 0, 0, 0, 9, 1}, mac1[6] = {2, 0, 0, 0, 9, 2};
 
 static struct {
@@ -29,6 +31,8 @@ static struct {
     atomic_int cable; /* raised when v1 is there (anew) */
     _Atomic int64_t last[NETLAB_QUESTIONS], gap[NETLAB_QUESTIONS], since;
     _Atomic uint64_t count[NETLAB_QUESTIONS], asked;
+    _Atomic int64_t missed[NETLAB_QUESTIONS];
+    int rounds[NETLAB_QUESTIONS]; /* that have ended since the last answer */
 } lab;
 
 static int64_t clock_ns(clockid_t clock)
@@ -153,8 +157,14 @@ static void note(enum netlab_question question, int64_t when)
 
     if (when - before > lab.gap[question])
         lab.gap[question] = when - before;
-    lab.last[question] = when;
+    /* The other address is asked last, so its answer ends a round. */
+    for (int i = ASK_ARP; question == ASK_OTHER && i < ASK_OTHER; i++)
+        if (++lab.rounds[i] == 2)
+            lab.missed[i] = when;
+    lab.rounds[question] = 0;
+    lab.missed[question] = 0;
     lab.count[question]++;
+    lab.last[question] = when;
 }
 
 static bool is_address(int family, const uint8_t *bytes, const char *text)
@@ -185,17 +195,26 @@ static void take(const uint8_t *frame, size_t length, int64_t when)
     }
 }
 
+/* CLOCK_BOOTTIME minus CLOCK_REALTIME.  A thread that is preempted between the readings reads again. */
+static int64_t clock_offset(void)
+{
+    for (;;) {
+        int64_t before = netlab_now(), real = clock_ns(CLOCK_REALTIME);
+
+        if (netlab_now() - before < 100000)
+            return before - real;
+    }
+}
+
 /* The kernel's time stamp of a frame, or now. */
 static int64_t stamp_of(struct msghdr *message)
 {
     for (struct cmsghdr *c = CMSG_FIRSTHDR(message); c != NULL; c = CMSG_NXTHDR(message, c))
         if (c->cmsg_level == SOL_SOCKET && c->cmsg_type == SO_TIMESTAMPNS) {
             struct timespec stamp;
-            int64_t age;
 
             memcpy(&stamp, CMSG_DATA(c), sizeof(stamp));
-            age = clock_ns(CLOCK_REALTIME) - ((int64_t)stamp.tv_sec * 1000000000 + stamp.tv_nsec);
-            return netlab_now() - age;
+            return (int64_t)stamp.tv_sec * 1000000000 + stamp.tv_nsec + clock_offset();
         }
     return netlab_now();
 }
@@ -250,13 +269,13 @@ static void probe(int fd)
         length = make_arp(frame, NETLAB_VIP4);
         if (send(fd, frame, length, 0) < 0 && errno != ENOBUFS)
             return;
-        length = make_arp(frame, NETLAB_OTHER4);
-        send(fd, frame, length, 0);
         length = make_ping(frame, NETLAB_VIP4);
         send(fd, frame, length, 0);
         length = make_nd(frame);
         send(fd, frame, length, 0);
         length = make_ping6(frame);
+        send(fd, frame, length, 0);
+        length = make_arp(frame, NETLAB_OTHER4);
         send(fd, frame, length, 0);
         next.tv_nsec += 1000000;
         if (next.tv_nsec >= 1000000000) {
@@ -357,6 +376,54 @@ bool netlab_up(void)
     netlab_run("ip link set lo up");
     netlab_cable();
     return true;
+}
+
+/* Waits until a question has been answered after a time. */
+static bool answered_after(enum netlab_question question, int64_t when)
+{
+    for (int waited = 0; waited < PATIENCE_MS && lab.last[question] <= when; waited++)
+        netlab_sleep(1);
+    return lab.last[question] > when;
+}
+
+/* Frames are read in order.  The first answer ends the round in progress, and the second a whole new one. */
+void netlab_settle(void)
+{
+    if (!answered_after(ASK_OTHER, netlab_now()) || !answered_after(ASK_OTHER, lab.last[ASK_OTHER])) {
+        fprintf(stderr, "%s: not answered\n", netlab_names[ASK_OTHER]);
+        exit(1);
+    }
+}
+
+const char *netlab_unanswered(void)
+{
+    int64_t start = netlab_now();
+
+    for (int i = 0; i < NETLAB_QUESTIONS; i++)
+        if (!answered_after((enum netlab_question)i, start))
+            return netlab_names[i];
+    return NULL;
+}
+
+const char *netlab_answered(int ms)
+{
+    uint64_t before[NETLAB_QUESTIONS];
+
+    netlab_settle();
+    for (int i = 0; i < NETLAB_QUESTIONS; i++)
+        before[i] = lab.count[i];
+    netlab_sleep(ms);
+    while (lab.count[ASK_OTHER] < before[ASK_OTHER] + (uint64_t)ms)
+        netlab_settle();
+    for (int i = ASK_ARP; i < ASK_OTHER; i++)
+        if (lab.count[i] > before[i])
+            return netlab_names[i];
+    return NULL;
+}
+
+int64_t netlab_missed(enum netlab_question question)
+{
+    return lab.missed[question];
 }
 
 int64_t netlab_last(enum netlab_question question)

@@ -28,7 +28,19 @@ bool netlab_try(const char *format, ...) __attribute__((format(printf, 1, 2)));
 int64_t netlab_now(void);
 void netlab_sleep(int ms);
 
+/* The prober may not be scheduled for a long time, so these three wait for its progress. */
+
+/* Waits until everything that v0 sent before the call has been counted. */
+void netlab_settle(void);
+/* Waits for a new answer to each question.  Returns the name of one that gets none, or NULL. */
+const char *netlab_unanswered(void);
+/* Watches for at least ms, and for as many rounds of questions in which the other address answers.  Returns
+ * the name of a question about the VIP that was answered, or NULL. */
+const char *netlab_answered(int ms);
+
 extern const char *const netlab_names[NETLAB_QUESTIONS];
+/* The end of the first round without an answer since the last answer; 0 if there was none. */
+int64_t netlab_missed(enum netlab_question question);
 /* When the last answer came; 0 for never. */
 int64_t netlab_last(enum netlab_question question);
 /* Answers so far. */

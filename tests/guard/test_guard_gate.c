@@ -110,38 +110,32 @@ static int teardown(void **state)
     return 0;
 }
 
-/* Every question about the VIP is (or is not) answered within the next ms; the other address always is. */
-static void check_answers(bool expected, int ms)
+static void check_answers(void)
 {
-    uint64_t before[NETLAB_QUESTIONS];
-    bool settled = false;
+    const char *question = netlab_unanswered();
 
-    for (int i = 0; i < NETLAB_QUESTIONS; i++)
-        before[i] = netlab_count((enum netlab_question)i);
-    for (int waited = 0; waited < ms && !settled; waited += 10) {
-        netlab_sleep(10);
-        settled = expected;
-        for (int i = 0; i < NETLAB_QUESTIONS; i++)
-            settled = settled && netlab_count((enum netlab_question)i) > before[i];
-    }
-    for (int i = 0; i < NETLAB_QUESTIONS; i++) {
-        bool answered = netlab_count((enum netlab_question)i) > before[i];
+    if (question != NULL)
+        fail_msg("%s: not answered", question);
+}
 
-        if (answered != (expected || i == ASK_OTHER))
-            fail_msg("%s: %s", netlab_names[i], answered ? "answered" : "not answered");
-    }
+/* No question about the VIP is answered for ms, while the other address is. */
+static void check_silence(int ms)
+{
+    const char *question = netlab_answered(ms);
+
+    if (question != NULL)
+        fail_msg("%s: answered", question);
 }
 
 static void test_without_gate(void **state)
 {
-    check_answers(true, 2000);
+    check_answers();
 }
 
 static void test_default_deny(void **state)
 {
     arm_all(gate, 0);
-    netlab_sleep(20);
-    check_answers(false, 200);
+    check_silence(200);
 }
 
 static void test_open_and_shut(void **state)
@@ -151,21 +145,20 @@ static void test_open_and_shut(void **state)
     arm_all(gate, 0);
     assert_true(attached(gate, v0()));
     open_all(gate, netlab_now() + 60000 * MS);
-    check_answers(true, 2000);
+    check_answers();
     shut_all(gate);
 
     int64_t shut = netlab_now();
 
     assert_true(gate_look(gate, &vips[0], &entry));
     assert_int_equal(entry.deadline, 0);
-    netlab_sleep(20);
-    check_answers(false, 100);
+    check_silence(100);
     for (int i = ASK_ARP; i < ASK_OTHER; i++)
         assert_true(netlab_last((enum netlab_question)i) < shut + TOLERANCE);
     open_all(gate, netlab_now() - 1); /* a deadline written too late opens nothing */
-    check_answers(false, 100);
+    check_silence(100);
     open_all(gate, INT64_MIN);
-    check_answers(false, 100);
+    check_silence(100);
 }
 
 /* A guard: renews every 70 ms until it is stopped; each deadline goes to the pipe before it counts. */
@@ -209,20 +202,22 @@ static void test_stopped_guard(void **state)
         int64_t late[NETLAB_QUESTIONS], deadline = 0;
         pid_t pid = start_writer(&pipe_end);
 
-        check_answers(true, 2000);
         netlab_sleep(150 + round * 7 % 70);
+        check_answers();
         kill(pid, SIGSTOP);
+        waitpid(pid, NULL, WUNTRACED);
 
         int64_t stopped = netlab_now();
 
         netlab_sleep(600);
+        netlab_settle();
         assert_true(gate_look(gate, &vips[0], &entries[0]) && gate_look(gate, &vips[1], &entries[1]));
         printf("    stopped guard %2d: last answer before (-) or after (+) the deadline, us:", round + 1);
         for (int i = ASK_ARP; i < ASK_OTHER; i++) {
             deadline = (int64_t)entries[i >= ASK_ND].deadline;
             late[i] = netlab_last((enum netlab_question)i) - deadline;
             printf(" %s %+lld", netlab_names[i], (long long)late[i] / 1000);
-            assert_true(netlab_last((enum netlab_question)i) > stopped - 70 * MS);
+            assert_true(netlab_missed((enum netlab_question)i) > deadline - TOLERANCE);
             if (late[i] > late[worst])
                 worst = i;
             assert_true(late[i] < TOLERANCE);
@@ -230,7 +225,7 @@ static void test_stopped_guard(void **state)
         printf("; silent %lld ms after the stop\n",
                (long long)(netlab_last((enum netlab_question)worst) - stopped) / MS);
         on_time += late[worst] < 2 * MS;
-        check_answers(false, 50);
+        check_silence(50);
         kill(pid, SIGKILL);
         waitpid(pid, NULL, 0);
         close(pipe_end);
@@ -238,26 +233,48 @@ static void test_stopped_guard(void **state)
     printf("    silent within 2 ms of the deadline: %d of %d\n", on_time, rounds);
 }
 
-/* A guard that is killed leaves a gate that still shuts by itself, and stays shut. */
-static void test_killed_guard(void **state)
+/* Runs a guard that opens the gate for ms and is killed.  Returns its deadline. */
+static int64_t open_and_die(int64_t ms)
 {
-    int64_t start = netlab_now();
+    int64_t deadline = 0;
+    int ends[2];
+
+    assert_int_equal(pipe(ends), 0);
+
     pid_t pid = fork();
 
     if (pid == 0) {
         struct gate *own = open_gate(NULL);
 
         arm_all(own, 0);
-        open_all(own, start + 1000 * MS);
+        deadline = netlab_now() + ms * MS;
+        open_all(own, deadline);
+        if (write(ends[1], &deadline, sizeof(deadline)) != (ssize_t)sizeof(deadline))
+            _exit(1);
         kill(getpid(), SIGKILL);
     }
+    close(ends[1]);
     waitpid(pid, NULL, 0);
-    check_answers(true, 800);
-    while (netlab_now() < start + 1000 * MS + TOLERANCE)
+    assert_int_equal(read(ends[0], &deadline, sizeof(deadline)), sizeof(deadline));
+    close(ends[0]);
+    return deadline;
+}
+
+/* A guard that is killed leaves a gate that stays open until its deadline, shuts by itself, and stays shut. */
+static void test_killed_guard(void **state)
+{
+    open_and_die(60000);
+    check_answers();
+
+    int64_t deadline = open_and_die(500);
+
+    while (netlab_now() < deadline + TOLERANCE)
         netlab_sleep(5);
-    check_answers(false, 100);
-    for (int i = ASK_ARP; i < ASK_OTHER; i++)
-        assert_true(netlab_last((enum netlab_question)i) < start + 1000 * MS + TOLERANCE);
+    check_silence(100);
+    for (int i = ASK_ARP; i < ASK_OTHER; i++) {
+        assert_true(netlab_missed((enum netlab_question)i) > deadline - TOLERANCE);
+        assert_true(netlab_last((enum netlab_question)i) < deadline + TOLERANCE);
+    }
 }
 
 /* The next guard takes over: an open gate stays open and answers go on, a shut one never opens. */
@@ -265,11 +282,11 @@ static void test_takeover(void **state)
 {
     struct gate_entry entry;
     struct gate_address *known;
-    int64_t deadline = netlab_now() + 5000 * MS;
+    int64_t deadline = netlab_now() + 60000 * MS;
 
     arm_all(gate, 0);
     open_all(gate, deadline);
-    check_answers(true, 2000);
+    check_answers();
     netlab_reset_gaps();
     for (int i = 0; i < 5; i++) {
         gate_close(gate);
@@ -286,7 +303,7 @@ static void test_takeover(void **state)
     assert_int_equal(gate_list(gate, &known), 2);
     free(known);
     shut_all(gate);
-    netlab_sleep(20);
+    netlab_settle();
 
     uint64_t before = netlab_count(ASK_ARP) + netlab_count(ASK_PING6);
 
@@ -296,6 +313,7 @@ static void test_takeover(void **state)
         arm_all(gate, 0);
         netlab_sleep(5);
     }
+    netlab_settle();
     assert_int_equal(netlab_count(ASK_ARP) + netlab_count(ASK_PING6), before);
 }
 
@@ -314,11 +332,10 @@ static void test_removal(void **state)
     assert_int_not_equal(stat(GATE_PINS "/vips-1", &info), 0);
     assert_false(netlab_try("tc qdisc show dev v0 | grep -q clsact"));
     assert_false(attached(gate, v0()));
-    check_answers(true, 2000);
+    check_answers();
     arm_all(gate, 0); /* and again */
     assert_int_equal(stat(GATE_PINS "/vips-1", &info), 0);
-    netlab_sleep(20);
-    check_answers(false, 50);
+    check_silence(50);
 }
 
 /* Somebody else's filter: any BPF program will do. */
@@ -329,8 +346,7 @@ static void test_foreign_filters(void **state)
 {
     netlab_run("tc qdisc add dev v0 clsact && tc filter add dev v0 ingress prio 7 protocol ip " FOREIGN);
     arm_all(gate, 0);
-    netlab_sleep(20);
-    check_answers(false, 50);
+    check_silence(50);
     disarm_all(gate);
     assert_true(netlab_try("tc filter show dev v0 ingress | grep -q 'pref 7 '"));
     assert_false(netlab_try("tc filter show dev v0 ingress | grep -q 'pref 1 '"));
@@ -405,17 +421,15 @@ static void test_somebody_comes_first(void **state)
 
         arm_all(gate, 0);
         assert_true(attached(gate, v0()));
-        netlab_sleep(20);
-        check_answers(false, 50);
+        check_silence(50);
         accept_first(true, program);
         accept_first(false, program);
-        check_answers(true, 2000);
+        check_answers();
         assert_false(gate_attached(gate, v0(), before));
         assert_string_equal(before, by_clsact ? "a tc filter" : "accept");
         ok(gate_attach(gate, v0(), ARPHRD_ETHER));
         assert_true(attached(gate, v0()));
-        netlab_sleep(20);
-        check_answers(false, 50);
+        check_silence(50);
         close(program);
     }
     netlab_cable(); /* with all that is on it */
@@ -435,8 +449,7 @@ static void test_from_clsact_to_tcx(void **state)
     ok(gate_attach(gate, v0(), ARPHRD_ETHER));
     assert_true(attached(gate, v0()));
     assert_false(netlab_try("tc qdisc show dev v0 | grep -q clsact"));
-    netlab_sleep(20);
-    check_answers(false, 50);
+    check_silence(50);
 }
 
 /* As somebody would who cleans up. */
@@ -466,8 +479,7 @@ static void test_interface_comes_back(void **state)
     take_off();
     assert_false(attached(gate, v0()));
     ok(gate_attach(gate, v0(), ARPHRD_ETHER));
-    netlab_sleep(20);
-    check_answers(false, 50);
+    check_silence(50);
 
     int before = v0();
 
@@ -477,10 +489,9 @@ static void test_interface_comes_back(void **state)
     assert_false(attached(gate, v0()));
     ok(gate_detach(gate, before));
     ok(gate_attach(gate, v0(), ARPHRD_ETHER));
-    netlab_sleep(50);
-    check_answers(false, 100);
+    check_silence(100);
     open_all(gate, netlab_now() + 60000 * MS);
-    check_answers(true, 3000);
+    check_answers();
 
     struct hf_error *error = gate_attach(gate, before, ARPHRD_ETHER);
 
@@ -514,17 +525,17 @@ static void test_clients(void **state)
     for (uint32_t flags = 0; flags <= GATE_CLIENTS; flags++) {
         arm_all(gate, flags);
         netlab_try("ip neigh flush dev v0 to " NETLAB_VIP4);
-        netlab_sleep(20);
+        netlab_settle();
 
         uint64_t before = netlab_asked();
 
         netlab_try("ping -c1 -W1 " NETLAB_VIP4 " >/dev/null 2>&1 || "
                    "timeout 1 bash -c 'echo >/dev/udp/" NETLAB_VIP4 "/9; sleep 0.2'");
+        netlab_settle();
         assert_int_equal(netlab_asked() > before, flags == GATE_CLIENTS);
     }
     netlab_run("ip addr add " NETLAB_VIP4 "/32 dev v0");
-    netlab_sleep(20);
-    check_answers(false, 50); /* but never answer for it */
+    check_silence(50); /* but never answer for it */
 }
 
 static void test_limit_of_vips(void **state)
@@ -574,7 +585,7 @@ static void test_renewals(void **state)
     gate_flush(gate);
     assert_int_equal(deadline_of(0), INT64_MAX / 3);
     assert_int_equal(deadline_of(1), INT64_MAX / 3);
-    check_answers(true, 2000);
+    check_answers();
 
     renew_all(INT64_MAX / 2);
     ok(gate_shut(gate, &vips[0]));

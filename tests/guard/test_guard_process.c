@@ -279,24 +279,6 @@ static void order_all(struct news *news)
     assert_null(guard_client_want(news->client, &want));
 }
 
-static bool answered_within(int ms)
-{
-    uint64_t before[NETLAB_QUESTIONS];
-
-    for (int i = 0; i < NETLAB_QUESTIONS; i++)
-        before[i] = netlab_count((enum netlab_question)i);
-    for (int waited = 0; waited < ms; waited += 5) {
-        bool all = true;
-
-        netlab_sleep(5);
-        for (int i = ASK_ARP; i < ASK_OTHER; i++)
-            all = all && netlab_count((enum netlab_question)i) > before[i];
-        if (all)
-            return true;
-    }
-    return false;
-}
-
 static int64_t last_answer(void)
 {
     int64_t last = 0;
@@ -329,6 +311,14 @@ static int64_t deadline_in_kernel(void)
 
 static struct news holdfastd;
 
+/* Lets the client's loop run until the guard has brought about a state; fails after ten seconds. */
+#define assert_soon(condition)                                                                               \
+    do {                                                                                                     \
+        for (int soon = 0; soon < 1000 && !(condition); soon++)                                              \
+            spin(&holdfastd, 10);                                                                            \
+        assert_true(condition);                                                                              \
+    } while (0)
+
 /* A VIP is configured: shut at once, open and announced with the lock. */
 static void test_own(void **state)
 {
@@ -336,21 +326,21 @@ static void test_own(void **state)
     open_client(&holdfastd);
     start_vip();
     spin_until(&holdfastd, &holdfastd.attached, 1, 5000);
-    spin(&holdfastd, 100);
-    assert_int_equal(guard_client_status(holdfastd.client)->address_count, 2);
+    assert_soon(guard_client_status(holdfastd.client)->address_count == 2);
     assert_true(guard_client_status(holdfastd.client)->gate.kernel);
-    assert_true(guard_client_status(holdfastd.client)->addresses[0].protected);
+    assert_soon(guard_client_status(holdfastd.client)->addresses[0].protected);
     assert_int_equal(deadline_in_kernel(), 0);
     order_all(&holdfastd);
     spin_until(&holdfastd, &holdfastd.owned, 1, 10000);
     assert_true(guard_client_owns(holdfastd.client, LOCK, NULL));
-    assert_true(answered_within(3000));
+    assert_null(netlab_unanswered());
     assert_true(address_there(NETLAB_VIP4) && address_there(NETLAB_VIP6));
 }
 
 /* Not less than the other address of the same node, which no lease has a say in: the machine may be busy. */
 static void check_no_gap(void)
 {
+    netlab_settle();
     assert_true(netlab_gap(ASK_ARP) < netlab_gap(ASK_OTHER) + 60 * MS);
 }
 
@@ -373,7 +363,7 @@ static void test_keep(void **state)
     assert_non_null(strstr(guard_client_status(holdfastd.client)->servers[0].reason, "Connection refused"));
     start_server(0);
     spin(&holdfastd, 1500);
-    assert_true(guard_client_status(holdfastd.client)->servers[0].up);
+    assert_soon(guard_client_status(holdfastd.client)->servers[0].up);
     assert_int_equal(holdfastd.lost, 0);
 }
 
@@ -450,7 +440,7 @@ static void test_guard_restarts(void **state)
         for (int waited = 0; waited < 5000 && !guard_client_owns(holdfastd.client, LOCK, NULL); waited += 10)
             spin(&holdfastd, 10);
         assert_true(guard_client_owns(holdfastd.client, LOCK, NULL));
-        assert_true(answered_within(3000));
+        assert_null(netlab_unanswered());
         spin_until(&holdfastd, &holdfastd.owned, owned + 1, 5000);
         kept += holdfastd.lost == lost;
         printf("    guard killed and started: longest time without an answer %lld us, lock %s, token %llu\n",
@@ -495,7 +485,7 @@ static void test_shorter_lease(void **state)
     assert_true(left <= 270 * MS);
     spin_until_owned();
     spin(&holdfastd, 500);
-    assert_true(answered_within(3000));
+    assert_null(netlab_unanswered());
 }
 
 /* The guard is stopped: silence by the kernel's deadline, and holdfastd knows it from the clock. */
@@ -505,9 +495,11 @@ static void test_guard_stopped(void **state)
     int64_t stopped = netlab_now(), deadline;
 
     kill(guard, SIGSTOP);
+    waitpid(guard, NULL, WUNTRACED);
     deadline = deadline_in_kernel();
     spin_until(&holdfastd, &holdfastd.lost, lost + 1, 3000);
     netlab_sleep(200);
+    netlab_settle();
     printf("    guard stopped: silent %lld ms later (%+lld us from its deadline), holdfastd told after %lld "
            "ms\n",
            (long long)(last_answer() - stopped) / MS, (long long)(last_answer() - deadline) / 1000,
@@ -516,7 +508,7 @@ static void test_guard_stopped(void **state)
     assert_false(guard_client_owns(holdfastd.client, LOCK, NULL));
     kill(guard, SIGCONT);
     spin_until(&holdfastd, &holdfastd.owned, owned + 1, 10000);
-    assert_true(answered_within(3000));
+    assert_null(netlab_unanswered());
 }
 
 /* No majority: the lock is lost, the address goes; it comes back with the servers. */
@@ -529,14 +521,13 @@ static void test_servers_stopped(void **state)
     kill(servers[2], SIGSTOP);
     spin_until(&holdfastd, &holdfastd.lost, lost + 1, 3000);
     netlab_sleep(30);
-    assert_false(answered_within(100));
-    spin(&holdfastd, 50);
-    assert_false(address_there(NETLAB_VIP4));
+    assert_null(netlab_answered(100));
+    assert_soon(!address_there(NETLAB_VIP4));
     kill(servers[1], SIGCONT);
     kill(servers[2], SIGCONT);
     spin_until(&holdfastd, &holdfastd.owned, owned + 1, 10000);
     assert_true(holdfastd.token > token);
-    assert_true(answered_within(3000));
+    assert_null(netlab_unanswered());
 }
 
 static bool gated(void)
@@ -567,29 +558,27 @@ static void test_interface_comes_back(void **state)
 {
     netlab_cable();
     spin(&holdfastd, 100);
-    assert_true(gated());
-    assert_true(guard_client_status(holdfastd.client)->addresses[0].protected);
-    assert_true(answered_within(3000));
+    assert_soon(gated());
+    assert_soon(guard_client_status(holdfastd.client)->addresses[0].protected);
+    assert_null(netlab_unanswered());
     netlab_run("ip addr del " NETLAB_VIP4 "/32 dev v0");
-    spin(&holdfastd, 100);
-    assert_true(address_there(NETLAB_VIP4));
+    assert_soon(address_there(NETLAB_VIP4));
     netlab_run("ip link set v0 down && ip link set v0 name elsewhere && ip link set elsewhere up");
     spin(&holdfastd, 100);
-    assert_false(guard_client_status(holdfastd.client)->addresses[0].protected);
+    assert_soon(!guard_client_status(holdfastd.client)->addresses[0].protected);
     assert_string_equal(guard_client_status(holdfastd.client)->addresses[0].fault,
                         "there is no such network interface");
     netlab_run("ip link set elsewhere down && ip link set elsewhere name v0 && ip link set v0 up");
     spin(&holdfastd, 100);
-    assert_true(guard_client_status(holdfastd.client)->addresses[0].protected);
+    assert_soon(guard_client_status(holdfastd.client)->addresses[0].protected);
     assert_string_equal(guard_client_status(holdfastd.client)->addresses[0].fault, "");
     take_gate_off();
     assert_false(gated());
-    spin(&holdfastd, 1500);
-    assert_true(gated());
+    assert_soon(gated());
     assert_int_equal(guard_client_owns(holdfastd.client, LOCK, NULL), 1);
     netlab_cable(); /* with all that "down" took away */
     spin(&holdfastd, 200);
-    assert_true(answered_within(3000));
+    assert_null(netlab_unanswered());
 }
 
 /* A guard that may not use BPF says so, and takes the address away itself when the lease ends. */
@@ -629,10 +618,9 @@ static void test_no_waiting_at_rest(void **state)
 static void test_route_comes_back(void **state)
 {
     netlab_run("./holdfast-vip start far nic=v0 ip=198.51.100.7/24 && ./holdfast-vip promote far");
-    spin(&holdfastd, 200);
+    assert_soon(netlab_try("ip route show 198.51.100.0/24 | grep -q v0"));
     netlab_run("ip route del 198.51.100.0/24");
-    spin(&holdfastd, 500);
-    assert_true(netlab_try("ip route show 198.51.100.0/24 | grep -q v0"));
+    assert_soon(netlab_try("ip route show 198.51.100.0/24 | grep -q v0"));
     netlab_run("./holdfast-vip stop far");
     spin(&holdfastd, 200);
 }
@@ -724,7 +712,7 @@ static void test_user_space_only(void **state)
     spin(&holdfastd, 500);
     for (int waited = 0; waited < 10000 && !guard_client_owns(holdfastd.client, LOCK, NULL); waited += 10)
         spin(&holdfastd, 10);
-    assert_true(answered_within(3000));
+    assert_null(netlab_unanswered());
 }
 
 /* Why a lock server is of no use is said in words. */
@@ -823,7 +811,7 @@ static void test_status(void **state)
     /* Nor does one take its gates away. */
     assert_true(
         netlab_try("./holdfast-guard --clear --config %s/guard.conf 2>&1 | grep -q 'still listening'", work));
-    assert_true(answered_within(3000));
+    assert_null(netlab_unanswered());
 }
 
 /* Given up and wanted again in one breath, while the guard's news of another lock are on its way: what it had
@@ -869,14 +857,11 @@ static void test_unwant(void **state)
         assert_false(guard_client_owns(holdfastd.client, LOCK, NULL));
     }
     assert_int_equal(deadline_in_kernel(), 0);
-    netlab_sleep(20);
-    assert_false(answered_within(100));
+    assert_null(netlab_answered(100));
     assert_false(address_there(NETLAB_VIP4));
-    spin(&holdfastd, 100);
-    assert_int_equal(guard_client_status(holdfastd.client)->lock_count, 0);
+    assert_soon(guard_client_status(holdfastd.client)->lock_count == 0);
     netlab_run("./holdfast-vip stop web");
-    spin(&holdfastd, 200);
-    assert_int_equal(guard_client_status(holdfastd.client)->address_count, 0);
+    assert_soon(guard_client_status(holdfastd.client)->address_count == 0);
     assert_false(gated());
 
     struct stat info;
@@ -897,14 +882,14 @@ static void test_clear(void **state)
     close_client(&holdfastd);
     assert_int_equal(stat(GATE_PINS "/vips-1", &info), 0);
     netlab_sleep(400);
-    assert_false(answered_within(50)); /* the address is still there, the gate is shut */
+    assert_null(netlab_answered(50)); /* the address is still there, the gate is shut */
     assert_true(address_there(NETLAB_VIP4));
     netlab_run("./holdfast-guard --clear --config %s/guard.conf", work);
     assert_int_not_equal(stat(GATE_PINS "/vips-1", &info), 0);
     /* What the guard had put there does not answer now that its gate is open. */
     assert_false(address_there(NETLAB_VIP4) || address_there(NETLAB_VIP6));
     netlab_run("ip addr add " NETLAB_VIP4 "/32 dev v0; ip -6 addr add " NETLAB_VIP6 "/128 dev v0 nodad");
-    assert_true(answered_within(3000));
+    assert_null(netlab_unanswered());
 }
 
 static void on_node_event(void *context, struct node_event *event)
