@@ -33,6 +33,7 @@ struct part {
     struct job *job;
     json_t *line; /* the broker's latest answer */
     int64_t asked, answered;
+    uint64_t requests, line_number; /* the jobs requested so far, and which of them yielded line */
     bool outdated;
 };
 
@@ -41,6 +42,7 @@ struct viewer {
     struct views *views;
     struct request *request;
     bool live;
+    uint64_t joined;  /* the status jobs that had been requested before this viewer came */
     unsigned edition; /* the last edition sent */
 };
 
@@ -110,9 +112,10 @@ static void view_show(struct view *view, int64_t now)
     if (!view_is_ready(view, now) || now - status->answered >= STALE_MS)
         return;
     qb_list_for_each_entry_safe (viewer, next, &view->viewers, link) {
+        /* The status job verifies the session, which may have ended since an earlier job was requested. */
+        if (status->line_number <= viewer->joined)
+            continue;
         if (!viewer->live) {
-            if (status->job != NULL)
-                continue;
             view->views->present(view->views->context, viewer->request, status->line, view->verdict,
                                  view->content);
             viewer_free(viewer);
@@ -144,6 +147,7 @@ static void view_fetch(struct view *view, int64_t now)
         if (part->job != NULL || (!part->outdated && now - part->asked < recipes[name].every_ms))
             continue;
         part->asked = now;
+        part->requests++;
         part->outdated = false;
         part->job = job_start(view->views->loop,
                               json_pack("{ss ss so}", "job", recipes[name].job, "path", recipes[name].path,
@@ -164,6 +168,7 @@ static void part_hear(void *context, json_t *line, bool last)
         view->begun = now;
     part->job = NULL;
     part->answered = now;
+    part->line_number = part->requests;
     json_decref(part->line);
     part->line = json_incref(line);
     page = (struct page){.status = view_answer(view, STATUS)};
@@ -173,11 +178,10 @@ static void part_hear(void *context, json_t *line, bool last)
     page.outlooks = view_answer(view, OUTLOOKS);
     view->edition += view_write(view, &page, &view->content);
     view_show(view, now);
-    if (!changed)
-        return;
-    for (enum part_name name = SERVERS; name < PARTS; name++)
+    for (enum part_name name = SERVERS; changed && name < PARTS; name++)
         view->parts[name].outdated = true;
-    view_fetch(view, now);
+    if (changed || view->parts[STATUS].outdated)
+        view_fetch(view, now);
 }
 
 /* --- creating and removing views --- */
@@ -221,13 +225,13 @@ bool views_join(struct views *views, struct request *request, const char *sessio
     if (view == NULL)
         return false;
     viewer = hf_calloc(1, sizeof(*viewer));
-    *viewer = (struct viewer){.views = views, .request = request, .live = live};
+    *viewer = (struct viewer){
+        .views = views, .request = request, .live = live, .joined = view->parts[STATUS].requests};
     qb_list_add_tail(&viewer->link, &view->viewers);
     views->viewers++;
     if (live)
         request_stream(request, viewer_free, viewer);
-    if (view->parts[STATUS].job == NULL)
-        view->parts[STATUS].outdated = true; /* the user may just have changed something */
+    view->parts[STATUS].outdated = true;
     view_fetch(view, hf_monotonic_ms());
     return true;
 }

@@ -18,7 +18,8 @@ struct views *views_new(qb_loop_t *loop, views_presenter *present, void *context
 void views_tick(struct views *views, int64_t now);
 
 /* session is "" if there is none. A live request receives the events `page' (with the content), `alive' and
- * `login'. Returns false if there are too many views or viewers. */
+ * `login'. No request is answered from a status that was requested before it joined. Returns false if there
+ * are too many views or viewers. */
 bool views_join(struct views *views, struct request *request, const char *session, bool live);
 
 #endif
