@@ -42,15 +42,12 @@ void advert_senders_assign(struct guard *guard)
     }
 }
 
-/* Missing adverts end a hold-down when the master fails.  A VIP without layer 2 has none, so its hold-down
- * ends as soon as another node has gone first. */
+/* A hold-down ends as soon as another node has gone first.  That node may have to hand the lock back when its
+ * adverts, including the one that resigns, can no longer arrive. */
 static void advert_senders_end_hold_down(struct guard *guard, const struct group *group)
 {
     struct lease_lock_status status;
 
-    for (const struct vip *vip = group->vips; vip != NULL; vip = vip->next)
-        if (vip_has_layer2(&vip->config))
-            return;
     if (lease_lock_status(guard->lease, group->name, &status) && status.not_before > guard->now)
         locks_urge(guard, group->lock);
 }

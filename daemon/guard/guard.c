@@ -8,7 +8,7 @@
 
 enum {
     CHECK_MS = 1000,     /* how often gates and interfaces are compared with the orders */
-    CHECK_AGAIN_MS = 50, /* the minimum interval between those checks */
+    CHECK_AGAIN_MS = 50, /* the minimum interval between those checks, unless an interface has failed */
     SAVE_AGAIN_MS = 200, /* save interval with many VIPs, unless an agent is waiting */
 };
 
@@ -222,7 +222,8 @@ static void guard_dispatch(struct guard *guard, const struct guard_event *event)
         health_claimed(guard, event);
         break;
     case GUARD_ON_NETWORK:
-        guard->check_at = earlier(guard->check_at, guard->checked_at + CHECK_AGAIN_MS * MS);
+        guard->check_at =
+            earlier(guard->check_at, guard->checked_at + (event->present ? 0 : CHECK_AGAIN_MS * MS));
         guard_check_if_due(guard);
         break;
     case GUARD_ON_BACKLOG:

@@ -83,7 +83,7 @@ enum guard_input {
     /* The network. */
     GUARD_ON_PACKET,  /* interface, packet: of VRRP */
     GUARD_ON_CLAIM,   /* interface, claimed, mac: another machine claims an address */
-    GUARD_ON_NETWORK, /* an interface, an address or a filter has changed */
+    GUARD_ON_NETWORK, /* an interface, an address or a filter has changed; present: an interface has failed */
     GUARD_ON_ADDRESS, /* address: its `protected' or its `fault' has changed */
     GUARD_ON_ROUTING, /* vip, text: one of its routes or rules cannot be added; repeated while that lasts */
     GUARD_ON_BACKLOG, /* present: addresses are still waiting to be added or removed */

@@ -837,6 +837,14 @@ const char *addresses_interface(const struct addresses *addresses, const struct 
     return entry == NULL ? NULL : entry->state.interface;
 }
 
+bool addresses_any_open(const struct addresses *addresses, int64_t now)
+{
+    for (size_t i = 0; i < addresses->entries.count; i++)
+        if (now < ((const struct entry *)addresses->entries.items[i])->state.until)
+            return true;
+    return false;
+}
+
 bool addresses_is_on(const struct addresses *addresses, const struct gate_address *key, int ifindex)
 {
     const struct entry *entry = sorted_find(&addresses->entries, key);

@@ -53,6 +53,8 @@ struct hf_error *addresses_check(struct addresses *addresses, int64_t now) HF_MU
 /* More than GUARD_ADDRESSES_FEW addresses are added and removed in slices, so that leases can be renewed in
  * between.  Returns whether such work is pending, or an address waits for the gate on all interfaces. */
 bool addresses_have_backlog(const struct addresses *addresses);
+/* Whether this node serves any address. */
+bool addresses_any_open(const struct addresses *addresses, int64_t now);
 /* Immediately adds the pending addresses that a route needs. */
 void addresses_hurry_for(struct addresses *addresses, const struct vip_route *route, int64_t now);
 /* The timer for slices and for announcements of restored addresses. */

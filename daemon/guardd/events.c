@@ -97,12 +97,31 @@ static void on_routing(void *context, const char *vip, const char *text)
     guardd_step(context, (struct guard_event){.type = GUARD_ON_ROUTING, .vip = vip, .text = text});
 }
 
+/* The connections to the lock servers may have used the interface that has failed. */
+static void on_carriers(void *context)
+{
+    struct guardd *guardd = context;
+    bool failed = carriers_any_failed(guardd->carriers);
+
+    if (failed)
+        links_suspect(guardd->links);
+    guardd_step(guardd, (struct guard_event){.type = GUARD_ON_NETWORK, .present = failed});
+}
+
 static void on_network(void *context, uint32_t events)
 {
     struct guardd *guardd = context;
+    uint64_t links = network_changes(guardd->network).links;
+    int64_t now = hf_boottime_ns();
 
     network_drain(guardd->network);
-    guardd_step(guardd, (struct guard_event){.type = GUARD_ON_NETWORK});
+    if (network_changes(guardd->network).links == links) {
+        guardd_step(guardd, (struct guard_event){.type = GUARD_ON_NETWORK});
+        return;
+    }
+    if (addresses_any_open(guardd->addresses, now))
+        carriers_poll(guardd->carriers, now);
+    on_carriers(guardd);
 }
 
 /* --- signals --- */
@@ -298,9 +317,10 @@ struct hf_error *guardd_open(struct guardd *guardd)
                                                                                          : GATE_PINS);
     guardd->addresses =
         addresses_new(guardd->gate, guardd->network, guardd->loop, guardd->errands, on_address, guardd);
+    guardd->carriers = carriers_new(guardd->network, guardd->errands, on_carriers, guardd);
     guardd->routing = routing_new(guardd->network, on_routing, guardd);
     guardd->watchdog = watchdog_new(config->watchdog, config->watchdog_ms);
-    guardd->sockets = sockets_new(guardd->loop, on_packet, guardd);
+    guardd->sockets = sockets_new(guardd->loop, guardd->errands, on_packet, guardd);
     guardd->probe = probe_new(guardd->loop, guardd->errands, on_claim, guardd);
     loop_watch(guardd->loop, guardd->signals, EPOLLIN, on_signal, guardd);
     loop_watch(guardd->loop, network_fd(guardd->network), EPOLLIN, on_network, guardd);
@@ -325,6 +345,7 @@ void guardd_close(struct guardd *guardd)
     sockets_free(guardd->sockets);
     probe_free(guardd->probe);
     blocking_calls_free(guardd->errands);
+    carriers_free(guardd->carriers);
     loop_free(guardd->loop);
 }
 
@@ -359,6 +380,7 @@ void guardd_run(struct guardd *guardd)
     while (!guardd->ending && (guardd->backlog || !guard_retired(guardd->guard))) {
         int64_t due = earlier(links_deadline(guardd->links), addresses_deadline(guardd->addresses)), now;
 
+        due = earlier(due, carriers_deadline(guardd->carriers));
         loop_once(guardd->loop,
                   delay_meter_sleep(&guardd->delays, earlier(due, guard_deadline(guardd->guard))));
         now = hf_boottime_ns();
@@ -371,6 +393,7 @@ void guardd_run(struct guardd *guardd)
             guardd->backlog = false;
             guardd_step(guardd, (struct guard_event){.type = GUARD_ON_BACKLOG, .present = false});
         }
+        carriers_tick(guardd->carriers, now);
         look_at_clock(guardd, now);
         links_tick(guardd->links, now);
         if (delay_meter_is_due(&guardd->delays, now))

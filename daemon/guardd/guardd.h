@@ -7,6 +7,7 @@
 
 #include "daemon/guard/delay_meter.h"
 #include "daemon/guardd/addresses.h"
+#include "daemon/guardd/carriers.h"
 #include "proto/conf/guard_conf.h"
 #include "daemon/guardd/control.h"
 #include "daemon/guardd/links.h"
@@ -31,6 +32,7 @@ struct guardd {
     struct gate *gate;
     struct service_gates *service_gates;
     struct network *network;
+    struct carriers *carriers;
     struct addresses *addresses;
     struct routing *routing;
     struct watchdog *watchdog;

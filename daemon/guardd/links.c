@@ -208,6 +208,12 @@ void links_reconnect(struct links *links, unsigned server)
     links->servers[server].reconnect = true;
 }
 
+void links_suspect(struct links *links)
+{
+    for (unsigned i = 0; i < links->config->server_count; i++)
+        links_choose(&links->servers[i], PATHS_SUSPECT, PATHS_NONE);
+}
+
 void links_set_lease(struct links *links, uint32_t lease_ms)
 {
     for (unsigned i = 0; i < links->config->server_count; i++)

@@ -24,6 +24,8 @@ void links_free(struct links *links);
 void links_send(struct links *links, unsigned server, const uint8_t *bytes, size_t length);
 /* Takes effect at the next links_tick(), so the handler may call it. */
 void links_reconnect(struct links *links, unsigned server);
+/* An interface has failed.  The active paths are replaced unless they answer promptly. */
+void links_suspect(struct links *links);
 /* The lease determines when an answer is overdue. */
 void links_set_lease(struct links *links, uint32_t lease_ms);
 /* Reloads the keys or certificates for future connections. */

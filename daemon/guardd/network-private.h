@@ -4,7 +4,8 @@
  *   network_link.c     interface settings and macvlans
  *   network_route.c    routes and rules of VIPs
  *   network_address.c  adding and removing addresses
- *   network_cache.c    cached interface state, and the events that invalidate it */
+ *   network_cache.c    cached interface state, and the events that invalidate it
+ *   network_carrier.c  lost carriers that the kernel has not reported yet */
 #ifndef GUARDD_NETWORK_PRIVATE_H
 #define GUARDD_NETWORK_PRIVATE_H
 
@@ -54,6 +55,8 @@ struct network {
     bool rules_listed;
     int table_ifindex; /* the interface whose VRF was asked for last; 0 after a change */
     uint32_t table;
+    int *lost; /* interfaces that network_set_carrier_lost() has named */
+    size_t lost_count, lost_capacity;
 };
 
 /* A netlink request, built from front to back. */
@@ -82,6 +85,8 @@ struct gate_address network_get_address(const struct rtattr *attribute);
 /* The routing table for the networks of an interface: that of its VRF, or the main one. */
 uint32_t network_table_of(struct network *network, int ifindex);
 bool network_ask_ipv6_forwarding(struct network *network, int ifindex);
+
+bool network_is_carrier_lost(const struct network *network, int ifindex);
 
 void network_forget_held(struct network *network);
 void network_forget_rules(struct network *network);

@@ -27,6 +27,11 @@ static int open_netlink(uint32_t groups, int flags)
     return fd;
 }
 
+int network_open_requests(void)
+{
+    return open_netlink(0, 0);
+}
+
 struct hf_error *network_new(struct network **result)
 {
     struct network *network = hf_calloc(1, sizeof(*network));
@@ -36,7 +41,7 @@ struct hf_error *network_new(struct network **result)
                                        RTMGRP_IPV4_ROUTE | RTMGRP_IPV6_ROUTE | RTMGRP_IPV4_RULE |
                                        1U << (RTNLGRP_IPV6_RULE - 1) | 1U << (RTNLGRP_IPV6_NETCONF - 1),
                                    SOCK_NONBLOCK);
-    network->request = open_netlink(0, 0);
+    network->request = network_open_requests();
     network->packet = socket(AF_PACKET, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
     if (network->events < 0 || network->request < 0 || network->packet < 0 ||
         !network_filter_events(network->events)) {
@@ -63,6 +68,7 @@ void network_free(struct network *network)
     network_forget_held(network);
     network_forget(network, 0);
     free(network->rules);
+    free(network->lost);
     free(network);
 }
 
@@ -84,7 +90,7 @@ bool network_find(struct network *network, const char *name, struct network_inte
     if (ioctl(network->packet, SIOCGIFFLAGS, &request) != 0)
         return false;
     interface->up = (request.ifr_flags & IFF_UP) != 0;
-    interface->carrier = (request.ifr_flags & IFF_RUNNING) != 0;
+    interface->carrier = (request.ifr_flags & IFF_RUNNING) != 0 && !network_is_carrier_lost(network, interface->ifindex);
     if (ioctl(network->packet, SIOCGIFHWADDR, &request) != 0)
         return false;
     interface->link_type = request.ifr_hwaddr.sa_family;

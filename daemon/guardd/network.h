@@ -41,6 +41,15 @@ uint64_t network_version(struct network *network, const char *name, int ifindex)
 /* False if there is no interface of this name. */
 bool network_find(struct network *network, const char *name, struct network_interface *interface);
 
+/* Returns a socket for network_ask_carrier_lost(), or -1. */
+int network_open_requests(void);
+/* Whether the interface, or one that it is stacked on, has no carrier right now.  This waits for rtnl and
+ * uses no shared state, so it can run in a thread.  An error counts as false. */
+bool network_ask_carrier_lost(int netlink, int ifindex);
+/* While an interface is marked, network_find() reports no carrier.  Both return whether a mark has changed. */
+bool network_set_carrier_lost(struct network *network, int ifindex, bool lost);
+bool network_forget_lost_carriers(struct network *network);
+
 bool network_forwards_ipv6(struct network *network, const struct network_interface *interface);
 
 /* Whether IPv4 packets that come in by the interface are forwarded.  Setting it returns 0 or errno. */
@@ -71,6 +80,7 @@ struct hf_error *network_announce(struct network *network, const struct network_
 /* Counters of the events that network_drain() has read. */
 struct network_changes {
     uint64_t any;
+    uint64_t links;   /* about the state or existence of any interface */
     uint64_t routing; /* about rules or the routes of VIPs */
     uint64_t ipv6_replaced, addresses_removed;
 };

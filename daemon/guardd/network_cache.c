@@ -117,6 +117,7 @@ static void take_event(struct network *network, const struct nlmsghdr *event)
         network->changes.ipv6_replaced += type == RTM_NEWROUTE && route->rtm_family == AF_INET6;
         network->changes.routing++;
     } else {
+        network->changes.links += type == RTM_NEWLINK || type == RTM_DELLINK;
         network->changes.addresses_removed += type == RTM_DELADDR;
         network_forget(network, event_ifindex(event));
     }
@@ -146,6 +147,7 @@ void network_drain(struct network *network)
             network_forget(network, 0);
             network_forget_rules(network);
             network->changes.routing++;
+            network->changes.links++;
         }
     }
 }

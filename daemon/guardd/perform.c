@@ -68,6 +68,7 @@ static struct hf_error *perform_check(struct guardd *guardd, struct survey *surv
     for (size_t i = 0; (vip = guard_vip_at(guardd->guard, i)) != NULL; i++)
         survey_vip(survey, vip);
     perform_listen_anew(guardd, survey);
+    carriers_watch(guardd->carriers, &survey->seen);
     return error;
 }
 

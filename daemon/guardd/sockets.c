@@ -23,23 +23,30 @@ struct port {
 
 struct sockets {
     struct loop *loop;
+    struct blocking_calls *errands;
     sockets_handler *handler;
     void *context;
     struct port *ports;
 };
 
-struct sockets *sockets_new(struct loop *loop, sockets_handler *handler, void *context)
+struct sockets *sockets_new(struct loop *loop, struct blocking_calls *errands, sockets_handler *handler, void *context)
 {
     struct sockets *sockets = hf_calloc(1, sizeof(*sockets));
 
-    *sockets = (struct sockets){.loop = loop, .handler = handler, .context = context};
+    *sockets = (struct sockets){.loop = loop, .errands = errands, .handler = handler, .context = context};
     return sockets;
+}
+
+/* Leaving the multicast group waits for rtnl, which is held for long while the interface is deleted. */
+static void close_socket(const struct port *port)
+{
+    loop_unwatch(port->sockets->loop, port->fd);
+    blocking_calls_close(port->sockets->errands, port->fd);
 }
 
 static void close_port(struct port *port)
 {
-    loop_unwatch(port->sockets->loop, port->fd);
-    close(port->fd);
+    close_socket(port);
     free(port);
 }
 
@@ -217,8 +224,7 @@ struct hf_error *sockets_need(struct sockets *sockets, const char *interface, in
         memccpy(port->interface, interface, '\0', sizeof(port->interface) - 1);
         sockets->ports = port;
     } else {
-        loop_unwatch(sockets->loop, port->fd);
-        close(port->fd);
+        close_socket(port);
     }
     port->fd = fd;
     port->ifindex = ifindex;

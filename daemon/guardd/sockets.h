@@ -6,7 +6,7 @@
 #ifndef GUARDD_SOCKETS_H
 #define GUARDD_SOCKETS_H
 
-#include "daemon/guardd/loop.h"
+#include "daemon/guardd/blocking_calls.h"
 #include "daemon/vrrp/packet.h"
 #include "lib/error.h"
 
@@ -17,7 +17,7 @@ typedef void sockets_handler(void *context, const char *interface, const struct 
 
 /* Without a socket yet.  handler is called for each packet that comes in; loop is borrowed, and outlives it.
  */
-struct sockets *sockets_new(struct loop *loop, sockets_handler *handler, void *context);
+struct sockets *sockets_new(struct loop *loop, struct blocking_calls *errands, sockets_handler *handler, void *context);
 /* Closes them all. NULL is fine. */
 void sockets_free(struct sockets *sockets);
 

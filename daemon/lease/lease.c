@@ -33,6 +33,7 @@ struct view {
     uint64_t term;       /* of our grant; 0 for none */
     uint64_t asked_term; /* of our last ACQUIRE; 0 when given back */
     int64_t until;       /* our grant counts until then; 0 for none */
+    uint64_t released[2]; /* the terms that the last handover gave back; 0 for none */
     bool renewable;      /* the server has our grant: RENEW, not ACQUIRE */
     uint32_t granted_ms; /* the lease of our grant; 0 once another lease was asked for */
     uint32_t sure_ms;    /* the shortest lease that the server may have on its disk for that grant */
@@ -66,6 +67,7 @@ struct lock {
     int64_t bid_end;    /* BIDDING: given back in any case */
     int64_t deadline;   /* OWNING, CLOSING: what the gate was told */
     int64_t owned_since;
+    int64_t release_until; /* after a handover: a new session repeats the RELEASE until then */
     int64_t alone_until;   /* the end of the lease that this node has granted itself; 0 for none */
     int64_t unopposed_at;  /* while serving alone: when no majority last held the lock for another node */
     int64_t next_ask;      /* OWNING, CLOSING: RENEW; WAITING: WAIT */
@@ -1284,6 +1286,21 @@ static void link_down(const struct step *step, unsigned index)
     }
 }
 
+/* The RELEASE of a handover may have been lost with the previous connection.  It is safe to repeat, because
+ * no later bid uses its term. */
+static void release_again(const struct step *step, struct lock *lock, unsigned index)
+{
+    struct view *view = &lock->views[index];
+
+    if (step->now >= lock->release_until || (lock->state != LEASE_WAITING && lock->state != LEASE_IDLE))
+        return;
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(view->released); i++)
+        if (view->released[i] != 0)
+            ask(step, index, lock, FRAME_RELEASE, view->released[i], lock->successor);
+    flush(step, index);
+    view->min_seq = step->lease->servers[index].seq + 1;
+}
+
 static void begin_session(const struct step *step, unsigned index)
 {
     struct lease *lease = step->lease;
@@ -1296,6 +1313,8 @@ static void begin_session(const struct step *step, unsigned index)
     server->up = true;
     server->last_heard = step->now;
     send_hello(step, index);
+    for (size_t i = lease->lock_count; i-- > 0;)
+        release_again(step, lease->slots[i].lock, index);
     for (size_t i = lease->lock_count; i-- > 0;)
         ask_at(step, lease->slots[i].lock, index);
 }
@@ -1454,6 +1473,11 @@ static void gate_closed(const struct step *step, struct lock *lock)
 {
     if (lock->state != LEASE_CLOSING)
         return;
+    for (struct view *view = lock->views; view < lock->views + step->lease->config.servers; view++) {
+        view->released[0] = view->renewable && view->term != view->asked_term ? view->term : 0;
+        view->released[1] = view->asked_term;
+    }
+    lock->release_until = step->now + step->lease->config.lease_ms * NS_PER_MS;
     release_all(step, lock, true, lock->successor);
     lock->not_before = step->now + step->lease->config.lease_ms * NS_PER_MS;
     lock->urgent_before = lock->not_before;

@@ -7,6 +7,9 @@
 #define PROBE_INTERVAL (5000 * MS)
 /* A server that closes every connection at once must not keep the node busy. */
 #define RECONNECT_PAUSE (10 * MS)
+/* After an interface has failed, a handover may be waiting for the answer. */
+#define SUSPECT_TIME (100 * MS)
+#define SUSPECT_PATIENCE (1 * MS)
 
 struct paths paths_new(uint32_t lease_ms)
 {
@@ -28,6 +31,8 @@ static int64_t patience(const struct paths *paths)
 {
     int64_t wanted = 2 * paths->last_wait, least = paths->lease / 8, most = paths->lease / 3;
 
+    if (paths->asked_at < paths->suspect_until)
+        return SUSPECT_PATIENCE;
     return wanted < least ? least : wanted > most ? most : wanted;
 }
 
@@ -107,6 +112,9 @@ struct paths_actions paths_step(struct paths *paths, enum paths_input input, int
         break;
     case PATHS_RESET:
         deactivate(paths, now, &actions);
+        break;
+    case PATHS_SUSPECT:
+        paths->suspect_until = now + SUSPECT_TIME;
         break;
     case PATHS_TICK:
         if (now < paths_deadline(paths))

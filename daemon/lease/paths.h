@@ -21,9 +21,10 @@ struct paths {
     enum path_health health[PATHS_MAX];
     int active; /* the path that carries frames, or PATHS_NONE */
     int64_t lease;
-    int64_t asked_at;  /* when the first frame since the last answer was sent; INT64_MAX if none was */
-    int64_t last_wait; /* how long the last answer took */
-    bool searching;    /* an answer is overdue */
+    int64_t asked_at;      /* when the first frame since the last answer was sent; INT64_MAX if none was */
+    int64_t last_wait;     /* how long the last answer took */
+    bool searching;        /* an answer is overdue */
+    int64_t suspect_until; /* frames that are sent before this time get less patience */
 };
 
 enum paths_input {
@@ -32,10 +33,11 @@ enum paths_input {
     PATHS_CONNECTED, /* the path has completed its handshake */
     PATHS_FAILED,    /* the path could not connect, or lost its connection; it retries by itself */
     /* These ignore the path argument. */
-    PATHS_SENT,  /* a frame was sent on the active path */
-    PATHS_HEARD, /* a frame arrived on the active path */
-    PATHS_RESET, /* LEASE_RECONNECT: the caller reconnects the active path */
-    PATHS_TICK,  /* paths_deadline() may have passed */
+    PATHS_SENT,    /* a frame was sent on the active path */
+    PATHS_HEARD,   /* a frame arrived on the active path */
+    PATHS_RESET,   /* LEASE_RECONNECT: the caller reconnects the active path */
+    PATHS_SUSPECT, /* an interface has failed, which the active path may use */
+    PATHS_TICK,    /* paths_deadline() may have passed */
 };
 
 /* What the caller must do, in this order. */

@@ -11,6 +11,7 @@
 #include <linux/rtnetlink.h>
 #include <net/if.h>
 #include <sys/socket.h>
+#include <unistd.h>
 
 #include "proto/guard/address.h"
 #include "daemon/guardd/network.h"
@@ -239,6 +240,31 @@ static void the_next_guard_recognises_its_vips(void **state)
     netlab_run("! ip route show dev v0 | grep -q 10.9.0");
 }
 
+/* The kernel may report the bridge's loss up to a second after the port's, and the macvlan's only then. */
+static void a_lost_carrier_is_known_before_it_is_reported(void **state)
+{
+    int netlink = network_open_requests(), top;
+    struct network_interface found;
+
+    netlab_run(
+        "ip link add br9 up type bridge && ip link add port9 up master br9 type veth peer name far9 && "
+        "ip link set far9 up && ip link add link br9 name top9 up type macvlan");
+    top = (int)if_nametoindex("top9");
+    netlab_run("for i in $(seq 3000); do ip link show top9 | grep -q 'state UP' && break; sleep 0.01; done");
+    assert_false(network_ask_carrier_lost(netlink, top));
+
+    assert_true(network_set_carrier_lost(network, top, true));
+    assert_false(network_set_carrier_lost(network, top, true));
+    assert_true(network_find(network, "top9", &found) && !found.carrier);
+    assert_true(network_forget_lost_carriers(network));
+    assert_true(network_find(network, "top9", &found) && found.carrier);
+
+    netlab_run("ip link set port9 down");
+    assert_true(network_ask_carrier_lost(netlink, top));
+    netlab_run("ip link delete br9 && ip link delete port9");
+    close(netlink);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -248,6 +274,7 @@ int main(void)
         cmocka_unit_test_setup(others_come_and_go_beside_a_vip, setup),
         cmocka_unit_test_setup(other_prefix_lengths, setup),
         cmocka_unit_test_setup(the_interface_goes_down_and_up, setup),
+        cmocka_unit_test_setup(a_lost_carrier_is_known_before_it_is_reported, setup),
         cmocka_unit_test_setup(added_by_hand, setup),
         cmocka_unit_test_setup(a_network_of_its_own_is_reached_while_it_is_there, setup),
         cmocka_unit_test_setup(the_next_guard_recognises_its_vips, setup),

@@ -359,6 +359,35 @@ static void the_owner_says_priorities(void **state)
     did("");
 }
 
+static void a_failed_interface_is_handled_right_after_a_check(void **state)
+{
+    make_master("vip/web");
+    network_changed();
+    happen(GUARD_ON_NETWORK);
+    forget();
+    rig->eth[0].carrier = false;
+    rig_step(rig, (struct guard_event){.type = GUARD_ON_NETWORK, .present = true});
+    did("shut web/1; release vip/web to ''; " RESIGN);
+}
+
+/* The new owner loses its carrier, so neither its silence nor its resignation says when to bid. */
+static void a_new_owner_ends_the_hold_down(void **state)
+{
+    make_master("vip/web");
+    lose_the_lock();
+    hear(200);
+    rig_rival(rig, "vip/web", true);
+    rig->cut = false;
+    for (int i = 0; i < 100 && LOCK.holder[0] == '\0'; i++) {
+        hear(200);
+        rig_elapse(rig, 10 * MS);
+    }
+    hear(200);
+    rig_rival(rig, "vip/web", false);
+    rig_elapse(rig, 10 * MS);
+    assert_int_equal(VIP.state, VRRP_MASTER);
+}
+
 static void without_a_carrier_the_lock_is_offered(void **state)
 {
     const struct guard_interface eth0 = rig->eth[0];
@@ -1635,6 +1664,8 @@ int main(void)
         STORY(a_hint_ends_a_hold_down),
         STORY(stopping_gives_the_lock_up_first),
         STORY(the_owner_says_priorities),
+        STORY(a_failed_interface_is_handled_right_after_a_check),
+        STORY(a_new_owner_ends_the_hold_down),
         STORY(without_a_carrier_the_lock_is_offered),
         STORY(what_is_tracked_has_weight),
         STORY(a_faulty_node_gives_up_a_lost_promotion),

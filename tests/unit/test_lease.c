@@ -562,6 +562,29 @@ static void a_handover_names_its_successor_though_it_is_unwanted_meanwhile(void 
     end(&w);
 }
 
+static void a_new_session_repeats_the_release_of_a_handover(void **state)
+{
+    struct world w;
+    struct frame_item first;
+
+    begin(&w, 0);
+    own(&w);
+    step(&w, (struct lease_event){.type = LEASE_HANDOVER, .lock = "k", .successor = "n2"});
+    step(&w, (struct lease_event){.type = LEASE_GATE_CLOSED, .lock = "k"});
+    first = w.release;
+    w.release.op = 0;
+    step(&w, (struct lease_event){.type = LEASE_LINK_UP, .server = 0});
+    assert_int_equal(w.release.op, FRAME_RELEASE);
+    assert_int_equal(w.release.term, first.term);
+    assert_string_equal(w.release.node, "n2");
+
+    w.release.op = 0;
+    tick(&w, L * MS);
+    step(&w, (struct lease_event){.type = LEASE_LINK_UP, .server = 0});
+    assert_int_equal(w.release.op, 0);
+    end(&w);
+}
+
 /* The number of a frame overflows: what is answered counts as before. */
 static void renewals_go_on_when_the_numbers_overflow(void **state)
 {
@@ -875,6 +898,7 @@ int main(void)
         cmocka_unit_test(a_new_drain_holds_from_the_next_bid),
         cmocka_unit_test(a_handover_closes_verifies_and_releases),
         cmocka_unit_test(a_handover_names_its_successor_though_it_is_unwanted_meanwhile),
+        cmocka_unit_test(a_new_session_repeats_the_release_of_a_handover),
         cmocka_unit_test(renewals_go_on_when_the_numbers_overflow),
         cmocka_unit_test(no_bid_uses_a_term_that_was_asked_for),
         cmocka_unit_test(a_server_without_its_record_is_taught_by_fresh_words),

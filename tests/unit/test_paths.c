@@ -71,6 +71,21 @@ static void a_slow_path_stays_and_gets_more_time(void **state)
     assert_int_equal(paths_deadline(&paths), 2220 * MS);
 }
 
+static void a_failed_interface_starts_the_search_early(void **state)
+{
+    struct paths paths = two_paths();
+
+    paths_step(&paths, PATHS_SUSPECT, 0, 1000 * MS);
+    paths_step(&paths, PATHS_SENT, 0, 1000 * MS);
+    assert_int_equal(paths_step(&paths, PATHS_TICK, 0, 1001 * MS).connect_at[1], 1001 * MS);
+
+    /* A path that answers has not used that interface. */
+    paths_step(&paths, PATHS_HEARD, 0, 1002 * MS);
+    assert_false(paths_step(&paths, PATHS_CONNECTED, 1, 1003 * MS).up);
+    paths_step(&paths, PATHS_SENT, 0, 1200 * MS);
+    assert_int_equal(paths_deadline(&paths), 1300 * MS);
+}
+
 static void a_closed_path_wakes_the_others(void **state)
 {
     static const enum paths_input causes[] = {PATHS_FAILED, PATHS_REMOVED, PATHS_RESET};
@@ -198,6 +213,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_silent_path_is_replaced),
         cmocka_unit_test(a_slow_path_stays_and_gets_more_time),
+        cmocka_unit_test(a_failed_interface_starts_the_search_early),
         cmocka_unit_test(a_closed_path_wakes_the_others),
         cmocka_unit_test(a_single_path_is_left_alone),
         cmocka_unit_test(a_server_may_have_several_addresses),

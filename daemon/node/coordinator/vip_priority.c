@@ -60,15 +60,17 @@ void vip_distribute(struct node *node, const struct sched_output *plan)
     const struct sched_promotion *list = sched_promotions(plan, &count);
 
     for (int i = 0; i < count; i++) {
-        int place;
+        int place, queued;
 
         if (!is_vip(&list[i]))
             continue;
         rank = i > 0 && strcmp(list[i - 1].resource, list[i].resource) == 0 ? rank + 1 : 0;
         place = rank < RANKS ? rank : RANKS - 1;
+        /* The owner does not queue for its lock, so its first successor bids without delay. */
+        queued = place > 0 && list[i - rank].promoted ? place - 1 : place;
         /* Before it is started it may have no score yet, and 0 would be an order to stay away. */
         if (!list[i].active && list[i].score < 0)
             continue;
-        tell(node, &list[i], list[i].score < 0 ? 0 : PRIORITY_BEST - place * PRIORITY_STEP, place);
+        tell(node, &list[i], list[i].score < 0 ? 0 : PRIORITY_BEST - place * PRIORITY_STEP, queued);
     }
 }

@@ -49,6 +49,8 @@ answers() { on client ping -c 1 -W 3 $vip; }
 # A lease that ran out, however briefly, is acquired again with another token.
 token() { on "$1" holdfast-guard --status --json | jq -er '.locks[] | select((.lock | startswith("vip/")) and .state == "owning") | .token'; }
 find_owner() { if token n1; then echo n1 >"$scratch/owner"; else token n2 && echo n2 >"$scratch/owner"; fi; }
+is_first() { on "$1" holdfast-guard --status --json | jq -e '.locks[] | select(.lock | startswith("vip/")) | .rank == 0'; }
+is_ready_again() { is_first n1 && is_first n2 && settled n1 && find_owner; }
 linked() { on n1 corosync-cfgtool -n | grep 'LINK: 1.* connected'; }
 restart_daemon() { on "$1" pkill -TERM -x "${2:0:15}" && await 10 has_ended "$1" "$2" && lab start "$1"; } # NODE DAEMON
 
@@ -142,6 +144,17 @@ fi
 story "the first network fails"
 lose_network 10.77.0 break_eth0
 within 30 "check reports the path" sh -c "lab exec n1 holdfast check | grep 'path 10.77.0.200 to arbiter .* is down'"
+
+story "the owner loses the VIP's interface"
+within 30 "the successor is first in the queue for the lock" is_first "$other"
+check "the interface is deleted" on "$owner" ip link delete eth2
+within 30 "the other node takes the VIP" has_address "$other"
+check "the owner released the lock" sh -c "lab log $owner holdfast-guard | grep 'released lock vip/.* (token $held)'"
+check "the interface is back" on "$owner" sh -ec "ip link add link eth0 name eth2 up type macvlan mode bridge
+    ip address add 10.77.8.${owner#n}/24 dev eth2"
+within 30 "the cluster is idle" is_ready_again
+owner=$(cat "$scratch/owner")
+other=$([ "$owner" = n1 ] && echo n2 || echo n1)
 
 story "failover on the remaining network"
 lab off "$owner" >/dev/null
