@@ -130,6 +130,8 @@ static void plan(struct director *director, struct served *served)
     make_via_services(director, served->pool->service);
     tell(director, served);
     served->look_at = pool_deadline(served->pool, now);
+    if (served->look_at < director->look_at)
+        director->look_at = served->look_at;
 }
 
 static int by_served_key(const void *key, const void *served)
@@ -311,6 +313,13 @@ static int64_t next_look(const struct director *director)
     return next;
 }
 
+static void set_timer(struct director *director)
+{
+    int64_t due = schedule_deadline(director->checks);
+
+    prober_wake(director->prober, due < director->look_at ? due : director->look_at);
+}
+
 /* While checks are due in quick succession, this function waits for them itself and seldom returns to the
  * main loop.  That halves the cost of a check.  It returns at once if kernel requests are pending, because
  * their answers arrive through the main loop. */
@@ -325,18 +334,18 @@ static int32_t on_turn(int32_t fd, int32_t events, void *context)
         begin_checks(director, now);
         due = schedule_deadline(director->checks);
     } while (now < end && due - now <= CLOSE_MS);
-    if (director->look_at <= now)
+    if (director->look_at <= now) {
         compare(director, now);
-    arm(director);
+        director->look_at = next_look(director);
+    }
+    set_timer(director);
     return 0;
 }
 
 static void arm(struct director *director)
 {
-    int64_t due = schedule_deadline(director->checks);
-
     director->look_at = next_look(director);
-    prober_wake(director->prober, due < director->look_at ? due : director->look_at);
+    set_timer(director);
 }
 
 /* --- statements --- */

@@ -595,7 +595,7 @@ static void nobody_delays_another(void **state)
     struct hf_buf statement = {0};
     struct pool *pool;
     struct check_job *job;
-    unsigned asked = 0, most = 0;
+    unsigned asked = 0, most = 0, wakeups = 0;
 
     (void)state;
     hf_buf_puts(&statement, "10.0.0.1:80 check tcp every 10s timeout 3s retries 0");
@@ -619,9 +619,12 @@ static void nobody_delays_another(void **state)
         }
         if (now > 20000 && at_once > most)
             most = at_once;
+        wakeups += now >= 20000 && at_once > 0;
     }
     assert_in_range(asked, 65000, 77000);
-    assert_true(most < 20);
+    /* One batch starts every 10 ms.  It has 11 checks and timeouts on average. */
+    assert_in_range(wakeups, 3900, 4000);
+    assert_true(most < 40);
     pool_free(pool, checks);
     schedule_free(checks);
     hf_buf_free(&statement);

@@ -206,6 +206,15 @@ int64_t schedule_deadline(const struct schedule *checks)
     return hf_heap_first_key(&checks->heap);
 }
 
+/* A wake-up costs more than a TCP check, so checks start in batches.  The delay is less than 1 % of the
+ * interval, and does not accumulate. */
+static int64_t next_batch(int64_t planned, int64_t interval)
+{
+    int64_t step = interval >= 1000 ? 10 : interval >= 500 ? 5 : interval >= 200 ? 2 : 1;
+
+    return (planned + step - 1) / step * step;
+}
+
 /* Returns the next scheduled time, skipping times that have already passed. */
 static int64_t next_regular(struct check_job *job, int64_t now)
 {
@@ -214,7 +223,7 @@ static int64_t next_regular(struct check_job *job, int64_t now)
     job->its_planned += interval;
     if (job->its_planned <= now)
         job->its_planned += (now - job->its_planned + interval) / interval * interval;
-    return job->its_planned;
+    return next_batch(job->its_planned, interval);
 }
 
 void schedule_postpone(struct schedule *checks, struct check_job *job, const char *reason, int64_t now)

@@ -2,7 +2,7 @@
  *
  * Pure: takes the time and results, and returns the jobs to run.  Identical checks run once, however many
  * services use them.  Checks are due at absolute times that are spread over their interval, so a late answer
- * does not shift the schedule. */
+ * does not shift the schedule.  These times are rounded up, so that several checks share a wake-up. */
 #ifndef HF_CHECKD_CHECK_SCHEDULE_H
 #define HF_CHECKD_CHECK_SCHEDULE_H
 
