@@ -1,8 +1,9 @@
 /* checks_floor.c - the baseline of tests/bench/checks: TCP checks that only connect and close.
  *
- *     checks_floor COUNT PORT INTERVAL_MS
+ *     checks_floor COUNT PORT INTERVAL_MS [BATCH_MS]
  *
- * Connects to each server of checks_world.c once per interval, at evenly spread times. */
+ * Connects to each server of checks_world.c once per interval, at evenly spread times.  With BATCH_MS,
+ * it starts the checks that are due only once in that time. */
 #include <errno.h>
 #include <netinet/in.h>
 #include <stdint.h>
@@ -40,21 +41,23 @@ int main(int argc, char **argv)
     struct epoll_event events[256];
     int epoll = epoll_create1(EPOLL_CLOEXEC);
     uint32_t count, turn = 0;
-    int64_t step, next = now_ns();
+    int64_t step, batch, next = now_ns();
 
-    if (argc != 4) {
-        fprintf(stderr, "usage: checks_floor COUNT PORT INTERVAL_MS\n");
+    if (argc != 4 && argc != 5) {
+        fprintf(stderr, "usage: checks_floor COUNT PORT INTERVAL_MS [BATCH_MS]\n");
         return 2;
     }
     count = (uint32_t)strtoul(argv[1], NULL, 10);
     step = strtol(argv[3], NULL, 10) * MILLION / count;
+    batch = argc == 5 ? strtol(argv[4], NULL, 10) * MILLION : 1;
     for (;;) {
-        int64_t now = now_ns();
+        int64_t now = now_ns(), wake;
         int ready;
 
-        for (; next <= now; next += step)
+        for (; next <= now - now % batch; next += step)
             check(epoll, turn++ % count, (uint16_t)strtoul(argv[2], NULL, 10));
-        ready = epoll_wait(epoll, events, 256, (int)((next - now) / MILLION) + 1);
+        wake = (next + batch - 1) / batch * batch;
+        ready = epoll_wait(epoll, events, 256, (int)((wake - now) / MILLION) + 1);
         for (int i = 0; i < ready; i++)
             close(events[i].data.fd);
     }
