@@ -1,12 +1,22 @@
-/* http.c - see http.h.  doc/web.md lists the limits. */
+/* http.c - see http.h.  doc/web.md lists the limits.
+ *
+ * The connections are spread over shards, each of which is an instance of libmicrohttpd.  Normally the main
+ * thread runs them all.  When many responses are ready at once, each shard encrypts and sends its share in a
+ * thread of its own, and the main loop waits for these threads.  The callbacks hold a lock, so the code
+ * outside this file never runs in two threads at once. */
 #include "web/server/http.h"
 
+#include <errno.h>
+#include <fcntl.h>
 #include <poll.h>
+#include <pthread.h>
 #include <qb/qblist.h>
+#include <sched.h>
 #include <string.h>
 #include <sys/eventfd.h>
 #include <sys/resource.h>
 #include <sys/socket.h>
+#include <unistd.h>
 
 #include "lib/clock.h"
 
@@ -24,19 +34,34 @@ enum {
     BODY_MOST = 8192,
     REQUEST_MS = 15000, /* from the connect or the last response to the end of a request */
     STALLED_S = 30,     /* how long a client may go without reading its response */
+    SHARDS_MOST = 4,
+    THREAD_FROM = 64, /* the number of ready responses in a shard that is worth a thread */
+    ACCEPT_AT_ONCE = 16,
+};
+
+struct shard {
+    struct http *http;
+    struct MHD_Daemon *daemon;
+    size_t connections;
+    size_t resumed; /* connections, since the shard last ran */
+    bool due;       /* it has work that its descriptor does not signal */
 };
 
 struct http {
     struct http_spec spec;
-    struct MHD_Daemon *daemon;
-    int again; /* readable: libmicrohttpd has more to do */
+    struct shard shards[SHARDS_MOST];
+    size_t shard_count;
+    pthread_mutex_t lock;
+    int again; /* readable: a shard is due */
     bool woken;
+    bool accepts;                 /* the loop watches the listener */
     struct qb_list_head expected; /* connections awaiting a request, oldest first */
 };
 
 struct connection {
     struct request request; /* must be first: a request is cast to its connection */
     struct http *http;
+    struct shard *shard;
     struct MHD_Connection *mhd;
     struct qb_list_head link;
     int64_t since;
@@ -48,10 +73,35 @@ struct connection {
 };
 
 /* Wakes the loop, because libmicrohttpd's descriptor does not signal a resumed connection. */
-static void http_wake(struct http *http)
+static void shard_wake(struct shard *shard)
 {
+    struct http *http = shard->http;
+
+    shard->due = true;
     if (!http->woken)
         http->woken = eventfd_write(http->again, 1) == 0;
+}
+
+/* The lock is recursive, because libmicrohttpd may call back from a function that a callback calls. */
+static void http_init_lock(struct http *http)
+{
+    pthread_mutexattr_t attributes;
+
+    pthread_mutexattr_init(&attributes);
+    pthread_mutexattr_settype(&attributes, PTHREAD_MUTEX_RECURSIVE);
+    pthread_mutex_init(&http->lock, &attributes);
+    pthread_mutexattr_destroy(&attributes);
+}
+
+static struct http *http_lock(struct http *http)
+{
+    pthread_mutex_lock(&http->lock);
+    return http;
+}
+
+static void http_unlockp(struct http **http)
+{
+    pthread_mutex_unlock(&(*http)->lock);
 }
 
 static struct connection *connection_of(const struct request *request)
@@ -89,7 +139,8 @@ static void connection_resume(struct connection *connection)
         return;
     connection->suspended = false;
     MHD_resume_connection(connection->mhd);
-    http_wake(connection->http);
+    connection->shard->resumed++;
+    shard_wake(connection->shard);
 }
 
 /* --- answers --- */
@@ -146,6 +197,7 @@ void request_answer(struct request *request, unsigned status, struct MHD_Respons
 static ssize_t stream_read(void *context, uint64_t position, char *to, size_t room)
 {
     struct connection *connection = context;
+    HF_CLEANUP(http_unlockp) __attribute__((unused)) struct http *locked = http_lock(connection->http);
     size_t length = connection->bytes.length - connection->sent;
 
     length = length < room ? length : room;
@@ -302,6 +354,7 @@ static enum MHD_Result http_on_request(void *context, struct MHD_Connection *mhd
                                        const char *method, const char *version, const char *bytes,
                                        size_t *length, void **begun)
 {
+    HF_CLEANUP(http_unlockp) __attribute__((unused)) struct http *locked = http_lock(context);
     struct connection *connection =
         MHD_get_connection_info(mhd, MHD_CONNECTION_INFO_SOCKET_CONTEXT)->socket_context;
 
@@ -324,6 +377,7 @@ static enum MHD_Result http_on_request(void *context, struct MHD_Connection *mhd
 static void http_on_completed(void *context, struct MHD_Connection *mhd, void **begun,
                               enum MHD_RequestTerminationCode how)
 {
+    HF_CLEANUP(http_unlockp) __attribute__((unused)) struct http *locked = http_lock(context);
     struct connection *connection = HF_STEAL(*begun);
 
     if (connection == NULL)
@@ -340,18 +394,22 @@ static void http_on_completed(void *context, struct MHD_Connection *mhd, void **
 static void http_on_connection(void *context, struct MHD_Connection *mhd, void **own,
                                enum MHD_ConnectionNotificationCode what)
 {
+    struct shard *shard = context;
+    HF_CLEANUP(http_unlockp) struct http *http = http_lock(shard->http);
     const struct sockaddr *from =
         MHD_get_connection_info(mhd, MHD_CONNECTION_INFO_CLIENT_ADDRESS)->client_addr;
     struct connection *connection = *own;
 
     if (what == MHD_CONNECTION_NOTIFY_CLOSED) {
+        shard->connections--;
         connection_unlink(connection);
         free(connection);
         return;
     }
+    shard->connections++;
     *own = connection = hf_calloc(1, sizeof(*connection));
-    *connection =
-        (struct connection){.http = context, .mhd = mhd, .request.from.s6_addr = {[10] = 0xff, [11] = 0xff}};
+    *connection = (struct connection){
+        .http = http, .shard = shard, .mhd = mhd, .request.from.s6_addr = {[10] = 0xff, [11] = 0xff}};
     if (from->sa_family == AF_INET6)
         connection->request.from = ((const struct sockaddr_in6 *)from)->sin6_addr;
     else
@@ -360,21 +418,107 @@ static void http_on_connection(void *context, struct MHD_Connection *mhd, void *
     connection_expect(connection);
 }
 
-/* --- the daemon --- */
+/* --- shards --- */
 
-static int32_t http_run(int32_t fd, int32_t events, void *context)
+static void *shard_run(void *context)
 {
-    struct http *http = context;
-    MHD_UNSIGNED_LONG_LONG timeout;
-    eventfd_t count;
+    MHD_run(((struct shard *)context)->daemon);
+    return NULL;
+}
 
-    if (fd == http->again)
-        http->woken = eventfd_read(fd, &count) != 0;
-    MHD_run(http->daemon);
-    if (MHD_get_timeout(http->daemon, &timeout) == MHD_YES && timeout == 0)
-        http_wake(http);
+static void http_run_due(struct http *http)
+{
+    struct shard *running[SHARDS_MOST];
+    pthread_t threads[SHARDS_MOST];
+    bool threaded[SHARDS_MOST] = {false};
+    size_t count = 0;
+
+    for (struct shard *shard = http->shards; shard < http->shards + http->shard_count; shard++) {
+        if (!shard->due)
+            continue;
+        threaded[count] = count > 0 && shard->resumed >= THREAD_FROM;
+        running[count++] = shard;
+        shard->due = false;
+        shard->resumed = 0;
+    }
+    for (size_t i = 0; i < count; i++)
+        threaded[i] = threaded[i] && pthread_create(&threads[i], NULL, shard_run, running[i]) == 0;
+    for (size_t i = 0; i < count; i++)
+        if (!threaded[i])
+            shard_run(running[i]);
+    for (size_t i = 0; i < count; i++)
+        if (threaded[i])
+            pthread_join(threads[i], NULL);
+    for (size_t i = 0; i < count; i++) {
+        MHD_UNSIGNED_LONG_LONG timeout;
+
+        if (MHD_get_timeout(running[i]->daemon, &timeout) == MHD_YES && timeout == 0)
+            shard_wake(running[i]);
+    }
+}
+
+static int32_t shard_on_ready(int32_t fd, int32_t events, void *context)
+{
+    struct shard *shard = context;
+
+    shard->due = true;
+    http_run_due(shard->http);
     return 0;
 }
+
+static int32_t http_on_woken(int32_t fd, int32_t events, void *context)
+{
+    struct http *http = context;
+    eventfd_t count;
+
+    http->woken = eventfd_read(fd, &count) != 0;
+    http_run_due(http);
+    return 0;
+}
+
+/* Each shard has an equal part of the limits, so a shard refuses a client only if all are equally full. */
+static struct shard *http_emptiest(struct http *http)
+{
+    struct shard *emptiest = http->shards;
+
+    for (struct shard *shard = http->shards; shard < http->shards + http->shard_count; shard++)
+        if (shard->connections < emptiest->connections)
+            emptiest = shard;
+    return emptiest;
+}
+
+static int32_t http_on_client(int32_t fd, int32_t events, void *context)
+{
+    struct http *http = context;
+
+    for (int i = 0; i < ACCEPT_AT_ONCE; i++) {
+        struct shard *shard = http_emptiest(http);
+        struct sockaddr_storage from;
+        socklen_t length = sizeof(from);
+        int client = accept4(fd, (struct sockaddr *)&from, &length, SOCK_NONBLOCK | SOCK_CLOEXEC);
+
+        if (client < 0 && errno != EAGAIN && errno != EINTR && errno != ECONNABORTED) {
+            /* The listener stays readable while descriptors or memory are lacking.  The next tick retries. */
+            qb_loop_poll_del(http->spec.loop, fd);
+            http->accepts = false;
+        }
+        if (client < 0)
+            break;
+        /* libmicrohttpd closes a connection that it refuses. */
+        if (MHD_add_connection(shard->daemon, client, (struct sockaddr *)&from, length) == MHD_YES)
+            shard_wake(shard);
+    }
+    return 0;
+}
+
+static void http_accept(struct http *http)
+{
+    if (!http->accepts)
+        http->accepts = qb_loop_poll_add(http->spec.loop, QB_LOOP_HIGH, http->spec.listener, POLLIN, http,
+                                         http_on_client) == 0;
+}
+
+/* --- the server --- */
 
 /* Enforces a deadline per request, because libmicrohttpd's timeout restarts with every byte. */
 void http_tick(struct http *http, int64_t now)
@@ -387,7 +531,9 @@ void http_tick(struct http *http, int64_t now)
         connection_unlink(connection);
         shutdown(connection_fd(connection), SHUT_RDWR);
     }
-    http_wake(http);
+    for (size_t i = 0; i < http->shard_count; i++)
+        shard_wake(&http->shards[i]);
+    http_accept(http);
 }
 
 static unsigned http_room(void)
@@ -403,18 +549,25 @@ static unsigned http_room(void)
                                                               : limit.rlim_cur / 2);
 }
 
-struct hf_error *http_start(const struct http_spec *spec, struct http **result)
+static size_t http_count_shards(void)
 {
-    struct http *http = hf_calloc(1, sizeof(*http));
-    unsigned room = http_room();
+    cpu_set_t processors;
+    int count =
+        sched_getaffinity(0, sizeof(processors), &processors) == 0 ? CPU_COUNT(&processors) : SHARDS_MOST;
+
+    return count < SHARDS_MOST ? (size_t)count : SHARDS_MOST;
+}
+
+static bool shard_start(struct shard *shard, struct http *http, unsigned room)
+{
+    const struct http_spec *spec = &http->spec;
     struct MHD_OptionItem options[] = {
-        {MHD_OPTION_LISTEN_SOCKET, spec->listener, NULL},
         {MHD_OPTION_CONNECTION_LIMIT, room, NULL},
         {MHD_OPTION_PER_IP_CONNECTION_LIMIT, room / 4 * 3, NULL}, /* many clients may be behind one address */
         {MHD_OPTION_CONNECTION_MEMORY_LIMIT, spec->key != NULL ? HEAD_MOST : LOCAL_HEAD_MOST, NULL},
         {MHD_OPTION_CONNECTION_TIMEOUT, STALLED_S, NULL},
         {MHD_OPTION_STRICT_FOR_CLIENT, 1, NULL},
-        {MHD_OPTION_NOTIFY_CONNECTION, (intptr_t)http_on_connection, http},
+        {MHD_OPTION_NOTIFY_CONNECTION, (intptr_t)http_on_connection, shard},
         {MHD_OPTION_NOTIFY_COMPLETED, (intptr_t)http_on_completed, http},
         {spec->key == NULL ? MHD_OPTION_END : MHD_OPTION_HTTPS_MEM_KEY, 0, (void *)spec->key},
         {MHD_OPTION_HTTPS_MEM_CERT, 0, (void *)spec->certificate},
@@ -422,21 +575,40 @@ struct hf_error *http_start(const struct http_spec *spec, struct http **result)
         {MHD_OPTION_END, 0, NULL},
     };
 
+    shard->http = http;
+    shard->daemon =
+        MHD_start_daemon(MHD_USE_EPOLL | MHD_USE_NO_LISTEN_SOCKET | MHD_ALLOW_SUSPEND_RESUME |
+                             (spec->key != NULL ? MHD_USE_TLS : 0),
+                         0, NULL, NULL, http_on_request, http, MHD_OPTION_ARRAY, options, MHD_OPTION_END);
+    return shard->daemon != NULL;
+}
+
+struct hf_error *http_start(const struct http_spec *spec, struct http **result)
+{
+    struct http *http = hf_calloc(1, sizeof(*http));
+    size_t count = http_count_shards();
+    unsigned room = http_room() / (unsigned)count;
+
     http->spec = *spec;
+    http_init_lock(http);
     qb_list_init(&http->expected);
-    http->daemon =
-        MHD_start_daemon(MHD_USE_EPOLL | MHD_ALLOW_SUSPEND_RESUME | (spec->key != NULL ? MHD_USE_TLS : 0), 0,
-                         NULL, NULL, http_on_request, http, MHD_OPTION_ARRAY, options, MHD_OPTION_END);
-    if (http->daemon == NULL) {
+    while (http->shard_count < count && shard_start(&http->shards[http->shard_count], http, room))
+        http->shard_count++;
+    if (http->shard_count < count) {
+        while (http->shard_count > 0)
+            MHD_stop_daemon(http->shards[--http->shard_count].daemon);
         free(http);
         return hf_error_new(HF_FAILED, "cannot start the HTTP server%s",
                             spec->key != NULL ? " with this certificate and key" : "");
     }
     http->again = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
-    qb_loop_poll_add(spec->loop, QB_LOOP_HIGH, http->again, POLLIN, http, http_run);
-    qb_loop_poll_add(spec->loop, QB_LOOP_HIGH,
-                     MHD_get_daemon_info(http->daemon, MHD_DAEMON_INFO_EPOLL_FD)->epoll_fd, POLLIN, http,
-                     http_run);
+    qb_loop_poll_add(spec->loop, QB_LOOP_HIGH, http->again, POLLIN, http, http_on_woken);
+    for (struct shard *shard = http->shards; shard < http->shards + count; shard++)
+        qb_loop_poll_add(spec->loop, QB_LOOP_HIGH,
+                         MHD_get_daemon_info(shard->daemon, MHD_DAEMON_INFO_EPOLL_FD)->epoll_fd, POLLIN,
+                         shard, shard_on_ready);
+    fcntl(spec->listener, F_SETFL, O_NONBLOCK);
+    http_accept(http);
     *result = http;
     return NULL;
 }

@@ -1,5 +1,6 @@
 /* http.h - runs libmicrohttpd on libqb's loop. It delivers complete requests, sends immediate or deferred
- * responses, and enforces limits. */
+ * responses, and enforces limits. The handler and gone() may run in another thread, though never at the same
+ * time as each other or as the loop. They must not answer other requests than their own. */
 #ifndef WEB_HTTP_H
 #define WEB_HTTP_H
 
