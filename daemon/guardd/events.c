@@ -215,6 +215,7 @@ static struct guard *new_guard(const struct guardd *guardd)
         .lease = {.servers = config->server_count,
                   .lease_ms = config->lease_ms,
                   .drain_ms = config->drain_ms,
+                  .node = config->node,
                   .seed = random_number()},
         .cluster = config->cluster,
         .quorum_by_name = config->quorum,

@@ -42,6 +42,8 @@ struct view {
     int64_t free_at;  /* when it is (or was) free, as far as it said; NEVER if it did not */
     bool kept;        /* and it is kept for us: a planned handover */
     bool held;        /* its last word was that another holds it */
+    bool contested;   /* it seemed free, but refused our bid in favour of another node */
+    bool passed_on;   /* another node has held it since this process started */
     uint32_t sum_seq;  /* of the last AGAIN that stood for this lock, */
     uint64_t sum_term; /* and the term that it renews; 0: it waits */
     char holder[FRAME_NAME_MAX + 1];
@@ -65,6 +67,8 @@ struct lock {
                          * no bid may use it again */
     int64_t bid_until;  /* BIDDING: given back if not won by then, or asked for again */
     int64_t bid_end;    /* BIDDING: given back in any case */
+    int64_t tie_end;    /* BIDDING: a tied bid waits until then for its rivals to yield; 0 if it is not tied */
+    int64_t yield_end;  /* the node that won a tie has until then to complete its bid */
     int64_t deadline;   /* OWNING, CLOSING: what the gate was told */
     int64_t owned_since;
     int64_t release_until; /* after a handover: a new session repeats the RELEASE until then */
@@ -391,15 +395,35 @@ static bool is_taken(const struct lease *lease, const struct lock *lock)
     return held >= lease->majority;
 }
 
+/* A node asks each server at least every 2 R.  A server that died with the owner has been silent for 3 R when
+ * the lock expires, but its connection is closed only after 4 R. */
+static bool is_responsive(const struct step *step, const struct server *server)
+{
+    return server->up && step->now - server->last_heard <= step->lease->renew * 11 / 4;
+}
+
+static bool majority_responds(const struct step *step)
+{
+    unsigned count = 0;
+
+    for (unsigned i = 0; i < step->lease->config.servers; i++)
+        count += is_responsive(step, &step->lease->servers[i]);
+    return count >= step->lease->majority;
+}
+
 /* When a majority of the servers that we reach is free for us, as far as they said.  A server that was away
  * while a node began to serve alone is no freer than one that knows about it. */
-static int64_t majority_free(const struct lease *lease, const struct lock *lock)
+static int64_t majority_free(const struct step *step, const struct lock *lock)
 {
+    const struct lease *lease = step->lease;
     int64_t times[LEASE_SERVERS_MAX] = {0}, newest_free = 0;
     uint64_t terms[LEASE_SERVERS_MAX] = {0}, newest = 0;
+    bool selective = majority_responds(step);
 
     for (unsigned i = 0; i < lease->config.servers; i++) {
-        times[i] = lease->servers[i].welcomed ? lock->views[i].free_at : NEVER;
+        bool counts = lease->servers[i].welcomed && (!selective || is_responsive(step, &lease->servers[i]));
+
+        times[i] = counts ? lock->views[i].free_at : NEVER;
         terms[i] = higher(lease->servers[i].top, lock->views[i].seen);
         if (terms[i] > newest && can_grant(&lease->servers[i])) {
             newest = terms[i];
@@ -415,15 +439,22 @@ static int64_t majority_free(const struct lease *lease, const struct lock *lock)
 
 /* --- what a lock does --- */
 
+enum release {
+    RELEASE_NONE,
+    RELEASE_PASSED_ON, /* only where no grant to an earlier process of this boot can be left */
+    RELEASE_ALL,
+};
+
 /* Gives back everything that was granted or is being asked for; or, if something may still be open on the
  * strength of it, lets it lapse without a word.  Answers to what was asked before, and in the same frame,
  * no longer count. */
-static void release_all(const struct step *step, struct lock *lock, bool say, const char *successor)
+static void release_all(const struct step *step, struct lock *lock, enum release which, const char *successor)
 {
     lock->alone_until = 0;
     for (unsigned i = 0; i < step->lease->config.servers; i++) {
         struct view *view = &lock->views[i];
         struct server *server = &step->lease->servers[i];
+        bool say = which == RELEASE_ALL || (which == RELEASE_PASSED_ON && view->passed_on);
 
         if (say && view->renewable && view->term != view->asked_term)
             ask(step, i, lock, FRAME_RELEASE, view->term, successor);
@@ -433,7 +464,7 @@ static void release_all(const struct step *step, struct lock *lock, bool say, co
         if (view->renewable || view->bid == BID_GRANTED)
             view->free_at = step->now;
         view->until = 0;
-        view->held = false;
+        view->held = view->contested = false;
         view->sum_seq = 0;
         view->renewable = false;
         view->bid = BID_NONE;
@@ -450,6 +481,14 @@ static int64_t next_round(const struct step *step)
     const struct lease *lease = step->lease;
 
     return step->now + lease->renew - (step->now - lease->config.now) % lease->renew;
+}
+
+/* A node that only waits needs every second round, because the servers announce a free lock. */
+static int64_t next_slow_round(const struct step *step)
+{
+    const struct lease *lease = step->lease;
+
+    return step->now + 2 * lease->renew - (step->now - lease->config.now) % (2 * lease->renew);
 }
 
 static void become_owner(const struct step *step, struct lock *lock, uint64_t token, int64_t until)
@@ -489,9 +528,10 @@ static void lost(const struct step *step, struct lock *lock, enum lease_loss why
 static void expire(const struct step *step, struct lock *lock)
 {
     struct lease_update *update = add_update(step, LEASE_CLOSE_GATE);
+    bool closed = lock->drain_ms == 0 && step->now >= step->lease->open_until && !lock->abandoned;
 
     update->lock = lock->name;
-    release_all(step, lock, lock->drain_ms == 0 && step->now >= step->lease->open_until && !lock->abandoned, NULL);
+    release_all(step, lock, closed ? RELEASE_ALL : RELEASE_NONE, NULL);
     if (step->now - lock->owned_since > HOLD_DOWN_MAX || lock->abandoned)
         lock->hold_down = 0;
     lock->hold_down = lock->hold_down == 0 ? step->lease->config.lease_ms * NS_PER_MS : lock->hold_down * 2;
@@ -509,7 +549,7 @@ static void give_back(const struct step *step, struct lock *lock)
 {
     struct lease *lease = step->lease;
 
-    release_all(step, lock, step->now >= lease->open_until, NULL);
+    release_all(step, lock, step->now >= lease->open_until ? RELEASE_ALL : RELEASE_PASSED_ON, NULL);
     lock->backoff = lock->backoff == 0 ? lease->renew / 2 : lock->backoff * 2;
     if (lock->backoff > lease->config.lease_ms * NS_PER_MS)
         lock->backoff = lease->config.lease_ms * NS_PER_MS;
@@ -535,12 +575,14 @@ static void start_bid(const struct step *step, struct lock *lock)
     lock->bid_term = lock->top_asked = top_term(lease, lock) + 1;
     lock->bid_until = step->now + lease->config.lease_ms * NS_PER_MS / 2;
     lock->bid_end = step->now + BID_LEASES * lease->config.lease_ms * NS_PER_MS;
+    lock->tie_end = 0;
     lock->state = LEASE_BIDDING;
     lock->drain_ms = lock->next_drain_ms;
     for (unsigned i = 0; i < lease->config.servers; i++) {
         struct view *view = &lock->views[i];
 
         view->bid = lease->servers[i].up ? BID_ASKED : BID_NONE;
+        view->contested = false;
         view->asked_term = lock->bid_term;
         ask(step, i, lock, FRAME_ACQUIRE, lock->bid_term, NULL);
     }
@@ -578,11 +620,16 @@ static void ask_at(const struct step *step, struct lock *lock, unsigned index)
         ask(step, index, lock, FRAME_WAIT, 0, NULL);
 }
 
+static bool only_waits(const struct lease *lease, const struct lock *lock)
+{
+    return lock->state == LEASE_WAITING && is_taken(lease, lock);
+}
+
 static void ask_all(const struct step *step, struct lock *lock)
 {
     if (step->now < lock->next_ask)
         return;
-    lock->next_ask = next_round(step);
+    lock->next_ask = only_waits(step->lease, lock) ? next_slow_round(step) : next_round(step);
     for (unsigned i = 0; i < step->lease->config.servers; i++) {
         const struct server *server = &step->lease->servers[i];
 
@@ -610,6 +657,117 @@ static bool kept_for_us(const struct lease *lease, const struct lock *lock)
     for (unsigned i = 0; i < lease->config.servers; i++)
         count += lease->servers[i].welcomed && lock->views[i].kept && lock->views[i].free_at != NEVER;
     return count >= lease->majority;
+}
+
+/* --- tied bids --- */
+
+/* How the servers are divided between this node's bid and those of its rivals. */
+struct tally {
+    unsigned granted, unanswered; /* our bid */
+    unsigned freed;               /* by a rival, since it refused our bid */
+    bool term_used;               /* one of the freed servers has reached the term of our bid */
+    unsigned rivals;              /* still held by rivals */
+    bool competed;                /* one of those grants is new */
+    bool outranked;               /* and the name of its node sorts before ours */
+    bool decided;                 /* one other node has a majority */
+};
+
+static unsigned held_by(const struct lease *lease, const struct lock *lock, const char *node)
+{
+    unsigned count = 0;
+
+    for (unsigned i = 0; i < lease->config.servers; i++)
+        count += lock->views[i].held && strcmp(lock->views[i].holder, node) == 0;
+    return count;
+}
+
+static struct tally count_votes(const struct step *step, const struct lock *lock)
+{
+    const struct lease *lease = step->lease;
+    struct tally tally = {0};
+
+    for (unsigned i = 0; i < lease->config.servers; i++) {
+        const struct view *view = &lock->views[i];
+
+        if (!is_responsive(step, &lease->servers[i]))
+            continue;
+        tally.granted += view->bid == BID_GRANTED;
+        tally.unanswered += view->bid == BID_ASKED;
+        tally.freed += view->contested && !view->held;
+        tally.term_used |= view->contested && !view->held && view->seen >= lock->bid_term;
+        if (!view->contested || !view->held)
+            continue;
+        tally.rivals++;
+        tally.decided |= held_by(lease, lock, view->holder) >= lease->majority;
+        if (view->free_at <= step->now + lease->renew) /* the previous owner's grant is about to expire */
+            continue;
+        tally.competed = true;
+        tally.outranked |= strcmp(view->holder, lease->config.node) < 0;
+    }
+    return tally;
+}
+
+/* Asks the servers that have become free.  If a rival has used our term there, all servers get a higher one.
+ * Our grants stay at the servers meanwhile, so that no rival gets them. */
+static void complete_bid(const struct step *step, struct lock *lock, bool raise)
+{
+    int64_t bid_end = lock->bid_end;
+
+    if (raise) {
+        release_all(step, lock, RELEASE_NONE, NULL);
+        start_bid(step, lock);
+        lock->bid_end = bid_end;
+        return;
+    }
+    for (unsigned i = 0; i < step->lease->config.servers; i++) {
+        struct view *view = &lock->views[i];
+
+        if (!view->contested || view->held)
+            continue;
+        view->contested = false;
+        view->bid = BID_ASKED;
+        ask(step, i, lock, FRAME_ACQUIRE, lock->bid_term, NULL);
+    }
+}
+
+static void await_rivals(const struct step *step, struct lock *lock)
+{
+    if (lock->tie_end == 0)
+        lock->tie_end = step->now + 2 * step->lease->renew;
+    lock->bid_until = lock->tie_end;
+    for (unsigned i = 0; i < step->lease->config.servers; i++) {
+        struct view *view = &lock->views[i];
+
+        if (view->contested && view->bid == BID_DENIED) {
+            view->bid = BID_NONE;
+            ask(step, i, lock, FRAME_WAIT, 0, NULL);
+        }
+    }
+}
+
+/* Of the bidders that have a grant, the one whose name sorts first keeps it, and the others yield.  A node of
+ * version 0.2.0 may not yield, so the first one yields in turn if it waits in vain.  Returns false if the bid
+ * is not tied, and is to be treated like any other. */
+static bool break_tie(const struct step *step, struct lock *lock)
+{
+    const struct lease *lease = step->lease;
+    struct tally tally = count_votes(step, lock);
+    unsigned ours = tally.granted + tally.unanswered;
+    bool overdue = step->now >= lock->bid_end || (lock->tie_end != 0 && step->now >= lock->tie_end);
+
+    if (ours >= lease->majority || tally.rivals + tally.freed == 0)
+        return false;
+    if (tally.decided || ours + tally.freed + tally.rivals < lease->majority) {
+        give_back(step, lock);
+    } else if (tally.outranked || ours == 0 || overdue) {
+        give_back(step, lock);
+        lock->yield_end = tally.competed ? step->now + 2 * lease->renew : 0;
+    } else if (ours + tally.freed >= lease->majority && (!tally.term_used || tally.unanswered == 0)) {
+        complete_bid(step, lock, tally.term_used);
+    } else {
+        await_rivals(step, lock);
+    }
+    return true;
 }
 
 /* --- serving alone --- */
@@ -682,15 +840,19 @@ static int64_t owned_until(const struct lease *lease, const struct lock *lock)
 
 /* A hold-down lets others go first.  Where nobody went for a lease, all that are left hold down, and it would
  * only keep everybody waiting. */
-static int64_t bid_time(const struct lease *lease, const struct lock *lock)
+static int64_t bid_time(const struct step *step, const struct lock *lock)
 {
-    int64_t free = grants_itself(lease) ? remaining_free(lease, lock) : majority_free(lease, lock);
+    const struct lease *lease = step->lease;
+    int64_t free = grants_itself(lease) ? remaining_free(lease, lock) : majority_free(step, lock);
     int64_t not_before = lock->not_before, left;
 
     if (free == NEVER || lock->rank == LEASE_RANK_WATCH)
         return NEVER;
-    if (!kept_for_us(lease, lock))
+    if (!kept_for_us(lease, lock)) {
         free += lock->rank * (lease->renew / 8);
+        if (free < lock->yield_end)
+            free = lock->yield_end;
+    }
     left = free + lease->config.lease_ms * NS_PER_MS;
     if (left < lock->urgent_before)
         left = lock->urgent_before;
@@ -736,7 +898,7 @@ static void settle(const struct step *step, struct lock *lock)
         if (HF_MUTANT(MUTANT_REPLY_AFTER_RELEASE) && lock->token > 0 &&
             (until = majority_until(step->lease, lock, lock->token, false)) > step->now)
             become_owner(step, lock, lock->token, until);
-        else if (step->now < bid_time(step->lease, lock))
+        else if (step->now < bid_time(step, lock))
             ask_all(step, lock);
         else if (grants_itself(step->lease))
             take_alone(step, lock);
@@ -747,6 +909,8 @@ static void settle(const struct step *step, struct lock *lock)
         until = majority_until(step->lease, lock, lock->bid_term, true);
         if (until > step->now)
             become_owner(step, lock, lock->bid_term, until);
+        else if (break_tie(step, lock))
+            break;
         else if (!bid_can_win(step->lease, lock) || (step->now >= lock->bid_until && !bid_again(step, lock)))
             give_back(step, lock);
         break;
@@ -779,7 +943,7 @@ static int64_t earlier(int64_t a, int64_t b)
     return a < b ? a : b;
 }
 
-static int64_t lock_due(const struct lease *lease, const struct lock *lock)
+static int64_t lock_due(const struct step *step, const struct lock *lock)
 {
     if (lock->state == LEASE_IDLE)
         return NEVER;
@@ -787,7 +951,7 @@ static int64_t lock_due(const struct lease *lease, const struct lock *lock)
         return lock->bid_until;
     if (lock->abandon_at != 0)
         return earlier(lock->abandon_at, earlier(lock->next_ask, lock->deadline));
-    return earlier(lock->next_ask, lock->state == LEASE_WAITING ? bid_time(lease, lock) : lock->deadline);
+    return earlier(lock->next_ask, lock->state == LEASE_WAITING ? bid_time(step, lock) : lock->deadline);
 }
 
 static void settle_due(const struct step *step)
@@ -804,7 +968,7 @@ static void settle_due(const struct step *step)
         state = lock->state;
         deadline = lock->deadline;
         settle(step, lock);
-        lease->slots[i].due = lock_due(lease, lock);
+        lease->slots[i].due = lock_due(step, lock);
         if (lock->state != state || (state == LEASE_CLOSING && lock->deadline != deadline))
             note_change(lease, lock);
     }
@@ -872,6 +1036,26 @@ static void take_free(const struct step *step, struct view *view, const struct f
     view->held = false;
 }
 
+static void note_holder(const struct step *step, struct view *view, const struct frame_item *item)
+{
+    const struct lease *lease = step->lease;
+
+    if (lease->config.node == NULL || item->node[0] == '\0' || strcmp(item->node, lease->config.node) == 0)
+        return;
+    view->passed_on = true;
+    if (view->bid == BID_ASKED)
+        view->contested = strcmp(item->node, view->holder) != 0 || view->free_at <= step->now;
+}
+
+/* A waiting node returns to every round as soon as the holder may not last until the next slow one. */
+static void keep_pace(const struct step *step, struct lock *lock, const struct view *view)
+{
+    if (lock->state != LEASE_WAITING || lock->next_ask <= next_round(step))
+        return;
+    if (view->held ? view->free_at < lock->next_ask + step->lease->renew / 2 : view->free_at <= step->now)
+        lock->next_ask = next_round(step);
+}
+
 static void take_item(const struct step *step, unsigned index, uint32_t seq, int64_t sent,
                       const struct frame_item *item)
 {
@@ -889,12 +1073,15 @@ static void take_item(const struct step *step, unsigned index, uint32_t seq, int
     if (seq == 0) {
         if (item->op == FRAME_FREE)
             take_free(step, view, item, true);
+        keep_pace(step, lock, view);
         return;
     }
     if ((int32_t)(seq - view->min_seq) < 0)
         return;
     view->min_seq = seq;
     view->held = item->op == FRAME_HELD;
+    if (view->held)
+        note_holder(step, view, item);
     own = lock->state == LEASE_OWNING || lock->state == LEASE_CLOSING || lock->state == LEASE_BIDDING;
     own = own || HF_MUTANT(MUTANT_REPLY_AFTER_RELEASE);
     switch ((enum frame_answer)item->op) {
@@ -930,6 +1117,7 @@ static void take_item(const struct step *step, unsigned index, uint32_t seq, int
     }
     /* The other answers name this node itself, if any. */
     strcpy(view->holder, item->op == FRAME_HELD || item->op == FRAME_NOT_YOURS ? item->node : "");
+    keep_pace(step, lock, view);
 }
 
 /* --- changing the lease --- */
@@ -1036,7 +1224,10 @@ static void send_sums(const struct step *step)
 
     if (lease->config.sum_from == 0 || lease->lock_count < lease->config.sum_from || step->now < lease->next_sum)
         return;
-    lease->next_sum = next_round(step);
+    lease->next_sum = next_slow_round(step);
+    for (size_t i = 0; i < lease->lock_count; i++)
+        if (lease->slots[i].lock->state != LEASE_IDLE && !only_waits(lease, lease->slots[i].lock))
+            lease->next_sum = next_round(step);
     for (unsigned i = 0; i < lease->config.servers; i++) {
         const struct server *server = &lease->servers[i];
 
@@ -1255,7 +1446,11 @@ static void take_frame(const struct step *step, const struct lease_event *event)
     if (frame.seq != 0 && server->seq - frame.seq >= lease->ring)
         return; /* never asked, or so long ago that nothing can be made of the answer; 0 is a hint, unasked */
     sent = frame.seq == 0 ? step->now : server->sent[frame.seq % lease->ring];
+    if (!is_responsive(step, server))
+        touch_all(step);
     server->last_heard = step->now;
+    if (frame.seq == server->seq)
+        server->next_beat = sent + 2 * lease->renew;
     if (frame.type == FRAME_WELCOME)
         take_welcome(step, event->server, &frame, sent);
     else if (server->welcomed && frame.seq != 0)
@@ -1279,7 +1474,7 @@ static void link_down(const struct step *step, unsigned index)
     for (size_t i = 0; i < step->lease->lock_count; i++) {
         struct lock *lock = step->lease->slots[i].lock;
 
-        lock->views[index].held = false;
+        lock->views[index].held = lock->views[index].contested = false;
         lock->views[index].free_at = NEVER;
         if (lock->views[index].bid == BID_ASKED)
             lock->views[index].bid = BID_DENIED;
@@ -1478,7 +1673,7 @@ static void gate_closed(const struct step *step, struct lock *lock)
         view->released[1] = view->asked_term;
     }
     lock->release_until = step->now + step->lease->config.lease_ms * NS_PER_MS;
-    release_all(step, lock, true, lock->successor);
+    release_all(step, lock, RELEASE_ALL, lock->successor);
     lock->not_before = step->now + step->lease->config.lease_ms * NS_PER_MS;
     lock->urgent_before = lock->not_before;
     lost(step, lock, LEASE_GIVEN_UP);

@@ -31,6 +31,7 @@ struct lease_config {
     uint32_t lease_ms;              /* L: what the servers hold */
     uint32_t drain_ms;              /* D: what they add for that which the gate does not cover */
     uint8_t boot[FRAME_BOOT_BYTES]; /* this boot of this node */
+    const char *node;               /* its name, borrowed; NULL leaves tied bids to the random backoff */
     uint64_t seed;                  /* for the random backoff */
     size_t sum_from;                /* so many locks and more are renewed by their sum (AGAIN); 0: never */
     uint64_t floor;                 /* the highest term known from elsewhere; 0 if none */

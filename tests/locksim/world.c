@@ -517,6 +517,7 @@ static void start_node(struct world *w, int index)
     if (node->lease != NULL || !w->hosts[node->host].up)
         return;
     config.sum_from = config.seed % 2;
+    config.node = config.seed / 2 % 8 == 0 ? NULL : node_names[index]; /* else it treats ties as version 0.2.0 does */
     memcpy(config.boot, node->boot, sizeof(config.boot));
     node->life = ++w->lives;
     node->lease = lease_new(&config);

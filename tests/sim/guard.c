@@ -390,6 +390,7 @@ static struct guard *guard_make_core(const struct machine *machine)
         .lease = {.servers = machine->guard->servers,
                   .lease_ms = options->lease_ms,
                   .drain_ms = options->drain_ms,
+                  .node = machine->name,
                   .seed = (uint64_t)machine_random(machine, INT64_MAX),
                   .now = machine_now(machine)},
         .cluster = SIM_CLUSTER_NAME,
