@@ -199,6 +199,8 @@ static enum refusal promote(struct server *server, struct conn *conn, enum conn_
         return REFUSED_ADDRESS_LIMIT;
     if (kind == CONN_COPIES && server->kinds[kind] * COPIES_SHARE >= server->room)
         return REFUSED_SERVER_LIMIT;
+    if (kind == CONN_LOCKS)
+        admission_enter(server, usage, hf_boottime_ns());
     count(server, conn, -1);
     conn->kind = (uint8_t)kind;
     conn->usage = usage;
@@ -208,6 +210,8 @@ static enum refusal promote(struct server *server, struct conn *conn, enum conn_
 
 static void forget(struct server *server, struct conn *conn)
 {
+    if (conn->kind == CONN_LOCKS)
+        conn->usage->left_at = hf_boottime_ns();
     count(server, conn, -1);
     address_leave(server, conn->address);
     server->conns[conn->number] = NULL;
@@ -233,6 +237,11 @@ void conn_close(struct server *server, uint32_t number, enum refusal cause)
     end(server, conn);
     if (conn->output != NULL) /* the reason may be in it */
         write_some(conn, conn->output, conn->output_length);
+    if (conn == server->reading) {
+        write_some(conn, server->batch, server->batched);
+        server->reading = NULL;
+        server->batched = 0;
+    }
     if (conn->established)
         SSL_shutdown(conn->ssl);
     SSL_free(conn->ssl);
@@ -303,7 +312,6 @@ static void add(struct server *server, int fd, const uint8_t address[16])
     server->conn_count++;
     count(server, conn, 1);
     setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &one, sizeof(one));
-    conn->ssl = tls_server_accept(server->tls, fd, &conn->peer);
     list_append(server, conn, LIMIT_HANDSHAKE);
     server_watch(server->handshake_fd, fd, EPOLLIN | EPOLLRDHUP, WATCH_CONN, conn->number);
 }
@@ -350,6 +358,7 @@ void conn_accept(struct server *server, int listener)
     for (int i = 0; i < ACCEPTS_PER_TURN; i++) {
         struct sockaddr_storage peer = {0};
         socklen_t length = sizeof(peer);
+        struct tls_peer claim = {0};
         uint8_t address[16];
         enum refusal cause;
         int fd = accept4(listener, (struct sockaddr *)&peer, &length, SOCK_NONBLOCK | SOCK_CLOEXEC);
@@ -357,12 +366,17 @@ void conn_accept(struct server *server, int listener)
         if (fd < 0) {
             if (errno == EMFILE || errno == ENFILE || errno == ENOMEM || errno == ENOBUFS)
                 server->accept_at = hf_boottime_ns() + ACCEPT_AGAIN;
+            if (errno == EAGAIN)
+                server->accepted_in_a_row = 0;
             return;
         }
+        server->accepted_in_a_row++;
         address_bytes(&peer, address);
-        cause = make_room(server, address);
+        cause = admission_screen(server, fd, &claim, hf_boottime_ns());
+        if (cause == REFUSED_NOTHING)
+            cause = make_room(server, address);
         if (cause != REFUSED_NOTHING) {
-            refuse(server, cause, address, &(struct tls_peer){0});
+            refuse(server, cause, address, &claim);
             close(fd);
             continue;
         }
@@ -396,6 +410,10 @@ static void establish(struct server *server, struct conn *conn)
 {
     enum refusal cause = tls_server_identify(conn->ssl, &conn->peer);
 
+    /* A certificate names its cluster only now. */
+    if (cause == REFUSED_NOTHING && !conn->peer.by_key &&
+        !admission_allows(server, conn->peer.cluster, hf_boottime_ns()))
+        cause = REFUSED_OVERLOAD;
     if (cause == REFUSED_NOTHING)
         cause = promote(server, conn, tls_speaks_of_copies(conn->ssl) ? CONN_COPIES : CONN_LOCKS);
     if (cause != REFUSED_NOTHING) {
@@ -417,6 +435,19 @@ static void establish(struct server *server, struct conn *conn)
         conn_ready(server, conn->number, EPOLLIN);
 }
 
+/* The ClientHello may have arrived since the connection was accepted.  False if the connection is gone. */
+static bool begin_tls(struct server *server, struct conn *conn)
+{
+    enum refusal cause = admission_screen(server, conn->fd, &conn->peer, hf_boottime_ns());
+
+    if (cause != REFUSED_NOTHING) {
+        conn_close(server, conn->number, cause);
+        return false;
+    }
+    conn->ssl = tls_server_accept(server->tls, conn->fd, &conn->peer);
+    return true;
+}
+
 void conn_handshake(struct server *server, uint32_t number)
 {
     struct conn *conn = find(server, number);
@@ -424,6 +455,8 @@ void conn_handshake(struct server *server, uint32_t number)
     int result, why;
 
     if (conn == NULL || conn->established || conn->closing)
+        return;
+    if (conn->ssl == NULL && !begin_tls(server, conn))
         return;
     ERR_clear_error();
     result = SSL_accept(conn->ssl);
@@ -446,6 +479,16 @@ void conn_handshake(struct server *server, uint32_t number)
 
 /* --- frames --- */
 
+/* The notice travels with an answer, so it costs no packet. */
+static void tell_overload(struct server *server, struct conn *conn, const uint8_t *request)
+{
+    struct frame_writer notice;
+
+    conn->told_overload = server->overload != LOCK_OVERLOAD_NONE;
+    overload_write_notice(&notice, request, conn->told_overload);
+    conn_send(server, conn->number, notice.bytes, notice.length);
+}
+
 /* Hands a whole frame to the table; false if the connection did not survive it. */
 static bool give(struct server *server, struct conn *conn, const uint8_t *bytes, size_t length)
 {
@@ -463,6 +506,8 @@ static bool give(struct server *server, struct conn *conn, const uint8_t *bytes,
                                                   arbiter_config_max_hold(server->config, conn->peer.cluster),
                                               .bytes = bytes,
                                               .length = length});
+    if (find(server, number) == conn && conn->told_overload != (server->overload != LOCK_OVERLOAD_NONE))
+        tell_overload(server, conn, bytes);
     return find(server, number) == conn;
 }
 
@@ -554,7 +599,7 @@ static void read_frames(struct server *server, struct conn *conn)
             return;
         if (have > 0)
             memcpy(bytes, conn->partial, have);
-        ERR_clear_error();
+        tls_forget_errors();
         got = SSL_read(conn->ssl, bytes + have, READ_BYTES);
         conn->usage->bytes += got > 0 ? (uint32_t)got : 0;
         if (got > 0 && !take_bytes(server, conn, bytes, have + (size_t)got))
@@ -586,7 +631,7 @@ static int write_some(struct conn *conn, const uint8_t *bytes, size_t length)
     while (done < length) {
         int wrote;
 
-        ERR_clear_error();
+        tls_forget_errors();
         wrote = SSL_write(conn->ssl, bytes + done, (int)(length - done));
         if (wrote <= 0) {
             int why = SSL_get_error(conn->ssl, wrote);
@@ -618,13 +663,11 @@ static bool flush_output(struct server *server, struct conn *conn)
 }
 
 /* Of a burst of frames to one node the first leave at once; the others share packets, in the next turn. */
-void conn_send(struct server *server, uint32_t number, const uint8_t *bytes, size_t length)
+static void send_packet(struct server *server, struct conn *conn, const uint8_t *bytes, size_t length)
 {
-    struct conn *conn = find(server, number);
+    uint32_t number = conn->number;
     int wrote = 0;
 
-    if (conn == NULL || conn->closing || !conn->established)
-        return;
     conn->sends = conn->turn == server->turn ? conn->sends + 1 : 1;
     conn->turn = server->turn;
     if (conn->output_length >= READ_BYTES && !flush_output(server, conn))
@@ -649,6 +692,34 @@ void conn_send(struct server *server, uint32_t number, const uint8_t *bytes, siz
     conn->output_length += (uint32_t)(length - (size_t)wrote);
 }
 
+static void send_batch(struct server *server)
+{
+    size_t length = server->batched;
+
+    server->batched = 0;
+    if (length > 0)
+        send_packet(server, server->reading, server->batch, length);
+}
+
+/* A server that is behind finds several requests of a node at once, and catches up by answering them together. */
+void conn_send(struct server *server, uint32_t number, const uint8_t *bytes, size_t length)
+{
+    struct conn *conn = find(server, number);
+
+    if (conn == NULL || conn->closing || !conn->established)
+        return;
+    if (conn != server->reading) {
+        send_packet(server, conn, bytes, length);
+        return;
+    }
+    if (server->batched + length > sizeof(server->batch))
+        send_batch(server);
+    if (server->reading == NULL)
+        return;
+    memcpy(server->batch + server->batched, bytes, length);
+    server->batched += length;
+}
+
 void conn_ready(struct server *server, uint32_t number, uint32_t events)
 {
     struct conn *conn = find(server, number);
@@ -657,6 +728,10 @@ void conn_ready(struct server *server, uint32_t number, uint32_t events)
         return;
     if ((events & EPOLLOUT) != 0 && conn->output != NULL && !flush_output(server, conn))
         return;
-    if ((events & ~(uint32_t)EPOLLOUT) != 0 || conn->unread)
-        read_frames(server, conn);
+    if ((events & ~(uint32_t)EPOLLOUT) == 0 && !conn->unread)
+        return;
+    server->reading = conn;
+    read_frames(server, conn);
+    send_batch(server);
+    server->reading = NULL;
 }

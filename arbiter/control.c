@@ -1,6 +1,7 @@
 /* control.c - the status socket of a lock server: a line in, text out, closed.
  *
  *     status text | status json     what it has; see proto/lock/command.h for who prints it
+ *     metrics                       its counters, for Prometheus
  *     teach CLUSTER TERM            the cluster goes on from TERM (after all records were lost)
  *     new CLUSTER                   the cluster is new: no lock of it was ever granted, do not wait
  *
@@ -152,6 +153,10 @@ static void print_head_text(const struct server *server, struct hf_buf *out)
         (double)(hf_boottime_ns() - server->started) / 1e9, keyring_count(server->keys),
         server->config->ca != NULL ? " and certificates" : "", server->conn_count,
         server->lists[LIMIT_HANDSHAKE].count);
+    hf_buf_printf(out, "load: lock requests take %.0f %% of the time\n", server->load.percent);
+    if (server->overload != LOCK_OVERLOAD_NONE)
+        hf_buf_printf(out, "OVERLOADED: this server admits no more clusters, because %s\nhint: %s\n",
+                      overload_cause(server->overload), overload_remedy(server->overload));
     if (server->disk_failed)
         hf_buf_printf(out,
                       "DISK: no lock is granted, because the record cannot be written (for %.0f s): %s\n",
@@ -178,6 +183,8 @@ static void print_head_json(const struct server *server, struct hf_buf *out)
                   server->config->ca != NULL ? "true" : "false", server->conn_count,
                   server->lists[LIMIT_HANDSHAKE].count, server->frames, server->grants_synced, server->syncs);
     hf_buf_json(out, server->disk_failed ? server->disk_error : "good");
+    hf_buf_printf(out, ",\"load_percent\":%.0f,\"overloaded\":\"%s\"", server->load.percent,
+                  overload_name(server->overload));
     hf_buf_puts(out, ",\"refused\":{");
     for (int i = 1; i < REFUSAL_COUNT; i++) {
         if (server->refused[i] == 0)
@@ -201,6 +208,12 @@ static void print_status(const struct server *server, struct hf_buf *out, bool j
     close_cluster(&printer);
     if (json)
         hf_buf_puts(out, "]}\n");
+}
+
+static void print_metrics(const struct server *server, struct hf_buf *out)
+{
+    hf_buf_puts(out, "ok\n");
+    metrics_print(server, out);
 }
 
 /* --- requests --- */
@@ -243,14 +256,16 @@ static void answer_request(struct server *server, struct admin *admin)
     char *rest = NULL, *word = strtok_r(admin->request, " \r\n", &rest),
          *first = strtok_r(NULL, " \r\n", &rest), *second = strtok_r(NULL, " \r\n", &rest);
 
-    if (word != NULL && strcmp(word, "status") == 0)
+    if (word != NULL && strcmp(word, "metrics") == 0)
+        print_metrics(server, &admin->reply);
+    else if (word != NULL && strcmp(word, "status") == 0)
         print_status(server, &admin->reply, first != NULL && strcmp(first, "json") == 0);
     else if (word != NULL && strcmp(word, "teach") == 0 && second != NULL)
         do_teach(server, first, second, &admin->reply);
     else if (word != NULL && strcmp(word, "new") == 0 && first != NULL)
         do_teach(server, first, NULL, &admin->reply);
     else
-        hf_buf_puts(&admin->reply, "error expected 'status [json]', 'teach CLUSTER TERM' or 'new CLUSTER'\n");
+        hf_buf_puts(&admin->reply, "error expected 'status [json]', 'metrics', 'teach CLUSTER TERM' or 'new CLUSTER'\n");
 }
 
 static void send_reply(struct admin *admin)

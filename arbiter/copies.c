@@ -30,6 +30,7 @@ enum {
     UNSENT_MAX = 128 * 1024,        /* bytes in the kernel, for each connection */
     BUFFERS_MAX = 64 * 1024 * 1024, /* bytes, for all connections */
     NODES_PER_CLUSTER = 8,
+    NICENESS = 5, /* relative to the main thread */
 };
 
 /* A node's connection for its cluster's copy. */
@@ -300,6 +301,8 @@ static void *run(void *context)
     struct copies *copies = context;
     bool goes_on = true;
 
+    /* On Linux this applies to the calling thread only.  Renewals come first if both threads share a core. */
+    (void)!nice(NICENESS);
     while (goes_on) {
         struct epoll_event events[AT_ONCE];
         int count = epoll_wait(copies->epoll, events, AT_ONCE, copies->nodes == NULL ? -1 : TURN_MS);

@@ -27,6 +27,8 @@ const struct lock_keys *keyring_match(const struct keyring *ring, const char *cl
 struct cluster_usage {
     uint32_t locks, copies, handshakes; /* connections of each kind */
     uint32_t bytes, turn;               /* bytes of frames that were read in that turn of the loop */
+    uint64_t admitted;                  /* its place in the order of admission, or 0 */
+    int64_t left_at;                    /* when a connection for locks was last closed */
 };
 
 /* The cluster's counters, made if it has none; they stay where they are. */

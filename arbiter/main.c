@@ -1,7 +1,7 @@
 /* main.c - holdfast-arbiterd: the lock server, and the commands about it.
  *
  *     holdfast-arbiterd [-c FILE] [-f] [-v]
- *     holdfast-arbiterd status | teach | new | lock-key ...
+ *     holdfast-arbiterd status | metrics | teach | new | lock-key ...
  */
 #include <string.h>
 #include <sys/stat.h>
@@ -22,7 +22,7 @@ static const char usage_text[] =
     "  -v, --verbose      log debug messages too\n"
     "  -t, --check        check the configuration and exit\n"
     "  -V, --version\n"
-    "       holdfast-arbiterd status [--json] | teach CLUSTER TERM | new CLUSTER\n"
+    "       holdfast-arbiterd status [--json] | metrics | teach CLUSTER TERM | new CLUSTER\n"
     "       holdfast-arbiterd lock-key new CLUSTER FILE | add FILE | use FILE | prune FILE\n"
     "Example: holdfast-arbiterd status --json\n";
 

@@ -7,9 +7,11 @@
 
 #include "arbiter/copies.h"
 #include "arbiter/keyring.h"
+#include "arbiter/load.h"
 #include "arbiter/server.h"
 #include "arbiter/store.h"
 #include "arbiter/table.h"
+#include "proto/lock/overload.h"
 #include "proto/lock/tls.h"
 
 #define NS_PER_MS INT64_C(1000000)
@@ -40,7 +42,7 @@ enum conn_kind {
 
 struct conn {
     struct conn *before, *after; /* in the list of its limit */
-    SSL *ssl;
+    SSL *ssl;                    /* NULL until the first bytes have passed admission_screen() */
     struct address *address;
     struct cluster_usage *usage; /* NULL for CONN_STRANGER */
     int64_t deadline;
@@ -55,6 +57,7 @@ struct conn {
     bool established; /* the handshake is done */
     bool greeted;     /* and a HELLO came */
     bool closing;
+    bool told_overload; /* the last notice said that the server is overloaded */
     bool unread;  /* TLS holds input that has to wait for the next turn */
     uint8_t kind; /* enum conn_kind */
     struct tls_peer peer;
@@ -104,6 +107,16 @@ struct server {
     struct table_updates updates;
     bool performing;
     uint32_t turn; /* of the loop */
+    /* The answers to the connection that is being read share one packet. */
+    struct conn *reading;
+    uint8_t batch[FRAME_MAX];
+    size_t batched;
+    /* overload */
+    struct load load;
+    enum lock_overload overload;
+    uint64_t admissions;
+    int64_t turned_away_at;
+    size_t accepted_in_a_row; /* since the kernel's queue was empty */
     /* what waits for the disk */
     struct record *queue;
     size_t queued, queue_capacity;
@@ -152,6 +165,22 @@ void conn_recheck_keys(struct server *server);
 void conn_reap_copies(struct server *server);
 /* That thread must have stopped. */
 void conn_close_all(struct server *server);
+
+/* --- admission.c --- */
+
+/* Looks at a new connection without reading from it.  Returns why it is to be closed before its handshake, and
+ * whom it claims to be. */
+enum refusal admission_screen(struct server *server, int fd, struct tls_peer *peer, int64_t now);
+/* Whether the cluster with this identity may open a connection. */
+bool admission_allows(struct server *server, const char *identity, int64_t now);
+/* The cluster is about to get a connection for locks. */
+void admission_enter(struct server *server, struct cluster_usage *usage, int64_t now);
+/* Once a turn.  It may close connections. */
+void admission_step(struct server *server, const struct load_turn *turn);
+
+/* --- metrics.c --- */
+
+void metrics_print(const struct server *server, struct hf_buf *out);
 
 /* --- control.c --- */
 

@@ -19,6 +19,7 @@
 enum {
     EVENTS_PER_TURN = 256,
     HANDSHAKES_PER_TURN = 8,
+    NEWCOMERS_US = 400, /* in each turn; a full turn of renewals takes about six times as long */
     BACKLOG = 4096,
     OTHER_FILES = 64, /* besides connections */
     LAZY_MS = 20,     /* a release is written no later; the successor's bid comes before that */
@@ -419,8 +420,9 @@ static void serve_newcomers(struct server *server)
 {
     struct epoll_event events[HANDSHAKES_PER_TURN];
     int count = epoll_wait(server->handshake_fd, events, HANDSHAKES_PER_TURN, 0);
+    int64_t until = hf_boottime_ns() + NEWCOMERS_US * INT64_C(1000);
 
-    for (int i = 0; i < count; i++) {
+    for (int i = 0; i < count && (i == 0 || hf_boottime_ns() < until); i++) {
         uint32_t number = (uint32_t)events[i].data.u64;
 
         if (events[i].data.u64 >> 32 == WATCH_LISTENER)
@@ -430,10 +432,13 @@ static void serve_newcomers(struct server *server)
     }
 }
 
-/* Serves what is ready; newcomers come last. */
+/* Serves what is ready; newcomers come last.  A server that is behind looks for them in every turn, or epoll
+ * would report them only once for all its connections, after their nodes have given up. */
 static void serve(struct server *server, const struct epoll_event *events, int count)
 {
-    bool newcomers = false;
+    struct load_turn turn = {.began = hf_boottime_ns(), .behind = count == EVENTS_PER_TURN};
+    struct table_renewals renewals;
+    bool newcomers = turn.behind;
 
     for (int i = 0; i < count; i++) {
         uint32_t number = (uint32_t)events[i].data.u64;
@@ -441,6 +446,7 @@ static void serve(struct server *server, const struct epoll_event *events, int c
         switch ((enum watch)(events[i].data.u64 >> 32)) {
         case WATCH_CONN:
             conn_ready(server, number, events[i].events);
+            turn.served++;
             break;
         case WATCH_HANDSHAKES:
             newcomers = true;
@@ -461,6 +467,12 @@ static void serve(struct server *server, const struct epoll_event *events, int c
             break;
         }
     }
+    renewals = table_renewals(server->table);
+    turn.ended = hf_boottime_ns();
+    turn.connections = server->kinds[CONN_LOCKS];
+    turn.renewals = renewals.all;
+    turn.late_renewals = renewals.late;
+    admission_step(server, &turn);
     if (newcomers)
         serve_newcomers(server);
 }

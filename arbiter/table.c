@@ -83,6 +83,7 @@ struct table {
     size_t conn_capacity;
     struct hf_heap heap; /* of locks, by the time at which a waiter is to be told */
     uint64_t tickets;
+    struct table_renewals renewals;
     struct lock *pending_first, *pending_last;
     struct frame_item items[FRAME_ITEMS_MAX]; /* of the frame being read */
 };
@@ -609,7 +610,13 @@ static void acquire(struct table *table, struct lock *lock, int node, const stru
     }
 }
 
-static void renew(struct lock *lock, int node, const struct frame_item *item, int64_t now,
+static void count_renewal(struct table *table, const struct lock *lock, int64_t now)
+{
+    table->renewals.all++;
+    table->renewals.late += now - (lock->expiry - hold_of(lock)) > lock->lease_ms * NS_PER_MS * 2 / 5;
+}
+
+static void renew(struct table *table, struct lock *lock, int node, const struct frame_item *item, int64_t now,
                   struct answers *answers)
 {
     /* Late, and another's grant is on its way to the disk: that one counts from when it is written. */
@@ -621,6 +628,7 @@ static void renew(struct lock *lock, int node, const struct frame_item *item, in
         answer(answers, lock, FRAME_NOT_YOURS, remaining_ms(lock, now), holder_of(lock, now));
         return;
     }
+    count_renewal(table, lock, now);
     grant(lock, now);
     answer(answers, lock, FRAME_RENEWED, ms_until(lock->expiry, now), node);
 }
@@ -794,7 +802,7 @@ static void request(struct table *table, const struct table_event *event, const 
             acquire(table, lock, conn->node, item, event->now, &answers);
             break;
         case FRAME_RENEW:
-            renew(lock, conn->node, item, event->now, &answers);
+            renew(table, lock, conn->node, item, event->now, &answers);
             break;
         case FRAME_PROBE:
         case FRAME_WAIT:
@@ -831,10 +839,12 @@ static void again(struct table *table, const struct table_event *event, const st
     if (HF_MUTANT(MUTANT_ANY_SUM))
         reply.sum = frame->sum;
     for (struct lock *lock = conn->cluster->locks; lock != NULL; lock = lock->next) {
-        if (reply.sum != frame->sum)
+        if (reply.sum != frame->sum) {
             lock->waiting &= ~bit;
-        else if (holds_now(lock, conn->node, event->now))
+        } else if (holds_now(lock, conn->node, event->now)) {
+            count_renewal(table, lock, event->now);
             grant(lock, event->now);
+        }
     }
     send_frame(updates, event->conn, &reply);
 }
@@ -1147,6 +1157,11 @@ void table_snapshot(const struct table *table, struct record **records, size_t *
             }
         }
     }
+}
+
+struct table_renewals table_renewals(const struct table *table)
+{
+    return table->renewals;
 }
 
 bool table_knows(const struct table *table, const char *name)

@@ -104,6 +104,13 @@ bool table_knows(const struct table *table, const char *cluster);
 /* Whether there is, and the wait is over. */
 bool table_grants(const struct table *table, const char *cluster, int64_t now);
 
+/* Since the start.  A node renews after a quarter of the lease; a renewal is late after 0.4 of it. */
+struct table_renewals {
+    uint64_t all, late;
+};
+
+struct table_renewals table_renewals(const struct table *table);
+
 struct table_lock_status {
     const char *cluster, *lock;
     const char *holder; /* "" for none */

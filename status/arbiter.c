@@ -30,6 +30,11 @@ static void find_in_server(struct findings *list, const struct lock_summary *ser
         finding_set_remedy(findings_add(list, FINDING_DISK_ERROR, SEVERITY_DOWN, ARBITER_UNIT, NULL,
                                         "the lock server cannot write its records, and grants no locks"),
                            "holdfast arbiter status");
+    if (server->overload != LOCK_OVERLOAD_NONE)
+        finding_set_remedy(findings_add(list, FINDING_LOCK_SERVER_OVERLOADED, SEVERITY_DEGRADED, ARBITER_UNIT,
+                                        NULL, "the lock server is overloaded and admits no more clusters: %s",
+                                        overload_cause(server->overload)),
+                           "%s", overload_remedy(server->overload));
     if (server->count == 0)
         findings_add(list, FINDING_NODES_NOT_CONNECTED, SEVERITY_DEGRADED, NULL, NULL,
                      "no node is connected to this arbiter");

@@ -33,6 +33,7 @@
     X(HOST_UNKNOWN, "host-unknown")                                                                          \
     X(PORT_BLOCKED, "port-blocked")                                                                          \
     X(LINK_DOWN, "link-down")                                                                                \
+    X(LOCK_SERVER_OVERLOADED, "lock-server-overloaded")                                                      \
     X(NODES_NOT_CONNECTED, "nodes-not-connected")                                                            \
     X(LOCK_SERVER_UNREACHABLE, "lock-server-unreachable")                                                    \
     X(LOCK_PATH_DOWN, "lock-path-down")                                                                      \

@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "lib/clock.h"
+#include "lib/random.h"
 #include "proto/lock/config.h"
 #include "proto/lock/copy_frame.h"
 #include "daemon/lease/paths.h"
@@ -19,6 +20,7 @@ enum {
     INPUT_MAX = 2 * COPY_MESSAGE_MAX, /* bytes; a correct server never has this much outstanding */
     UNHEARD_MS = 5000,
     UNHEARD_PATH_MS = 600, /* with several paths: the keeper has time left to use another */
+    TURNED_AWAY_MS = 4000, /* on average, before a server that is overloaded is tried again */
     HEAD_START_MS = 100,   /* of the path that worked last; the server logs each unused connection */
 };
 
@@ -36,7 +38,8 @@ struct remote {
     char *server, *name, *why;
     struct path paths[PATHS_MAX];
     unsigned path_count, last_path;
-    int64_t others_at; /* ms: when to try the other paths; INT64_MAX: already tried */
+    int64_t others_at;  /* ms: when to try the other paths; INT64_MAX: already tried */
+    int64_t not_before; /* ms */
     enum remote_state state;
     int fd;
     SSL *ssl;
@@ -183,6 +186,8 @@ static void widen_search(struct remote *remote)
 
 void remote_connect(struct remote *remote)
 {
+    if (hf_monotonic_ms() < remote->not_before)
+        return;
     remote_close(remote, "no answer");
     remote->state = REMOTE_CONNECTING;
     remote->others_at = hf_monotonic_ms() + HEAD_START_MS;
@@ -257,6 +262,12 @@ static void shake_hands(struct remote *remote)
     }
     why = SSL_get_error(remote->ssl, result);
     remote->want_write = why == SSL_ERROR_WANT_WRITE;
+    if (why == SSL_ERROR_SSL && tls_client_turned_away()) {
+        uint16_t jitter;
+
+        hf_random(&jitter, sizeof(jitter));
+        remote->not_before = hf_monotonic_ms() + TURNED_AWAY_MS / 2 + jitter % TURNED_AWAY_MS;
+    }
     if (why != SSL_ERROR_WANT_READ && why != SSL_ERROR_WANT_WRITE) {
         HF_CLEANUP(hf_freep) char *text = tls_client_explain(remote->tls, remote->ssl, remote->server);
 

@@ -34,6 +34,7 @@ enum remote_state remote_state(const struct remote *remote);
 /* Why it is down; borrowed. */
 const char *remote_why(const struct remote *remote);
 const char *remote_name(const struct remote *remote);
+/* The state stays REMOTE_DOWN for a few seconds after an overloaded server has turned the node away. */
 void remote_connect(struct remote *remote);
 /* why is the reason to report; NULL keeps the previous reason. */
 void remote_close(struct remote *remote, const char *why);

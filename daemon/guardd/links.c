@@ -31,7 +31,8 @@ struct server {
     struct paths choice;
     struct path paths[PATHS_MAX];
     bool reconnect;
-    unsigned sends; /* in this turn */
+    bool overloaded; /* as the clients were told */
+    unsigned sends;  /* in this turn */
 };
 
 struct links {
@@ -316,17 +317,45 @@ static void links_follow_networks(struct links *links, int64_t now)
         hf_error_free(links_set_paths(&links->servers[i]));
 }
 
-/* Like links_explain(), this uses the first path. */
-static void links_describe_fault(const struct server *server, struct control *control, uint64_t client)
+/* Without a connection this uses the first path, like links_explain(). */
+static struct guard_frame links_fault(const struct server *server)
 {
     struct guard_frame frame = {.type = GUARD_LINK_FAULT, .link_fault.server = (uint8_t)server->index};
+    int index = server->choice.active;
 
-    for (int i = 0; i < PATHS_MAX && server->choice.active == PATHS_NONE; i++) {
-        if (server->paths[i].link == NULL)
-            continue;
-        frame.link_fault.fault = (uint8_t)link_fault(server->paths[i].link);
+    for (int i = 0; i < PATHS_MAX && index == PATHS_NONE; i++)
+        if (server->paths[i].link != NULL)
+            index = i;
+    if (index != PATHS_NONE)
+        frame.link_fault.fault = (uint8_t)link_fault(server->paths[index].link);
+    return frame;
+}
+
+static void links_describe_fault(const struct server *server, struct control *control, uint64_t client)
+{
+    struct guard_frame frame = links_fault(server);
+
+    if (server->choice.active == PATHS_NONE || server->overloaded)
         control_reply(control, client, &frame);
-        return;
+}
+
+void links_tell_overload(struct links *links, struct control *control)
+{
+    for (unsigned i = 0; i < links->config->server_count; i++) {
+        struct server *server = &links->servers[i];
+        const struct path *path = links_active(server);
+        struct guard_frame frame;
+
+        if (path != NULL && server->overloaded == (link_fault(path->link) == LOCK_FAULT_OVERLOADED))
+            continue;
+        frame = links_fault(server);
+        if (server->overloaded == (frame.link_fault.fault == LOCK_FAULT_OVERLOADED))
+            continue;
+        server->overloaded = !server->overloaded;
+        if (path != NULL)
+            hf_notice("lock server %s is %soverloaded", links_name(server),
+                      server->overloaded ? "" : "no longer ");
+        control_tell(control, &frame);
     }
 }
 

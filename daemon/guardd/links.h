@@ -32,8 +32,10 @@ void links_set_lease(struct links *links, uint32_t lease_ms);
 void links_reload_keys(struct links *links);
 
 /* Sends a client one GUARD_PATH for each path of the servers that have several, and a
- * GUARD_LINK_FAULT for each server without a connection. */
+ * GUARD_LINK_FAULT for each server that is overloaded or has no connection. */
 void links_describe(const struct links *links, struct control *control, uint64_t client);
+/* Sends all clients a GUARD_LINK_FAULT for each server whose overload has begun or ended. */
+void links_tell_overload(struct links *links, struct control *control);
 
 /* CLOCK_BOOTTIME, ns */
 int64_t links_deadline(const struct links *links);

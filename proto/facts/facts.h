@@ -55,6 +55,7 @@ enum fact_source {
     X(LINK, "link", 0)                                                                                       \
     X(LINK_DOWN, "link-down", 2)                                                                             \
     X(LOCK_HOST, "lock-host", 0)                                                                             \
+    X(LOCK_OVERLOAD, "lock-overload", 1)                                                                     \
     X(LOCK_PATH, "lock-path", 2)                                                                             \
     X(LOCK_SERVER, "lock-server", 1)                                                                         \
     X(PACKAGE_MANAGER, "package-manager", 0)                                                                 \

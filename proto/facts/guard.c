@@ -3,6 +3,7 @@
 
 #include "proto/facts/facts.h"
 #include "proto/guard/client.h"
+#include "proto/lock/fault.h"
 
 void facts_of_lock_servers(const struct guard_status *status, struct hf_buf *text)
 {
@@ -13,6 +14,8 @@ void facts_of_lock_servers(const struct guard_status *status, struct hf_buf *tex
             FACT_WRITE(text, FACT_LOCK_SERVER, server->name,
                        server->reason[0] != '\0' ? server->reason : "no response",
                        server->up ? "refusing" : "unreachable");
+        if (status->link_faults[i] == LOCK_FAULT_OVERLOADED)
+            FACT_WRITE(text, FACT_LOCK_OVERLOAD, server->name);
     }
 }
 

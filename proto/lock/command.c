@@ -126,6 +126,16 @@ struct hf_error *arbiter_status(const char *socket_path, bool json, FILE *out)
     return error;
 }
 
+static struct hf_error *print_metrics(const char *socket_path)
+{
+    struct hf_buf answer HF_CLEANUP(hf_buf_free) = {0};
+    struct hf_error *error = ask(socket_path, "metrics\n", &answer);
+
+    if (error == NULL)
+        fputs(answer.data + 3, stdout);
+    return error;
+}
+
 struct hf_error *arbiter_summary(const char *socket_path, struct lock_summary *summary)
 {
     struct hf_buf answer HF_CLEANUP(hf_buf_free) = {0};
@@ -256,11 +266,13 @@ int arbiter_command(int argc, char **argv)
         path = argv[argc - 1];
         argc -= 2;
     }
+    if (argc == 1 && strcmp(argv[0], "metrics") == 0)
+        return finish(print_metrics(path));
     if (argc == 3 && strcmp(argv[0], "teach") == 0)
         return report(arbiter_teach(path, argv[1], argv[2]), ARBITER_TEACH_RESULT, argv[1], argv[2]);
     if (argc == 2 && strcmp(argv[0], "new") == 0)
         return report(arbiter_new_cluster(path, argv[1]), ARBITER_NEW_RESULT, argv[1]);
-    return usage("status [--json] | teach CLUSTER TERM | new CLUSTER; each with [--socket PATH]");
+    return usage("status [--json] | metrics | teach CLUSTER TERM | new CLUSTER; each with [--socket PATH]");
 }
 
 int lock_key_command(int argc, char **argv)

@@ -36,7 +36,7 @@ struct hf_error *arbiter_new_cluster(const char *socket_path, const char *cluste
 /* Has it read its keys anew, as SIGHUP does. */
 struct hf_error *arbiter_reload(const char *socket_path) HF_MUST_CHECK;
 
-/* `status [--json] [--socket PATH]', `teach CLUSTER TERM', `new CLUSTER': prints, and returns the exit
+/* `status [--json] [--socket PATH]', `metrics', `teach CLUSTER TERM', `new CLUSTER': prints, and returns the exit
  * status.  argv[0] is the first of these words. */
 int arbiter_command(int argc, char **argv);
 

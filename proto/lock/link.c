@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "proto/lock/config.h"
+#include "proto/lock/overload.h"
 
 #define NS_PER_MS INT64_C(1000000)
 
@@ -20,6 +21,7 @@ enum {
     ATTEMPT_MS = 1000,   /* connect and handshake */
     PAUSE_FIRST_MS = 20, /* after a failure, doubling */
     PAUSE_LAST_MS = 1000,
+    PAUSE_OVERLOADED_MS = 8000, /* a server that turns the node away doubles it from PAUSE_LAST_MS on */
     INPUT_MAX = 4 * FRAME_MAX,
     OUTPUT_MAX = 64 * FRAME_MAX, /* 64 frames: what a node with a thousand locks sends at once */
 };
@@ -41,6 +43,7 @@ struct link {
     uint64_t random;
     bool want_write;
     bool heard;     /* a frame came: a server that refuses us says so only after our end of the handshake */
+    bool overloaded; /* the server has said so on this connection, or by turning the last attempt away */
     uint8_t *input; /* while connected */
     size_t input_length;
     uint8_t *output;
@@ -117,8 +120,19 @@ void link_free(struct link *link)
     free(link);
 }
 
-/* The connection is gone; the next attempt comes after a pause, so that a server which restarts is not
- * asked by everyone at once.  why is taken over. */
+/* The next attempt comes after a pause, so that a server which restarts is not asked by everyone at once.  Only
+ * a server that has turned the node away gets a long one: any other may be back at any moment. */
+static void back_off(struct link *link, int64_t now)
+{
+    int64_t least = (link->overloaded ? PAUSE_LAST_MS : PAUSE_FIRST_MS) * NS_PER_MS;
+    int64_t most = (link->overloaded ? PAUSE_OVERLOADED_MS : PAUSE_LAST_MS) * NS_PER_MS;
+    int64_t pause = 2 * link->pause;
+
+    link->pause = pause < least ? least : pause > most ? most : pause;
+    link->deadline = now + link->pause / 2 + (int64_t)(next_random(link) % (uint64_t)(link->pause / 2));
+}
+
+/* The connection is gone.  why is taken over. */
 static void fail_with(struct link *link, int64_t now, enum lock_fault fault, char *why)
 {
     bool was_up = link->state == UP;
@@ -127,10 +141,8 @@ static void fail_with(struct link *link, int64_t now, enum lock_fault fault, cha
     free(link->why);
     link->why = why;
     link->fault = fault;
-    link->pause = (was_up && link->heard) || link->pause == 0 ? PAUSE_FIRST_MS * NS_PER_MS : link->pause * 2;
-    if (link->pause > PAUSE_LAST_MS * NS_PER_MS)
-        link->pause = PAUSE_LAST_MS * NS_PER_MS;
-    link->deadline = now + link->pause / 2 + (int64_t)(next_random(link) % (uint64_t)(link->pause / 2));
+    link->overloaded = fault == LOCK_FAULT_OVERLOADED;
+    back_off(link, now);
     if (was_up)
         link->handler.down(link->context, link->why);
     else if (link->handler.failed != NULL)
@@ -155,6 +167,8 @@ static void fail_tls(struct link *link, int64_t now)
 {
     enum lock_fault fault = tls_client_key_refused(link->tls) ? LOCK_FAULT_KEY_REFUSED : LOCK_FAULT_OTHER;
 
+    if (tls_client_turned_away())
+        fault = LOCK_FAULT_OVERLOADED;
     fail_with(link, now, fault, tls_client_explain(link->tls, link->ssl, link->server));
 }
 
@@ -170,7 +184,8 @@ static void handshake(struct link *link, int64_t now)
         link->state = UP;
         link->input = hf_calloc(1, INPUT_MAX);
         link->want_write = false;
-        link->heard = false;
+        link->heard = link->overloaded = false;
+        link->fault = LOCK_FAULT_OTHER;
         link->handler.up(link->context);
         return;
     }
@@ -237,7 +252,7 @@ static void flush(struct link *link, int64_t now)
     while (link->output_length > 0) {
         int wrote;
 
-        ERR_clear_error();
+        tls_forget_errors();
         wrote = SSL_write(link->ssl, link->output, (int)link->output_length);
         if (wrote <= 0) {
             int why = SSL_get_error(link->ssl, wrote);
@@ -300,10 +315,12 @@ static bool take_frames(struct link *link, int64_t now)
             break;
         if (!link->heard) {
             link->heard = true;
+            link->pause = 0;
             free(link->why);
             link->why = hf_strdup("");
         }
-        link->handler.frame(link->context, link->input + at, (size_t)size);
+        if (!overload_read_notice(link->input + at, (size_t)size, &link->overloaded))
+            link->handler.frame(link->context, link->input + at, (size_t)size);
         if (link->generation != generation)
             return false;
         at += (size_t)size;
@@ -318,7 +335,7 @@ static void read_frames(struct link *link, int64_t now)
     int got, why;
 
     do {
-        ERR_clear_error();
+        tls_forget_errors();
         got = SSL_read(link->ssl, link->input + link->input_length, (int)(INPUT_MAX - link->input_length));
         if (got > 0) {
             link->input_length += (size_t)got;
@@ -361,7 +378,7 @@ bool link_is_up(const struct link *link)
 
 enum lock_fault link_fault(const struct link *link)
 {
-    return link->fault;
+    return link->overloaded ? LOCK_FAULT_OVERLOADED : link->fault;
 }
 
 const char *link_why(const struct link *link)
@@ -414,10 +431,16 @@ void link_connect_at(struct link *link, int64_t at)
 
 void link_reconnect(struct link *link, int64_t now)
 {
+    bool was_served = link->state == UP && link->heard;
+
     if (link->state == DOWN)
         return;
     close_socket(link);
+    link->overloaded = false;
     free(link->why);
     link->why = hf_asprintf("reconnecting to lock server %s", link->server);
-    link->deadline = now + (1 + (int64_t)(next_random(link) % PAUSE_FIRST_MS)) * NS_PER_MS;
+    if (was_served)
+        link->deadline = now + (1 + (int64_t)(next_random(link) % PAUSE_FIRST_MS)) * NS_PER_MS;
+    else
+        back_off(link, now);
 }

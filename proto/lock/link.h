@@ -52,7 +52,8 @@ void link_send(struct link *link, int64_t now, const uint8_t *bytes, size_t leng
 void link_queue(struct link *link, int64_t now, const uint8_t *bytes, size_t length);
 void link_flush(struct link *link, int64_t now);
 
-/* Drops the connection, if there is one, and makes another after a short random pause. */
+/* Drops the connection, if there is one, and makes another after a short random pause.  The pause grows while
+ * new connections get no answer. */
 void link_reconnect(struct link *link, int64_t now);
 
 /* The same, at a given time.  A handler may call it. */
@@ -63,7 +64,7 @@ bool link_is_up(const struct link *link);
 /* Why nothing comes from the server, in words that say what to do; "" once it has spoken.  Borrowed until the
  * next step. */
 const char *link_why(const struct link *link);
-/* The kind of the last failure. */
+/* The kind of the last failure.  It is also LOCK_FAULT_OVERLOADED while a connected server says so. */
 enum lock_fault link_fault(const struct link *link);
 
 /* New keys or certificates for the connections that are made from now on. */

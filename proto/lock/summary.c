@@ -22,7 +22,11 @@ static const char *value_of(const char *json, const char *key)
 struct lock_summary lock_summary_parse(const char *json)
 {
     struct lock_summary summary = {.disk_failed = strstr(json, KEY("disk") "\"good\"") == NULL};
+    const char *cause = value_of(json, KEY("overloaded") "\"");
 
+    for (enum lock_overload known = LOCK_OVERLOAD_NONE; known < LOCK_OVERLOAD_END; known++)
+        if (strncmp(cause, overload_name(known), strlen(overload_name(known))) == 0)
+            summary.overload = known;
     for (const char *at = json; *(at = value_of(at, "{" KEY("cluster") "\"")) != '\0';) {
         hf_grow(&summary.clusters, &summary.capacity, summary.count + 1, sizeof(*summary.clusters));
         summary.clusters[summary.count++] = (struct lock_summary_cluster){

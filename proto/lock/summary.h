@@ -5,6 +5,8 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+#include "proto/lock/overload.h"
+
 struct lock_summary_cluster {
     char *identity;
     bool has_record;
@@ -14,6 +16,7 @@ struct lock_summary_cluster {
 
 struct lock_summary {
     bool disk_failed;
+    enum lock_overload overload;
     struct lock_summary_cluster *clusters;
     size_t count, capacity;
 };

@@ -114,6 +114,12 @@ bool tls_speaks_of_copies(const SSL *ssl)
     return length == copies_protocol[0] && memcmp(agreed, copies_protocol + 1, length) == 0;
 }
 
+void tls_forget_errors(void)
+{
+    if (ERR_peek_last_error() != 0)
+        ERR_clear_error();
+}
+
 /* --- the server's side --- */
 
 struct tls_server {
@@ -419,6 +425,11 @@ bool tls_client_key_refused(const struct tls_client *client)
             reason == SSL_R_TLSV1_ALERT_INTERNAL_ERROR);
 }
 
+bool tls_client_turned_away(void)
+{
+    return ERR_GET_REASON(ERR_peek_error()) == SSL_R_TLSV1_ALERT_ACCESS_DENIED;
+}
+
 char *tls_client_explain(const struct tls_client *client, SSL *ssl, const char *server)
 {
     bool key_refused = tls_client_key_refused(client);
@@ -432,6 +443,10 @@ char *tls_client_explain(const struct tls_client *client, SSL *ssl, const char *
     if (verdict == X509_V_ERR_CERT_NOT_YET_VALID && !client->by_key)
         return hf_asprintf(
             "the certificate of lock server %s is not valid yet; hint: check the clocks of both machines", server);
+    if (reason == SSL_R_TLSV1_ALERT_ACCESS_DENIED)
+        return hf_asprintf("lock server %s is overloaded and admits no more clusters; hint: run "
+                           "'holdfast arbiter status' there",
+                           server);
     if (key_refused)
         return hf_asprintf("lock server %s does not accept this cluster's lock key; hint: compare the key files "
                            "on both machines",

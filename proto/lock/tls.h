@@ -31,7 +31,10 @@
     X(REFUSED_CLUSTER_LIMIT, "cluster-limit", "too many connections from this cluster")                      \
     X(REFUSED_ADDRESS_LIMIT, "address-limit", "too many connections from this address")                      \
     X(REFUSED_HALF_OPEN, "half-open-limit", "too many connections before their HELLO")                       \
-    X(REFUSED_SERVER_LIMIT, "server-limit", "too many connections")
+    X(REFUSED_SERVER_LIMIT, "server-limit", "too many connections")                                         \
+    X(REFUSED_OVERLOAD, "overload", "this server is overloaded and admits no more clusters")                 \
+    X(REFUSED_SHED, "shed", "this server could not keep up, and dropped the clusters that came last")        \
+    X(REFUSED_STALE, "stale", "the client waited too long in the queue of new connections")
 
 enum refusal {
     REFUSED_NOTHING,
@@ -48,6 +51,9 @@ const char *refusal_text(enum refusal refusal);
 /* Whether both ends agreed to speak of copies of configurations (copy_frame.h) and not of locks.  A server of the first
  * release never does. */
 bool tls_speaks_of_copies(const SSL *ssl);
+
+/* ERR_clear_error(), at a fraction of its cost if there is no error. */
+void tls_forget_errors(void);
 
 /* --- the server's side --- */
 
@@ -102,5 +108,7 @@ void tls_client_ask_for_copies(SSL *ssl);
 char *tls_client_explain(const struct tls_client *client, SSL *ssl, const char *server);
 /* Whether the server has just refused the key.  Call it before tls_client_explain(), which clears the error. */
 bool tls_client_key_refused(const struct tls_client *client);
+/* Likewise, whether the server has just turned this node away because it is overloaded. */
+bool tls_client_turned_away(void);
 
 #endif

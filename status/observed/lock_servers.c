@@ -66,11 +66,28 @@ static void add_server(const struct observed *observed, const struct fact *fact)
     finding->nodes = observers;
     if (host.name != NULL && !host.is_arbiter)
         finding->cause = cause_on(observed, host.name);
+    if (findings_find(observed->findings, FINDING_LOCK_SERVER_OVERLOADED, server, NULL) != NULL)
+        finding->cause = FINDING_LOCK_SERVER_OVERLOADED;
     if (hint == NULL && !refusing)
         hint = "check the network";
     finding_set_remedy(finding, "%s%srun 'systemctl status holdfast-arbiterd' and 'holdfast check' on %s",
                        hint != NULL ? hint : "", hint != NULL ? "; for details, " : "",
                        host.name != NULL ? host.name : "that machine");
+}
+
+static void add_overload(const struct observed *observed, const char *server)
+{
+    struct lock_host host = lock_host_of(observed, server);
+    HF_CLEANUP(hf_freep) char *title = lock_host_title(host, server);
+
+    if (findings_find(observed->findings, FINDING_LOCK_SERVER_OVERLOADED, server, NULL) != NULL)
+        return;
+    finding_set_remedy(
+        findings_add(observed->findings, FINDING_LOCK_SERVER_OVERLOADED, SEVERITY_DEGRADED, server, NULL,
+                     "%s is overloaded: it serves too many clusters, and admits no more", title),
+        "lengthen the clusters' leases, or move clusters to another arbiter; "
+        "for details, run 'holdfast arbiter status' on %s",
+        host.name != NULL ? host.name : "that machine");
 }
 
 static void add_path(const struct observed *observed, const struct fact *fact)
@@ -106,6 +123,9 @@ static void find_single_server(const struct observed *observed, const struct mac
 
 void observed_find_lock_servers(const struct observed *observed)
 {
+    EACH_MACHINE (machine, observed)
+        FACTS_EACH (fact, &machine->facts, FACT_LOCK_OVERLOAD)
+            add_overload(observed, fact->field[0]);
     EACH_MACHINE (machine, observed) {
         find_single_server(observed, machine);
         FACTS_EACH (fact, &machine->facts, FACT_LOCK_SERVER)

@@ -48,6 +48,7 @@ static const char *check_group(const struct finding *finding)
         [FINDING_NODE_UNCLEAN] = "node",
         [FINDING_COROSYNC_CONFIG_INVALID] = "corosync",
         [FINDING_HOST_UNKNOWN] = "name",
+        [FINDING_LOCK_SERVER_OVERLOADED] = "lock-server",
         [FINDING_LOCK_SERVER_UNREACHABLE] = "lock-server",
         [FINDING_LOCK_PATH_DOWN] = "lock-path",
         [FINDING_PORT_BLOCKED] = "firewall",

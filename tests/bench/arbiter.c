@@ -1,26 +1,38 @@
 /* arbiter.c - loads one lock server: 5,000 clusters of two nodes, a renewal every 250 ms each.
  *
- *     arbiter SERVER-PROGRAM [--clusters N] [--lease MS] [--seconds N] [--copies KIB]
+ *     arbiter SERVER-PROGRAM [--clusters N] [--lease MS] [--seconds N] [--copies KIB] [--more N]
+ *                            [--pin CPU] [--share PERCENT]
  *
  * Starts the server on loopback with keys of its own, and plays all nodes with the real holder
  * (daemon/lease/) and the real connections (proto/lock/link.c) in this process: the first node of each
- * cluster owns its lock and renews it, the second waits for it and asks as often.  Prints the server's CPU
+ * cluster owns its lock and renews it, the second waits for it and asks half as often.  Prints the server's CPU
  * and memory and how long renewals took; asserts nothing about time.  Exits with 1 if a lock is lost.
  * --copies: each cluster changes its configuration of so many KiB once a minute, and brings it to the server.
+ * --more: afterwards so many more clusters connect all at once from a second process, and it measures again
+ * for twice as long.
+ * --pin: all threads of the server share this processor.
+ * --share: the server runs only for this part of every 10 ms.  A node costs about as much as the server spends on
+ * it, so a small machine can overload only a server that is slowed down.
+ *
+ * The file builds in the tree of version 0.2.0 as well, after changing the paths of the headers.  It then plays
+ * nodes of that version.
  */
 #include <errno.h>
 #include <ftw.h>
 #include <inttypes.h>
 #include <netinet/in.h>
 #include <pthread.h>
+#include <sched.h>
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/epoll.h>
+#include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
+#include <sys/un.h>
 #include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
@@ -33,7 +45,7 @@
 
 #define MS INT64_C(1000000)
 
-enum { AT_ONCE = 64 /* connections being made */, COPIERS = 32 };
+enum { AT_ONCE = 64 /* connections being made */, ATTEMPTS_PER_SCAN = 16, COPIERS = 32, RAMP_UP_S = 40 };
 
 struct node {
     struct bench *bench;
@@ -47,13 +59,26 @@ struct node {
     bool owns, up, first;
 };
 
+/* Shared with the process that plays the additional clusters. */
+struct newcomers {
+    _Atomic unsigned started, up, owners, failures;
+    _Atomic bool go;
+};
+
 struct bench {
     char dir[64];
     pid_t server;
     int port;
-    unsigned clusters;
+    unsigned clusters, more;
+    unsigned first_cluster; /* of this process */
+    int pin;                /* or -1 */
+    unsigned share;         /* percent */
+    struct newcomers *newcomers;
+    unsigned failures;      /* of attempts to connect */
     uint32_t lease_ms;
     struct node *nodes;
+    int64_t *due; /* by node; the scan of this array is the benchmark's timer */
+    unsigned scan_from;
     unsigned count, started, up, owners, lost;
     int epoll_fd;
     struct lease_updates updates;
@@ -86,6 +111,8 @@ static void watch(struct node *node)
     int fd = link_fd(node->link);
     struct epoll_event event = {.events = link_events(node->link), .data.ptr = node};
 
+    node->bench->due[node - node->bench->nodes] =
+        node->deadline < link_deadline(node->link) ? node->deadline : link_deadline(node->link);
     if (fd == node->fd && event.events == node->events)
         return;
     if (fd >= 0 &&
@@ -118,6 +145,8 @@ static void step(struct node *node, struct lease_event event)
             bench->owners--;
             bench->lost++;
         } else if (update->action == LEASE_RECONNECT) {
+            bench->up -= node->up;
+            node->up = false;
             link_reconnect(node->link, event.now);
         }
     }
@@ -159,7 +188,12 @@ static void on_frame(void *context, const uint8_t *bytes, size_t length)
     step(node, (struct lease_event){.type = LEASE_FRAME, .bytes = bytes, .length = length});
 }
 
-static const struct link_handler handler = {.up = on_up, .down = on_down, .frame = on_frame};
+static void on_failed(void *context, const char *why)
+{
+    ((struct node *)context)->bench->failures++;
+}
+
+static const struct link_handler handler = {.up = on_up, .down = on_down, .failed = on_failed, .frame = on_frame};
 
 static void add_node(struct bench *bench, unsigned index)
 {
@@ -170,10 +204,11 @@ static void add_node(struct bench *bench, unsigned index)
     struct tls_client_config tls = {.cluster = cluster, .node = name, .key_file = file};
     struct link_config link = {.server = server, .seed = index, .handler = &handler, .context = node};
 
-    snprintf(cluster, sizeof(cluster), "c%u", index / 2);
+    snprintf(cluster, sizeof(cluster), "c%u", bench->first_cluster + index / 2);
     snprintf(name, sizeof(name), "n%u", index % 2 + 1);
     snprintf(file, sizeof(file), "%s/keys/%s.key", bench->dir, cluster);
-    snprintf(server, sizeof(server), "127.0.0.1:%d", bench->port);
+    /* One address has too few ports for both processes. */
+    snprintf(server, sizeof(server), "127.0.0.%d:%d", bench->first_cluster == 0 ? 1 : 2, bench->port);
     memcpy(config.boot, &index, sizeof(index));
     node->bench = bench;
     node->fd = -1;
@@ -184,6 +219,28 @@ static void add_node(struct bench *bench, unsigned index)
     die(link_new(node->tls, &link, &node->link));
     step(node, (struct lease_event){.type = LEASE_WANT, .lock = "cluster", .rank = index % 2});
     bench->started++;
+}
+
+/* Real nodes have a processor each.  These share one, so their handshakes must not crowd out their renewals. */
+static void serve_timers(struct bench *bench, int64_t now)
+{
+    unsigned attempts = 0, from = bench->scan_from;
+
+    for (unsigned i = 0; i < bench->started; i++) {
+        unsigned index = from + i < bench->started ? from + i : from + i - bench->started;
+        struct node *node = &bench->nodes[index];
+
+        if (bench->due[index] > now)
+            continue;
+        if (node->deadline <= now)
+            step(node, (struct lease_event){.type = LEASE_TICK});
+        if (link_deadline(node->link) <= now && attempts < ATTEMPTS_PER_SCAN) {
+            attempts++;
+            bench->scan_from = index;
+            link_step(node->link, now, 0);
+        }
+        watch(node);
+    }
 }
 
 static void run_until(struct bench *bench, int64_t until)
@@ -202,20 +259,13 @@ static void run_until(struct bench *bench, int64_t until)
             watch(node);
         }
         now = now_ns();
-        if (count == 512 || now - last_scan < 4 * MS) /* answers first: nobody is silent who has spoken */
+        /* Answers come first, so that a server which has spoken does not seem silent. */
+        if (now - last_scan < (count == 512 ? 50 : 4) * MS)
             continue;
         last_scan = now;
         for (int i = 0; i < 8 && bench->started < bench->count && bench->started - bench->up < AT_ONCE; i++)
             add_node(bench, bench->started);
-        for (unsigned i = 0; i < bench->started; i++) {
-            struct node *node = &bench->nodes[i];
-
-            if (node->deadline <= now)
-                step(node, (struct lease_event){.type = LEASE_TICK});
-            if (link_deadline(node->link) <= now)
-                link_step(node->link, now, 0);
-            watch(node);
-        }
+        serve_timers(bench, now);
     }
 }
 
@@ -263,8 +313,7 @@ static bool bring_copy(const struct bench *bench, unsigned cluster)
     hf_put_u64(&message, 1);
     copy_end(&message, begin);
     done = exchange(remote, &message);
-    for (unsigned i = 0; i < bench->copy_kib * 1024; i++)
-        hf_buf_putc(&part, (char)(i * 31 + cluster));
+    hf_buf_printf(&part, "%*u", (int)bench->copy_kib * 1024, cluster);
     begin = copy_begin(&message, COPY_WHOLE);
     hf_put_u64(&message, 1);
     hf_put_bytes(&message, part.data, part.length);
@@ -311,6 +360,7 @@ static void say_copies(const struct bench *bench, unsigned copied, double wall)
     char path[128];
 
     snprintf(path, sizeof(path), "%s/state", bench->dir);
+    disk_bytes = 0;
     nftw(path, add_size, 8, FTW_PHYS);
     printf("copies of %u KiB: %.0f a minute, %u refused, the slowest took %.0f ms; %.0f MB of disk\n",
            bench->copy_kib, copied / wall * 60, bench->refused, (double)bench->slowest / 1e6,
@@ -333,6 +383,47 @@ static int free_port(void)
     return ntohs(address.sin_port);
 }
 
+static void pin_server(const struct bench *bench)
+{
+    cpu_set_t set;
+
+    if (bench->pin < 0)
+        return;
+    CPU_ZERO(&set);
+    CPU_SET(bench->pin, &set);
+    if (sched_setaffinity(0, sizeof(set), &set) != 0)
+        die(hf_error_errno(errno, "cannot give the server processor %d", bench->pin));
+}
+
+static void *throttle(void *context)
+{
+    const struct bench *bench = context;
+
+    while (kill(bench->server, SIGSTOP) == 0) {
+        usleep((100 - bench->share) * 100);
+        kill(bench->server, SIGCONT);
+        usleep(bench->share * 100);
+    }
+    return NULL;
+}
+
+/* Prints the lines of the server's status that are about its load. */
+static void say_status(const struct bench *bench)
+{
+    struct sockaddr_un address = {.sun_family = AF_UNIX};
+    int fd = socket(AF_UNIX, SOCK_STREAM, 0);
+    FILE *status = fdopen(fd, "r");
+    char line[256];
+
+    snprintf(address.sun_path, sizeof(address.sun_path), "%s/status", bench->dir);
+    if (connect(fd, (struct sockaddr *)&address, sizeof(address)) != 0 || dprintf(fd, "status text\n") < 0)
+        die(hf_error_errno(errno, "cannot ask the server for its status"));
+    while (fgets(line, sizeof(line), status) != NULL && strncmp(line, "cluster ", strlen("cluster ")) != 0)
+        if (strncmp(line, "load:", 5) == 0 || strncmp(line, "OVERLOADED:", 11) == 0 || strncmp(line, "refused:", 8) == 0)
+            printf("status: %s", line);
+    fclose(status);
+}
+
 static void start_server(struct bench *bench, const char *program)
 {
     char path[128];
@@ -340,7 +431,7 @@ static void start_server(struct bench *bench, const char *program)
 
     snprintf(path, sizeof(path), "%s/keys", bench->dir);
     mkdir(path, 0700);
-    for (unsigned i = 0; i < bench->clusters; i++) {
+    for (unsigned i = 0; i < bench->clusters + bench->more; i++) {
         char cluster[32];
 
         snprintf(cluster, sizeof(cluster), "c%u", i);
@@ -351,13 +442,15 @@ static void start_server(struct bench *bench, const char *program)
     snprintf(path, sizeof(path), "%s/conf", bench->dir);
     file = fopen(path, "w");
     fprintf(file,
-            "[server]\nlisten = 127.0.0.1:%d\nstate = %s/state\nkeys = %s/keys\nstatus-socket = %s/status\n"
+            "[server]\nlisten = 127.0.0.1:%d\nlisten = 127.0.0.2:%d\n"
+            "state = %s/state\nkeys = %s/keys\nstatus-socket = %s/status\n"
             "connections = 20000\nconnections-per-address = 20000\nmax-hold = %ums\n",
-            bench->port, bench->dir, bench->dir, bench->dir, bench->lease_ms);
+            bench->port, bench->port, bench->dir, bench->dir, bench->dir, bench->lease_ms);
     fclose(file);
     bench->server = fork();
     if (bench->server == 0) {
         prctl(PR_SET_PDEATHSIG, SIGKILL);
+        pin_server(bench);
         execl(program, program, "-c", path, "-f", (char *)NULL);
         _exit(127);
     }
@@ -410,30 +503,74 @@ static double percentile(const struct bench *bench, double share)
     return bench->latencies[(size_t)((double)(bench->latency_count - 1) * share)] / 1000.0;
 }
 
-static int measure(struct bench *bench, int seconds)
+/* --- the measurements --- */
+
+static void prepare_nodes(struct bench *bench, unsigned clusters)
 {
-    int64_t begin, limit = now_ns() + 180 * 1000 * MS;
-    double cpu, wall;
-    unsigned lost;
+    bench->count = clusters * 2;
+    bench->nodes = hf_calloc(bench->count, sizeof(*bench->nodes));
+    bench->due = hf_calloc(bench->count, sizeof(*bench->due));
+    bench->epoll_fd = epoll_create1(EPOLL_CLOEXEC);
+}
+
+/* Real clusters do not share a processor, so these must not take that of the clusters that are measured. */
+static pid_t start_newcomers(struct bench *bench)
+{
+    pid_t pid = fork();
+
+    if (pid != 0)
+        return pid;
+    prctl(PR_SET_PDEATHSIG, SIGKILL);
+    bench->first_cluster = bench->clusters;
+    prepare_nodes(bench, bench->more);
+    while (bench->started < bench->count)
+        add_node(bench, bench->started);
+    bench->newcomers->started = bench->started;
+    setpriority(PRIO_PROCESS, 0, getpriority(PRIO_PROCESS, 0) + 10);
+    while (!bench->newcomers->go)
+        usleep(10000);
+    for (;;) {
+        run_until(bench, now_ns() + 100 * MS);
+        bench->newcomers->up = bench->up;
+        bench->newcomers->owners = bench->owners;
+        bench->newcomers->failures = bench->failures;
+    }
+}
+
+static void ramp_up(struct bench *bench)
+{
+    int64_t begin = now_ns(), limit = begin + RAMP_UP_S * (1000 * MS);
     pthread_t copier;
 
-    begin = now_ns();
+    if (bench->share < 100 && pthread_create(&copier, NULL, throttle, bench) != 0)
+        abort();
     while ((bench->started < bench->count || bench->up < bench->count || bench->owners < bench->clusters) &&
            now_ns() < limit)
         run_until(bench, now_ns() + 100 * MS);
     printf("ramp-up: %u connections, %u owners in %.1f s, server CPU %.1f s\n", bench->up, bench->owners,
            (double)(now_ns() - begin) / 1e9, server_cpu(bench));
     run_until(bench, now_ns() + 2000 * MS);
-    lost = bench->lost;
     for (int i = 0; i < COPIERS && bench->copy_kib > 0; i++)
         if (pthread_create(&copier, NULL, copy, bench) != 0)
             abort();
+}
+
+static int measure(struct bench *bench, int seconds)
+{
+    int64_t begin;
+    double cpu, wall;
+    unsigned lost = bench->lost, copied = bench->copied;
+
+    bench->latency_count = 0;
+    bench->refused = 0;
+    bench->slowest = 0;
     bench->measuring = true;
     begin = now_ns();
     cpu = server_cpu(bench);
     run_until(bench, now_ns() + seconds * 1000 * MS);
     cpu = server_cpu(bench) - cpu;
     wall = (double)(now_ns() - begin) / 1e9;
+    bench->measuring = false;
     qsort(bench->latencies, bench->latency_count, sizeof(uint32_t), by_size);
     printf("%u clusters, %u connections, lease %u ms: %.0f requests/s\n", bench->clusters, bench->up,
            bench->lease_ms, (double)bench->latency_count / wall);
@@ -445,8 +582,22 @@ static int measure(struct bench *bench, int seconds)
            percentile(bench, 0.5), percentile(bench, 0.99), percentile(bench, 0.999), percentile(bench, 1));
     printf("locks lost meanwhile: %u\n", bench->lost - lost);
     if (bench->copy_kib > 0)
-        say_copies(bench, bench->copied, wall);
+        say_copies(bench, bench->copied - copied, wall);
+    say_status(bench);
     return bench->up < bench->count || bench->lost > lost;
+}
+
+static int measure_overload(struct bench *bench, int seconds)
+{
+    int failed;
+
+    run_until(bench, now_ns() + 1000 * MS); /* to catch up after printing */
+    printf("\n%u more clusters connect.  The first %u meanwhile:\n", bench->more, bench->clusters);
+    bench->newcomers->go = true;
+    failed = measure(bench, seconds);
+    printf("the %u others: %u connections, %u owners, %u failed attempts to connect\n", bench->more,
+           bench->newcomers->up, bench->newcomers->owners, bench->newcomers->failures);
+    return failed;
 }
 
 static void clean_up(struct bench *bench)
@@ -462,9 +613,10 @@ static void clean_up(struct bench *bench)
 
 int main(int argc, char **argv)
 {
-    struct bench bench = {.dir = "/tmp/bench-arbiter.XXXXXX", .clusters = 5000, .lease_ms = 1000};
+    struct bench bench = {.dir = "/tmp/bench-arbiter.XXXXXX", .clusters = 5000, .lease_ms = 1000, .pin = -1, .share = 100};
     struct rlimit files = {.rlim_cur = 65536, .rlim_max = 65536};
     int seconds = 20, failed;
+    pid_t newcomers = 0;
 
     for (int i = 2; i + 1 < argc; i += 2) {
         if (strcmp(argv[i], "--clusters") == 0)
@@ -475,10 +627,17 @@ int main(int argc, char **argv)
             seconds = atoi(argv[i + 1]);
         else if (strcmp(argv[i], "--copies") == 0)
             bench.copy_kib = (unsigned)atoi(argv[i + 1]);
+        else if (strcmp(argv[i], "--more") == 0)
+            bench.more = (unsigned)atoi(argv[i + 1]);
+        else if (strcmp(argv[i], "--pin") == 0)
+            bench.pin = atoi(argv[i + 1]);
+        else if (strcmp(argv[i], "--share") == 0)
+            bench.share = (unsigned)atoi(argv[i + 1]);
     }
-    if (argc < 2 || bench.clusters == 0 || mkdtemp(bench.dir) == NULL) {
+    if (argc < 2 || bench.clusters == 0 || bench.share > 100 || mkdtemp(bench.dir) == NULL) {
         fprintf(stderr,
-                "usage: arbiter SERVER-PROGRAM [--clusters N] [--lease MS] [--seconds N] [--copies KIB]\n");
+                "usage: arbiter SERVER-PROGRAM [--clusters N] [--lease MS] [--seconds N] [--copies KIB]\n"
+                "                              [--more N] [--pin CPU] [--share PERCENT]\n");
         return 2;
     }
     if (setrlimit(RLIMIT_NOFILE, &files) != 0) {
@@ -487,11 +646,21 @@ int main(int argc, char **argv)
         setrlimit(RLIMIT_NOFILE, &files);
     }
     signal(SIGPIPE, SIG_IGN);
-    bench.count = bench.clusters * 2;
-    bench.nodes = hf_calloc(bench.count, sizeof(*bench.nodes));
-    bench.epoll_fd = epoll_create1(EPOLL_CLOEXEC);
+    setlinebuf(stdout);
+    bench.newcomers = mmap(NULL, sizeof(*bench.newcomers), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
     start_server(&bench, argv[1]);
+    if (bench.more > 0)
+        newcomers = start_newcomers(&bench);
+    for (int i = 0; i < RAMP_UP_S * 10 && bench.newcomers->started < 2 * bench.more; i++)
+        usleep(100000);
+    prepare_nodes(&bench, bench.clusters);
+    ramp_up(&bench);
     failed = measure(&bench, seconds);
+    if (newcomers > 0) {
+        failed |= measure_overload(&bench, 2 * seconds);
+        kill(newcomers, SIGKILL);
+        waitpid(newcomers, NULL, 0);
+    }
     clean_up(&bench);
     return failed;
 }

@@ -6,6 +6,8 @@
 
 #include "proto/lock/config.h"
 #include "proto/lock/key.h"
+#include "proto/lock/overload.h"
+#include "proto/lock/tls.h"
 #include "arbiter/record.h"
 #include "arbiter/table.h"
 #include "daemon/lease/lease.h"
@@ -64,7 +66,7 @@ static void fuzz_table(const uint8_t *data, size_t size)
 /* The answers of a server, as the holder sees them. */
 static void fuzz_lease(const uint8_t *data, size_t size)
 {
-    struct lease_config config = {.servers = 3, .lease_ms = 300, .now = 1, .seed = 1};
+    struct lease_config config = {.servers = 3, .lease_ms = 300, .node = "m", .now = 1, .seed = 1};
     struct lease *lease = lease_new(&config);
     struct lease_updates updates = {0};
     struct lease_event event = {.type = LEASE_WANT, .now = 2, .lock = "a"};
@@ -105,7 +107,13 @@ static void fuzz_text(const uint8_t *data, size_t size)
     char *text HF_CLEANUP(hf_freep) = hf_strndup((const char *)data, size);
     char cluster[FRAME_NAME_MAX + 1], node[FRAME_NAME_MAX + 1], id[LOCK_KEY_ID + 1], host[256], port[8];
     struct arbiter_config config;
+    struct tls_peer peer;
+    bool overloaded;
 
+    if (overload_read_identity(data, size, &peer) && !frame_name_ok(peer.cluster))
+        abort();
+    if (overload_read_notice(data, size, &overloaded) && frame_size(data, size) != (int)size)
+        abort();
     if (lock_identity_read((const char *)data, size, cluster, node, id) && !frame_name_ok(cluster))
         abort();
     if (arbiter_address_parse(text, host, port) && strlen(port) > 5)

@@ -167,10 +167,11 @@ static const char *const mutant_names[MUTANTS] = {
 };
 
 /* What shows once in thousands of runs is looked for from the seed on that found it last. */
-static const uint64_t rare_seeds[MUTANTS] = {[MUTANT_AMNESIA_GRANTS] = 7904,
-                                             [MUTANT_RENEW_AFTER_FAILURE] = 44282,
+static const uint64_t rare_seeds[MUTANTS] = {[MUTANT_AMNESIA_GRANTS] = 17409,
+                                             [MUTANT_RENEW_AFTER_FAILURE] = 7181,
                                              [MUTANT_REVOKE_ANY_BOOT] = 2018,
-                                             [MUTANT_ANY_SUM] = 503334,
+                                             [MUTANT_ANY_SUM] = 3094,
+                                             [MUTANT_RENEW_WHILE_WRITING] = 1760,
                                              [MUTANT_COPY_BLANK_COUNTS] = 604,
                                              [MUTANT_ALIAS_COUNTS] = WORLD_ALIAS_SEEDS,
                                              [MUTANT_SHORTEN_AT_ONCE] = WORLD_RESIZE_SEEDS};

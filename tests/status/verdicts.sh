@@ -253,6 +253,7 @@ unicast='holdfast --force resource param vip set unicast_peer "192.0.2.1 192.0.2
 situation "multicast is disabled, and no VIP uses it" healthy "$unicast && settle"
 situation "multicast is disabled, and one of two VIPs uses it" 'degraded multicast-disabled' \
     "$unicast && holdfast --force configure vip 192.0.2.11/24 && attribute n1 master-vip2 100 && attribute n2 master-vip2 100 && settle && settle"
+situation "the arbiter is overloaded" 'degraded lock-server-overloaded' 'fact n1 guard lock-overload arb; fact n2 guard lock-overload arb'
 situation "holdfastd reports problems" \
     'degraded guard-not-configured too-few-daemons lock-servers-not-ready configuration-not-copied changes-discarded' \
     'for problem in guard daemons lock-servers copy given-up; do attribute n1 holdfast-trouble-$problem text; done'

@@ -260,7 +260,7 @@ static void join_with(const struct fixture *f, struct peer *peer, const struct t
 
     snprintf(server, sizeof(server), "127.0.0.1:%d", f->port);
     link.server = server;
-    link.server_name = tls->key_file == NULL ? "lockserver" : NULL;
+    link.server_name = tls->certificate != NULL ? "lockserver" : NULL;
     memset(config.boot, boot, sizeof(config.boot));
     *peer = (struct peer){.lease = lease_new(&config)};
     ok(tls_client_new(tls, &peer->tls));
@@ -1207,6 +1207,132 @@ static void strangers_never_keep_a_node_out(void **state)
     }
 }
 
+/* --- overload --- */
+
+/* Sends a ClientHello, and does not wait for the answer. */
+static struct client client_knock(const struct fixture *f, struct tls_client *tls)
+{
+    struct client client = {.fd = dial(f)};
+
+    fcntl(client.fd, F_SETFL, O_NONBLOCK);
+    client.ssl = tls_client_connect(tls, client.fd, "");
+    assert_int_equal(SSL_connect(client.ssl), -1);
+    return client;
+}
+
+/* This is how a server collapsed: it computed handshakes for nodes that had given up, while the others gave up
+ * in turn.  Everything is queued while the server is stopped. */
+static void abandoned_handshakes_are_not_computed(void **state)
+{
+    enum { ABANDONED = 120, BEFORE_LONG = 64 };
+    const struct lock_keys keys = keys_of(1);
+    struct tls_client *tls;
+    struct client owner;
+    struct fixture f;
+    char status[1024] = "";
+    int admin;
+
+    set_up_clusters(&f, 2, PATIENT);
+    owner = lock_owner(&f, 0, 1);
+    ok(tls_client_new(&(struct tls_client_config){.cluster = "web", .node = "n1", .key = keys.keys}, &tls));
+    kill(f.pid, SIGSTOP);
+    waitpid(f.pid, NULL, WUNTRACED);
+    for (int i = 0; i < ABANDONED; i++) {
+        struct client client = client_knock(&f, tls);
+
+        clients_close(&client, 1);
+    }
+    lock_ask(&owner, FRAME_RENEW, 1);
+    ok(hf_socket_connect(path_of(&f, "status"), SOCK_STREAM, 0, &admin));
+    assert_true(dprintf(admin, "status json\n") > 0);
+    kill(f.pid, SIGCONT);
+    lock_expect(&owner, FRAME_RENEWED);
+    assert_true(read(admin, status, sizeof(status) - 1) > 0);
+    assert_non_null(strstr(status, "\"frames\":3,")); /* HELLO, ACQUIRE and RENEW */
+    assert_non_null(strstr(status, "\"refused\":{}")); /* before any handshake */
+    for (int i = 0; i < WAIT_MS / 10 && refused(&f, "stale") + refused(&f, "handshake") < ABANDONED; i++)
+        usleep(10000);
+    assert_true(refused(&f, "stale") >= ABANDONED - BEFORE_LONG);
+    expect_service(&f, &owner);
+    close(admin);
+    tls_client_free(tls);
+    clients_close(&owner, 1);
+    tear_down(&f);
+}
+
+static bool told_overload(const struct peer *peer)
+{
+    return link_fault(peer->link) == LOCK_FAULT_OVERLOADED;
+}
+
+static bool told_no_overload(const struct peer *peer)
+{
+    return !told_overload(peer);
+}
+
+/* Makes attempts as if the pauses between them had passed, and returns how many fit into a minute. */
+static int attempts_per_minute(struct link *link)
+{
+    int64_t begin = link_deadline(link);
+    int attempts = 0;
+
+    for (int64_t now = begin; now < begin + 60000 * MS; now = link_deadline(link), attempts++) {
+        link_step(link, now, 0);
+        while (link_fd(link) >= 0) {
+            struct pollfd ready = {.fd = link_fd(link), .events = (short)link_events(link)};
+
+            assert_int_equal(poll(&ready, 1, WAIT_MS), 1);
+            link_step(link, now, (uint32_t)ready.revents);
+            assert_false(link_is_up(link));
+        }
+    }
+    return attempts;
+}
+
+/* The limit of connections stands in for the processor, whose speed a test cannot choose. */
+static void a_full_server_serves_the_clusters_that_it_has(void **state)
+{
+    enum { OTHERS = 44 };
+    const struct lock_keys keys = keys_of(1);
+    struct client others[OTHERS], writer;
+    struct peer peers[2];
+    struct fixture f;
+    char *text;
+
+    set_up_clusters(&f, 2, PATIENT "connections = 48");
+    join(&f, &peers[0], "n1", 1);
+    assert_true(run(peers, 1, owning, WAIT_MS));
+    for (int i = 0; i < OTHERS; i++) {
+        others[i] = client_open(&f, 0, i, false);
+        run(peers, 1, NULL, 1);
+    }
+    join_with(&f, &peers[1], &(struct tls_client_config){.cluster = "web", .node = "n1", .key = keys.keys}, 2);
+    assert_true(run(&peers[1], 1, told_overload, WAIT_MS));
+    assert_non_null(strstr(link_why(peers[1].link), "is overloaded"));
+    assert_in_range(attempts_per_minute(peers[1].link), 8, 20);
+    assert_true(refused(&f, "overload") > 8);
+    assert_true(run(peers, 1, told_overload, WAIT_MS));
+    assert_true(run(peers, 1, owning, WAIT_MS));
+    text = status_of(&f);
+    assert_non_null(strstr(text, "\"overloaded\":\"connections\""));
+    free(text);
+
+    writer = copy_writer(&f, 0, 1);
+    clients_close(&writer, 1);
+    leave(&peers[0]);
+    join(&f, &peers[0], "n1", 1); /* It returns, although its cluster had no connection meanwhile. */
+    assert_true(run(peers, 1, owning, WAIT_MS));
+    assert_true(run(peers, 1, told_overload, WAIT_MS));
+
+    stop_server(&f, SIGKILL); /* A server that is down is tried at least once a second. */
+    assert_true(run(peers, 1, told_no_overload, WAIT_MS));
+    assert_in_range(attempts_per_minute(peers[1].link), 60, 121);
+    clients_close(others, OTHERS);
+    leave(&peers[0]);
+    leave(&peers[1]);
+    tear_down(&f);
+}
+
 /* A cluster that uses certificates has a record, but no key file. */
 static void a_new_key_does_not_get_another_clusters_record(void **state)
 {
@@ -1243,6 +1369,8 @@ int main(void)
         cmocka_unit_test(copies_have_their_own_limits),
         cmocka_unit_test(a_renewal_does_not_wait_for_a_busy_cluster),
         cmocka_unit_test(strangers_never_keep_a_node_out),
+        cmocka_unit_test(abandoned_handshakes_are_not_computed),
+        cmocka_unit_test(a_full_server_serves_the_clusters_that_it_has),
         cmocka_unit_test(a_new_key_does_not_get_another_clusters_record),
     };
 
