@@ -19,9 +19,12 @@ enum {
     HELLO_MAX = 4096,
 };
 
+/* Unauthenticated connections do not count, because they are closed to make room. */
 static bool admission_lacks_connections(const struct server *server)
 {
-    return server->conn_count + server->kinds[CONN_COPIES] >= server->room - server->room / RESERVED_SHARE;
+    size_t used = server->conn_count - server->kinds[CONN_STRANGER] + server->kinds[CONN_COPIES];
+
+    return used >= server->room - server->room / RESERVED_SHARE;
 }
 
 static bool admission_is_closed(const struct server *server)
@@ -46,6 +49,16 @@ void admission_enter(struct server *server, struct cluster_usage *usage, int64_t
 {
     if (!admission_has_place(usage, now))
         usage->admitted = ++server->admissions;
+}
+
+void admission_turn_away(struct server *server, int fd, int64_t now)
+{
+    uint8_t hello[HELLO_MAX];
+
+    server->turned_away_at = now;
+    /* Closing a socket with unread input sends a reset, which may overtake the alert. */
+    (void)!recv(fd, hello, sizeof(hello), 0);
+    (void)!send(fd, overload_alert, sizeof(overload_alert), MSG_NOSIGNAL);
 }
 
 static bool admission_is_stale(int fd)
@@ -74,9 +87,7 @@ enum refusal admission_screen(struct server *server, int fd, struct tls_peer *pe
     keys = keyring_match(server->keys, peer->cluster, peer->key_id);
     if (keys == NULL || admission_allows(server, lock_keys_identity(keys), now))
         return REFUSED_NOTHING;
-    /* Closing a socket with unread input sends a reset, which may overtake the alert. */
-    (void)!recv(fd, hello, sizeof(hello), 0);
-    (void)!send(fd, overload_alert, sizeof(overload_alert), MSG_NOSIGNAL);
+    admission_turn_away(server, fd, now);
     return REFUSED_OVERLOAD;
 }
 

@@ -375,6 +375,8 @@ void conn_accept(struct server *server, int listener)
         cause = admission_screen(server, fd, &claim, hf_boottime_ns());
         if (cause == REFUSED_NOTHING)
             cause = make_room(server, address);
+        if (cause == REFUSED_SERVER_LIMIT)
+            admission_turn_away(server, fd, hf_boottime_ns());
         if (cause != REFUSED_NOTHING) {
             refuse(server, cause, address, &claim);
             close(fd);

@@ -171,6 +171,8 @@ void conn_close_all(struct server *server);
 /* Looks at a new connection without reading from it.  Returns why it is to be closed before its handshake, and
  * whom it claims to be. */
 enum refusal admission_screen(struct server *server, int fd, struct tls_peer *peer, int64_t now);
+/* Tells a new connection that the server is overloaded.  The caller closes it. */
+void admission_turn_away(struct server *server, int fd, int64_t now);
 /* Whether the cluster with this identity may open a connection. */
 bool admission_allows(struct server *server, const char *identity, int64_t now);
 /* The cluster is about to get a connection for locks. */

@@ -7,6 +7,7 @@ token() { sed -n "s/.*holdfast join \($1@.*\)/\1/p"; } # ROLE
 leased() { hf "$1" status | grep -F 'Lock servers: 3 of 3 answer'; }
 connected() { hf arb arbiter status | grep -F "cluster $1: 2 of 2 nodes connected"; }
 sum() { on "$1" md5sum "$2"; }
+prints() { "${@:2}" 2>&1 | grep -E -- "$1"; } # PATTERN COMMAND...
 unprivileged() { # NODE SS-ARGUMENT...: only the user holdfast-join, without capabilities, has these sockets
     local pids pid
     pids=$(on "$1" ss -Htnp "${@:2}" | grep -oP 'pid=\K[0-9]+') || return 1
@@ -91,6 +92,17 @@ hf arb join --token-file /root/token >"$scratch/joined" 2>&1
 check "the arbiter joins with a token file, and names the identity" grep 'as web@2' "$scratch/joined"
 for n in n3 n4; do within 60 "$n has three lock servers" leased $n; done
 for identity in web web@2; do within 60 "the arbiter serves $identity" connected $identity; done
+
+story "the arbiter has too few connections for both clusters"
+printf '[server]\nconnections = 3\n' | on arb sh -c 'cat >>/etc/holdfast/arbiter.conf'
+on arb systemctl restart holdfast-arbiterd
+for n in n1 n3; do within 60 "$n reports the overload" prints 'arbiter .* is overloaded' hf $n status; done
+check "the arbiter gives the cause and the remedy" prints "raise 'connections'" hf arb status
+check "so do its metrics" prints 'overloaded.cause="connections". 1' on arb holdfast-arbiterd metrics
+on arb sed -i 's/^connections = 3$/connections = 100/' /etc/holdfast/arbiter.conf
+on arb systemctl restart holdfast-arbiterd
+for n in n1 n2 n3 n4; do within 60 "$n has three lock servers again" leased $n; done
+within 60 "the report ends" sh -c '! lab exec n1 holdfast status | grep overloaded'
 
 story "the second cluster replaces its keys"
 before=$(sum n3 /etc/corosync/own.key)
