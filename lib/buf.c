@@ -8,7 +8,8 @@
 
 static void room(struct hf_buf *buf, size_t more)
 {
-    hf_grow(&buf->data, &buf->capacity, buf->length + more + 1, 1);
+    if (buf->length + more + 1 > buf->capacity)
+        hf_grow(&buf->data, &buf->capacity, buf->length + more + 1, 1);
 }
 
 void hf_buf_add(struct hf_buf *buf, const void *bytes, size_t length)

@@ -6,7 +6,6 @@
 #include <inttypes.h>
 #include <libxml/SAX2.h>
 #include <libxml/parser.h>
-#include <libxml/xmlsave.h>
 #include <string.h>
 #include <strings.h>
 #include <unistd.h>
@@ -14,6 +13,7 @@
 #include "lib/buf.h"
 #include "lib/text.h"
 #include "lib/utf8.h"
+#include "lib/xml_attributes.h"
 #include "lib/xml_build.h"
 #include "lib/xml_compat.h"
 
@@ -69,6 +69,7 @@ struct input {
     int fd;
     size_t limit; /* of the file, bytes */
     int error;    /* of reading it, errno */
+    bool packed;  /* the attributes are to be */
 };
 
 static int read_more(void *context, char *buffer, int size)
@@ -142,7 +143,7 @@ static struct hf_error *parse(struct input *input, bool doctype, xmlDoc **docume
     parser->sax->serror = note_error;
     parser->sax->error = parser->sax->fatalError = NULL;
     parser->sax->startDocument = begin_document;
-    parser->sax->startElementNs = hf_xml_begin_element;
+    parser->sax->startElementNs = input->packed ? hf_xml_begin_packed_element : hf_xml_begin_element;
 
     xmlDoc *parsed = read_document(parser, input);
 
@@ -160,6 +161,13 @@ struct hf_error *hf_xml_parse(const char *bytes, size_t length, const char *sour
 {
     return parse(&(struct input){.name = source, .bytes = bytes != NULL ? bytes : "", .length = length},
                  false, document);
+}
+
+struct hf_error *hf_xml_parse_packed(const char *bytes, size_t length, const char *source, xmlDoc **document)
+{
+    struct input input = {.name = source, .bytes = bytes != NULL ? bytes : "", .length = length, .packed = true};
+
+    return parse(&input, false, document);
 }
 
 struct hf_error *hf_xml_parse_metadata(const char *bytes, size_t length, const char *source,
@@ -203,10 +211,20 @@ static bool is_name(const xmlChar *own, const char *name)
     return (char)own[0] == name[0] && strcmp((const char *)own, name) == 0;
 }
 
+static const char *get_packed(const struct hf_xml_packed *packed, const char *name)
+{
+    for (size_t i = 0; i < packed->count; i++)
+        if (is_name(packed->names[i], name))
+            return hf_xml_packed_value(packed, i);
+    return NULL;
+}
+
 const char *hf_xml_get(const xmlNode *element, const char *name)
 {
     if (element == NULL || element->type != XML_ELEMENT_NODE)
         return NULL;
+    if (hf_xml_packed(element) != NULL)
+        return get_packed(hf_xml_packed(element), name);
     for (const xmlAttr *attribute = element->properties; attribute != NULL; attribute = attribute->next) {
         if (!is_name(attribute->name, name))
             continue;
@@ -230,7 +248,9 @@ void hf_xml_set(xmlNode *element, const char *name, const char *value)
 
     if (value != NULL && !hf_utf8_is_valid(value, HF_CHARS_XML))
         value = cleaned = hf_utf8_clean(hf_strdup(value), HF_CHARS_XML);
-    if (value == NULL)
+    if (element != NULL && element->type == XML_ELEMENT_NODE && hf_xml_packed(element) != NULL)
+        hf_xml_set_packed(element, name, value);
+    else if (value == NULL)
         xmlUnsetProp(element, (const xmlChar *)name);
     else
         xmlSetProp(element, (const xmlChar *)name, (const xmlChar *)value);
@@ -299,20 +319,6 @@ void hf_xml_remove(xmlNode *element)
         return;
     xmlUnlinkNode(element);
     xmlFreeNode(element);
-}
-
-char *hf_xml_text(const xmlNode *element, bool pretty)
-{
-    xmlBuffer *buffer = xmlBufferCreate();
-    xmlSaveCtxt *save = xmlSaveToBuffer(buffer, "UTF-8", XML_SAVE_NO_DECL | (pretty ? XML_SAVE_FORMAT : 0));
-
-    xmlSaveTree(save, (xmlNode *)element);
-    xmlSaveClose(save);
-
-    char *text = hf_strndup((const char *)xmlBufferContent(buffer), (size_t)xmlBufferLength(buffer));
-
-    xmlBufferFree(buffer);
-    return text;
 }
 
 void hf_xml_doc_freep(xmlDoc **document)

@@ -7,6 +7,7 @@
 #include <stdbool.h>
 #include <string.h>
 
+#include "lib/xml_attributes.h"
 #include "lib/xml_compat.h"
 
 /* What the parser says of an attribute. */
@@ -91,6 +92,27 @@ static bool add_attributes(xmlNode *element, const xmlChar **attribute, int coun
     return true;
 }
 
+xmlAttr *hf_xml_append_attribute(xmlNode *element, xmlAttr *last, const xmlChar *name, const char *value,
+                                 size_t length)
+{
+    xmlAttr *made = add_attribute(element, last, name);
+
+    return made != NULL && add_value(made, (const xmlChar *)value, length, element->line) ? made : NULL;
+}
+
+bool hf_xml_is_simple(const xmlNode *node)
+{
+    if (node->type != XML_ELEMENT_NODE || node->ns != NULL || node->nsDef != NULL)
+        return false;
+    for (const xmlAttr *attribute = node->properties; attribute != NULL; attribute = attribute->next) {
+        const xmlNode *text = attribute->children;
+
+        if (attribute->ns != NULL || (text != NULL && (text->next != NULL || text->type != XML_TEXT_NODE)))
+            return false;
+    }
+    return true;
+}
+
 void hf_xml_begin_element(void *context, const xmlChar *name, const xmlChar *prefix, const xmlChar *uri,
                           int namespaces, const xmlChar **namespace, int attributes, int defaulted,
                           const xmlChar **attribute)
@@ -112,4 +134,27 @@ void hf_xml_begin_element(void *context, const xmlChar *name, const xmlChar *pre
         parser->wellFormed = 0;
         xmlStopParser(parser);
     }
+}
+
+void hf_xml_begin_packed_element(void *context, const xmlChar *name, const xmlChar *prefix, const xmlChar *uri,
+                                 int namespaces, const xmlChar **namespace, int attributes, int defaulted,
+                                 const xmlChar **attribute)
+{
+    xmlParserCtxt *parser = context;
+    const xmlNode *before = parser->node;
+    struct hf_xml_field fields[32];
+
+    if (defaulted > 0 || namespaces > 0 || uri != NULL || prefix != NULL ||
+        (size_t)attributes > sizeof(fields) / sizeof(*fields) || !all_plain(parser, attribute, attributes)) {
+        xmlSAX2StartElementNs(parser, name, prefix, uri, namespaces, namespace, attributes, defaulted,
+                              attribute);
+        return;
+    }
+    xmlSAX2StartElementNs(parser, name, NULL, NULL, 0, NULL, 0, 0, NULL);
+    if (parser->node == before)
+        return;
+    for (int i = 0; i < attributes; i++, attribute += FIELDS)
+        fields[i] = (struct hf_xml_field){attribute[NAME], (const char *)attribute[VALUE],
+                                          (size_t)(attribute[VALUE_END] - attribute[VALUE])};
+    hf_xml_pack_fields(parser->node, fields, (size_t)attributes);
 }
