@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <libxml/hash.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -32,14 +33,15 @@ struct start_store {
     char *path;
     start_store_send *send;
     void *context;
-    struct entry *entries;
+    struct entry **entries;
+    xmlHashTable *by_resource;
     struct node_kept *list; /* their heads, for start_store_list() */
     size_t count, capacity;
     uint64_t change, writing, written; /* the latest change, the one being written, the last on disk */
     struct held *held, **held_end;     /* calls that wait, in their order */
     struct hf_worker *worker;
     qb_loop_timer_handle timer;
-    bool timer_set, complained;
+    bool timer_set, write_ordered, complained;
 };
 
 struct job {
@@ -68,10 +70,9 @@ static void job_free(struct hf_job *head)
 
 static bool is_safe(const struct start_store *kept, const char *resource)
 {
-    for (size_t i = 0; i < kept->count; i++)
-        if (strcmp(kept->entries[i].head.resource, resource) == 0)
-            return kept->entries[i].change <= kept->written;
-    return true;
+    const struct entry *entry = xmlHashLookup(kept->by_resource, BAD_CAST resource);
+
+    return entry == NULL || entry->change <= kept->written;
 }
 
 /* Sends the waiting calls of resource (NULL: of all).  If safe is set, sends only those whose record is on
@@ -119,7 +120,7 @@ static void begin_to_write(struct start_store *kept)
     job->path = kept->path;
     hf_put_u8(&job->bytes, KEPT_VERSION);
     for (size_t i = 0; i < kept->count; i++) {
-        const struct node_kept *entry = &kept->entries[i].head;
+        const struct node_kept *entry = &kept->entries[i]->head;
 
         if (entry->bytes == NULL)
             continue;
@@ -130,17 +131,26 @@ static void begin_to_write(struct start_store *kept)
     hf_worker_add(kept->worker, &job->head);
 }
 
+static void entry_free(struct entry *entry)
+{
+    free((char *)entry->head.resource);
+    free((void *)entry->head.bytes);
+    free(entry);
+}
+
 static void drop_gone(struct start_store *kept)
 {
     size_t left = 0;
 
     for (size_t i = 0; i < kept->count; i++) {
-        struct entry *entry = &kept->entries[i];
+        struct entry *entry = kept->entries[i];
 
-        if (entry->head.bytes == NULL && entry->change <= kept->written)
-            free((char *)entry->head.resource);
-        else
-            kept->entries[left++] = *entry;
+        if (entry->head.bytes != NULL || entry->change > kept->written) {
+            kept->entries[left++] = entry;
+            continue;
+        }
+        xmlHashRemoveEntry(kept->by_resource, BAD_CAST entry->head.resource, NULL);
+        entry_free(entry);
     }
     kept->count = left;
 }
@@ -167,12 +177,16 @@ static const struct hf_worker_hooks hooks = {.run = do_job, .done = written, .fr
 
 static struct entry *entry_of(struct start_store *kept, const char *resource)
 {
-    for (size_t i = 0; i < kept->count; i++)
-        if (strcmp(kept->entries[i].head.resource, resource) == 0)
-            return &kept->entries[i];
-    hf_grow(&kept->entries, &kept->capacity, kept->count + 1, sizeof(*kept->entries));
-    kept->entries[kept->count] = (struct entry){.head.resource = hf_strdup(resource)};
-    return &kept->entries[kept->count++];
+    struct entry *entry = xmlHashLookup(kept->by_resource, BAD_CAST resource);
+
+    if (entry != NULL)
+        return entry;
+    entry = hf_calloc(1, sizeof(*entry));
+    entry->head.resource = hf_strdup(resource);
+    xmlHashAddEntry(kept->by_resource, BAD_CAST resource, entry);
+    hf_grow(&kept->entries, &kept->capacity, kept->count + 1, sizeof(struct entry *));
+    kept->entries[kept->count++] = entry;
+    return entry;
 }
 
 static void set(struct start_store *kept, const char *resource, const void *bytes, size_t length)
@@ -185,11 +199,21 @@ static void set(struct start_store *kept, const char *resource, const void *byte
     entry->change = kept->change;
 }
 
+static void write_now(void *data)
+{
+    struct start_store *kept = data;
+
+    kept->write_ordered = false;
+    begin_to_write(kept);
+}
+
+/* The write begins after the current event, so that all starts that arrive together share it. */
 void start_store_put(struct start_store *kept, const char *resource, const void *bytes, size_t length)
 {
     kept->change++;
     set(kept, resource, bytes, length);
-    begin_to_write(kept);
+    if (!kept->write_ordered)
+        kept->write_ordered = qb_loop_job_add(kept->loop, QB_LOOP_HIGH, kept, write_now) == 0;
 }
 
 void start_store_hurry(struct start_store *kept, const char *resource)
@@ -261,6 +285,7 @@ struct start_store *start_store_open(qb_loop_t *loop, const char *directory, sta
     kept->send = send;
     kept->context = context;
     kept->held_end = &kept->held;
+    kept->by_resource = xmlHashCreate(32);
     load(kept);
     kept->worker = hf_worker_start(loop, QB_LOOP_HIGH, &hooks, kept);
     return kept;
@@ -272,7 +297,7 @@ const struct node_kept *start_store_list(const struct start_store *kept, size_t 
 
     writable->list = hf_realloc(writable->list, kept->count + 1, sizeof(*kept->list));
     for (size_t i = 0; i < kept->count; i++)
-        writable->list[i] = kept->entries[i].head;
+        writable->list[i] = kept->entries[i]->head;
     *count = kept->count;
     return kept->list;
 }
@@ -283,6 +308,8 @@ void start_store_close(struct start_store *kept)
         return;
     if (kept->timer_set)
         qb_loop_timer_del(kept->loop, kept->timer);
+    if (kept->write_ordered)
+        qb_loop_job_del(kept->loop, QB_LOOP_HIGH, kept, write_now);
     kept->writing = 0;
     begin_to_write(kept);
     hf_worker_stop(kept->worker, true);
@@ -291,10 +318,9 @@ void start_store_close(struct start_store *kept)
         operation_clear(&held->call);
         free(held);
     }
-    for (size_t i = 0; i < kept->count; i++) {
-        free((char *)kept->entries[i].head.resource);
-        free((void *)kept->entries[i].head.bytes);
-    }
+    for (size_t i = 0; i < kept->count; i++)
+        entry_free(kept->entries[i]);
+    xmlHashFree(kept->by_resource, NULL);
     free(kept->entries);
     free(kept->list);
     free(kept->path);
