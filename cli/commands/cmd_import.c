@@ -16,6 +16,7 @@
 #include "cli/config/statements.h"
 #include "daemon/cib/document.h"
 #include "lib/xml.h"
+#include "lib/xml_copy.h"
 
 struct options {
     const char *file, *peer, *node, *id, *peer_id;
@@ -199,7 +200,7 @@ static struct hf_error *print_cib(struct session *session, const struct import *
     if (error != NULL)
         return error;
     cib = xmlNewDoc((const xmlChar *)"1.0");
-    xmlDocSetRootElement(cib, xmlDocCopyNode((xmlNode *)cib_document_root(document), cib, 1));
+    xmlDocSetRootElement(cib, hf_xml_copy(cib_document_root(document), cib));
     cib_document_free(document);
     write_upgraded(session->writer, hf_buf_text(&upgraded));
     error = configure_text(session, cib, NULL, 0, &statements);

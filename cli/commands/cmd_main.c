@@ -30,6 +30,7 @@
 #include "daemon/cib/schema-upgrade.h"
 #include "daemon/sched/sched.h"
 #include "lib/xml.h"
+#include "lib/xml_copy.h"
 #include "cli/session/why_locks.h"
 
 /* --- status --- */
@@ -309,7 +310,7 @@ static struct hf_error *verify_text(struct session *session, const char *text, s
     if (error != NULL)
         return name_source(error, source);
     cib = xmlNewDoc((const xmlChar *)"1.0");
-    xmlDocSetRootElement(cib, xmlDocCopyNode((xmlNode *)cib_document_root(document), cib, 1));
+    xmlDocSetRootElement(cib, hf_xml_copy(cib_document_root(document), cib));
     cib_document_free(document);
     error = gated_verify(xmlDocGetRootElement(cib));
     if (error != NULL) {

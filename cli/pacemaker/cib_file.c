@@ -9,11 +9,12 @@
 
 #include "daemon/cib/document.h"
 #include "lib/file.h"
+#include "lib/xml_copy.h"
 
 xmlDoc *cib_file_empty(const char *schema)
 {
     HF_CLEANUP(cib_document_freep) struct cib_document *document = cib_document_new(NULL);
-    xmlDoc *cib = xmlCopyDoc(cib_document_root(document)->doc, 1);
+    xmlDoc *cib = hf_xml_copy_as_document(cib_document_root(document));
 
     hf_xml_set(xmlDocGetRootElement(cib), "validate-with", schema != NULL ? schema : CIB_FILE_SCHEMA);
     return cib;

@@ -27,6 +27,7 @@
 #include "lib/print.h"
 #include "lib/text.h"
 #include "lib/xml.h"
+#include "lib/xml_copy.h"
 #include "proto/files.h"
 
 struct session_pending {
@@ -186,8 +187,9 @@ static struct hf_error *query_cib(struct session *session, const char *query, xm
     payload = hf_xml_child(xmlDocGetRootElement(reply), "cib");
     if (payload == NULL)
         return hf_error_new(HF_FAILED, "holdfastd's answer has no <cib>");
-    *cib = xmlNewDoc((const xmlChar *)"1.0");
-    xmlDocSetRootElement(*cib, xmlDocCopyNode(payload, *cib, 1));
+    xmlUnlinkNode(payload);
+    xmlFreeNode(xmlDocSetRootElement(reply, payload));
+    *cib = HF_STEAL(reply);
     return NULL;
 }
 
@@ -203,7 +205,7 @@ struct hf_error *session_fresh(struct session *session, xmlDoc **cib)
     if (error != NULL)
         return error;
     *cib = xmlNewDoc((const xmlChar *)"1.0");
-    xmlDocSetRootElement(*cib, xmlDocCopyNode((xmlNode *)cib_document_root(document), *cib, 1));
+    xmlDocSetRootElement(*cib, hf_xml_copy(cib_document_root(document), *cib));
     cib_document_free(document);
     return NULL;
 }
@@ -215,6 +217,23 @@ struct hf_error *session_cib(struct session *session, xmlDoc **cib)
         return NULL;
     }
     return session_fresh(session, cib);
+}
+
+/* The CIB, perhaps without its status.  A daemon of the first release knows no such query. */
+static struct hf_error *fresh_configuration(struct session *session, xmlDoc **cib)
+{
+    struct hf_error *error = query_cib(session, "<query what=\"configuration\"/>", cib);
+
+    if (hf_error_kind(error) != HF_USAGE) /* as it is with a file, too */
+        return error;
+    hf_error_free(error);
+    return session_fresh(session, cib);
+}
+
+struct hf_error *session_configuration(struct session *session, xmlDoc **cib)
+{
+    return session->pending != NULL && session->pending->working != NULL ? session_cib(session, cib)
+                                                                         : fresh_configuration(session, cib);
 }
 
 struct hf_error *session_base(struct session *session, xmlDoc **cib)
@@ -382,17 +401,6 @@ static struct hf_error *change_nothing(struct session *session, const xmlDoc *ci
     return NULL;
 }
 
-/* The CIB, perhaps without its status.  A daemon of the first release knows no such query. */
-static struct hf_error *fresh_configuration(struct session *session, xmlDoc **cib)
-{
-    struct hf_error *error = query_cib(session, "<query what=\"configuration\"/>", cib);
-
-    if (hf_error_kind(error) != HF_USAGE) /* as it is with a file, too */
-        return error;
-    hf_error_free(error);
-    return session_fresh(session, cib);
-}
-
 static struct hf_error *review_versions(struct session *session, xmlDoc *before, xmlDoc *after)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;
@@ -492,7 +500,7 @@ static struct hf_error *change_once(struct session *session, const struct sessio
     *again = false;
     if (error != NULL)
         return error;
-    after = xmlCopyDoc(before, 1);
+    after = hf_xml_copy_as_document(xmlDocGetRootElement(before));
     error = edit_copy(after, edit);
     if (error == NULL && session->file == NULL)
         keep_files_property(before, after);

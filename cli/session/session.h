@@ -66,6 +66,8 @@ const struct cib_schema *session_schema(struct session *session);
 struct hf_error *session_cib(struct session *session, xmlDoc **cib) HF_MUST_CHECK;
 /* The same without them. */
 struct hf_error *session_fresh(struct session *session, xmlDoc **cib) HF_MUST_CHECK;
+/* The same as session_cib(), but the status may be empty.  This is much faster in a large cluster. */
+struct hf_error *session_configuration(struct session *session, xmlDoc **cib) HF_MUST_CHECK;
 /* One request to the daemon. HF_USAGE if this session works on a file. */
 struct hf_error *session_call(struct session *session, const char *request, int64_t timeout_ms,
                               xmlDoc **reply) HF_MUST_CHECK;

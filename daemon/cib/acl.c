@@ -9,6 +9,7 @@
 #include "daemon/cib/acl_path.h"
 #include "daemon/cib/query.h"
 #include "lib/xml.h"
+#include "lib/xml_copy.h"
 
 /* --- reading <acls> --- */
 
@@ -161,7 +162,7 @@ xmlDoc *acl_marked_copy(const struct cib_acl *acl, const xmlNode *cib)
     xmlDoc *copy = xmlNewDoc((const xmlChar *)"1.0");
     bool closed = false;
 
-    xmlDocSetRootElement(copy, xmlDocCopyNode((xmlNode *)cib, copy, 1));
+    xmlDocSetRootElement(copy, hf_xml_copy(cib, copy));
     for (size_t i = 0; i < acl->count; i++)
         closed |= !acl_apply(copy, &acl->permissions[i]) && acl->permissions[i].kind == DENY;
     if (closed)

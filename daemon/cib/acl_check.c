@@ -6,6 +6,7 @@
 #include "daemon/cib/acl_path.h"
 #include "daemon/cib/query.h"
 #include "lib/xml.h"
+#include "lib/xml_attributes.h"
 
 struct check {
     const struct cib_acl *acl;
@@ -65,8 +66,8 @@ static bool is_container(const xmlNode *element)
     static const char *const others[] = {"operations", "rsc_defaults",     "op_defaults",          "tags",
                                          "alerts",     "fencing-topology", "transient_attributes", "tickets"};
 
-    for (const xmlAttr *attribute = element->properties; attribute != NULL; attribute = attribute->next)
-        if (strcmp((const char *)attribute->name, "id") != 0)
+    HF_XML_EACH_ATTRIBUTE (attribute, element)
+        if (strcmp(attribute.name, "id") != 0)
             return false;
     return hf_xml_child(element, NULL) != NULL &&
            (is_set(element) || acl_is_among((const char *)element->name, others, HF_ARRAY_LENGTH(others)));
@@ -153,17 +154,13 @@ static void check_gone(struct check *check, const xmlNode *element)
 /* The values of the ids are not compared. */
 static bool same_attributes(const xmlNode *a, const xmlNode *b)
 {
-    size_t count = 0;
+    HF_XML_EACH_ATTRIBUTE (attribute, a) {
+        const char *other = hf_xml_get(b, attribute.name);
 
-    for (const xmlAttr *attribute = a->properties; attribute != NULL; attribute = attribute->next, count++) {
-        const char *name = (const char *)attribute->name, *other = hf_xml_get(b, name);
-
-        if (other == NULL || (strcmp(name, "id") != 0 && strcmp(other, hf_xml_get_or(a, name, "")) != 0))
+        if (other == NULL || (strcmp(attribute.name, "id") != 0 && strcmp(other, attribute.value) != 0))
             return false;
     }
-    for (const xmlAttr *attribute = b->properties; attribute != NULL; attribute = attribute->next)
-        count--;
-    return count == 0;
+    return hf_xml_count_attributes(a) == hf_xml_count_attributes(b);
 }
 
 /* A rename must not leave any role's rule with the old id.  parent is the element's parent after the change.

@@ -164,7 +164,7 @@ static struct hf_error *apply_status(struct cib_replica *replica, const struct c
     if (error != NULL)
         return error;
     cib_apply_entry(replica, false);
-    if (cib_replica_pause(replica) > 0 && cib_status_is_results(request->body, request->length, "")) {
+    if (cib_status_is_results(request->body, request->length, "")) {
         replica->n_results = results + 1;
         replica->result_at = replica->now;
     }
@@ -377,14 +377,17 @@ static bool must_learn(const struct cib_replica *replica)
 }
 
 /* All members acknowledge to all, which in a large group is most of what is said while resources start.  Neither a
- * client nor the transition waits for that of a result: these are acknowledged together, when no more come. */
+ * client nor the transition waits for that of a result: these are acknowledged together, when no more come.
+ * A small group does the same after a batch of results. */
 int64_t cib_apply_ack_at(const struct cib_replica *replica)
 {
-    int64_t calm = replica->result_at + 2 * cib_replica_pause(replica);
+    int64_t pause = cib_replica_pause(replica);
+    int64_t calm = replica->result_at + 2 * (pause > 0 ? pause : DEFER_MS);
     int64_t latest = replica->said_at + replica->ack_limit / 8;
 
     if (!replica->said_any || replica->said_index == replica->index ||
-        replica->said_index + replica->n_results < replica->index)
+        replica->said_index + replica->n_results < replica->index ||
+        (pause == 0 && replica->index - replica->said_index < BATCH_RESULTS))
         return 0;
     return calm < latest ? calm : latest;
 }

@@ -7,7 +7,6 @@
 #include <string.h>
 
 #include "daemon/cib/document-private.h"
-#include "daemon/cib/schema.h"
 #include "lib/xml.h"
 
 /* The sections of a configuration and what may stand in them. */
@@ -352,11 +351,10 @@ static xmlNode *validated(const struct cib_document *document, xmlNode *element)
 
 static struct hf_error *validate(struct making *making)
 {
-    const struct cib_schema *schema = making->document->schema;
     struct hf_error *error = NULL;
     size_t count = 0;
 
-    if (schema == NULL)
+    if (making->document->schema == NULL)
         return NULL;
     for (size_t i = 0; i < making->n_touched; i++) {
         xmlNode *element = validated(making->document, making->touched[i]);
@@ -369,7 +367,7 @@ static struct hf_error *validate(struct making *making)
     for (size_t i = 0; i < count; i++) {
         cib_mark(making->touched[i])->pending = false;
         if (error == NULL)
-            error = cib_schema_check(schema, making->touched[i], "request");
+            error = cib_tree_validate(making->document, making->touched[i], "request");
     }
     return error;
 }

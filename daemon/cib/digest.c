@@ -8,6 +8,7 @@
 
 #include "lib/multiply.h"
 #include "lib/xml.h"
+#include "lib/xml_attributes.h"
 
 /* Odd constants: the fraction bits of the square roots of 2, 3, 5 and 7, made odd. */
 static const uint64_t root2 = 0x6a09e667f3bcc909, root3 = 0xbb67ae8584caa73b, root5 = 0x3c6ef372fe94f82b,
@@ -97,11 +98,8 @@ struct cib_digest cib_digest_tree(const xmlNode *element)
 
     if (element == NULL)
         return attributes;
-    for (const xmlAttr *attribute = element->properties; attribute != NULL; attribute = attribute->next) {
-        const char *name = (const char *)attribute->name;
-
-        attributes = cib_digest_add(attributes, cib_digest_attribute(name, hf_xml_get_or(element, name, "")));
-    }
+    HF_XML_EACH_ATTRIBUTE (attribute, element)
+        attributes = cib_digest_add(attributes, cib_digest_attribute(attribute.name, attribute.value));
     HF_XML_EACH_ANY (child, element) {
         struct cib_digest right = cib_digest_tree(child);
 

@@ -15,8 +15,8 @@ struct cib_mark {
     struct cib_digest attributes; /* sum over the attributes */
     struct cib_digest children;   /* sum over neighbouring pairs */
     struct cib_digest whole;
-    size_t own, bytes; /* as text: the element alone; with all below it */
-    bool pending;      /* on the list of what a change must validate */
+    uint32_t bytes; /* as text, with all below it */
+    bool pending;   /* on the list of what a change must validate */
 };
 
 enum cib_undo_type { CIB_UNDO_ATTACH, CIB_UNDO_DETACH, CIB_UNDO_SET };
@@ -45,13 +45,6 @@ static inline struct cib_mark *cib_mark(const xmlNode *element)
     return element->_private;
 }
 
-static inline const char *cib_attribute_value(const xmlAttr *attribute)
-{
-    const xmlNode *text = attribute->children;
-
-    return text == NULL || text->content == NULL ? "" : (const char *)text->content;
-}
-
 /* Marks an element of the document's own making whose children are marked, and returns it. */
 xmlNode *cib_tree_mark(xmlNode *element);
 /* A marked copy of a foreign element, ready to be attached; comments and blanks are left out. HF_REFUSED for
@@ -62,6 +55,9 @@ struct hf_error *cib_tree_copy(struct cib_document *document, const xmlNode *for
 xmlNode *cib_tree_new(struct cib_document *document, const char *name);
 /* Frees an element that is not attached. */
 void cib_tree_free(xmlNode *element);
+/* Checks an attached element against the document's schema. */
+struct hf_error *cib_tree_validate(const struct cib_document *document, const xmlNode *element,
+                                   const char *source) HF_MUST_CHECK;
 
 /* Puts element under parent, before a child or (NULL) at the end. On error (an id is there already) the
  * element is still the caller's. */

@@ -13,6 +13,8 @@
 #include "daemon/cib/schema.h"
 #include "lib/utf8.h"
 #include "lib/xml.h"
+#include "lib/xml_attributes.h"
+#include "lib/xml_copy.h"
 
 int cib_version_compare(struct cib_version one, struct cib_version other)
 {
@@ -96,15 +98,12 @@ xmlNode *cib_tree_mark(xmlNode *element)
     struct cib_mark *mark = hf_calloc(1, sizeof(*mark));
     const xmlNode *last = NULL;
 
-    mark->own = 2 * strlen((const char *)element->name) + 5;
-    for (const xmlAttr *attribute = element->properties; attribute != NULL; attribute = attribute->next) {
-        const char *name = (const char *)attribute->name;
-        const char *value = cib_attribute_value(attribute);
-
-        mark->attributes = cib_digest_add(mark->attributes, cib_digest_attribute(name, value));
-        mark->own += attribute_size(name, value);
+    mark->bytes = 2 * strlen((const char *)element->name) + 5;
+    HF_XML_EACH_ATTRIBUTE (attribute, element) {
+        mark->attributes =
+            cib_digest_add(mark->attributes, cib_digest_attribute(attribute.name, attribute.value));
+        mark->bytes += attribute_size(attribute.name, attribute.value);
     }
-    mark->bytes = mark->own;
     HF_XML_EACH_ANY (child, element) {
         mark->children =
             cib_digest_add(mark->children, cib_digest_pair(whole(child->prev), cib_mark(child)->whole));
@@ -144,7 +143,7 @@ static struct hf_error *check_plain(const xmlNode *element)
     return NULL;
 }
 
-/* Leaves elements only, and marks them. */
+/* Leaves elements only, and packs and marks them. */
 static struct hf_error *adopt(xmlNode *element)
 {
     struct hf_error *error = check_plain(element);
@@ -162,9 +161,11 @@ static struct hf_error *adopt(xmlNode *element)
         xmlUnlinkNode(child);
         xmlFreeNode(child);
     }
-    if (error == NULL)
-        cib_tree_mark(element);
-    return error;
+    if (error != NULL)
+        return error;
+    hf_xml_pack(element);
+    cib_tree_mark(element);
+    return NULL;
 }
 
 static void unmark(xmlNode *element)
@@ -189,9 +190,7 @@ struct hf_error *cib_tree_copy(struct cib_document *document, const xmlNode *for
     struct hf_error *error;
 
     /* An element alone in its copy, so that no namespace of its surroundings is looked for. */
-    *element = xmlDocCopyNode((xmlNode *)foreign, document->xml, 1);
-    if (*element == NULL)
-        abort();
+    *element = hf_xml_copy_packed(foreign, document->xml);
     error = adopt(*element);
     if (error != NULL) {
         cib_tree_free(*element);
@@ -208,6 +207,24 @@ xmlNode *cib_tree_new(struct cib_document *document, const char *name)
         abort();
     cib_tree_mark(element);
     return element;
+}
+
+/* The validator is libxml2's, so it gets a plain copy, below copies of the ancestors that say what is allowed. */
+struct hf_error *cib_tree_validate(const struct cib_document *document, const xmlNode *element,
+                                   const char *source)
+{
+    xmlNode *copy = hf_xml_copy(element, document->xml), *top = copy;
+    struct hf_error *error;
+
+    for (const xmlNode *above = element->parent; above->type == XML_ELEMENT_NODE; above = above->parent) {
+        xmlNode *parent = hf_xml_copy_element(above, document->xml);
+
+        xmlAddChild(parent, top);
+        top = parent;
+    }
+    error = cib_schema_check(document->schema, copy, source);
+    xmlFreeNode(top);
+    return error;
 }
 
 /* --- the three ways in which the tree changes --- */
@@ -346,8 +363,7 @@ static void set_marked(xmlNode *element, const char *name, const char *value)
         mark->attributes = cib_digest_sub(mark->attributes, cib_digest_attribute(name, old));
     if (value != NULL)
         mark->attributes = cib_digest_add(mark->attributes, cib_digest_attribute(name, value));
-    hf_xml_set(element, name, value);
-    mark->own = mark->own - less + more;
+    hf_xml_set_packed(element, name, value);
     resize(element, less, more);
     settle(element);
 }
@@ -463,18 +479,16 @@ static void free_nothing(void *payload, const xmlChar *name)
 {
 }
 
-static struct cib_document *make(const struct cib_schema *schema)
+/* Takes over xml, which needs a dictionary. */
+static struct cib_document *make(const struct cib_schema *schema, xmlDoc *xml)
 {
     struct cib_document *document = hf_calloc(1, sizeof(*document));
 
     document->schema = schema;
-    document->xml = xmlNewDoc((const xmlChar *)"1.0");
+    document->xml = xml;
     document->history = xmlHashCreate(32);
     document->index = cib_index_new();
-    if (document->xml == NULL || document->history == NULL)
-        abort();
-    document->xml->dict = xmlDictCreate(); /* names once, and not once for each attribute */
-    if (document->xml->dict == NULL)
+    if (document->history == NULL)
         abort();
     document->root = xmlNewDocNode(document->xml, NULL, (const xmlChar *)"cib", NULL);
     xmlDocSetRootElement(document->xml, document->root);
@@ -491,7 +505,7 @@ static const char *const sections[] = {"crm_config", "nodes", "resources", "cons
 
 struct cib_document *cib_document_new(const struct cib_schema *schema)
 {
-    struct cib_document *document = make(schema);
+    struct cib_document *document = make(schema, hf_xml_new_document());
 
     cib_document_show_version(document);
     hf_xml_set(document->root, "validate-with", "pacemaker-3.9");
@@ -525,28 +539,26 @@ static struct hf_error *parse_root(struct cib_document *document, const xmlNode 
         error = parse_number(root, "num_updates", source, &document->version.num_updates);
     if (error == NULL)
         error = check_plain(root);
-    for (const xmlAttr *attribute = root->properties; error == NULL && attribute != NULL;
-         attribute = attribute->next) {
-        const char *name = (const char *)attribute->name;
-
-        hf_xml_set(document->root, name, hf_xml_get(root, name));
-    }
+    HF_XML_EACH_ATTRIBUTE (attribute, error == NULL ? root : NULL)
+        hf_xml_set(document->root, attribute.name, attribute.value);
     return error;
 }
 
-/* Copies <configuration> or <status> from foreign (NULL: an empty one) and enters it. */
-static struct hf_error *parse_part(struct cib_document *document, const xmlNode *foreign, const char *name,
+/* Moves <configuration> or <status> from the parsed tree (NULL: makes an empty one) and enters it. */
+static struct hf_error *parse_part(struct cib_document *document, xmlNode *parsed, const char *name,
                                    xmlNode **part)
 {
     struct hf_error *error = NULL;
 
-    if (foreign == NULL)
-        *part = cib_tree_new(document, name);
-    else
-        error = cib_tree_copy(document, foreign, part);
+    if (parsed == NULL) {
+        *part = add_part(document, cib_tree_new(document, name));
+    } else {
+        xmlUnlinkNode(parsed);
+        *part = add_part(document, parsed);
+        error = adopt(parsed);
+    }
     if (error != NULL)
         return error;
-    add_part(document, *part);
     if (strcmp(name, "configuration") == 0)
         return cib_index_add(document->index, *part);
     HF_XML_EACH (state, *part, "node_state")
@@ -563,10 +575,10 @@ static struct hf_error *check_limits(const struct cib_document *document, const 
     return NULL;
 }
 
-static struct hf_error *parse_document(struct cib_document *document, const xmlNode *root, const char *source,
+static struct hf_error *parse_document(struct cib_document *document, xmlNode *root, const char *source,
                                        bool strict)
 {
-    const xmlNode *configuration = root, *status = NULL;
+    xmlNode *configuration = root, *status = NULL;
     struct hf_error *error = NULL;
 
     if (hf_xml_is(root, "cib")) {
@@ -584,18 +596,22 @@ static struct hf_error *parse_document(struct cib_document *document, const xmlN
     if (error == NULL)
         error = check_limits(document, source);
     if (error == NULL && strict && document->schema != NULL)
-        error = cib_schema_check(document->schema, document->configuration, source);
+        error = cib_tree_validate(document, document->configuration, source);
     if (error == NULL && strict)
         error = cib_index_check(document->index, false);
     return error;
 }
 
-static struct hf_error *make_document(const struct cib_schema *schema, const xmlNode *root,
-                                      const char *source, bool strict, struct cib_document **document)
+struct hf_error *cib_document_adopt(const struct cib_schema *schema, xmlDoc *xml, const char *source, bool strict,
+                                    struct cib_document **document)
 {
-    HF_CLEANUP(cib_document_freep) struct cib_document *made = make(schema);
+    xmlNode *root = xmlDocGetRootElement(xml);
+    HF_CLEANUP(cib_document_freep) struct cib_document *made = make(schema, xml);
     struct hf_error *error = parse_document(made, root, source, strict);
 
+    if (root->parent == NULL)
+        xmlFreeNode(root);
+    *document = NULL;
     if (error != NULL)
         return error;
     cib_index_forget(made->index);
@@ -607,25 +623,25 @@ static struct hf_error *make_document(const struct cib_schema *schema, const xml
 struct hf_error *cib_document_parse(const struct cib_schema *schema, const char *text, size_t length,
                                     const char *source, bool strict, struct cib_document **document)
 {
-    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *xml = NULL;
-    struct hf_error *error = hf_xml_parse(text, length, source, &xml);
+    xmlDoc *xml;
+    struct hf_error *error = hf_xml_parse_packed(text, length, source, &xml);
 
     *document = NULL;
-    return error != NULL ? error : make_document(schema, xmlDocGetRootElement(xml), source, strict, document);
+    return error != NULL ? error : cib_document_adopt(schema, xml, source, strict, document);
 }
 
 struct hf_error *cib_document_read(const struct cib_schema *schema, const char *text, size_t length,
                                    const char *source, bool strict, struct hf_buf *said,
                                    struct cib_document **document)
 {
-    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *xml = NULL;
+    xmlDoc *xml;
     struct hf_error *error = hf_xml_parse(text, length, source, &xml);
 
     *document = NULL;
     if (error != NULL)
         return error;
     cib_schema_upgrade(xmlDocGetRootElement(xml), said);
-    return make_document(schema, xmlDocGetRootElement(xml), source, strict, document);
+    return cib_document_adopt(schema, xml, source, strict, document);
 }
 
 struct hf_error *cib_configuration_check(const struct cib_schema *schema, const xmlNode *configuration,
@@ -778,11 +794,8 @@ static size_t tree_size(const xmlNode *element)
 {
     size_t size = 2 * strlen((const char *)element->name) + 5;
 
-    for (const xmlAttr *attribute = element->properties; attribute != NULL; attribute = attribute->next) {
-        const char *name = (const char *)attribute->name;
-
-        size += attribute_size(name, hf_xml_get_or(element, name, ""));
-    }
+    HF_XML_EACH_ATTRIBUTE (attribute, element)
+        size += attribute_size(attribute.name, attribute.value);
     HF_XML_EACH_ANY (child, element)
         size += tree_size(child);
     return size;

@@ -46,6 +46,9 @@ struct hf_error *cib_document_parse(const struct cib_schema *schema, const char 
 struct hf_error *cib_document_read(const struct cib_schema *schema, const char *text, size_t length,
                                    const char *source, bool strict, struct hf_buf *said,
                                    struct cib_document **document) HF_MUST_CHECK;
+/* The same as cib_document_parse() for a tree, which is taken over even on failure.  It needs a dictionary. */
+struct hf_error *cib_document_adopt(const struct cib_schema *schema, xmlDoc *xml, const char *source, bool strict,
+                                    struct cib_document **document) HF_MUST_CHECK;
 /* What cib_document_read() with strict would refuse of a <configuration> that is in a tree already; the tree
  * is left as it was. */
 struct hf_error *cib_configuration_check(const struct cib_schema *schema, const xmlNode *configuration,
@@ -54,7 +57,8 @@ struct hf_error *cib_configuration_check(const struct cib_schema *schema, const 
 void cib_document_free(struct cib_document *document);
 void cib_document_freep(struct cib_document **document);
 
-/* Reading.  The elements belong to the document and are good until its next change. */
+/* Reading.  The elements belong to the document and are good until its next change.  Their attributes are
+ * packed, so libxml2's own functions cannot read them (lib/xml_attributes.h). */
 const xmlNode *cib_document_root(const struct cib_document *document);          /* <cib> */
 const xmlNode *cib_document_configuration(const struct cib_document *document); /* <configuration> */
 const xmlNode *cib_document_status(const struct cib_document *document);        /* <status> */

@@ -11,6 +11,7 @@
 #include "daemon/cib/release.h"
 #include "daemon/cib/replica-private.h"
 #include "lib/xml.h"
+#include "lib/xml_copy.h"
 
 struct peer *cib_peer(struct cib_replica *replica, cib_member member)
 {
@@ -539,20 +540,13 @@ void cib_exchange_delay(struct cib_replica *replica, cib_member sender, const vo
 static struct hf_error *with_own_status(const struct cib_replica *replica, const struct cib_saved *saved,
                                         struct cib_document **document)
 {
-    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *xml = xmlNewDoc(BAD_CAST "1.0");
-    HF_CLEANUP(hf_freep) char *text = NULL;
-    xmlNode *root = xmlDocCopyNode((xmlNode *)cib_document_root(saved->document), xml, 1);
-    xmlNode *status = hf_xml_child(root, "status");
+    xmlDoc *xml = hf_xml_copy_as_packed_document(cib_document_root(saved->document));
+    xmlNode *root = xmlDocGetRootElement(xml);
 
-    xmlDocSetRootElement(xml, root);
-    if (status != NULL) {
-        xmlUnlinkNode(status);
-        xmlFreeNode(status);
-    }
-    xmlAddChild(root, xmlDocCopyNode((xmlNode *)cib_document_status(replica->document), xml, 1));
-    text = hf_xml_text(root, false);
-    return cib_document_parse(cib_document_schema(replica->document), text, strlen(text),
-                              "the copy of the configuration", false, document);
+    hf_xml_remove(hf_xml_child(root, "status"));
+    xmlAddChild(root, hf_xml_copy_packed(cib_document_status(replica->document), xml));
+    return cib_document_adopt(cib_document_schema(replica->document), xml, "the copy of the configuration", false,
+                              document);
 }
 
 /* The other members have what the DC had, and must have what it has now. */

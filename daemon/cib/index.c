@@ -55,7 +55,7 @@ struct use {
 
 struct entry {
     xmlNode **definers;
-    size_t n_definers, c_definers;
+    size_t n_definers;
     struct use *uses;
     size_t n_uses, c_uses;
 };
@@ -95,7 +95,8 @@ void cib_index_forget(struct cib_index *index)
 {
     for (size_t i = 0; i < index->n_touched; i++)
         free(index->touched[i].name);
-    index->n_touched = 0;
+    free(HF_STEAL(index->touched));
+    index->n_touched = index->c_touched = 0;
 }
 
 void cib_index_free(struct cib_index *index)
@@ -103,7 +104,6 @@ void cib_index_free(struct cib_index *index)
     if (index == NULL)
         return;
     cib_index_forget(index);
-    free(index->touched);
     xmlHashFree(index->entries, free_entry);
     free(index);
 }
@@ -165,7 +165,7 @@ static void define(struct cib_index *index, xmlNode *element, const char *name, 
 {
     struct entry *entry = ensure(index, name, space);
 
-    hf_grow(&entry->definers, &entry->c_definers, entry->n_definers + 1, sizeof(*entry->definers));
+    entry->definers = hf_realloc(entry->definers, entry->n_definers + 1, sizeof(*entry->definers));
     entry->definers[entry->n_definers++] = element;
     touch(index, name, space, false);
 }
@@ -221,9 +221,10 @@ static void for_uses(void *context, const xmlNode *element, each_use *call)
 {
     for (size_t i = 0; i < HF_ARRAY_LENGTH(references); i++) {
         const struct reference *reference = &references[i];
-        const char *value = hf_xml_get(element, reference->attribute);
+        bool applies = reference->element == NULL || hf_xml_is(element, reference->element);
+        const char *value = applies ? hf_xml_get(element, reference->attribute) : NULL;
 
-        if (value == NULL || (reference->element != NULL && !hf_xml_is(element, reference->element)))
+        if (value == NULL)
             continue;
         if (!reference->list) {
             call(context, element, reference, value);

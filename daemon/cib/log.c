@@ -7,6 +7,8 @@
 
 #include "lib/wire.h"
 #include "lib/xml.h"
+#include "lib/xml_attributes.h"
+#include "lib/xml_write.h"
 
 enum {
     LOG_FORMAT = 1,
@@ -64,19 +66,15 @@ void cib_log_put_record(struct hf_buf *buf, const struct cib_record *record)
 static void put_configuration(struct hf_buf *buf, const struct cib_document *document)
 {
     const xmlNode *root = cib_document_root(document);
-    HF_CLEANUP(hf_freep) char *configuration = hf_xml_text(cib_document_configuration(document), false);
 
     hf_buf_puts(buf, "<cib");
-    for (const xmlAttr *attribute = root->properties; attribute != NULL; attribute = attribute->next) {
-        const char *name = (const char *)attribute->name;
-        const char *value = strcmp(name, "num_updates") == 0 ? "0" : hf_xml_get_or(root, name, "");
-
-        hf_buf_printf(buf, " %s=\"", name);
-        hf_buf_xml(buf, value);
+    HF_XML_EACH_ATTRIBUTE (attribute, root) {
+        hf_buf_printf(buf, " %s=\"", attribute.name);
+        hf_buf_xml(buf, strcmp(attribute.name, "num_updates") == 0 ? "0" : attribute.value);
         hf_buf_putc(buf, '"');
     }
     hf_buf_putc(buf, '>');
-    hf_buf_puts(buf, configuration);
+    hf_xml_write(buf, cib_document_configuration(document));
     hf_buf_puts(buf, "</cib>\n");
 }
 

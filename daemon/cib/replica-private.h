@@ -13,6 +13,8 @@
 enum {
     SMALL_GROUP = 8,       /* members */
     PAUSE_PER_MEMBER = 3,  /* ms, in a larger one */
+    DEFER_MS = 50,         /* how long a deferrable status update waits for others */
+    BATCH_RESULTS = 8,     /* unacknowledged results that show that more are coming */
     SEND_WINDOW = 2,       /* own request messages on their way at a time */
     STATE_WINDOW = 4,      /* own chunks on their way at a time */
     DIGEST_WINDOW = 4096,  /* entries whose digests are remembered */
@@ -142,6 +144,7 @@ struct cib_replica {
     struct request_list flying[3]; /* sent, not delivered */
     struct request_list waiting;   /* applied, to be answered */
     uint64_t next_sequence;
+    int64_t deferred_until; /* ms; 0 unless all queued status updates are deferrable */
     unsigned window; /* own request messages not delivered */
 
     /* disk */
@@ -159,7 +162,7 @@ struct cib_replica {
     uint64_t said_index;
     bool said_full, ack_flying, said_any;
     int64_t said_at;
-    uint64_t n_results; /* in a large group: so many of the last entries are results of operations */
+    uint64_t n_results; /* so many of the last entries are results of operations */
     int64_t result_at;  /* ms: when the last one came */
 
     int64_t now;

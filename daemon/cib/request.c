@@ -217,6 +217,10 @@ void cib_request_submit(struct cib_replica *replica, const struct cib_event *eve
         cib_put_change(&request.body, &change);
     } else {
         hf_buf_add(&request.body, event->bytes, event->length);
+        if (!event->deferrable)
+            replica->deferred_until = 0;
+        else if (list_length(&replica->queued[CIB_REQUEST_STATUS]) == 0)
+            replica->deferred_until = replica->now + DEFER_MS;
     }
     list_push(&replica->queued[request.kind], &request);
 }
@@ -316,7 +320,9 @@ static bool send_one(struct cib_replica *replica)
 
 void cib_request_send(struct cib_replica *replica)
 {
-    if (replica->phase != PHASE_ACTIVE || !replica->synced)
+    if (replica->now >= replica->deferred_until || list_length(&replica->queued[CIB_REQUEST_CHANGE]) > 0)
+        replica->deferred_until = 0;
+    if (replica->phase != PHASE_ACTIVE || !replica->synced || replica->deferred_until != 0)
         return;
     while (replica->window < SEND_WINDOW && send_one(replica))
         replica->window++;
@@ -343,6 +349,7 @@ void cib_request_again(struct cib_replica *replica, struct request *request)
 void cib_request_recall(struct cib_replica *replica)
 {
     replica->window = 0;
+    replica->deferred_until = 0;
     for (size_t kind = 1; kind < HF_ARRAY_LENGTH(replica->queued); kind++) {
         struct request_list queue = replica->queued[kind];
 
@@ -474,7 +481,7 @@ static int64_t earliest(const struct cib_replica *replica, const struct request_
 
 int64_t cib_request_deadline(const struct cib_replica *replica)
 {
-    int64_t deadline = INT64_MAX;
+    int64_t deadline = replica->deferred_until > replica->now ? replica->deferred_until : INT64_MAX;
 
     for (size_t kind = 1; kind < HF_ARRAY_LENGTH(replica->queued); kind++) {
         deadline = earliest(replica, &replica->queued[kind], late_at, deadline);

@@ -11,6 +11,7 @@
 #include "daemon/cib/document-private.h"
 #include "lib/wire.h"
 #include "lib/xml.h"
+#include "lib/xml_attributes.h"
 
 enum { STATUS_FORMAT = 1, ATTRIBUTES_LIMIT = 256, FENCING_LIMIT = 100 /* fencing operations remembered */ };
 
@@ -45,16 +46,10 @@ static void put_optional(struct hf_buf *buf, const char *text)
 
 static void put_attributes(struct hf_buf *buf, const xmlNode *element)
 {
-    uint16_t count = 0;
-
-    for (const xmlAttr *attribute = element->properties; attribute != NULL; attribute = attribute->next)
-        count++;
-    hf_put_u16(buf, count);
-    for (const xmlAttr *attribute = element->properties; attribute != NULL; attribute = attribute->next) {
-        const char *name = (const char *)attribute->name;
-
-        hf_put_string(buf, name);
-        hf_put_string(buf, cib_attribute_value(attribute));
+    hf_put_u16(buf, (uint16_t)hf_xml_count_attributes(element));
+    HF_XML_EACH_ATTRIBUTE (attribute, element) {
+        hf_put_string(buf, attribute.name);
+        hf_put_string(buf, attribute.value);
     }
 }
 
@@ -189,7 +184,7 @@ static struct hf_error *replace_node(struct cib_document *document, struct hf_re
 
     if (reader->failed)
         return malformed("truncated");
-    error = hf_xml_parse(text, length, "status update", &xml);
+    error = hf_xml_parse_packed(text, length, "status update", &xml);
     if (error != NULL)
         return error;
     element = xmlDocGetRootElement(xml);
@@ -232,32 +227,67 @@ static struct hf_error *set_node(struct cib_document *document, struct hf_reader
     return error != NULL ? error : set_optional(document, state, name, value);
 }
 
+/* The document's own copy of an attribute name, or NULL if it is not valid. */
+static const xmlChar *intern_name(struct cib_document *document, const char *name, size_t length)
+{
+    char usual[64];
+    HF_CLEANUP(hf_freep) char *long_one = length < sizeof(usual) ? NULL : hf_calloc(length + 1, 1);
+    char *text = long_one != NULL ? long_one : usual;
+
+    memcpy(text, name, length);
+    text[length] = '\0';
+    if (strlen(text) != length || xmlValidateNCName(BAD_CAST text, 0) != 0)
+        return NULL;
+    return xmlDictLookup(document->xml->dict, BAD_CAST text, (int)length);
+}
+
+/* The fields borrow from the message.  A repeated name replaces the earlier value. */
+static struct hf_error *read_fields(struct cib_document *document, struct hf_reader *reader,
+                                    struct hf_xml_field fields[ATTRIBUTES_LIMIT], size_t *count)
+{
+    unsigned sent = hf_get_u16(reader);
+
+    if (sent > ATTRIBUTES_LIMIT)
+        return malformed("too many attributes");
+    for (unsigned i = 0; i < sent; i++) {
+        struct hf_xml_field field;
+        size_t length, place = 0;
+        const char *name = hf_get_bytes(reader, &length);
+
+        field.value = hf_get_bytes(reader, &field.length);
+        if (reader->failed || memchr(field.value, '\0', field.length) != NULL)
+            return malformed("truncated");
+        field.name = intern_name(document, name, length);
+        if (field.name == NULL)
+            return malformed("invalid attribute name");
+        while (place < *count && fields[place].name != field.name)
+            place++;
+        fields[place] = field;
+        *count += place == *count;
+    }
+    return NULL;
+}
+
 /* An unattached element from the message. */
 static struct hf_error *read_element(struct cib_document *document, struct hf_reader *reader,
                                      const char *kind, xmlNode **element)
 {
     HF_CLEANUP(hf_xml_node_freep)
     xmlNode *made = xmlNewDocNode(document->xml, NULL, BAD_CAST kind, NULL);
-    unsigned count = hf_get_u16(reader);
-    struct hf_error *error = NULL;
+    struct hf_xml_field fields[ATTRIBUTES_LIMIT];
+    size_t count = 0;
+    struct hf_error *error = read_fields(document, reader, fields, &count);
 
-    if (count > ATTRIBUTES_LIMIT)
-        return malformed("too many attributes");
-    for (unsigned i = 0; error == NULL && i < count; i++) {
-        HF_CLEANUP(hf_freep) char *name = hf_get_string(reader);
-        HF_CLEANUP(hf_freep) char *value = hf_get_string(reader);
-
-        if (reader->failed)
-            return malformed("truncated");
-        error = check_name_value(name, value);
-        if (error == NULL)
-            hf_xml_set(made, name, value);
-    }
-    if (error == NULL && hf_xml_get(made, "id") == NULL)
-        error = malformed("an element has no id");
-    if (error == NULL)
-        *element = cib_tree_mark(HF_STEAL(made));
-    return error;
+    if (error != NULL)
+        return error;
+    hf_xml_pack_fields(made, fields, count);
+    HF_XML_EACH_ATTRIBUTE (attribute, made)
+        if (!cib_is_value(attribute.value))
+            return malformed("a value cannot be represented in XML");
+    if (hf_xml_get(made, "id") == NULL)
+        return malformed("an element has no id");
+    *element = cib_tree_mark(HF_STEAL(made));
+    return NULL;
 }
 
 /* The lrm_resource, made with all above it, its description brought up to date. */
@@ -408,7 +438,7 @@ static struct hf_error *set_ticket(struct cib_document *document, struct hf_read
     state = cib_tree_ensure(document, cib_tree_ensure(document, document->status, "tickets", NULL),
                             "ticket_state", ticket);
     error = set_optional(document, state, name, value);
-    if (error == NULL && value == NULL && state->properties != NULL && state->properties->next == NULL)
+    if (error == NULL && value == NULL && hf_xml_count_attributes(state) == 1)
         cib_tree_detach(document, state); /* nothing is known of it but its id */
     return error;
 }
@@ -506,7 +536,7 @@ static struct hf_error *run(struct cib_document *document, struct hf_reader *rea
     }
     if (cib_mark(document->status)->bytes > CIB_STATUS_LIMIT)
         return hf_error_new(HF_REFUSED, "the status would be too large (%zu bytes; at most %d are allowed)",
-                            cib_mark(document->status)->bytes, CIB_STATUS_LIMIT);
+                            (size_t)cib_mark(document->status)->bytes, CIB_STATUS_LIMIT);
     return NULL;
 }
 

@@ -8,6 +8,7 @@
 #include "lib/alloc.h"
 #include "lib/buf.h"
 #include "lib/xml.h"
+#include "lib/xml_attributes.h"
 
 /* Each place yields a name and a value, which the table's rows are compared with. */
 enum place {
@@ -155,9 +156,9 @@ static const struct cib_unsupported *feature_of(const xmlNode *element)
     if (hf_xml_is(element, "node"))
         return look_up(PLACE_NODE, hf_xml_get_or(element, "type", ""), "");
     if (hf_xml_is(element, "date_spec"))
-        for (const xmlAttr *field = element->properties; field != NULL && feature == NULL;
-             field = field->next)
-            feature = look_up(PLACE_DATE, (const char *)field->name, "");
+        HF_XML_EACH_ATTRIBUTE (field, element)
+            if (feature == NULL)
+                feature = look_up(PLACE_DATE, field.name, "");
     if (hf_xml_is(element, "bundle"))
         HF_XML_EACH_ANY (child, element)
             if (feature == NULL)

@@ -51,8 +51,8 @@ struct keeper {
 void keeper_updates_reset(struct keeper_updates *updates)
 {
     updates->count = 0;
-    hf_buf_reset(&updates->bytes);
-    hf_buf_reset(&updates->news);
+    hf_buf_free(&updates->bytes);
+    hf_buf_free(&updates->news);
 }
 
 void keeper_updates_free(struct keeper_updates *updates)

@@ -7,6 +7,7 @@
  *
  * keeper.h makes the decisions.  This file handles the connections and the configuration. */
 #include <errno.h>
+#include <malloc.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -296,7 +297,8 @@ int main(int argc, char **argv)
     struct copy copy = {0};
     struct hf_error *error;
 
-    closefrom(STDERR_FILENO + 1); /* holdfastd's libraries may have left privileged sockets open. */
+    closefrom(STDERR_FILENO + 1);          /* holdfastd's libraries may have left privileged sockets open. */
+    mallopt(M_MMAP_THRESHOLD, 256 * 1024); /* Buffers for a large configuration go back to the system. */
     hf_daemon_begin(NAME, false, false);
     error = opener_start(&copy.opener, argc > 1 ? argv[1] : GUARD_CONFIG);
     if (error == NULL)

@@ -9,6 +9,7 @@
 #include "lib/buf.h"
 #include "lib/secret.h"
 #include "lib/xml.h"
+#include "lib/xml_copy.h"
 
 struct inquiries {
     uint64_t client;
@@ -89,10 +90,10 @@ static char *take_user(struct client_access *readers, uint64_t client)
 static char *visible_configuration(const struct cib_acl_user *user, const xmlNode *cib,
                                    xmlNode *configuration)
 {
-    HF_CLEANUP(hf_xml_node_freep) xmlNode *old = xmlCopyNode((xmlNode *)cib, 2);
+    HF_CLEANUP(hf_xml_node_freep) xmlNode *old = hf_xml_copy_element(cib, NULL);
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *visible = NULL;
 
-    xmlAddChild(old, xmlCopyNode(configuration, 1));
+    xmlAddChild(old, hf_xml_copy(configuration, NULL));
     visible = cib_acl_visible_revision(user, cib, old);
     return hf_xml_text(hf_xml_child(xmlDocGetRootElement(visible), "configuration"), false);
 }

@@ -31,6 +31,7 @@
 #include "daemon/holdfastd/networks.h"
 #include "daemon/holdfastd/observe/observer.h"
 #include "daemon/holdfastd/plans.h"
+#include "daemon/holdfastd/trim.h"
 #include "daemon/holdfastd/client_access.h"
 #include "daemon/holdfastd/reports.h"
 #include "daemon/holdfastd/tickle.h"
@@ -82,6 +83,7 @@ struct daemon {
     char *disk_trouble, *given_up; /* NULL: none */
     struct start_store *kept;
     struct plans *plans;
+    struct trim trim;
     struct alerter *alerter;
     struct reports *reports;
     struct inquiries *asked;
@@ -242,7 +244,7 @@ static void perform(struct daemon *daemon, const struct node_effect *effect)
         alerter_call(daemon->alerter, effect->alert);
         break;
     case NODE_REPORT:
-        reports_order(daemon->reports, effect, cib_document_root(cib_replica_document(node_replica(daemon->node))),
+        reports_order(daemon->reports, effect, cib_replica_document(node_replica(daemon->node)),
                       guard_side_status(daemon->guard));
         break;
     case NODE_TELL:
@@ -271,6 +273,13 @@ static void on_lease_extended(void *context, int64_t left_ms)
     node_lease_extended(daemon->node, left_ms);
 }
 
+static size_t size_of(const struct node_event *event)
+{
+    if (event->type == NODE_RUNNER_HISTORY)
+        return event->history.count * sizeof(*event->history.entries);
+    return event->type == NODE_MESSAGE ? event->message.length : 0;
+}
+
 static void step(struct daemon *daemon, struct node_event *event)
 {
     size_t count;
@@ -285,6 +294,7 @@ static void step(struct daemon *daemon, struct node_event *event)
 
     for (size_t i = 0; i < count; i++)
         perform(daemon, &effects[i]);
+    trim_note(&daemon->trim, size_of(event));
     guard_side_duty(daemon->guard, node_duty(daemon->node));
     vote_refresh(daemon->vote);
     file_sync_check(daemon->file_sync);
@@ -639,7 +649,8 @@ static void clear_history(struct daemon *daemon)
 {
     for (size_t i = 0; i < daemon->n_history; i++)
         operation_result_clear(&daemon->history[i]);
-    daemon->n_history = 0;
+    free(HF_STEAL(daemon->history));
+    daemon->n_history = daemon->history_capacity = 0;
 }
 
 static void on_history(void *context, const struct operation_result *entry)
@@ -777,6 +788,7 @@ static struct hf_error *start(struct daemon *daemon)
     daemon->alerter = alerter_new(daemon->loop, on_event, daemon);
     daemon->reports = reports_start(daemon->loop, on_event, on_vips_to_probe, daemon);
     daemon->asked = inquiries_new(daemon->loop, on_event, daemon);
+    trim_start(&daemon->trim, daemon->loop);
     daemon->plans = plans_start(daemon->loop, on_planned, daemon);
     error = hf_control_listen(daemon->loop, HF_CONTROL_NAME, on_request, daemon, &daemon->control);
     if (error == NULL)
@@ -808,6 +820,7 @@ static void finish(struct daemon *daemon)
     vote_close(daemon->vote);
     fence_runner_free(daemon->fences);
     plans_stop(daemon->plans);
+    trim_stop(&daemon->trim);
     reports_stop(daemon->reports);
     alerter_free(daemon->alerter);
     inquiries_close(daemon->asked);

@@ -24,10 +24,10 @@ static void run(void *context, struct hf_job *job)
 {
     struct plans *plans = context;
     struct order *order = (struct order *)job;
+    bool is_large = order->job->whole != NULL || order->job->journal.length >= LARGE;
 
     planner_run(plans->planner, order->job, &order->result);
-    /* The whole CIB came: what it was parsed into is as large again, and not needed any more. */
-    if (order->job->journal.length >= LARGE)
+    if (is_large) /* The previous copy of the CIB, or much of it, was freed. */
         malloc_trim(0);
 }
 
@@ -49,11 +49,11 @@ static void order_free(struct hf_job *job)
 
 static const struct hf_worker_hooks hooks = {.run = run, .done = done, .free = order_free};
 
-void plans_order(struct plans *plans, const struct planner_job *job)
+void plans_order(struct plans *plans, struct planner_job *job)
 {
     struct order *order = hf_calloc(1, sizeof(*order));
 
-    order->job = planner_job_copy(job);
+    order->job = planner_job_take(job);
     hf_worker_add(plans->worker, &order->head);
 }
 

@@ -19,6 +19,6 @@ struct plans *plans_start(qb_loop_t *loop, plans_done *on_done, void *context);
 /* Waits for the run that is under way, drops what waits. NULL is fine. */
 void plans_stop(struct plans *plans);
 /* The job is copied. */
-void plans_order(struct plans *plans, const struct planner_job *job);
+void plans_order(struct plans *plans, struct planner_job *job);
 
 #endif

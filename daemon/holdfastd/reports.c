@@ -10,16 +10,21 @@
 #include "lib/log.h"
 #include "lib/worker.h"
 #include "lib/xml.h"
+#include "lib/xml_copy.h"
 #include "lib/zone.h"
 #include "proto/guard/client.h"
 #include "status/observed/observed.h"
 #include "status/report.h"
 
-enum { LARGE = 256 * 1024 /* bytes of a CIB whose memory is worth returning to the system */ };
+enum {
+    LARGE = 32 * 1024 /* bytes of a configuration whose report's memory is worth returning to the system */
+};
 
 struct order {
     struct hf_job head;
-    char *cib, *node;
+    xmlDoc *cib;
+    bool is_large;
+    char *node;
     struct guard_status guard;
     struct status_input input;
     struct findings findings;
@@ -34,15 +39,12 @@ struct reports {
     void *context;
 };
 
-static struct hf_error *build(struct order *order, size_t length)
+static struct hf_error *build(struct order *order)
 {
-    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL, *node = NULL;
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = HF_STEAL(order->cib), *node = NULL;
     HF_CLEANUP(status_report_freep) struct status_report *report = NULL;
-    struct hf_error *error = hf_xml_parse(order->cib, length, "CIB", &cib);
+    struct hf_error *error = hf_xml_parse(order->node, strlen(order->node), "members", &node);
 
-    free(HF_STEAL(order->cib));
-    if (error == NULL)
-        error = hf_xml_parse(order->node, strlen(order->node), "members", &node);
     order->input.node = xmlDocGetRootElement(node);
     order->input.cib = cib;
     if (error == NULL)
@@ -58,10 +60,9 @@ static struct hf_error *build(struct order *order, size_t length)
 static void run(void *context, struct hf_job *job)
 {
     struct order *order = (struct order *)job;
-    size_t length = strlen(order->cib);
 
-    order->error = build(order, length);
-    if (length >= LARGE)
+    order->error = build(order);
+    if (order->is_large)
         malloc_trim(0);
 }
 
@@ -89,7 +90,7 @@ static void order_free(struct hf_job *job)
     free(order->guard.vips);
     free(order->guard.paths);
     free(order->vips_to_probe);
-    free(order->cib);
+    xmlFreeDoc(order->cib);
     free(order->node);
     free(order);
 }
@@ -103,13 +104,14 @@ static void copy_guard(struct guard_status *copy, const struct guard_status *gua
     copy->paths = hf_memdup(guard->paths, guard->path_count * sizeof(*guard->paths));
 }
 
-void reports_order(struct reports *reports, const struct node_effect *effect, const xmlNode *cib,
+void reports_order(struct reports *reports, const struct node_effect *effect, const struct cib_document *cib,
                    const struct guard_status *guard)
 {
     struct order *order = hf_calloc(1, sizeof(*order));
     int64_t now = time(NULL);
 
-    order->cib = hf_xml_text(cib, false);
+    order->cib = hf_xml_copy_as_packed_document(cib_document_root(cib));
+    order->is_large = cib_document_size(cib) >= LARGE;
     order->node = hf_strdup(effect->bytes);
     order->input = (struct status_input){.now = now,
                                          .utc_offset = hf_utc_offset(now),

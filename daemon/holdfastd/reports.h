@@ -5,6 +5,7 @@
 #include <qb/qbloop.h>
 
 #include "daemon/node/node.h"
+#include "daemon/cib/document.h"
 
 struct guard_status;
 struct reports;
@@ -13,7 +14,7 @@ struct reports;
 struct reports *reports_start(qb_loop_t *loop, void (*step)(void *context, struct node_event *event),
                               void (*probe)(void *context, const char *vips), void *context);
 /* Carries out a NODE_REPORT effect. */
-void reports_order(struct reports *reports, const struct node_effect *effect, const xmlNode *cib,
+void reports_order(struct reports *reports, const struct node_effect *effect, const struct cib_document *cib,
                    const struct guard_status *guard);
 /* Accepts NULL. */
 void reports_stop(struct reports *reports);

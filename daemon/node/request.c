@@ -7,6 +7,9 @@
 #include "daemon/node/alert/alerts.h"
 #include "daemon/node/private.h"
 #include "lib/secret.h"
+#include "lib/xml_attributes.h"
+#include "lib/xml_copy.h"
+#include "lib/xml_write.h"
 
 /* What a client asked and the coordinator must answer. */
 struct question {
@@ -41,16 +44,11 @@ struct request {
 /* The status is most of a large CIB, and nothing to who edits the configuration. */
 static char *text_without_status(const xmlNode *root)
 {
-    HF_CLEANUP(hf_freep) char *configuration = hf_xml_text(hf_xml_child(root, "configuration"), false);
     struct hf_buf text = {0};
 
-    hf_buf_puts(&text, "<cib");
-    for (const xmlAttr *attribute = root->properties; attribute != NULL; attribute = attribute->next) {
-        hf_buf_printf(&text, " %s=\"", attribute->name);
-        hf_buf_xml(&text, hf_xml_get_or(root, (const char *)attribute->name, ""));
-        hf_buf_putc(&text, '"');
-    }
-    hf_buf_printf(&text, ">%s<status/></cib>", configuration);
+    hf_xml_write_start_tag(&text, root);
+    hf_xml_write(&text, hf_xml_child(root, "configuration"));
+    hf_buf_puts(&text, "<status/></cib>");
     return hf_buf_take(&text);
 }
 
@@ -185,7 +183,7 @@ static char *sent_change(const struct node *node, const xmlNode *change, const c
 
     if (node->asker_acl == NULL && (origin == NULL || strcmp(origin, masked) == 0))
         return hf_strndup(text, length);
-    copy = xmlCopyNode((xmlNode *)change, 1);
+    copy = hf_xml_copy(change, NULL);
     hf_xml_set(copy, "origin", masked);
     if (node->asker_acl != NULL && hf_xml_get(copy, "expect") == NULL)
         hf_xml_setf(copy, "expect", "%" PRIu64 ".%" PRIu64, version.admin_epoch, version.epoch);
@@ -681,9 +679,9 @@ static struct hf_error *ticket_update(const struct node *node, const xmlNode *re
         return hf_error_new(HF_REFUSED, "ticket '%s' is not known: it was never granted here", id);
     if (standby != NULL)
         cib_status_set_ticket(update, id, "standby", pause ? "true" : "false");
-    for (const xmlAttr *each = ticket->properties; drop && each != NULL; each = each->next)
-        if (strcmp((const char *)each->name, "id") != 0)
-            cib_status_set_ticket(update, id, (const char *)each->name, NULL);
+    HF_XML_EACH_ATTRIBUTE (each, ticket)
+        if (drop && strcmp(each.name, "id") != 0)
+            cib_status_set_ticket(update, id, each.name, NULL);
     return NULL;
 }
 

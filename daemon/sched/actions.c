@@ -122,10 +122,9 @@ static void unpack_op_meta(struct run *run, struct resource *rsc, struct op_conf
 
     if (config->entry != NULL) {
         sc_read_sets(config->entry, "meta_attributes", NULL, &rule, &config->meta);
-        for (const xmlAttr *attr = config->entry->properties; attr != NULL; attr = attr->next)
-            if (attr->children != NULL && strcmp((const char *)attr->name, "id") != 0)
-                sc_attr_set(run, &config->meta, (const char *)attr->name,
-                            (const char *)attr->children->content);
+        HF_XML_EACH_ATTRIBUTE (attr, config->entry)
+            if (strcmp(attr.name, "id") != 0)
+                sc_attr_set(run, &config->meta, attr.name, attr.value);
         config->has_params = hf_xml_child(config->entry, "instance_attributes") != NULL;
     }
     if (probe && sc_attr(&config->meta, "timeout") == NULL) {

@@ -47,7 +47,7 @@ static bool expand_set(struct run *run, xmlNode *set, bool *changed)
 
 static xmlNode *scratch_copy(struct run *run, const xmlNode *xml)
 {
-    return xmlAddChild(xmlDocGetRootElement(run->scratch), xmlDocCopyNode((xmlNode *)xml, run->scratch, 1));
+    return xmlAddChild(xmlDocGetRootElement(run->scratch), hf_xml_copy(xml, run->scratch));
 }
 
 /* The constraint with the tags in its sets expanded; itself if there are none. */

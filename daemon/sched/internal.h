@@ -50,31 +50,24 @@ enum { LOC_CURRENT = 1, LOC_PENDING = 2, LOC_ASSIGNED = 4 };
 enum { SELECT_ACTIVE = 1, SELECT_NONNEGATIVE = 2, SELECT_THIS_WITH = 4 };
 enum coloc_affects { COLOC_NOTHING, COLOC_ROLE, COLOC_LOCATION };
 
-static inline const char *sc_value(const xmlAttr *attr)
-{
-    return attr->children == NULL || attr->children->content == NULL ? ""
-                                                                     : (const char *)attr->children->content;
-}
-
 /* What the attribute of that name says, NULL: it is not there. */
 static inline const char *sc_op_says(const struct past_op *op, enum op_field field)
 {
-    return op->is[field] == NULL ? NULL : sc_value(op->is[field]);
+    return op->is[field];
 }
 
 /* hf_xml_get() where it is much of the work: the names differ in their first letters, and a call of strcmp()
  * for each costs more than looking at these. */
 static inline const char *sc_get(const xmlNode *element, const char *name)
 {
-    for (const xmlAttr *attr = element == NULL ? NULL : element->properties; attr != NULL;
-         attr = attr->next) {
-        const char *own = (const char *)attr->name;
+    HF_XML_EACH_ATTRIBUTE (attr, element) {
+        const char *own = attr.name;
         size_t i = 0;
         while (own[i] == name[i] && name[i] != '\0')
             i++;
         if (own[i] != name[i])
             continue;
-        return sc_value(attr);
+        return attr.value;
     }
     return NULL;
 }

@@ -21,6 +21,8 @@
 #include "daemon/sched/sched.h"
 #include "lib/arena.h"
 #include "lib/xml.h"
+#include "lib/xml_attributes.h"
+#include "lib/xml_copy.h"
 
 enum {
     SC_INFINITY = 1000000,
@@ -189,7 +191,7 @@ enum { OP_LAYOUT = 32 };
  * memory in which the entries are. */
 struct past_op {
     const xmlNode *xml;
-    const xmlAttr *is[OP_FIELDS]; /* NULL: not there; see sc_op_says() */
+    const char *is[OP_FIELDS];    /* NULL: not there; see sc_op_says() */
     int64_t interval_ms, call;    /* 0 and -1 if it does not say */
     enum task task;
 };
@@ -694,7 +696,7 @@ struct run {
     struct names singletons;
     struct names meta_names; /* CRM_meta_NAME by NAME */
     struct {
-        const xmlChar *name;
+        const char *name;
         int field;
     } op_layout[OP_LAYOUT]; /* which field was at that place in an entry read before */
     int next_action_id;

@@ -66,13 +66,13 @@ static int find_field(const char *name)
 
 /* Entries have the same attributes in the same places, and a document has each name once: mostly it is known
  * from the entry before which field this is. */
-static int field_at(struct run *run, int place, const xmlChar *name)
+static int field_at(struct run *run, int place, const char *name)
 {
     int at = place % OP_LAYOUT;
 
     if (run->op_layout[at].name != name) {
         run->op_layout[at].name = name;
-        run->op_layout[at].field = find_field((const char *)name);
+        run->op_layout[at].field = find_field(name);
     }
     return run->op_layout[at].field;
 }
@@ -82,10 +82,10 @@ struct past_op sc_past_op(struct run *run, const xmlNode *entry)
     struct past_op op = {.xml = entry, .call = -1};
     int place = 0;
 
-    for (const xmlAttr *attr = entry->properties; attr != NULL; attr = attr->next) {
-        int field = field_at(run, place++, attr->name);
+    HF_XML_EACH_ATTRIBUTE (attr, entry) {
+        int field = field_at(run, place++, attr.name);
         if (field < OP_FIELDS)
-            op.is[field] = attr;
+            op.is[field] = attr.value;
     }
     op.task = sc_task_parse(sc_op_says(&op, OP_TASK));
     sc_long(sc_op_says(&op, OP_INTERVAL), &op.interval_ms);

@@ -338,7 +338,7 @@ static xmlNode *child_clone_xml(struct run *run, const struct resource *bundle, 
         cib_pair_add(set, "promotable", "true");
         cib_pair_add(set, "promoted-max", sc_decimal(run, data->promoted_max));
     }
-    xmlAddChild(clone, xmlDocCopyNode(primitive, run->scratch, 1));
+    xmlAddChild(clone, hf_xml_copy(primitive, run->scratch));
     return clone;
 }
 

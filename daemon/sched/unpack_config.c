@@ -223,11 +223,9 @@ static void unpack_ticket_state(struct run *run, const xmlNode *state)
 
     if (ticket == NULL)
         return;
-    for (const xmlAttr *attr = state->properties; attr != NULL; attr = attr->next) {
-        const char *name = (const char *)attr->name;
-        if (strcmp(name, "id") != 0)
-            sc_attr_set(run, &ticket->state, name, hf_xml_get(state, name));
-    }
+    HF_XML_EACH_ATTRIBUTE (attr, state)
+        if (strcmp(attr.name, "id") != 0)
+            sc_attr_set(run, &ticket->state, attr.name, attr.value);
     ticket->granted = sc_true(hf_xml_get(state, "granted"));
     ticket->standby = sc_true(hf_xml_get(state, "standby"));
     ticket->last_granted = sc_xml_long(state, "last-granted", ticket->last_granted);

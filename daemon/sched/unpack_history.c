@@ -871,8 +871,8 @@ static void process_recurring(struct run *run, struct resource *rsc, struct node
 static xmlNode *fake_xml(struct run *run, const char *id, const xmlNode *entry)
 {
     xmlNode *xml = hf_xml_add(xmlDocGetRootElement(run->scratch), "primitive");
-    for (const xmlAttr *attr = entry->properties; attr != NULL; attr = attr->next)
-        hf_xml_set(xml, (const char *)attr->name, sc_get(entry, (const char *)attr->name));
+    HF_XML_EACH_ATTRIBUTE (attr, entry)
+        hf_xml_set(xml, attr.name, attr.value);
     hf_xml_set(xml, "id", id);
     return xml;
 }

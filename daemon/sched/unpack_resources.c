@@ -128,9 +128,8 @@ static void collect_meta(struct run *run, struct resource *rsc)
     struct rule_input rule = {
         .run = run, .class_ = rsc->class_, .provider = rsc->provider, .type = rsc->type};
 
-    for (const xmlAttr *attr = rsc->xml->properties; attr != NULL; attr = attr->next)
-        if (attr->children != NULL)
-            sc_attr_default(run, &rsc->meta, (const char *)attr->name, (const char *)attr->children->content);
+    HF_XML_EACH_ATTRIBUTE (attr, rsc->xml)
+        sc_attr_default(run, &rsc->meta, attr.name, attr.value);
     sc_read_sets(rsc->xml, "meta_attributes", NULL, &rule, &rsc->meta);
     if (rsc->parent != NULL) {
         struct attrs above = {0};
@@ -163,7 +162,7 @@ static void merge_operations(struct run *run, xmlNode *own, xmlNode *from_templa
         sc_names_put(run, &have, op_identity(run, op), op, false);
     HF_XML_EACH_ANY (op, from_template)
         if (sc_names_get(&have, op_identity(run, op)) == NULL)
-            xmlAddChild(own, xmlDocCopyNode(op, own->doc, 1));
+            xmlAddChild(own, hf_xml_copy(op, own->doc));
     hf_xml_remove(from_template);
 }
 
@@ -179,13 +178,13 @@ static xmlNode *apply_template(struct run *run, xmlNode *xml)
         sc_warn(run, "resource %s: there is no template %s; ignored", id, name);
         return NULL;
     }
-    xmlNode *copy = xmlDocCopyNode(original, run->scratch, 1);
+    xmlNode *copy = hf_xml_copy(original, run->scratch);
     xmlNodeSetName(copy, xml->name);
     hf_xml_set(copy, "id", id);
     xmlAddChild(xmlDocGetRootElement(run->scratch), copy);
     xmlNode *template_ops = hf_xml_child(copy, "operations"), *own_ops = NULL;
     HF_XML_EACH_ANY (child, xml) {
-        xmlNode *added = xmlAddChild(copy, xmlDocCopyNode(child, run->scratch, 1));
+        xmlNode *added = xmlAddChild(copy, hf_xml_copy(child, run->scratch));
         if (own_ops == NULL && hf_xml_is(added, "operations"))
             own_ops = added;
     }

@@ -78,9 +78,9 @@ static void keep_definitions(xmlNode *configuration, xmlNode *part, const xmlNod
     xmlNode *reference = hf_xml_get(part, "id") == NULL ? NULL : first_reference(configuration, part, going);
 
     if (reference != NULL) {
-        for (const xmlAttr *attr = part->properties; attr != NULL; attr = attr->next)
-            if (sc_get(reference, (const char *)attr->name) == NULL)
-                hf_xml_set(reference, (const char *)attr->name, sc_value(attr));
+        HF_XML_EACH_ATTRIBUTE (attr, part)
+            if (sc_get(reference, attr.name) == NULL)
+                hf_xml_set(reference, attr.name, attr.value);
         hf_xml_set(reference, "id-ref", NULL);
         xmlAddChildList(reference, xmlDocCopyNodeList(part->doc, part->children));
         return;
@@ -194,10 +194,8 @@ xmlDoc *sc_upgrade(const xmlDoc *cib)
 
     if (old == 0)
         return NULL;
-    xmlDoc *copy = xmlCopyDoc((xmlDoc *)cib, 1);
-    xmlNode *configuration = copy == NULL ? NULL : hf_xml_child(xmlDocGetRootElement(copy), "configuration");
-    if (copy == NULL)
-        abort(); /* out of memory */
+    xmlDoc *copy = hf_xml_copy_as_document(xmlDocGetRootElement(cib));
+    xmlNode *configuration = hf_xml_child(xmlDocGetRootElement(copy), "configuration");
     if (configuration == NULL)
         return copy;
     if (old & BEFORE_3)

@@ -8,6 +8,7 @@
 #include "daemon/cib/pairs.h"
 #include "daemon/cib/query.h"
 #include "lib/xml.h"
+#include "lib/xml_copy.h"
 #include "status/find/finders.h"
 
 enum { WORK_LIMIT = 2000 }; /* nodes times resources */
@@ -87,7 +88,8 @@ static void add_losses(const struct status_report *report, struct sched_output *
 
 static void try_without(const struct status_report *report, const char *name, struct findings *findings)
 {
-    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = xmlCopyDoc((xmlDoc *)report->input.cib, 1);
+    HF_CLEANUP(hf_xml_doc_freep)
+    xmlDoc *cib = hf_xml_copy_as_packed_document(xmlDocGetRootElement(report->input.cib));
     const struct sched_input input = {.now = report->input.now, .utc_offset = report->input.utc_offset};
     HF_CLEANUP(hf_error_freep) struct hf_error *error = NULL;
     xmlNode *node = cib_node(xmlDocGetRootElement(cib), name), *set;

@@ -15,6 +15,7 @@
 
 #include "daemon/node/coordinator/planner.h"
 #include "lib/xml.h"
+#include "lib/xml_copy.h"
 
 static void must(struct hf_error *error)
 {
@@ -82,7 +83,7 @@ static void measure(const char *path)
     forget_highest();
     if (stat(path, &size) != 0)
         exit(1);
-    planner_journal_whole(&job.journal, cib_document_root(document));
+    job.whole = hf_xml_copy_as_packed_document(cib_document_root(document));
     job.configuration = cib_document_configuration_digest(document);
     job.status = cib_document_status_digest(document);
     planner_run(planner, &job, &result);
@@ -94,7 +95,6 @@ static void measure(const char *path)
     double highest = memory("VmHWM:");
     malloc_trim(0); /* as holdfastd does then */
     planner_result_clear(&result);
-    hf_buf_free(&job.journal);
     double stays = memory("VmRSS:"), both = in_use();
     printf("%s: text %.1f, document %.1f, second copy %.1f, highest %.1f, stays %.1f\n", path,
            (double)size.st_size / 1024 / 1024, own - start, both - own, highest, stays);

@@ -64,7 +64,7 @@ static void daemon_planned(void *context)
 }
 
 /* The thread finishes its previous job before it begins another. */
-static void daemon_plan(struct machine *machine, const struct planner_job *job)
+static void daemon_plan(struct machine *machine, struct planner_job *job)
 {
     struct daemon *daemon = machine->daemon;
     int64_t ms = machine->cluster->options.plan_ms;
@@ -74,7 +74,7 @@ static void daemon_plan(struct machine *machine, const struct planner_job *job)
         daemon_run_planner(daemon, &late);
         planner_result_clear(&late);
     }
-    daemon->job = planner_job_copy(job);
+    daemon->job = planner_job_take(job);
     if (ms == 0)
         ms = machine_random(machine, machine_chance(machine, 5) ? PLAN_SLOW_MS : PLAN_MS);
     alarm_set(&daemon->planned, machine->cluster->events->now + ms * SIM_MS);

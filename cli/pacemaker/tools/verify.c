@@ -11,6 +11,7 @@
 #include "daemon/sched/sched.h"
 #include "lib/print.h"
 #include "lib/xml.h"
+#include "lib/xml_copy.h"
 
 enum { OUTPUT_AS = 256 };
 
@@ -39,7 +40,7 @@ static void add_problem(struct verification *verification, const char *text)
 
 static struct hf_error *ask_scheduler(struct verification *verification, const struct cib_document *document)
 {
-    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = xmlCopyDoc(cib_document_root(document)->doc, 1);
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = hf_xml_copy_as_document(cib_document_root(document));
     xmlNode *root = xmlDocGetRootElement(cib);
     const struct sched_input input = {.now = (int64_t)time(NULL)};
     struct sched_output *output;

@@ -78,7 +78,7 @@ void node_replica_step(struct node *node, struct cib_event *event)
     node->stepping = false;
 }
 
-void node_status_update(struct node *node, struct hf_buf *update, uint64_t client)
+static void submit_status(struct node *node, struct hf_buf *update, uint64_t client, bool deferrable)
 {
     struct cib_event event = {
         .type = CIB_EVENT_STATUS,
@@ -86,11 +86,22 @@ void node_status_update(struct node *node, struct hf_buf *update, uint64_t clien
         .length = update->length,
         .client = client,
         .lasting = (client & (TICKET_OWN | TICKET_RESULT)) != 0,
+        .deferrable = deferrable,
     };
 
     if (update->length > 0)
         node_replica_step(node, &event);
     hf_buf_free(update);
+}
+
+void node_status_update(struct node *node, struct hf_buf *update, uint64_t client)
+{
+    submit_status(node, update, client, false);
+}
+
+void node_status_update_soon(struct node *node, struct hf_buf *update, uint64_t client)
+{
+    submit_status(node, update, client, true);
 }
 
 void node_change(struct node *node, uint64_t client, const char *change, size_t length, const char *origin)

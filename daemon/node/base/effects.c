@@ -91,10 +91,11 @@ void node_reply(struct node *node, uint64_t client, struct hf_error *error, cons
     }
     if (attributes != NULL)
         hf_buf_printf(&reply, " %s", attributes);
-    if (payload != NULL)
-        hf_buf_printf(&reply, ">%s</reply>", payload);
-    else
-        hf_buf_puts(&reply, "/>");
+    if (payload != NULL) {
+        hf_buf_putc(&reply, '>');
+        hf_buf_puts(&reply, payload);
+    }
+    hf_buf_puts(&reply, payload != NULL ? "</reply>" : "/>");
     hf_error_free(error);
 
     struct node_effect *effect = node_effect_add(node, NODE_REPLY);

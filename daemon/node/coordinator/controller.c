@@ -136,6 +136,7 @@ void controller_run(struct node *node)
         controller_walk(node, &tick);
     }
     leave_behind(node);
+    planning_release(node);
     members_mark_lost(node);
     members_watch_joining(node);
     node_list_write(node);

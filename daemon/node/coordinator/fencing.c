@@ -6,6 +6,7 @@
  * history and transient attributes go, and it is expected to be down. */
 #include "daemon/cib/release.h"
 #include "daemon/node/coordinator/private.h"
+#include "lib/xml_copy.h"
 
 static void perform(struct node *node, const struct fence_updates *updates);
 static void put_record(struct node *node, const struct fence_record *record);
@@ -682,7 +683,7 @@ void fencing_take_over(struct node *node)
 
         if (!is_same(event, "state", "pending") || is_mine(node, event))
             continue;
-        copy = xmlCopyNode(event, 2);
+        copy = hf_xml_copy_element(event, NULL);
         hf_xml_set(copy, "state", "failed");
         hf_xml_set(copy, "reason", "the coordinator was lost during fencing: the outcome is unknown");
         cib_status_put_fencing(&update, copy);

@@ -50,19 +50,44 @@ static void add_pending(const xmlNode *resource, const char *node, struct pendin
     }
 }
 
-/* Considers only members, because no results arrive from other nodes. */
-static struct pendings find_pending(const struct node *node)
+static int by_address(const void *a, const void *b)
 {
+    uintptr_t x = (uintptr_t) * (const xmlNode *const *)a, y = (uintptr_t) * (const xmlNode *const *)b;
+
+    return (x > y) - (x < y);
+}
+
+/* Considers only members, because no results arrive from other nodes. */
+static const xmlNode *history_of(const struct node *node, const struct graph_action *action)
+{
+    int64_t id;
+
+    if (action->op.resource == NULL || !hf_parse_int64(action->node_id, &id) ||
+        !node_is_member(node, (uint32_t)id))
+        return NULL;
+    return cib_document_history(cib_replica_document(node->replica), action->node_id, action->op.resource);
+}
+
+/* The pending operations of the resources and nodes that the graph has actions for. */
+static struct pendings find_pending(const struct node *node, const struct sched_graph *graph)
+{
+    HF_CLEANUP(hf_freep)
+    const xmlNode **histories = hf_calloc((size_t)graph->n_actions + 1, sizeof(xmlNode *));
     struct pendings all = {0};
+    size_t count = 0;
 
-    for (size_t i = 0; i < node->n_members; i++) {
-        char id[12];
-        const xmlNode *state = cib_document_node_state(cib_replica_document(node->replica),
-                                                       node_id_text(node->members[i].id, id));
-        const xmlNode *history = hf_xml_child(hf_xml_child(state, "lrm"), "lrm_resources");
+    for (int i = 0; i < graph->n_actions; i++) {
+        histories[count] = history_of(node, &graph->actions[i]);
+        count += histories[count] != NULL;
+    }
+    qsort(histories, count, sizeof(xmlNode *), by_address);
+    for (size_t i = 0; i < count; i++) {
+        const xmlNode *state = histories[i];
 
-        HF_XML_EACH (resource, history, "lrm_resource")
-            add_pending(resource, hf_xml_get_or(state, "id", ""), &all);
+        while (!hf_xml_is(state, "node_state"))
+            state = state->parent;
+        if (i == 0 || histories[i] != histories[i - 1])
+            add_pending(histories[i], hf_xml_get_or(state, "id", ""), &all);
     }
     if (all.count > 0)
         qsort(all.list, all.count, sizeof(*all.list), by_place);
@@ -168,7 +193,7 @@ static void place(struct node *node, const struct pendings *all, const struct gr
 void pending_ops_take_over(struct node *node)
 {
     const struct sched_graph *graph = sched_graph(node->controller->plan);
-    struct pendings all = graph->n_actions > 0 ? find_pending(node) : (struct pendings){0};
+    struct pendings all = find_pending(node, graph);
 
     pending_ops_forget(node->controller);
     for (int i = 0; all.count > 0 && i < graph->n_actions; i++)
@@ -257,7 +282,7 @@ void pending_ops_check(struct node *node)
 
     if (controller->walk == NULL || controller->n_adopted == 0)
         return;
-    all = find_pending(node);
+    all = find_pending(node, sched_graph(controller->plan));
     for (size_t i = 0; controller->walk != NULL && i < controller->n_adopted; i++) {
         const struct adopted *adopted = &controller->adopted[i];
 

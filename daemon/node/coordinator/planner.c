@@ -5,23 +5,15 @@
 
 #include "lib/wire.h"
 #include "lib/xml.h"
+#include "lib/xml_attributes.h"
 
-enum entry { ENTRY_WHOLE = 1, ENTRY_CHANGE = 2, ENTRY_STATUS = 3, ENTRY_ROOT = 4 };
+enum entry { ENTRY_CHANGE = 1, ENTRY_STATUS, ENTRY_ROOT };
 
 struct planner {
     struct cib_document *document; /* NULL: not there, or wrong */
 };
 
 /* --- the journal --- */
-
-void planner_journal_whole(struct hf_buf *journal, const xmlNode *cib)
-{
-    HF_CLEANUP(hf_freep) char *text = hf_xml_text(cib, false);
-
-    hf_buf_reset(journal);
-    hf_put_u8(journal, ENTRY_WHOLE);
-    hf_put_bytes(journal, text, strlen(text));
-}
 
 void planner_journal_change(struct hf_buf *journal, const void *text, size_t length)
 {
@@ -37,12 +29,10 @@ void planner_journal_status(struct hf_buf *journal, const void *bytes, size_t le
 
 void planner_journal_root(struct hf_buf *journal, const xmlNode *cib)
 {
-    for (const xmlAttr *attribute = cib->properties; attribute != NULL; attribute = attribute->next) {
-        const char *name = (const char *)attribute->name;
-
+    HF_XML_EACH_ATTRIBUTE (attribute, cib) {
         hf_put_u8(journal, ENTRY_ROOT);
-        hf_put_string(journal, name);
-        hf_put_string(journal, hf_xml_get_or(cib, name, ""));
+        hf_put_string(journal, attribute.name);
+        hf_put_string(journal, attribute.value);
     }
 }
 
@@ -73,11 +63,6 @@ static struct hf_error *replay_entry(struct planner *planner, struct hf_reader *
     bytes = hf_get_bytes(in, &length);
     if (in->failed)
         return hf_error_new(HF_FAILED, "truncated journal");
-    if (entry == ENTRY_WHOLE) {
-        cib_document_free(planner->document);
-        planner->document = NULL;
-        return cib_document_parse(NULL, bytes, length, "CIB", false, &planner->document);
-    }
     if (planner->document == NULL)
         return hf_error_new(HF_FAILED, "change to an element that does not exist");
     return entry == ENTRY_CHANGE ? replay_change(planner, bytes, length)
@@ -85,11 +70,15 @@ static struct hf_error *replay_entry(struct planner *planner, struct hf_reader *
 }
 
 /* Whether the copy is the node's CIB again. */
-static bool follow(struct planner *planner, const struct planner_job *job)
+static bool follow(struct planner *planner, struct planner_job *job)
 {
     struct hf_reader in = hf_reader(job->journal.data, job->journal.length);
     struct hf_error *error = NULL;
 
+    if (job->whole != NULL) {
+        cib_document_free(planner->document);
+        error = cib_document_adopt(NULL, HF_STEAL(job->whole), "CIB", false, &planner->document);
+    }
     while (error == NULL && in.left > 0 && !in.failed)
         error = replay_entry(planner, &in);
     if (error == NULL && !in.failed && planner->document != NULL &&
@@ -104,7 +93,7 @@ static bool follow(struct planner *planner, const struct planner_job *job)
 
 /* --- the interface --- */
 
-void planner_run(struct planner *planner, const struct planner_job *job, struct planner_result *result)
+void planner_run(struct planner *planner, struct planner_job *job, struct planner_result *result)
 {
     *result = (struct planner_result){.number = job->number};
     if (!follow(planner, job))
@@ -126,19 +115,20 @@ void planner_free(struct planner *planner)
     free(planner);
 }
 
-struct planner_job *planner_job_copy(const struct planner_job *job)
+struct planner_job *planner_job_take(struct planner_job *job)
 {
-    struct planner_job *copy = hf_memdup(job, sizeof(*job));
+    struct planner_job *taken = hf_memdup(job, sizeof(*job));
 
-    copy->journal = (struct hf_buf){0};
-    hf_buf_add(&copy->journal, job->journal.data, job->journal.length);
-    return copy;
+    job->whole = NULL;
+    job->journal = (struct hf_buf){0};
+    return taken;
 }
 
 void planner_job_free(struct planner_job *job)
 {
     if (job == NULL)
         return;
+    xmlFreeDoc(job->whole);
     hf_buf_free(&job->journal);
     free(job);
 }

@@ -20,6 +20,7 @@ struct planner;
 struct planner_job {
     uint64_t number;
     struct sched_input input;
+    xmlDoc *whole;                           /* replaces the planner's copy; or NULL */
     struct hf_buf journal;                   /* planner_journal_*() */
     struct cib_digest configuration, status; /* that the copy must have then */
 };
@@ -31,8 +32,7 @@ struct planner_result {
     bool lost; /* the copy is not the node's CIB: the next job must have the whole of it */
 };
 
-/* What happened to the CIB, in this order.  The whole of it begins a journal anew. */
-void planner_journal_whole(struct hf_buf *journal, const xmlNode *cib);
+/* What happened to the CIB, in this order. */
 /* text: of an accepted <change>. */
 void planner_journal_change(struct hf_buf *journal, const void *text, size_t length);
 /* bytes: of an accepted status update. */
@@ -44,9 +44,10 @@ struct planner *planner_new(void) __attribute__((returns_nonnull));
 /* NULL is fine. */
 void planner_free(struct planner *planner);
 /* The result is the caller's: planner_result_clear(), or taken from it. */
-void planner_run(struct planner *planner, const struct planner_job *job, struct planner_result *result);
+void planner_run(struct planner *planner, struct planner_job *job, struct planner_result *result);
 
-struct planner_job *planner_job_copy(const struct planner_job *job) __attribute__((returns_nonnull));
+/* Moves the contents of a job into a new one. */
+struct planner_job *planner_job_take(struct planner_job *job) __attribute__((returns_nonnull));
 void planner_job_free(struct planner_job *job);
 void planner_result_clear(struct planner_result *result);
 

@@ -1,6 +1,7 @@
 /* planning.c - runs the scheduler for the coordinator in the background (planner.h), and adopts its plans. */
 #include "daemon/node/coordinator/private.h"
 #include "daemon/node/coordinator/rename.h"
+#include "lib/xml_copy.h"
 #include "proto/transition_log.h"
 
 enum {
@@ -20,6 +21,16 @@ void planning_drop(struct controller *controller)
     controller->stale_since = 0;
     controller->acted = controller->progressed = controller->gave_up = controller->drained = false;
     pending_ops_forget(controller);
+}
+
+/* A plan is as large as the CIB.  After its walk, it is consulted only without quorum or about lost nodes. */
+void planning_release(struct node *node)
+{
+    struct controller *controller = node->controller;
+
+    if (controller->plan != NULL && controller->walk == NULL && sched_status(controller->plan)->have_quorum &&
+        !lost_awaited(node))
+        sched_output_free(HF_STEAL(controller->plan));
 }
 
 static void log_warnings(struct node *node)
@@ -108,6 +119,7 @@ static void adopt(struct node *node, struct sched_output *plan, struct hf_error 
         return;
     }
     log_warnings(node);
+    controller->starts_may_fail = strcmp(sched_graph(plan)->failed_start_offset, "INFINITY") != 0;
     controller->recheck_at = next_recheck(node);
     controller->recheck_by = node->now + (controller->recheck_at - node->wall) * 1000;
     node_log(node, LOG_INFO, TRANSITION_LOG_PREFIX "%d actions, because %s", node->coordinator->transition,
@@ -135,7 +147,7 @@ static void order_plan(struct node *node, const struct sched_input *input)
     if (node->coordinator->mirrored)
         planner_journal_root(&node->coordinator->journal, node_cib(node));
     else
-        planner_journal_whole(&node->coordinator->journal, node_cib(node));
+        job->whole = hf_xml_copy_as_packed_document(node_cib(node));
     node->coordinator->mirrored = true;
     controller->planning = true;
     controller->outdated = false;

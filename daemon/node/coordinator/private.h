@@ -138,21 +138,22 @@ struct controller {
     struct recovery *recovery; /* what failed, and when it is tried again */
 
     /* The current scheduler run */
-    bool planning; /* it runs, for node->coordinator->transition */
-    bool outdated; /* its input has changed since it began */
-    int discarded; /* plans in a row that were outdated */
-    char *warned;  /* its warnings that were logged last */
+    bool planning;        /* it runs, for node->coordinator->transition */
+    bool outdated;        /* its input has changed since it began */
+    int discarded;        /* plans in a row that were outdated */
+    char *warned;         /* its warnings that were logged last */
+    bool starts_may_fail; /* start-failure-is-fatal was false in the last plan */
 
     /* The current plan; planning_drop() resets these */
-    struct sched_output *plan;
-    struct transition *walk; /* NULL once it has ended or was abandoned */
-    int64_t stale_since;     /* ms: aborted, and waiting for running actions since then; 0: not aborted */
-    bool acted;              /* it dispatched an action, so its failures may be retried */
-    bool progressed;         /* it dispatched something other than fencing */
-    bool gave_up;            /* fencing failed too often to trigger another run */
-    bool held;               /* actions wait for an operation that is not one of this transition */
-    bool drained;            /* end_lock() is finished with this plan */
-    bool *handed;            /* per action: delegated to another VIP's agent; may be NULL */
+    struct sched_output *plan; /* NULL again once it has been carried out, unless it is still consulted */
+    struct transition *walk;   /* NULL once it has ended or was abandoned */
+    int64_t stale_since;       /* ms: aborted, and waiting for running actions since then; 0: not aborted */
+    bool acted;                /* it dispatched an action, so its failures may be retried */
+    bool progressed;           /* it dispatched something other than fencing */
+    bool gave_up;              /* fencing failed too often to trigger another run */
+    bool held;                 /* actions wait for an operation that is not one of this transition */
+    bool drained;              /* end_lock() is finished with this plan */
+    bool *handed;              /* per action: delegated to another VIP's agent; may be NULL */
     struct adopted *adopted;
     size_t n_adopted, adopted_capacity;
 
@@ -310,6 +311,8 @@ void pending_ops_check(struct node *node);
 
 /* Forgets the plan and its transition. */
 void planning_drop(struct controller *controller);
+/* Frees a plan that is no longer needed. */
+void planning_release(struct node *node);
 /* Clears the failures that block resources and are due for a retry (recovery.h). */
 void planning_forget_failures(struct node *node);
 void planning_run(struct node *node);

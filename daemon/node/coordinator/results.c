@@ -24,17 +24,15 @@ static int64_t failcount_now(const xmlNode *state, const char *name)
 static bool next_failcount(const struct node *node, const char *task, int64_t interval, int64_t now,
                            int64_t *next)
 {
-    const struct sched_graph *graph =
-        node->controller->plan == NULL ? NULL : sched_graph(node->controller->plan);
-    const char *offset = NULL;
+    bool is_fatal = false;
 
     if (interval == 0 && strcmp(task, "start") == 0)
-        offset = graph == NULL ? "INFINITY" : graph->failed_start_offset;
+        is_fatal = !node->controller->starts_may_fail;
     else if (interval == 0 && strcmp(task, "stop") == 0)
-        offset = graph == NULL ? "INFINITY" : graph->failed_stop_offset;
+        is_fatal = true;
     else if (interval == 0 && strcmp(task, "promote") != 0 && strcmp(task, "demote") != 0)
         return false;
-    *next = offset != NULL && strcmp(offset, "INFINITY") == 0 ? INFINITY_SCORE : now + 1;
+    *next = is_fatal ? INFINITY_SCORE : now + 1;
     if (*next > INFINITY_SCORE)
         *next = INFINITY_SCORE;
     return true;

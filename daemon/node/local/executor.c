@@ -11,8 +11,11 @@
 #include "daemon/node/local/userdata.h"
 #include "daemon/sched/digest.h"
 #include "daemon/sched/history.h"
+#include "lib/xml_copy.h"
 #include "proto/phrases.h"
 #include "proto/runner/gate.h"
+
+enum { BUSY_CALLS = 16, FEW_CALLS = 4 }; /* running calls at which batching begins, and below which it ends */
 
 static const xmlNode *own_state(const struct node *node)
 {
@@ -26,6 +29,23 @@ const xmlNode *executor_history_of(const struct node *node, const char *resource
     char id[12];
 
     return cib_document_history(cib_replica_document(node->replica), node_id_text(node->self, id), resource);
+}
+
+/* --- calls that are running --- */
+
+static void note_running(struct executor *executor, uint64_t call_id)
+{
+    hf_grow(&executor->running, &executor->running_capacity, executor->n_running + 1, sizeof(call_id));
+    executor->running[executor->n_running++] = call_id;
+    executor->busy = executor->busy || executor->n_running >= BUSY_CALLS;
+}
+
+static void note_ended(struct executor *executor, uint64_t call_id)
+{
+    for (size_t i = 0; i < executor->n_running; i++)
+        if (executor->running[i] == call_id)
+            executor->running[i] = executor->running[--executor->n_running];
+    executor->busy = executor->busy && executor->n_running >= FEW_CALLS;
 }
 
 /* --- digests --- */
@@ -163,9 +183,24 @@ static void put_entry(const struct node *node, const xmlNode *lrm_resource, cons
     cib_status_put_history(update, node_id_text(node->self, id), &resource, op);
 }
 
+/* Each message keeps corosync's token circulating for a while, which costs more than a cheap agent.  Once many
+ * agents run, results therefore wait until half of them have ended.  Failures and VIPs never wait, nor does a
+ * pending operation whose agent waits for its record (witness.c). */
+static bool defer(struct executor *executor, const struct operation_result *result)
+{
+    bool may = executor->busy && !operation_result_failed(result) &&
+               !vip_is(result->op.class, result->op.provider, result->op.type);
+
+    if (result->status == RUNNER_PENDING)
+        return may && executor->running[executor->n_running - 1] == result->op.call_id;
+    executor->n_deferred = may && executor->n_deferred + 1 < executor->n_running ? executor->n_deferred + 1 : 0;
+    return executor->n_deferred > 0;
+}
+
 /* Brings a result to the group; the runner is told when it has arrived. */
 static void publish_result(struct node *node, const struct operation_result *result)
 {
+    uint64_t client = result->sequence == 0 ? 0 : TICKET_RESULT | result->sequence;
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *scratch = scratch_new();
     const xmlNode *status = hf_xml_child(xmlDocGetRootElement(scratch), "status"), *entries;
     struct hf_buf update = {0};
@@ -174,13 +209,16 @@ static void publish_result(struct node *node, const struct operation_result *res
     entries = history_resource(hf_xml_child(status, "node_state"), result->op.resource);
     HF_XML_EACH (op, entries, "lrm_rsc_op")
         put_entry(node, entries, op, &update);
-    node_status_update(node, &update, result->sequence == 0 ? 0 : TICKET_RESULT | result->sequence);
+    if (defer(&node->local->executor, result))
+        node_status_update_soon(node, &update, client);
+    else
+        node_status_update(node, &update, client);
 }
 
 void executor_record_term(struct node *node, const xmlNode *lrm_resource, const xmlNode *last, uint64_t term)
 {
     struct hf_buf update = {0};
-    xmlNode *op = xmlCopyNode((xmlNode *)last, 1);
+    xmlNode *op = hf_xml_copy(last, NULL);
 
     hf_xml_setf(op, HISTORY_TERM, "%" PRIu64, term);
     put_entry(node, lrm_resource, op, &update);
@@ -445,6 +483,7 @@ void executor_result(struct node *node, const struct operation_result *result)
 {
     HF_CLEANUP(operation_result_clear) struct operation_result own;
 
+    note_ended(&node->local->executor, result->op.call_id);
     unpack_result(&own, result);
     take_result(node, &own);
 }
@@ -476,6 +515,8 @@ void executor_detached(struct node *node)
     node_log(node, LOG_WARNING,
              "the connection to the agent runner was lost; operations cannot run until it is restored");
     node->local->executor.attached = false;
+    node->local->executor.n_running = 0;
+    node->local->executor.busy = false;
 }
 
 void executor_publish(struct node *node)
@@ -649,7 +690,7 @@ static void put_state(struct node *node, struct operation_result *entries, size_
     }
     vip_adopt_into(node, scratch);
     if (attributes != NULL)
-        xmlAddChild(state, xmlDocCopyNode(attributes, scratch, 1));
+        xmlAddChild(state, hf_xml_copy(attributes, scratch));
     vip_publish_again(node);
     problems_publish_again(node);
     cib_status_replace_node(update, state);
@@ -817,6 +858,7 @@ void executor_run(struct node *node, const struct operation *action)
     call = make_call(node, action);
     started_ran(node, action, call->call_id);
     node_effect_add(node, NODE_RUN)->call = call;
+    note_running(&node->local->executor, call->call_id);
     leases_ran(node, call);
     if (!started_probes_in_bulk(node, call->call_id))
         record_pending(node, call);
@@ -873,6 +915,7 @@ void executor_free(struct node *node)
     struct executor *executor = &node->local->executor;
 
     free(executor->kept);
+    free(executor->running);
     results_free(executor->late, executor->n_late);
     for (size_t i = 0; i < executor->n_cancelling; i++)
         operation_clear(&executor->cancelling[i]);
