@@ -33,7 +33,7 @@ static int print_facts(struct session *session, bool published, bool machine, bo
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
 
-    hf_error_free(session_cib(session, &cib));
+    hf_error_free(session_configuration(session, &cib));
     if (published && cib == NULL)
         return HF_FAILED;
 

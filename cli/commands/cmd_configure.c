@@ -169,7 +169,7 @@ static struct hf_error *run_vip(struct session *session, int argc, char **argv)
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
     struct crm_statements statements;
     struct statements_edit edit = {.session = session, .statements = &statements, .scope = STATEMENTS_CREATE};
-    struct hf_error *error = session_cib(session, &cib);
+    struct hf_error *error = session_configuration(session, &cib);
     const xmlNode *old;
 
     if (error == NULL)
@@ -207,7 +207,7 @@ static struct hf_error *run_haproxy(struct session *session, int argc, char **ar
     HF_CLEANUP(hf_freep) char *proxy = NULL;
     struct crm_statements statements;
     struct statements_edit edit = {.session = session, .statements = &statements, .scope = STATEMENTS_CREATE};
-    struct hf_error *error = session_cib(session, &cib);
+    struct hf_error *error = session_configuration(session, &cib);
     const char *old_vip, *old_proxy;
 
     if (error == NULL)
@@ -629,7 +629,7 @@ static struct hf_error *run_show(struct session *session, int argc, char **argv)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
     bool xml = take_xml(&argc, argv);
-    struct hf_error *error = session_cib(session, &cib);
+    struct hf_error *error = session_configuration(session, &cib);
 
     if (error != NULL)
         return error;
@@ -649,7 +649,7 @@ static struct hf_error *run_save(struct session *session, int argc, char **argv)
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
     HF_CLEANUP(hf_freep) char *text = NULL;
     bool xml = take_xml(&argc, argv);
-    struct hf_error *error = session_cib(session, &cib);
+    struct hf_error *error = session_configuration(session, &cib);
 
     if (error != NULL)
         return error;
@@ -763,7 +763,7 @@ static struct hf_error *run_edit(struct session *session, int argc, char **argv)
 
     if (error != NULL)
         return error;
-    error = session_cib(session, &cib);
+    error = session_configuration(session, &cib);
     if (error != NULL)
         return error;
     error = configure_text(session, cib, argv + 1, (size_t)argc - 1, &text);
@@ -856,7 +856,7 @@ static struct hf_error *confirm_deletion(struct session *session, int count, cha
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
     HF_CLEANUP(hf_buf_free) struct hf_buf resources = {0};
-    struct hf_error *error = session_cib(session, &cib);
+    struct hf_error *error = session_configuration(session, &cib);
 
     for (int i = 0; i < count && error == NULL; i++) {
         HF_CLEANUP(hf_freep) char *of_gateway = gateway_part_id(ids[i], GATEWAY_CONNTRACKD);
@@ -987,7 +987,7 @@ static struct hf_error *unset_editor(struct crm_edit *edit, void *context)
 static struct hf_error *run_get_property(struct session *session, int argc, char **argv)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
-    struct hf_error *error = session_cib(session, &cib);
+    struct hf_error *error = session_configuration(session, &cib);
     bool truth = argc > 1 && (strcmp(argv[1], "-t") == 0 || strcmp(argv[1], "--true") == 0);
 
     hf_writer_show_secrets(session->writer);

@@ -151,7 +151,7 @@ static struct hf_error *show_attribute(struct session *session, const char *name
                                        const char *attribute)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
-    struct hf_error *error = session_cib(session, &cib);
+    struct hf_error *error = session_configuration(session, &cib);
     const xmlNode *node;
     bool found = false;
 
@@ -240,7 +240,7 @@ static struct hf_error *run_show(struct session *session, int argc, char **argv)
 static struct hf_error *run_list(struct session *session, int argc, char **argv)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
-    struct hf_error *error = session_cib(session, &cib);
+    struct hf_error *error = session_configuration(session, &cib);
 
     if (error != NULL)
         return error;

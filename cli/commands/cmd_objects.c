@@ -186,7 +186,7 @@ struct hf_error *run_filter(struct session *session, int argc, char **argv)
     char *command[] = {(char *)"sh", (char *)"-c", argv[1], NULL};
     struct hf_child_spec spec = {.path = "/bin/sh", .argv = command};
     struct program_result result = {0};
-    struct hf_error *error = session_cib(session, &cib);
+    struct hf_error *error = session_configuration(session, &cib);
 
     if (error == NULL)
         error = configure_text(session, cib, argv + 2, (size_t)argc - 2, &text);
@@ -225,7 +225,7 @@ static size_t parameters_of(const xmlNode *resource, char **pairs, size_t room)
 struct hf_error *run_validate_all(struct session *session, int argc, char **argv)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
-    struct hf_error *error = session_cib(session, &cib);
+    struct hf_error *error = session_configuration(session, &cib);
     const xmlNode *resource, *owner;
     struct crm_edit look;
     char *pairs[256];

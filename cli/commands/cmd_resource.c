@@ -167,7 +167,7 @@ static struct hf_error *restart_one(struct session *session, char **argv)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
     HF_CLEANUP(hf_freep) char *before = NULL;
-    struct hf_error *error = session_cib(session, &cib), *back;
+    struct hf_error *error = session_configuration(session, &cib), *back;
     int64_t wait_ms = session->wait_ms >= 0 ? session->wait_ms : 120000;
     struct crm_edit look;
     xmlNode *resource;
@@ -202,7 +202,7 @@ static struct hf_error *restart_one(struct session *session, char **argv)
 static struct hf_error *check_resources(struct session *session, int count, char **ids)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
-    struct hf_error *error = session_cib(session, &cib);
+    struct hf_error *error = session_configuration(session, &cib);
     struct crm_edit look;
 
     if (error != NULL)
@@ -235,7 +235,7 @@ static struct hf_error *show_attribute(struct session *session, const char *id, 
                                        const char *name)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
-    struct hf_error *error = session_cib(session, &cib);
+    struct hf_error *error = session_configuration(session, &cib);
     struct crm_edit look;
     const xmlNode *resource;
     const char *value;
@@ -297,20 +297,16 @@ static struct hf_error *check_value(const struct agent_name *name, const xmlNode
 }
 
 /* Whether the agent knows this parameter, and takes the value, as far as it can be asked on this machine. */
-static struct hf_error *check_parameter(struct session *session, const char *id, const char *parameter,
+static struct hf_error *check_parameter(struct crm_edit *look, const char *id, const char *parameter,
                                         const char *value)
 {
-    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL, *metadata = NULL;
-    struct hf_error *error = session_cib(session, &cib);
-    struct crm_edit look;
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *metadata = NULL;
+    struct hf_error *error = NULL;
     const xmlNode *owner, *resource;
 
-    if (error != NULL)
-        return error;
-    crm_edit_begin(&look, hf_xml_child(xmlDocGetRootElement(cib), "configuration"));
-    owner = resource = crm_edit_find(&look, id);
+    owner = resource = crm_edit_find(look, id);
     if (owner != NULL && hf_xml_get(owner, "template") != NULL)
-        owner = crm_edit_find(&look, hf_xml_get(owner, "template"));
+        owner = crm_edit_find(look, hf_xml_get(owner, "template"));
     if (owner != NULL && hf_xml_get(owner, "class") != NULL) {
         struct agent_name name = {.class = hf_xml_get(owner, "class"),
                                   .provider = hf_xml_get(owner, "provider"),
@@ -324,19 +320,17 @@ static struct hf_error *check_parameter(struct session *session, const char *id,
         if (error == NULL && resource_is_vip(resource))
             error = statements_check_step(parameter, value);
     }
-    crm_edit_end(&look);
     return error;
 }
 
 /* The value with addresses in place of names, the caller's; NULL if it has none. */
-static struct hf_error *find_address(struct session *session, char **argv, char **address)
+static struct hf_error *find_address(struct session *session, const xmlNode *resource, char **argv,
+                                     char **address)
 {
-    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
-    struct hf_error *error = session_cib(session, &cib);
-    const xmlNode *resource = error != NULL ? NULL : resource_in(cib, argv[1]);
+    struct hf_error *error;
 
     if (resource == NULL)
-        return error; /* what is wrong with it is said by who changes it */
+        return NULL; /* what is wrong with it is said by who changes it */
     error = hosts_value(hf_xml_get_or(resource, "provider", ""), hf_xml_get_or(resource, "type", ""), argv[3], argv[4],
                         address);
     if (error == NULL || !session->force)
@@ -345,13 +339,31 @@ static struct hf_error *find_address(struct session *session, char **argv, char 
     return NULL;
 }
 
-/* COMMAND RESOURCE set NAME VALUE */
-static struct hf_error *check_attribute(struct session *session, char **argv)
+struct parameter_edit {
+    struct session *session;
+    char **argv; /* param RESOURCE set NAME VALUE */
+};
+
+/* The checks run inside the edit, so that the configuration is read only once. */
+static struct hf_error *parameter_editor(struct crm_edit *edit, void *context)
+{
+    const struct parameter_edit *wanted = context;
+    char **argv = wanted->argv;
+    HF_CLEANUP(hf_freep) char *address = NULL;
+    struct hf_error *error = find_address(wanted->session, crm_edit_find(edit, argv[1]), argv, &address);
+    struct attribute_edit set = {
+        .id = argv[1], .set = CIB_PARAMETERS, .name = argv[3], .value = address != NULL ? address : argv[4]};
+
+    if (error == NULL && !wanted->session->force)
+        error = check_parameter(edit, set.id, set.name, set.value);
+    return error != NULL ? hf_error_wrap(error, "refused (--force overrides)") : attribute_editor(edit, &set);
+}
+
+/* meta|utilization RESOURCE set NAME VALUE */
+static struct hf_error *check_attribute(char **argv)
 {
     struct hf_error *error;
 
-    if (strcmp(argv[0], "param") == 0)
-        return check_parameter(session, argv[1], argv[3], argv[4]);
     if (strcmp(argv[0], "meta") != 0)
         return option_check_utilization(argv[3], argv[4]);
     error = option_check(OPTION_META, argv[3], argv[4]);
@@ -368,14 +380,14 @@ static struct hf_error *run_attribute(struct session *session, int argc, char **
 
     if (argc == 2 || (argc <= 4 && strcmp(argv[2], "show") == 0))
         return show_attribute(session, argv[1], set, argc == 4 ? argv[3] : NULL);
-    if (argc == 5 && strcmp(argv[2], "set") == 0) {
-        HF_CLEANUP(hf_freep) char *address = NULL;
-        struct hf_error *error = strcmp(argv[0], "param") == 0 ? find_address(session, argv, &address) : NULL;
+    if (argc == 5 && strcmp(argv[2], "set") == 0 && strcmp(argv[0], "param") == 0) {
+        struct session_edit edit = {.editor = parameter_editor, .context = &(struct parameter_edit){session, argv}};
 
-        if (address != NULL)
-            argv[4] = address;
-        if (error == NULL && !session->force)
-            error = check_attribute(session, argv);
+        return session_change(session, &edit, NULL);
+    }
+    if (argc == 5 && strcmp(argv[2], "set") == 0) {
+        struct hf_error *error = session->force ? NULL : check_attribute(argv);
+
         return error != NULL ? hf_error_wrap(error, "refused (--force overrides)")
                              : change_attribute(session, argv[1], false, set, argv[3], argv[4]);
     }

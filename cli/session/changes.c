@@ -12,7 +12,7 @@
 struct diff {
     const xmlNode *before, *after; /* the configurations */
     struct hf_buf deletes, replaces, sets, creates;
-    xmlHashTable *before_index, *after_index; /* key_of() -> the element */
+    xmlHashTable *before_index, *after_index; /* id and kind_of() -> the element */
     bool impossible;                          /* only <load> will do */
 };
 
@@ -30,29 +30,27 @@ static const char *id_of(const xmlNode *element)
                : hf_xml_get(element, "id");
 }
 
-/* What an element is found by in an index, NULL if it has no id: nodes have ids of their own kind. */
-static char *key_of(const xmlNode *element)
+/* Nodes have ids of their own kind. */
+static const xmlChar *kind_of(const xmlNode *element)
 {
-    const char *id = id_of(element);
-
-    return id == NULL ? NULL : hf_asprintf("%s%s", hf_xml_is(element, "node") ? "node/" : "", id);
+    return hf_xml_is(element, "node") ? element->name : NULL;
 }
 
 static void index_all(xmlHashTable *index, xmlNode *element)
 {
-    HF_CLEANUP(hf_freep) char *key = key_of(element);
+    const char *id = id_of(element);
 
-    if (key != NULL)
-        xmlHashAddEntry(index, (const xmlChar *)key, element);
+    if (id != NULL)
+        xmlHashAddEntry2(index, (const xmlChar *)id, kind_of(element), element);
     HF_XML_EACH_ANY (child, element)
         index_all(index, child);
 }
 
 static xmlNode *look_up(xmlHashTable *index, const xmlNode *element)
 {
-    HF_CLEANUP(hf_freep) char *key = key_of(element);
+    const char *id = id_of(element);
 
-    return key != NULL ? xmlHashLookup(index, (const xmlChar *)key) : NULL;
+    return id != NULL ? xmlHashLookup2(index, (const xmlChar *)id, kind_of(element)) : NULL;
 }
 
 /* The child of parent (of the other configuration, whose index this is) that stands for element. */
@@ -77,18 +75,16 @@ static xmlNode *becomes(const struct diff *diff, const xmlNode *parent, const xm
     return counterpart(diff->after_index, parent, element);
 }
 
-static bool is_indexed(const struct diff *diff, const char *key)
+static bool is_indexed(const struct diff *diff, const char *id, const char *kind)
 {
-    return xmlHashLookup(diff->before_index, (const xmlChar *)key) != NULL ||
-           xmlHashLookup(diff->after_index, (const xmlChar *)key) != NULL;
+    return xmlHashLookup2(diff->before_index, (const xmlChar *)id, (const xmlChar *)kind) != NULL ||
+           xmlHashLookup2(diff->after_index, (const xmlChar *)id, (const xmlChar *)kind) != NULL;
 }
 
 /* An operation names its target by id alone, and a remote node has the id of its resource. */
 static void require_unambiguous(struct diff *diff, const char *id)
 {
-    HF_CLEANUP(hf_freep) char *node_key = hf_asprintf("node/%s", id);
-
-    if (is_indexed(diff, id) && is_indexed(diff, node_key))
+    if (is_indexed(diff, id, NULL) && is_indexed(diff, id, "node"))
         diff->impossible = true;
 }
 

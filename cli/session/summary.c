@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "cli/crm/edit.h"
+#include "cli/crm/ids.h"
 #include "cli/crm/print.h"
 #include "daemon/cib/query.h"
 #include "daemon/sched/history.h"
@@ -149,16 +150,39 @@ static void add_object(struct inventory *inventory, const xmlNode *object)
     }
 }
 
-static void inventory_fill(struct inventory *inventory, const xmlNode *configuration)
+static bool is_unchanged(const xmlNode *child, const xmlNode *twin)
+{
+    return !is_set(child) && crm_same(child, twin, true, NULL);
+}
+
+/* Leaves out the objects at the beginning and the end of a section that are the same in the other
+ * configuration, which are nearly all of a large one. */
+static void add_section(struct inventory *inventory, xmlNode *section, xmlNode *other)
+{
+    xmlNode *first = xmlFirstElementChild(section), *other_first = xmlFirstElementChild(other);
+    xmlNode *last = xmlLastElementChild(section), *other_last = xmlLastElementChild(other);
+
+    while (first != last && other_first != other_last && is_unchanged(first, other_first)) {
+        first = xmlNextElementSibling(first);
+        other_first = xmlNextElementSibling(other_first);
+    }
+    while (first != last && other_first != other_last && is_unchanged(last, other_last)) {
+        last = xmlPreviousElementSibling(last);
+        other_last = xmlPreviousElementSibling(other_last);
+    }
+    for (xmlNode *child = first; child != NULL; child = child == last ? NULL : xmlNextElementSibling(child)) {
+        if (is_set(child))
+            add_settings(inventory, child, NULL);
+        else
+            add_object(inventory, child);
+    }
+}
+
+static void inventory_fill(struct inventory *inventory, const xmlNode *configuration, const xmlNode *other)
 {
     *inventory = (struct inventory){.end = &inventory->first, .by_key = xmlHashCreate(0)};
     HF_XML_EACH_ANY (section, configuration)
-        HF_XML_EACH_ANY (child, section) {
-            if (is_set(child))
-                add_settings(inventory, child, NULL);
-            else
-                add_object(inventory, child);
-        }
+        add_section(inventory, section, hf_xml_child(other, (const char *)section->name));
 }
 
 static void inventory_clear(struct inventory *inventory)
@@ -288,8 +312,8 @@ void summary_write(const xmlNode *before, const xmlNode *after, struct hf_buf *o
     struct inventory old, new;
     size_t length = out->length;
 
-    inventory_fill(&old, before);
-    inventory_fill(&new, after);
+    inventory_fill(&old, before, after);
+    inventory_fill(&new, after, before);
     write_objects("Created", &new, is_absent, &old, out);
     write_objects("Deleted", &old, is_absent, &new, out);
     write_objects("Changed", &new, is_changed, &old, out);
