@@ -24,6 +24,8 @@ static void answer(struct node *node, struct cib_update *update)
             controller_nodes_refused(node);
         else if (update->client == (TICKET_OWN | OWN_MARK))
             controller_marked(node);
+        else if (update->client == (TICKET_OWN | OWN_FENCED))
+            controller_fence_recorded(node);
         else if (update->client == (TICKET_OWN | OWN_STATE) && update->error == NULL)
             executor_state_delivered(node);
         else if (update->client == (TICKET_OWN | OWN_STATE))

@@ -25,7 +25,7 @@
 enum { TICKET_BIT_RESULT = 62, TICKET_BIT_OWN = 63 };
 #define TICKET_RESULT (UINT64_C(1) << TICKET_BIT_RESULT) /* | sequence of the runner's result */
 #define TICKET_OWN (UINT64_C(1) << TICKET_BIT_OWN)       /* | enum own_ticket */
-enum own_ticket { OWN_NODES = 1, OWN_FAREWELL = 2, OWN_MARK = 3, OWN_STATE = 4 };
+enum own_ticket { OWN_NODES = 1, OWN_FAREWELL = 2, OWN_MARK = 3, OWN_STATE = 4, OWN_FENCED = 5 };
 
 /* A transient attribute: the node is in maintenance only because its daemon is gone. */
 #define NODE_LEFT_ALONE HISTORY_LEFT_ALONE

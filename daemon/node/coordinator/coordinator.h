@@ -65,6 +65,8 @@ void controller_machines(struct node *node);
 void controller_expelled(struct node *node, uint32_t id);
 /* The marks of lost members are in the CIB, or were refused. */
 void controller_marked(struct node *node);
+/* The same for the result of fencing that the previous coordinator ordered. */
+void controller_fence_recorded(struct node *node);
 
 /* --- node_list.c --- */
 

@@ -10,7 +10,7 @@
 
 static void perform(struct node *node, const struct fence_updates *updates);
 static void put_record(struct node *node, const struct fence_record *record);
-static void mark_fenced(struct node *node, const char *target, enum fence_action action);
+static void mark_fenced(struct node *node, const char *target, enum fence_action action, uint64_t client);
 
 static const char *or_empty(const char *text)
 {
@@ -305,11 +305,19 @@ static void settle_foreign(struct node *node, const struct node_fence_result *re
                  origin, done ? "done" : "failed");
         put_record(node, &record);
         done = done && (!run.rejoined || run.action == FENCE_ON); /* see fence_update.outdated */
+        if (done && node->controller != NULL) /* A plan that is made before the mark arrives fences again. */
+            node->controller->recording_fence = true;
         if (done)
-            mark_fenced(node, run.target, run.action);
+            mark_fenced(node, run.target, run.action, TICKET_OWN | OWN_FENCED);
         release_held(node, run.target, done);
     }
     foreign_clear(&run);
+}
+
+void controller_fence_recorded(struct node *node)
+{
+    if (node->controller != NULL)
+        node->controller->recording_fence = false;
 }
 
 void fencing_result(struct node *node, const struct node_fence_result *result)
@@ -482,7 +490,7 @@ static void record_digests(const struct node *node, const char *id, struct hf_bu
     }
 }
 
-static void mark_fenced(struct node *node, const char *target, enum fence_action action)
+static void mark_fenced(struct node *node, const char *target, enum fence_action action, uint64_t client)
 {
     struct node_message hint = {.kind = NODE_MESSAGE_HINT, .text = (char *)target, .rc = 1};
     struct hf_buf update = {0};
@@ -503,7 +511,7 @@ static void mark_fenced(struct node *node, const char *target, enum fence_action
         cib_status_set_node(&update, id, "expected", "down");
         cib_status_remove_history(&update, id, NULL, NULL);
     }
-    node_status_update(node, &update, 0);
+    node_status_update(node, &update, client);
 }
 
 static void answer_shooter(struct node *node, const struct fence_update *update)
@@ -530,7 +538,7 @@ static void verdict(struct node *node, const struct fence_update *update)
     bool counts = update->done && !update->outdated;
 
     if (counts)
-        mark_fenced(node, update->target, update->action);
+        mark_fenced(node, update->target, update->action, 0);
     if ((update->request & OPERATOR) != 0)
         answer_shooter(node, update);
     else
@@ -550,7 +558,7 @@ static void answer(struct node *node, const struct fence_update *update)
     };
 
     if (update->done)
-        mark_fenced(node, update->target, FENCE_OFF);
+        mark_fenced(node, update->target, FENCE_OFF, 0);
     node_send(node, &message);
 }
 

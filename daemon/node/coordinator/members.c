@@ -325,8 +325,9 @@ bool members_awaited(const struct node *node)
         return true;
     if (controller->n_joiners > 0 && controller->joiners_by > node->now)
         return true;
-    if (!cib_replica_agreed(node->replica) || controller->marking || controller->join_by > node->now ||
-        awaiting_takeover(node) || vip_failover_until(node) > node->now || quorum_grace(node) != INT64_MAX)
+    if (!cib_replica_agreed(node->replica) || controller->marking || controller->recording_fence ||
+        controller->join_by > node->now || awaiting_takeover(node) || vip_failover_until(node) > node->now ||
+        quorum_grace(node) != INT64_MAX)
         return true;
     for (size_t i = 0; i < node->coordinator->absences.n_away; i++)
         if (node->coordinator->absences.away[i].awaited > node->now ||

@@ -166,10 +166,11 @@ struct controller {
     int64_t join_by;   /* ms: deadline for members to publish their state; 0: all have */
     uint32_t *joiners; /* members whose status may stem from their previous daemon */
     size_t n_joiners;
-    int64_t joiners_by;  /* ms: they are waited for until then */
-    bool marking;        /* an update that marks lost nodes is not applied yet */
-    bool nodes_written;  /* <nodes> has them all, or is about to */
-    int64_t nodes_retry; /* ms: retry time after a refused write of <nodes> */
+    int64_t joiners_by;   /* ms: they are waited for until then */
+    bool marking;         /* an update that marks lost nodes is not applied yet */
+    bool recording_fence; /* nor is the result of fencing that the previous coordinator ordered */
+    bool nodes_written;   /* <nodes> has them all, or is about to */
+    int64_t nodes_retry;  /* ms: retry time after a refused write of <nodes> */
     /* What version_bans.c has examined last. */
     struct cib_digest bans_configuration;
     uint64_t bans_members;
