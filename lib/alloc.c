@@ -21,7 +21,12 @@ void *hf_calloc(size_t count, size_t size)
 
 void *hf_realloc(void *old, size_t count, size_t size)
 {
-    return checked(reallocarray(old, count ? count : 1, size ? size : 1));
+    size_t bytes;
+
+    if (__builtin_mul_overflow(count, size, &bytes))
+        return checked(NULL);
+    bytes += bytes == 0;
+    return checked(old == NULL ? malloc(bytes) : realloc(old, bytes));
 }
 
 char *hf_strdup(const char *text)
@@ -36,11 +41,7 @@ char *hf_strndup(const char *text, size_t length)
 
 void *hf_memdup(const void *data, size_t length)
 {
-    void *copy = hf_calloc(length, 1);
-
-    if (length > 0)
-        memcpy(copy, data, length);
-    return copy;
+    return length == 0 ? hf_calloc(1, 1) : memcpy(checked(malloc(length)), data, length);
 }
 
 char *hf_vasprintf(const char *format, va_list arguments)

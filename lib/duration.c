@@ -7,7 +7,6 @@
 
 #include "lib/alloc.h"
 
-#define SPACE " \t\n\v\f\r"
 #define DIGITS "0123456789"
 
 #define SECOND INT64_C(1000000)
@@ -15,9 +14,16 @@
 #define HOUR (60 * MINUTE)
 #define DAY (24 * HOUR)
 
+static bool duration_is_space(char c)
+{
+    return c == ' ' || (c >= '\t' && c <= '\r');
+}
+
 static const char *duration_skip_space(const char *text)
 {
-    return text + strspn(text, SPACE);
+    while (duration_is_space(*text))
+        text++;
+    return text;
 }
 
 /* Returns 0 for an unknown unit. */
@@ -35,23 +41,45 @@ static int64_t duration_unit(const char *name, size_t length)
     return 0;
 }
 
+/* Like strtod(), which is slow for the short integers that the scheduler reads in every run.  *end is text
+ * if there is no number. */
+static double duration_scan_value(const char *text, const char **end)
+{
+    enum { EXACT_DIGITS = 15 };
+    const char *at = text;
+    int64_t integer = 0;
+    double number;
+    char *rest;
+
+    for (; *at >= '0' && *at <= '9' && at - text < EXACT_DIGITS; at++)
+        integer = 10 * integer + (*at - '0');
+    if (at > text && (*at == '\0' || *at == 's' || *at == 'm' || *at == 'h')) {
+        *end = at;
+        return (double)integer;
+    }
+    number = strtod(text, &rest);
+    /* strtod() also accepts "inf" and "nan". */
+    *end = strspn(text + strspn(text, "+-"), DIGITS ".") == 0 ? text : rest;
+    return number;
+}
+
 /* Reads a number and its unit.  Returns the rest of the text, or NULL. */
 static const char *duration_scan_number(const char *text, enum hf_bare_unit bare, bool lenient, double *us)
 {
-    char *end;
-    double number = strtod(text, &end);
-    size_t length;
+    const char *end;
+    double number = duration_scan_value(text, &end);
+    size_t length = 0;
     int64_t unit;
 
-    /* strtod() also accepts "inf" and "nan". */
-    if (end == text || strspn(text + strspn(text, "+-"), DIGITS ".") == 0)
+    if (end == text)
         return NULL;
     if (lenient && *end == '.') {
         number = (double)strtoll(text, NULL, 10);
         end += strspn(end, DIGITS ".");
     }
     text = duration_skip_space(end);
-    length = strcspn(text, SPACE);
+    while (text[length] != '\0' && !duration_is_space(text[length]))
+        length++;
     unit = length == 0 ? bare : duration_unit(text, length);
     *us = number * (double)unit;
     return unit == 0 ? NULL : text + length;

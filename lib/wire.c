@@ -1,15 +1,14 @@
 /* wire.c - see wire.h. */
 #include "lib/wire.h"
 
+#include <endian.h>
 #include <string.h>
 
-static void put(struct hf_buf *buf, uint64_t value, int bytes)
+static void put(struct hf_buf *buf, uint64_t value, size_t bytes)
 {
-    unsigned char out[8];
+    uint64_t out = htobe64(value << (64 - 8 * bytes));
 
-    for (int i = 0; i < bytes; i++)
-        out[i] = (unsigned char)(value >> (8 * (bytes - 1 - i)));
-    hf_buf_add(buf, out, (size_t)bytes);
+    hf_buf_add(buf, &out, bytes);
 }
 
 void hf_put_u8(struct hf_buf *buf, uint8_t value)
@@ -48,7 +47,7 @@ struct hf_reader hf_reader(const void *bytes, size_t length)
     return (struct hf_reader){.at = bytes, .left = length};
 }
 
-static uint64_t get(struct hf_reader *reader, size_t bytes)
+static inline uint64_t get(struct hf_reader *reader, size_t bytes)
 {
     uint64_t value = 0;
 
@@ -56,11 +55,10 @@ static uint64_t get(struct hf_reader *reader, size_t bytes)
         reader->failed = true;
         return 0;
     }
-    for (size_t i = 0; i < bytes; i++)
-        value = value << 8 | reader->at[i];
+    memcpy(&value, reader->at, bytes);
     reader->at += bytes;
     reader->left -= bytes;
-    return value;
+    return be64toh(value) >> (64 - 8 * bytes);
 }
 
 uint8_t hf_get_u8(struct hf_reader *reader)

@@ -1,7 +1,7 @@
 /* frame.c - see frame.h. */
 #include "proto/lock/frame.h"
 
-#include <ctype.h>
+#include <endian.h>
 #include <string.h>
 
 #include "lib/fnv.h"
@@ -16,14 +16,15 @@ struct cursor {
     bool full;
 };
 
-static void put(struct cursor *cursor, uint64_t value, size_t bytes)
+static inline void put(struct cursor *cursor, uint64_t value, size_t bytes)
 {
+    uint64_t out = htobe64(value << (64 - 8 * bytes));
+
     if (cursor->full || cursor->left < bytes) {
         cursor->full = true;
         return;
     }
-    for (size_t i = 0; i < bytes; i++)
-        cursor->at[i] = (uint8_t)(value >> (8 * (bytes - 1 - i)));
+    memcpy(cursor->at, &out, bytes);
     cursor->at += bytes;
     cursor->left -= bytes;
 }
@@ -59,7 +60,8 @@ static void put_size(uint8_t *bytes, size_t length)
 
 static bool name_byte_ok(unsigned char c)
 {
-    return isalnum(c) || (c != '\0' && strchr("._-:@/", c) != NULL);
+    /* In ASCII, - . / and : surround the digits, and @ precedes the capitals. */
+    return (c >= 'a' && c <= 'z') || (c >= '-' && c <= ':') || (c >= '@' && c <= 'Z') || c == '_';
 }
 
 bool frame_name_ok(const char *name)
@@ -213,17 +215,22 @@ int frame_size(const uint8_t *bytes, size_t length)
 static void get_name(struct hf_reader *reader, char name[FRAME_NAME_MAX + 1], bool may_be_empty)
 {
     size_t length = hf_get_u8(reader);
+    const uint8_t *bytes = reader->at;
 
     name[0] = '\0';
     if (reader->failed || length > FRAME_NAME_MAX || length > reader->left) {
         reader->failed = true;
         return;
     }
-    memcpy(name, reader->at, length);
+    for (size_t i = 0; i < length; i++) {
+        name[i] = (char)bytes[i];
+        if (!name_byte_ok(bytes[i]))
+            reader->failed = true;
+    }
     name[length] = '\0';
     reader->at += length;
     reader->left -= length;
-    if (length == 0 ? !may_be_empty : strlen(name) != length || !frame_name_ok(name))
+    if (length == 0 && !may_be_empty)
         reader->failed = true;
 }
 
