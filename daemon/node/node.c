@@ -510,6 +510,7 @@ struct node *node_new(const struct node_config *config, struct cib_saved *saved)
     node->problems = problems_new();
     node->config.copy_keys = NULL;
     node->replica = cib_replica_new(&options, saved);
+    node_read_properties(node);
     node->on_update = replication_update;
     node->self = config->self;
     quorum_init(node, config);

@@ -42,9 +42,13 @@ void fact_write(struct hf_buf *text, enum fact_kind kind, const char *const *fie
         count--;
     hf_buf_puts(text, keywords[kind]);
     for (size_t i = 0; i < count; i++) {
+        size_t length = strnlen(fields[i], FACT_FIELD_LIMIT);
+
         hf_buf_putc(text, '\t');
-        for (const char *c = fields[i]; *c != '\0' && c - fields[i] < FACT_FIELD_LIMIT; c++)
-            hf_buf_add(text, (unsigned char)*c < ' ' ? " " : c, 1);
+        hf_buf_add(text, fields[i], length);
+        for (char *c = text->data + text->length - length; *c != '\0'; c++)
+            if ((unsigned char)*c < ' ')
+                *c = ' ';
     }
     hf_utf8_clean(text->data + start, HF_CHARS_LINE);
     text->length = start + strlen(text->data + start);

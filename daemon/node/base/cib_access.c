@@ -24,13 +24,20 @@ const char *node_property(const struct node *node, const char *name, const char 
     return value != NULL ? value : missing;
 }
 
+void node_read_properties(struct node *node)
+{
+    struct node_properties *properties = &node->properties;
+
+    properties->configuration = cib_document_configuration_digest(cib_replica_document(node->replica));
+    properties->fencing_enabled = true;
+    hf_parse_bool(node_property(node, "stonith-enabled", NULL), &properties->fencing_enabled);
+    hf_parse_bool(node_property(node, "fencing-enabled", NULL), &properties->fencing_enabled);
+    properties->ignores_quorum = strcmp(node_property(node, "no-quorum-policy", "stop"), "ignore") == 0;
+}
+
 bool node_fencing_enabled(const struct node *node)
 {
-    bool enabled = true;
-
-    hf_parse_bool(node_property(node, "stonith-enabled", NULL), &enabled);
-    hf_parse_bool(node_property(node, "fencing-enabled", NULL), &enabled);
-    return enabled;
+    return node->properties.fencing_enabled;
 }
 
 static void replica_step_now(struct node *node, struct cib_event *event)
@@ -39,6 +46,9 @@ static void replica_step_now(struct node *node, struct cib_event *event)
 
     event->now = node->now;
     cib_replica_step(node->replica, event, &updates);
+    if (!cib_digest_equal(node->properties.configuration,
+                          cib_document_configuration_digest(cib_replica_document(node->replica))))
+        node_read_properties(node);
     for (size_t i = 0; i < updates.count; i++)
         node->on_update(node, &updates.list[i]);
     cib_updates_free(&updates);

@@ -68,13 +68,15 @@ void copies_free(struct copies *copies)
 static void share_key(struct node *node)
 {
     struct copies *copies = node->quorum->copies;
-    HF_CLEANUP(hf_freep) char *newest = hf_asprintf("%.*s", (int)strcspn(copies->keys, "\n"), copies->keys);
-    struct node_message message = {.kind = NODE_MESSAGE_KEY, .text = newest};
+    HF_CLEANUP(hf_freep) char *newest = NULL;
 
-    if (copies->shared || *newest == '\0' || node->n_members < 2)
+    if (copies->shared || node->n_members < 2)
+        return;
+    newest = hf_strndup(copies->keys, strcspn(copies->keys, "\n"));
+    if (*newest == '\0')
         return;
     copies->shared = true;
-    node_send(node, &message);
+    node_send(node, &(struct node_message){.kind = NODE_MESSAGE_KEY, .text = newest});
 }
 
 void copies_key(struct node *node, const char *key)

@@ -217,13 +217,14 @@ static void look_for_guard(struct node *node)
 static void say_boot(struct node *node)
 {
     struct lock_holder *own = find_holder(node, node->self);
-    struct node_message message = {.kind = NODE_MESSAGE_BOOT};
+    struct node_message message;
 
     if (own == NULL || own->boot.known || !node->quorum->lock.boot.known ||
         !cib_replica_in_sync(node->replica) || !cib_replica_agreed(node->replica) ||
         cib_replica_first_release(node->replica) || !node_fencing_enabled(node))
         return;
     own->boot = node->quorum->lock.boot;
+    message = (struct node_message){.kind = NODE_MESSAGE_BOOT};
     memcpy(message.boot, own->boot.id, sizeof(message.boot));
     node_send(node, &message);
 }
