@@ -245,7 +245,7 @@ void fence_tests_configured(struct node *node)
 void fence_tests_take_over(struct node *node)
 {
     cancel(node);
-    fence_tests_configured(node);
+    node->coordinator->fence_tests->look_at = node->now + AFTER_CHANGE_MS; /* also if it was due earlier */
     no_later(&node->coordinator->fence_tests->due, node->now + AFTER_MEMBERS_MS);
 }
 
