@@ -290,27 +290,27 @@ static struct hf_error *read_element(struct cib_document *document, struct hf_re
     return NULL;
 }
 
-/* The lrm_resource, made with all above it, its description brought up to date. */
-static struct hf_error *ensure_resource(struct cib_document *document, xmlNode *state, const char *node_id,
-                                        char *const fields[5], xmlNode **resource)
+enum { RESOURCE_FIELDS = 5 };
+static const char *const resource_names[RESOURCE_FIELDS] = {"id", "class", "provider", "type", "container"};
+
+/* Attaches a new lrm_resource with its first operation, so that the digests above it change only once. */
+static struct hf_error *add_resource(struct cib_document *document, xmlNode *state, const char *node_id,
+                                     char *const values[RESOURCE_FIELDS], xmlNode *operation)
 {
-    static const char *const names[] = {"id", "class", "provider", "type", "container"};
-    struct hf_error *error = NULL;
+    xmlNode *lrm = cib_tree_ensure(document, state, "lrm", NULL);
+    xmlNode *resource = xmlNewDocNode(document->xml, NULL, BAD_CAST "lrm_resource", NULL);
+    struct hf_xml_field fields[RESOURCE_FIELDS];
+    size_t count = 0;
 
-    for (size_t i = 0; i < HF_ARRAY_LENGTH(names); i++)
-        if (fields[i] != NULL && !cib_is_value(fields[i]))
-            return malformed("a value cannot be represented in XML");
-    *resource = xmlHashLookup2(document->history, BAD_CAST node_id, BAD_CAST fields[0]);
-    if (*resource == NULL) {
-        xmlNode *lrm = cib_tree_ensure(document, state, "lrm", NULL);
-
-        error = set_optional(document, lrm, "id", node_id);
-        *resource = cib_tree_append(document, cib_tree_ensure(document, lrm, "lrm_resources", NULL),
-                                    "lrm_resource", fields[0]);
-    }
-    for (size_t i = 1; error == NULL && i < HF_ARRAY_LENGTH(names); i++)
-        error = set_optional(document, *resource, names[i], fields[i]);
-    return error;
+    for (size_t i = 0; i < RESOURCE_FIELDS; i++)
+        if (values[i] != NULL)
+            fields[count++] = (struct hf_xml_field){
+                xmlDictLookup(document->xml->dict, BAD_CAST resource_names[i], -1), values[i], strlen(values[i])};
+    hf_xml_pack_fields(resource, fields, count);
+    xmlAddChild(resource, operation);
+    hf_error_free(set_optional(document, lrm, "id", node_id)); /* only ids of the configuration can conflict */
+    return cib_tree_attach(document, cib_tree_mark(resource), cib_tree_ensure(document, lrm, "lrm_resources", NULL),
+                           NULL);
 }
 
 static struct hf_error *put_history(struct cib_document *document, struct hf_reader *reader,
@@ -322,19 +322,26 @@ static struct hf_error *put_history(struct cib_document *document, struct hf_rea
     HF_CLEANUP(hf_freep) char *type = get_optional(reader);
     HF_CLEANUP(hf_freep) char *container = get_optional(reader);
     char *const fields[] = {id, class, provider, type, container};
-    xmlNode *state, *resource = NULL, *element = NULL, *old, *before = NULL;
+    xmlNode *state, *resource, *element = NULL, *old, *before = NULL;
     struct hf_error *error;
 
     if (reader->failed)
         return malformed("truncated");
     if (*id == '\0')
         return malformed("a resource has no id");
+    for (size_t i = 0; i < RESOURCE_FIELDS; i++)
+        if (fields[i] != NULL && !cib_is_value(fields[i]))
+            return malformed("a value cannot be represented in XML");
     error = ensure_state(document, node_id, &state);
     if (error == NULL)
         error = read_element(document, reader, "lrm_rsc_op", &element);
     if (error != NULL)
         return error;
-    error = ensure_resource(document, state, node_id, fields, &resource);
+    resource = xmlHashLookup2(document->history, BAD_CAST node_id, BAD_CAST id);
+    if (resource == NULL)
+        return add_resource(document, state, node_id, fields, element);
+    for (size_t i = 1; error == NULL && i < RESOURCE_FIELDS; i++)
+        error = set_optional(document, resource, resource_names[i], fields[i]);
     if (error != NULL) {
         cib_tree_free(element);
         return error;
