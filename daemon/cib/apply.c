@@ -382,7 +382,7 @@ static bool must_learn(const struct cib_replica *replica)
 int64_t cib_apply_ack_at(const struct cib_replica *replica)
 {
     int64_t pause = cib_replica_pause(replica);
-    int64_t calm = replica->result_at + 2 * (pause > 0 ? pause : DEFER_MS);
+    int64_t calm = replica->result_at + (pause > 0 ? 2 * pause : BATCH_CALM_MS);
     int64_t latest = replica->said_at + replica->ack_limit / 8;
 
     if (!replica->said_any || replica->said_index == replica->index ||

@@ -13,7 +13,7 @@
 enum {
     SMALL_GROUP = 8,       /* members */
     PAUSE_PER_MEMBER = 3,  /* ms, in a larger one */
-    DEFER_MS = 50,         /* how long a deferrable status update waits for others */
+    BATCH_CALM_MS = 100,   /* without results, after which a batch is acknowledged */
     BATCH_RESULTS = 8,     /* unacknowledged results that show that more are coming */
     SEND_WINDOW = 2,       /* own request messages on their way at a time */
     STATE_WINDOW = 4,      /* own chunks on their way at a time */
@@ -144,7 +144,7 @@ struct cib_replica {
     struct request_list flying[3]; /* sent, not delivered */
     struct request_list waiting;   /* applied, to be answered */
     uint64_t next_sequence;
-    int64_t deferred_until; /* ms; 0 unless all queued status updates are deferrable */
+    int64_t deferred_until; /* ms; 0 unless all queued status updates may wait */
     unsigned window; /* own request messages not delivered */
 
     /* disk */

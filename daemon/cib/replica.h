@@ -92,7 +92,7 @@ struct cib_event {
 
     uint64_t client;           /* CHANGE, STATUS: the handle that ANSWER gives back */
     bool lasting;              /* STATUS: nobody gives up waiting: it is kept until everybody has it */
-    bool deferrable;           /* STATUS: more will follow soon, so it may wait a moment for them */
+    int64_t defer_ms;          /* STATUS: how long it may wait for further ones, to share their message */
     const char *origin, *user; /* CHANGE: may be NULL */
     int64_t time;              /* CHANGE: seconds since 1970 */
 

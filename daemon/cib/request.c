@@ -217,10 +217,9 @@ void cib_request_submit(struct cib_replica *replica, const struct cib_event *eve
         cib_put_change(&request.body, &change);
     } else {
         hf_buf_add(&request.body, event->bytes, event->length);
-        if (!event->deferrable)
-            replica->deferred_until = 0;
-        else if (list_length(&replica->queued[CIB_REQUEST_STATUS]) == 0)
-            replica->deferred_until = replica->now + DEFER_MS;
+        if (list_length(&replica->queued[CIB_REQUEST_STATUS]) == 0 ||
+            replica->now + event->defer_ms < replica->deferred_until)
+            replica->deferred_until = replica->now + event->defer_ms;
     }
     list_push(&replica->queued[request.kind], &request);
 }

@@ -45,20 +45,23 @@ const xmlNode *history_last(const xmlNode *lrm_resource)
     return hf_xml_child_by_id(lrm_resource, "lrm_rsc_op", id);
 }
 
-static xmlNode *resource_entry(xmlNode *state, const char *alias, const struct operation *op)
+static xmlNode *resource_entry(xmlNode *state, const struct history_place *place, const struct operation *op)
 {
     xmlNode *lrm = hf_xml_ensure(state, "lrm");
     xmlNode *list = hf_xml_ensure(lrm, "lrm_resources"), *entry = NULL;
 
     if (hf_xml_get(lrm, "id") == NULL)
         hf_xml_set(lrm, "id", hf_xml_get(state, "id"));
-    if (alias != NULL)
-        entry = hf_xml_child_by_id(list, "lrm_resource", alias);
+    if (place->alias != NULL)
+        entry = hf_xml_child_by_id(list, "lrm_resource", place->alias);
     if (entry == NULL)
-        entry = hf_xml_child_by_id(list, "lrm_resource", op->resource);
+        entry = place->resources != NULL ? xmlHashLookup(place->resources, BAD_CAST op->resource)
+                                         : hf_xml_child_by_id(list, "lrm_resource", op->resource);
     if (entry != NULL)
         return entry;
     entry = hf_xml_add(list, "lrm_resource");
+    if (place->resources != NULL)
+        xmlHashAddEntry(place->resources, BAD_CAST op->resource, entry);
     hf_xml_set(entry, "id", op->resource);
     hf_xml_set(entry, "class", op->class);
     hf_xml_set(entry, "provider", same(op->provider, "") ? NULL : op->provider);
@@ -164,7 +167,7 @@ xmlNode *history_record(xmlNode *cib, const struct history_place *place,
     struct operation *op = &entry.op;
     xmlNode *state = history_node_state(cib, place->remote ? place->node_name : place->node_id,
                                         place->node_name, place->remote);
-    xmlNode *resource = resource_entry(state, place->alias, op);
+    xmlNode *resource = resource_entry(state, place, op);
     bool notifies = same(op->task, "notify") && op->key != NULL;
     bool is_failure = operation_result_failed(result) && !is_migration(op->task) && !notifies;
     HF_CLEANUP(hf_freep) char *key = NULL, *made_up = NULL, *last = NULL, *failure = NULL;

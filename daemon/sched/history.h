@@ -5,6 +5,7 @@
 #ifndef HF_SCHED_HISTORY_H
 #define HF_SCHED_HISTORY_H
 
+#include <libxml/hash.h>
 #include <libxml/tree.h>
 #include <stdbool.h>
 #include <stdint.h>
@@ -17,6 +18,7 @@ struct history_place {
     bool remote;             /* the node is a remote or guest node */
     const char *alias;       /* another name that the history may know the resource by; or NULL */
     const char *feature_set; /* crm_feature_set of the writer; or NULL */
+    xmlHashTable *resources; /* of a history that began empty: its <lrm_resource> elements by id; or NULL */
 };
 
 /* The attributes of <lrm_rsc_op> that Pacemaker does not have. */

@@ -119,8 +119,8 @@ void node_read_properties(struct node *node);
 void node_replica_step(struct node *node, struct cib_event *event);
 /* Sends a status update to the group, and empties update.  Client 0 gets no answer. */
 void node_status_update(struct node *node, struct hf_buf *update, uint64_t client);
-/* The same for an update that may wait a moment for further ones, so that they share a message. */
-void node_status_update_soon(struct node *node, struct hf_buf *update, uint64_t client);
+/* The same for an update that may wait so long for further ones, so that they share a message. */
+void node_status_update_within(struct node *node, struct hf_buf *update, uint64_t client, int64_t ms);
 /* Sends a configuration change to the group. */
 void node_change(struct node *node, uint64_t client, const char *change, size_t length, const char *origin);
 

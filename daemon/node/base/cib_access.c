@@ -88,7 +88,7 @@ void node_replica_step(struct node *node, struct cib_event *event)
     node->stepping = false;
 }
 
-static void submit_status(struct node *node, struct hf_buf *update, uint64_t client, bool deferrable)
+void node_status_update_within(struct node *node, struct hf_buf *update, uint64_t client, int64_t ms)
 {
     struct cib_event event = {
         .type = CIB_EVENT_STATUS,
@@ -96,7 +96,7 @@ static void submit_status(struct node *node, struct hf_buf *update, uint64_t cli
         .length = update->length,
         .client = client,
         .lasting = (client & (TICKET_OWN | TICKET_RESULT)) != 0,
-        .deferrable = deferrable,
+        .defer_ms = ms,
     };
 
     if (update->length > 0)
@@ -106,12 +106,7 @@ static void submit_status(struct node *node, struct hf_buf *update, uint64_t cli
 
 void node_status_update(struct node *node, struct hf_buf *update, uint64_t client)
 {
-    submit_status(node, update, client, false);
-}
-
-void node_status_update_soon(struct node *node, struct hf_buf *update, uint64_t client)
-{
-    submit_status(node, update, client, true);
+    node_status_update_within(node, update, client, 0);
 }
 
 void node_change(struct node *node, uint64_t client, const char *change, size_t length, const char *origin)

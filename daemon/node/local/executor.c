@@ -15,8 +15,6 @@
 #include "proto/phrases.h"
 #include "proto/runner/gate.h"
 
-enum { BUSY_CALLS = 16, FEW_CALLS = 4 }; /* running calls at which batching begins, and below which it ends */
-
 static const xmlNode *own_state(const struct node *node)
 {
     char id[12];
@@ -29,23 +27,6 @@ const xmlNode *executor_history_of(const struct node *node, const char *resource
     char id[12];
 
     return cib_document_history(cib_replica_document(node->replica), node_id_text(node->self, id), resource);
-}
-
-/* --- calls that are running --- */
-
-static void note_running(struct executor *executor, uint64_t call_id)
-{
-    hf_grow(&executor->running, &executor->running_capacity, executor->n_running + 1, sizeof(call_id));
-    executor->running[executor->n_running++] = call_id;
-    executor->busy = executor->busy || executor->n_running >= BUSY_CALLS;
-}
-
-static void note_ended(struct executor *executor, uint64_t call_id)
-{
-    for (size_t i = 0; i < executor->n_running; i++)
-        if (executor->running[i] == call_id)
-            executor->running[i] = executor->running[--executor->n_running];
-    executor->busy = executor->busy && executor->n_running >= FEW_CALLS;
 }
 
 /* --- digests --- */
@@ -124,7 +105,8 @@ static int64_t failed_at(const struct node *node, const struct operation_result 
     return result->rc_change_time > before ? result->rc_change_time : before + 1;
 }
 
-static void record(struct node *node, xmlDoc *scratch, const struct operation_result *result)
+/* resources may be NULL; see struct history_place. */
+static void record(struct node *node, xmlDoc *scratch, xmlHashTable *resources, const struct operation_result *result)
 {
     char id[12];
     const struct operation *op = &result->op;
@@ -133,6 +115,7 @@ static void record(struct node *node, xmlDoc *scratch, const struct operation_re
         .node_name = node_name(node, node->self),
         .node_id = node_id_text(node->self, id),
         .feature_set = NODE_FEATURE_SET,
+        .resources = resources,
     };
 
     if (op->interval_ms == 0)
@@ -183,20 +166,6 @@ static void put_entry(const struct node *node, const xmlNode *lrm_resource, cons
     cib_status_put_history(update, node_id_text(node->self, id), &resource, op);
 }
 
-/* Each message keeps corosync's token circulating for a while, which costs more than a cheap agent.  Once many
- * agents run, results therefore wait until half of them have ended.  Failures and VIPs never wait, nor does a
- * pending operation whose agent waits for its record (witness.c). */
-static bool defer(struct executor *executor, const struct operation_result *result)
-{
-    bool may = executor->busy && !operation_result_failed(result) &&
-               !vip_is(result->op.class, result->op.provider, result->op.type);
-
-    if (result->status == RUNNER_PENDING)
-        return may && executor->running[executor->n_running - 1] == result->op.call_id;
-    executor->n_deferred = may && executor->n_deferred + 1 < executor->n_running ? executor->n_deferred + 1 : 0;
-    return executor->n_deferred > 0;
-}
-
 /* Brings a result to the group; the runner is told when it has arrived. */
 static void publish_result(struct node *node, const struct operation_result *result)
 {
@@ -205,14 +174,11 @@ static void publish_result(struct node *node, const struct operation_result *res
     const xmlNode *status = hf_xml_child(xmlDocGetRootElement(scratch), "status"), *entries;
     struct hf_buf update = {0};
 
-    record(node, scratch, result);
+    record(node, scratch, NULL, result);
     entries = history_resource(hf_xml_child(status, "node_state"), result->op.resource);
     HF_XML_EACH (op, entries, "lrm_rsc_op")
         put_entry(node, entries, op, &update);
-    if (defer(&node->local->executor, result))
-        node_status_update_soon(node, &update, client);
-    else
-        node_status_update(node, &update, client);
+    node_status_update_within(node, &update, client, batching_delay(&node->local->executor.batching, result));
 }
 
 void executor_record_term(struct node *node, const xmlNode *lrm_resource, const xmlNode *last, uint64_t term)
@@ -252,7 +218,7 @@ void executor_record_move(struct node *node, const xmlNode *lrm_resource, const 
     keep_digests(&result.op, last);
     result.moved = true;
     if (scratch != NULL)
-        record(node, scratch, &result);
+        record(node, scratch, NULL, &result);
     else
         publish_result(node, &result);
 }
@@ -483,7 +449,7 @@ void executor_result(struct node *node, const struct operation_result *result)
 {
     HF_CLEANUP(operation_result_clear) struct operation_result own;
 
-    note_ended(&node->local->executor, result->op.call_id);
+    batching_ended(&node->local->executor.batching, result->op.call_id);
     unpack_result(&own, result);
     take_result(node, &own);
 }
@@ -515,8 +481,7 @@ void executor_detached(struct node *node)
     node_log(node, LOG_WARNING,
              "the connection to the agent runner was lost; operations cannot run until it is restored");
     node->local->executor.attached = false;
-    node->local->executor.n_running = 0;
-    node->local->executor.busy = false;
+    batching_clear(&node->local->executor.batching);
 }
 
 void executor_publish(struct node *node)
@@ -681,13 +646,15 @@ static void put_state(struct node *node, struct operation_result *entries, size_
     xmlNode *state =
         history_node_state(root, node_id_text(node->self, id), node_name(node, node->self), false);
     xmlNode *attributes = hf_xml_child(own_state(node), "transient_attributes");
+    xmlHashTable *resources = xmlHashCreate(0);
 
     describe_self(node, state);
     for (size_t i = 0; i < count; i++) {
         add_restart_digest(node, &entries[i].op, started_with(node, entries[i].op.resource));
         if (executor_records(&entries[i]) && vip_judge_history(node, &entries[i]))
-            record(node, scratch, &entries[i]);
+            record(node, scratch, resources, &entries[i]);
     }
+    xmlHashFree(resources, NULL);
     vip_adopt_into(node, scratch);
     if (attributes != NULL)
         xmlAddChild(state, hf_xml_copy(attributes, scratch));
@@ -858,7 +825,7 @@ void executor_run(struct node *node, const struct operation *action)
     call = make_call(node, action);
     started_ran(node, action, call->call_id);
     node_effect_add(node, NODE_RUN)->call = call;
-    note_running(&node->local->executor, call->call_id);
+    batching_began(&node->local->executor.batching, call->call_id);
     leases_ran(node, call);
     if (!started_probes_in_bulk(node, call->call_id))
         record_pending(node, call);
@@ -915,7 +882,7 @@ void executor_free(struct node *node)
     struct executor *executor = &node->local->executor;
 
     free(executor->kept);
-    free(executor->running);
+    batching_clear(&executor->batching);
     results_free(executor->late, executor->n_late);
     for (size_t i = 0; i < executor->n_cancelling; i++)
         operation_clear(&executor->cancelling[i]);

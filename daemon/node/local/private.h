@@ -5,6 +5,7 @@
 #include <libxml/hash.h>
 
 #include "daemon/node/local/agents.h"
+#include "daemon/node/local/batching.h"
 #include "daemon/node/local/local.h"
 #include "daemon/node/quorum/quorum.h"
 
@@ -15,10 +16,7 @@ struct executor {
     bool known;           /* that status was delivered; earlier actions were decided without it */
     struct agents agents; /* their meta-data */
     uint64_t calls;       /* the last call id */
-    uint64_t *running;    /* the calls that have had no result yet */
-    size_t n_running, running_capacity;
-    bool busy;         /* so many run that their results are sent in batches */
-    size_t n_deferred; /* results in the current batch */
+    struct batching batching;
     struct operation_result *late;
     size_t n_late, late_capacity;
     struct operation *cancelling; /* recurring operations, with the key of the cancelling action */
