@@ -5,16 +5,24 @@
  *   SLEEPING --due--> WAITING --its turn--> RUNNING --ended--> SLEEPING (recurring) or gone
  *                                              |--late or cancelled--> STOPPING --ended--> the same
  *
- * Resources are in an array sorted by id, and those with a deadline in another, sorted by that. */
+ * Resources are in an array sorted by id, and those with a deadline in another, sorted by that.
+ * A node may have thousands of resources, so their history and the parameters of idle jobs are kept encoded. */
 #include "daemon/runner/queue.h"
 
 #include <string.h>
 
 enum job_state { SLEEPING, WAITING, RUNNING, STOPPING };
 
+struct encoded {
+    struct encoded *next;
+    uint32_t length;
+    char bytes[];
+};
+
 struct job {
-    struct operation call;
-    struct operation successor; /* came while this one ran: takes its place at the end (id 0: none) */
+    struct operation call;       /* has its parameters only while it runs */
+    struct encoded *params;      /* at other times */
+    struct operation *successor; /* came while this one ran: takes its place at the end; or NULL */
     enum job_state state;
     bool late, cancelled, silent; /* why it is STOPPING; silent: nobody wants to hear of it */
     bool hurried;                 /* recurring, and it ran when it was to: once more, at once */
@@ -33,10 +41,9 @@ struct job {
 struct resource {
     char *id;
     struct job **jobs; /* in the order in which they were asked for or became due */
-    size_t job_count, job_capacity;
-    struct operation_result *history; /* one per operation and interval */
-    size_t history_count, history_capacity;
-    struct operation_result failure; /* resource NULL: none */
+    size_t job_count;
+    struct encoded *history; /* one RUNNER_HISTORY frame per operation and interval, the oldest first */
+    struct encoded *failure; /* or NULL */
     int64_t due;                     /* its place in the agenda; INT64_MAX: it has none */
 };
 
@@ -50,6 +57,7 @@ struct runner_queue {
     struct operation_result *outbox; /* by sequence */
     size_t outbox_count, outbox_capacity;
     uint64_t last_sequence, last_run;
+    size_t backstop_count;
     bool shutdown;
     struct runner_todo *todo;
     size_t todo_count, todo_capacity;
@@ -62,10 +70,40 @@ struct runner_queue *runner_queue_new(void)
     return hf_calloc(1, sizeof(struct runner_queue));
 }
 
+static struct encoded *encoded_new(const struct hf_buf *bytes)
+{
+    struct encoded *encoded = hf_calloc(1, offsetof(struct encoded, bytes) + bytes->length);
+
+    encoded->length = (uint32_t)bytes->length;
+    memcpy(encoded->bytes, bytes->data, bytes->length);
+    return encoded;
+}
+
+/* Frees the whole list. */
+static void encoded_clear(struct encoded **list)
+{
+    for (struct encoded *first; (first = *list) != NULL; free(first))
+        *list = first->next;
+}
+
+static void job_set_call(struct job *job, const struct operation *call)
+{
+    HF_CLEANUP(hf_buf_free) struct hf_buf bytes = {0};
+    struct operation bare = *call, before = job->call;
+
+    operation_put_params(&bytes, call);
+    free(job->params);
+    job->params = encoded_new(&bytes);
+    bare.n_params = 0;
+    operation_copy(&job->call, &bare);
+    operation_clear(&before);
+}
+
 static void job_free(struct job *job)
 {
     operation_clear(&job->call);
-    operation_clear(&job->successor);
+    free(job->params);
+    operation_free(job->successor);
     free(job->last_reason);
     free(job);
 }
@@ -75,10 +113,8 @@ static void resource_free(struct resource *resource)
     for (size_t i = 0; i < resource->job_count; i++)
         job_free(resource->jobs[i]);
     free(resource->jobs);
-    for (size_t i = 0; i < resource->history_count; i++)
-        operation_result_clear(&resource->history[i]);
-    free(resource->history);
-    operation_result_clear(&resource->failure);
+    encoded_clear(&resource->history);
+    encoded_clear(&resource->failure);
     free(resource->id);
     free(resource);
 }
@@ -195,7 +231,7 @@ static void resource_drop_if_empty(struct runner_queue *queue, struct resource *
     bool found;
     size_t index = resource_index(queue, resource->id, &found);
 
-    if (resource->job_count > 0 || resource->history_count > 0 || resource->failure.op.resource != NULL)
+    if (resource->job_count > 0 || resource->history != NULL || resource->failure != NULL)
         return;
     queue->resource_count--;
     memmove(queue->resources + index, queue->resources + index + 1,
@@ -222,7 +258,7 @@ static bool job_active(const struct job *job)
 
 static void job_append(struct resource *resource, struct job *job)
 {
-    hf_grow(&resource->jobs, &resource->job_capacity, resource->job_count + 1, sizeof(*resource->jobs));
+    resource->jobs = hf_realloc(resource->jobs, resource->job_count + 1, sizeof(*resource->jobs));
     resource->jobs[resource->job_count++] = job;
 }
 
@@ -234,6 +270,13 @@ static void job_unlink(struct resource *resource, struct job *job)
         i++;
     resource->job_count--;
     memmove(resource->jobs + i, resource->jobs + i + 1, (resource->job_count - i) * sizeof(*resource->jobs));
+}
+
+static void job_remove(struct runner_queue *queue, struct resource *resource, struct job *job)
+{
+    queue->backstop_count -= job->backstop;
+    job_unlink(resource, job);
+    job_free(job);
 }
 
 /* --- results --- */
@@ -327,17 +370,37 @@ static void report_simply(struct runner_queue *queue, const struct operation *ca
 
 /* --- history --- */
 
+/* Returns NULL if the entry breaks the protocol's limits, since it could not be listed anyway. */
+static struct encoded *history_encode(struct operation_result entry, enum runner_history kind)
+{
+    HF_CLEANUP(hf_buf_free) struct hf_buf bytes = {0};
+    HF_CLEANUP(hf_error_freep) struct hf_error *error = NULL;
+
+    entry.sequence = 0;
+    entry.history = kind;
+    error = runner_encode(&(struct runner_frame){.type = RUNNER_HISTORY, .result = entry}, &bytes);
+    return error == NULL ? encoded_new(&bytes) : NULL;
+}
+
+static struct runner_frame history_decode(const struct encoded *entry)
+{
+    struct runner_frame frame;
+
+    if (runner_decode(entry->bytes, entry->length, &frame) != NULL)
+        abort(); /* runner_encode() has accepted it */
+    return frame;
+}
+
 static void history_drop(struct resource *resource, const struct operation *op)
 {
-    for (size_t i = 0; i < resource->history_count; i++) {
-        struct operation_result *entry = &resource->history[i];
+    for (struct encoded **link = &resource->history, *entry; (entry = *link) != NULL; link = &entry->next) {
+        HF_CLEANUP(runner_frame_clear) struct runner_frame frame = history_decode(entry);
 
-        if (!operation_same(&entry->op, op))
-            continue;
-        operation_result_clear(entry);
-        resource->history_count--;
-        memmove(entry, entry + 1, (resource->history_count - i) * sizeof(*entry));
-        return;
+        if (operation_same(&frame.result.op, op)) {
+            *link = entry->next;
+            free(entry);
+            return;
+        }
     }
 }
 
@@ -349,27 +412,31 @@ static bool history_wants(const char *task)
 
 static void history_note(struct resource *resource, const struct operation_result *result)
 {
-    bool failed = operation_result_failed(result);
+    struct operation_result entry = *result;
+    struct encoded **end = &resource->history;
 
     if (!history_wants(result->op.task))
         return;
     history_drop(resource, &result->op);
-    hf_grow(&resource->history, &resource->history_capacity, resource->history_count + 1,
-            sizeof(*resource->history));
-
-    struct operation_result *entry = &resource->history[resource->history_count++];
-
-    operation_result_copy(entry, result);
-    entry->sequence = 0;
-    entry->history = RUNNER_LAST;
-    if (!failed) {
-        /* What a healthy agent said is not worth the memory. */
-        operation_set(&entry->output, "");
-        return;
+    if (operation_result_failed(result)) {
+        encoded_clear(&resource->failure);
+        resource->failure = history_encode(entry, RUNNER_FAILURE);
+    } else {
+        entry.output = ""; /* What a healthy agent said is not worth the memory. */
     }
-    operation_result_clear(&resource->failure);
-    operation_result_copy(&resource->failure, entry);
-    resource->failure.history = RUNNER_FAILURE;
+    while (*end != NULL)
+        end = &(*end)->next;
+    *end = history_encode(entry, RUNNER_LAST);
+}
+
+static void history_list(const struct encoded *entry,
+                         void (*each)(void *context, const struct operation_result *entry), void *context)
+{
+    for (; entry != NULL; entry = entry->next) {
+        HF_CLEANUP(runner_frame_clear) struct runner_frame frame = history_decode(entry);
+
+        each(context, &frame.result);
+    }
 }
 
 void runner_queue_history(const struct runner_queue *queue,
@@ -378,10 +445,8 @@ void runner_queue_history(const struct runner_queue *queue,
     for (size_t i = 0; i < queue->resource_count; i++) {
         const struct resource *resource = queue->resources[i];
 
-        for (size_t j = 0; j < resource->history_count; j++)
-            each(context, &resource->history[j]);
-        if (resource->failure.op.resource != NULL)
-            each(context, &resource->failure);
+        history_list(resource->history, each, context);
+        history_list(resource->failure, each, context);
         for (size_t j = 0; j < resource->job_count; j++) {
             const struct job *job = resource->jobs[j];
 
@@ -417,6 +482,10 @@ static void begin_next(struct runner_queue *queue, struct resource *resource,
     }
     if (next == NULL)
         return;
+
+    struct hf_reader params = hf_reader(next->params->bytes, next->params->length);
+
+    operation_get_params(&params, &next->call);
     next->state = RUNNING;
     next->run = ++queue->last_run;
     next->started_at = event->now;
@@ -450,8 +519,7 @@ static void cancel(struct runner_queue *queue, struct resource *resource, struct
     }
     if (!silent)
         report_simply(queue, &job->call, event->wall, RUNNER_OCF_OK, RUNNER_CANCELLED, "");
-    job_unlink(resource, job);
-    job_free(job);
+    job_remove(queue, resource, job);
 }
 
 static void cancel_recurring(struct runner_queue *queue, struct resource *resource, bool silent,
@@ -471,12 +539,11 @@ static void cancel_recurring(struct runner_queue *queue, struct resource *resour
 static void replace(struct resource *resource, struct job *job, const struct operation *call, int64_t now)
 {
     if (job_active(job)) {
-        operation_clear(&job->successor);
-        operation_copy(&job->successor, call);
+        operation_free(job->successor);
+        job->successor = operation_dup(call);
         return;
     }
-    operation_clear(&job->call);
-    operation_copy(&job->call, call);
+    job_set_call(job, call);
     job->reported = false;
     if (job->state == SLEEPING) {
         job_unlink(resource, job);
@@ -517,7 +584,7 @@ static void asked(struct runner_queue *queue, const struct runner_event *event)
     } else {
         struct job *job = hf_calloc(1, sizeof(*job));
 
-        operation_copy(&job->call, call);
+        job_set_call(job, call);
         job->state = call->start_delay_ms > 0 ? SLEEPING : WAITING;
         job->due = event->now + call->start_delay_ms;
         job->asked_at = event->now;
@@ -552,9 +619,8 @@ static void forgotten(struct runner_queue *queue, const struct runner_event *eve
     if (resource == NULL)
         return;
     cancel_recurring(queue, resource, true, event);
-    while (resource->history_count > 0)
-        operation_result_clear(&resource->history[--resource->history_count]);
-    operation_result_clear(&resource->failure);
+    encoded_clear(&resource->history);
+    encoded_clear(&resource->failure);
     agenda_update(queue, resource);
     resource_drop_if_empty(queue, resource);
 }
@@ -605,12 +671,9 @@ static bool worth_reporting(struct job *job, const struct operation_result *resu
 static int64_t backstop_delay(const struct runner_queue *queue, const struct job *job)
 {
     enum { SHARE_MS = 10000 };
-    uint64_t count = 1, scattered = job->run * UINT64_C(0x9e3779b97f4a7c15) >> 32;
+    uint64_t count = queue->backstop_count, scattered = job->run * UINT64_C(0x9e3779b97f4a7c15) >> 32;
 
-    for (size_t i = 0; job->backstop && i < queue->resource_count; i++)
-        for (size_t k = 0; k < queue->resources[i]->job_count; k++)
-            count += queue->resources[i]->jobs[k]->backstop;
-    return count <= RUNNER_BACKSTOPS_FEW ? 0 : (int64_t)(scattered % (count * SHARE_MS));
+    return !job->backstop || count <= RUNNER_BACKSTOPS_FEW ? 0 : (int64_t)(scattered % (count * SHARE_MS));
 }
 
 /* After a run: the next turn of a recurring operation, or its successor's, or its end. */
@@ -618,21 +681,23 @@ static void after_run(struct runner_queue *queue, struct resource *resource, str
 {
     bool again = job->call.interval_ms > 0 && !job->cancelled && !queue->shutdown;
 
-    job_unlink(resource, job);
     if (!again) {
-        job_free(job);
+        job_remove(queue, resource, job);
         return;
     }
+    job_unlink(resource, job);
+    queue->backstop_count -= job->backstop;
     job->late = false;
     job->state = SLEEPING;
     job->backstop = operation_param(&job->call, RUNNER_BACKSTOP_PARAM) != NULL && job->last_status == RUNNER_DONE &&
                     job->last_rc == job->call.target_rc && (job->last_reason == NULL || *job->last_reason == '\0');
+    queue->backstop_count += job->backstop;
     job->due = job->hurried ? now : now + job->call.interval_ms + backstop_delay(queue, job);
     job->hurried = false;
-    if (job->successor.call_id != 0) {
-        operation_clear(&job->call);
-        job->call = job->successor;
-        job->successor = (struct operation){0};
+    operation_clear_params(&job->call);
+    if (job->successor != NULL) {
+        job_set_call(job, job->successor);
+        operation_free(HF_STEAL(job->successor));
         job->reported = false;
         job->state = WAITING;
         job->asked_at = now;
@@ -664,7 +729,7 @@ static void ended(struct runner_queue *queue, const struct runner_event *event)
         return;
 
     struct operation_result result = result_of_run(job, event);
-    bool superseded = job->successor.call_id != 0 && !job->cancelled;
+    bool superseded = job->successor != NULL && !job->cancelled;
 
     if (!job->cancelled && !superseded)
         history_note(resource, &result);
@@ -756,8 +821,7 @@ static void begin_shutdown(struct runner_queue *queue, const struct runner_event
             } else if (!job_active(job)) {
                 report_simply(queue, &job->call, event->wall, RUNNER_OCF_ERROR, RUNNER_INVALID,
                               "the agent runner is shutting down");
-                job_unlink(resource, job);
-                job_free(job);
+                job_remove(queue, resource, job);
             }
         }
         agenda_update(queue, resource);

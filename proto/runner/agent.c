@@ -48,11 +48,12 @@ struct environment {
 /* Sets a variable, replacing one of the same name. */
 static void environment_set(struct environment *environment, const char *name, const char *value)
 {
-    size_t length = strlen(name);
-    char *entry = hf_asprintf("%s=%s", name, value);
+    size_t length = strlen(name), size = strlen(value) + 1;
+    char *entry = hf_realloc(NULL, length + 1 + size, 1);
 
+    memcpy(mempcpy(mempcpy(entry, name, length), "=", 1), value, size);
     for (size_t i = 0; i < environment->count; i++) {
-        if (strncmp(environment->entries[i], entry, length + 1) == 0) {
+        if (environment->entries[i][0] == entry[0] && strncmp(environment->entries[i], entry, length + 1) == 0) {
             free(environment->entries[i]);
             environment->entries[i] = entry;
             return;
