@@ -40,6 +40,7 @@ struct tickle {
     struct group *group;
     struct sender sender;
     struct lists lists;
+    struct scan_memory scans;
     char *excluded;
     bool addresses_changed, postponed;
     int timer;
@@ -101,6 +102,7 @@ static void update_addresses(struct tickle *tickle, int64_t now)
     tickle->postponed = postpone_unready(&tickle->lists, addresses, count);
     if (tickle->postponed) /* The checks become rarer the longer it takes. */
         tickle->update_at = now + earlier(1 + (now - tickle->changed_at) / 4, UPDATE_MS);
+    tickle->scans = (struct scan_memory){0};
     lists_set_addresses(&tickle->lists, addresses, count, now);
 }
 
@@ -160,7 +162,8 @@ static void scan(struct tickle *tickle, int64_t now)
     HF_CLEANUP(tickle_set_free) struct tickle_set found = {0};
     int64_t began = cpu_time_us();
     struct scan_gaps gaps;
-    HF_CLEANUP(hf_error_freep) struct hf_error *error = scan_connections(&tickle->lists, &found, &gaps);
+    HF_CLEANUP(hf_error_freep)
+    struct hf_error *error = scan_connections(&tickle->lists, &tickle->scans, &found, &gaps);
 
     lists_scanned(&tickle->lists, error == NULL ? &found : NULL, cpu_time_us() - began, now);
     if (error != NULL && may_warn(tickle, WARN_SCAN))
@@ -187,8 +190,10 @@ static void send_message(struct tickle *tickle, int64_t now)
 /* A timer of libqb would poll without sleeping during its last millisecond. */
 static void step_at(const struct tickle *tickle, int64_t time)
 {
-    const struct itimerspec when = {.it_value = {time / 1000, time % 1000 * MS_NS + 1}};
+    struct itimerspec when = {0};
 
+    if (time != INT64_MAX)
+        when.it_value = (struct timespec){time / 1000, time % 1000 * MS_NS + 1};
     timerfd_settime(tickle->timer, TFD_TIMER_ABSTIME, &when, NULL);
 }
 
@@ -208,7 +213,10 @@ static int32_t step(int32_t fd, int32_t events, void *data)
     next = tickle_outbox_peek(&lists->outbox) != NULL ? tickle->message_at : lists_scan_due(lists);
     if (lists->stale.count > 0)
         next = now;
-    step_at(tickle, earlier(next, earlier(tickle_queue_deadline(&lists->queue), tickle->update_at)));
+    /* A new exclusion matters only to a scan or a takeover, and both update the addresses first. */
+    if (tickle->postponed || tickle->excluded[0] != '\0')
+        next = earlier(next, tickle->update_at);
+    step_at(tickle, earlier(next, tickle_queue_deadline(&lists->queue)));
     return 0;
 }
 

@@ -17,7 +17,7 @@
 #include "daemon/tickle/netlink.h"
 #include "lib/file.h"
 
-enum { NUMBER_BYTES = 32 };
+enum { NUMBER_BYTES = 32, SNMP_BYTES = 65536 };
 
 struct scan {
     const struct lists *lists;
@@ -66,6 +66,44 @@ static int scan_sockets(struct scan *scan)
 
     return netlink_call(&(struct netlink_request){NETLINK_SOCK_DIAG, TCPDIAG_GETSOCK, NLM_F_DUMP, &body,
                                                   sizeof(body), scan_take_socket, scan});
+}
+
+/* Reads the counters ActiveOpens, PassiveOpens and CurrEstab from the second line that starts with "Tcp:". */
+static bool scan_read_counters(uint64_t counters[SCAN_COUNTERS])
+{
+    static const int columns[SCAN_COUNTERS] = {5, 6, 9};
+    HF_CLEANUP(hf_buf_free) struct hf_buf text = {0};
+    char *at;
+
+    if (hf_read_file("/proc/net/snmp", SNMP_BYTES, &text) != 0 ||
+        (at = strstr(hf_buf_text(&text), "\nTcp: ")) == NULL || (at = strstr(at + 1, "\nTcp: ")) == NULL)
+        return false;
+    at += strlen("\nTcp:");
+    for (int column = 1, i = 0; i < SCAN_COUNTERS; column++) {
+        uint64_t value = strtoull(at, &at, 10);
+
+        if (column == columns[i])
+            counters[i++] = value;
+    }
+    return true;
+}
+
+/* A listing walks the kernel's whole hash table, which takes milliseconds even if it is empty.  It is skipped
+ * while no connection has been opened since two listings found nothing.  One is not enough, because the
+ * kernel counts a connection just before it enters the table. */
+static int scan_sockets_if_changed(struct scan *scan, struct scan_memory *memory)
+{
+    uint64_t counters[SCAN_COUNTERS] = {0};
+    int number;
+
+    if (!scan_read_counters(counters) || memcmp(counters, memory->counters, sizeof(counters)) != 0)
+        memory->empty_listings = 0;
+    memcpy(memory->counters, counters, sizeof(counters));
+    if (memory->empty_listings >= 2)
+        return 0;
+    number = scan_sockets(scan);
+    memory->empty_listings = number == 0 && scan->found->count == 0 ? memory->empty_listings + 1 : 0;
+    return number;
 }
 
 /* --- destination NAT --- */
@@ -182,10 +220,11 @@ static void scan_balanced(struct scan *scan)
     fclose(table);
 }
 
-struct hf_error *scan_connections(const struct lists *lists, struct tickle_set *found, struct scan_gaps *gaps)
+struct hf_error *scan_connections(const struct lists *lists, struct scan_memory *memory,
+                                  struct tickle_set *found, struct scan_gaps *gaps)
 {
     struct scan scan = {.lists = lists, .found = found};
-    int number = scan_sockets(&scan);
+    int number = scan_sockets_if_changed(&scan, memory);
 
     gaps->nat_error = scan_translated(&scan);
     scan_balanced(&scan);

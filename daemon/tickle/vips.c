@@ -7,7 +7,7 @@
 
 #include "daemon/tickle/sender.h"
 
-/* agents/VIP creates an empty file with this prefix and the VIP's id. */
+/* The VIP agent creates an empty file with this prefix and the VIP's id. */
 #define EXCLUDED_PREFIX HF_RUNDIR "/no-reset-"
 
 char *vips_read_excluded(void)

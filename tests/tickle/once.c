@@ -16,7 +16,7 @@ static struct hf_error *list(struct lists *lists)
 {
     HF_CLEANUP(tickle_set_free) struct tickle_set found = {0};
     struct scan_gaps gaps;
-    struct hf_error *error = scan_connections(lists, &found, &gaps);
+    struct hf_error *error = scan_connections(lists, &(struct scan_memory){0}, &found, &gaps);
     const struct hf_buf *message;
 
     lists_set_members(lists, true, true);
