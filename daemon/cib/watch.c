@@ -63,11 +63,18 @@ int64_t cib_watch_deadline(const struct cib_replica *replica)
     return deadline;
 }
 
+/* A member that is halfway to its next ping joins another's.  The pings then come in one burst, and corosync's
+ * token, which spins for a while after each message, rests in between. */
 int64_t cib_watch_ping_at(const struct cib_replica *replica)
 {
+    int64_t at = replica->said_at + ping_interval(replica), halfway = at - ping_interval(replica) / 2;
+
     if (!works(replica) || !replica->said_any || replica->ack_flying || replica->n_peers < 2)
         return INT64_MAX;
-    return replica->said_at + ping_interval(replica);
+    for (const struct peer *peer = replica->peers; peer < replica->peers + replica->n_peers; peer++)
+        if (peer->member != replica->self && peer->spoke >= halfway && peer->spoke < at)
+            at = peer->spoke;
+    return at;
 }
 
 void cib_watch_heard(struct cib_replica *replica, struct peer *peer)

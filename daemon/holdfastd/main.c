@@ -13,6 +13,7 @@
 
 #include "daemon/cib/replica.h"
 #include "daemon/cib/schema.h"
+#include "daemon/holdfastd/agent_server.h"
 #include "daemon/holdfastd/alerts.h"
 #include "daemon/holdfastd/lock_setup.h"
 #include "daemon/holdfastd/inquiries.h"
@@ -35,6 +36,7 @@
 #include "daemon/holdfastd/client_access.h"
 #include "daemon/holdfastd/reports.h"
 #include "daemon/holdfastd/tickle.h"
+#include "daemon/holdfastd/timer.h"
 #include "daemon/holdfastd/vote.h"
 #include "daemon/node/node.h"
 #include "lib/clock.h"
@@ -65,6 +67,7 @@ struct daemon {
     struct corosync *corosync;
     struct shutdown_request *consent;
     struct hf_control_server *control;
+    struct agent_server *agents;
     struct runner_client *runner;
     struct fence_runner *fences;
     struct vote *vote; /* NULL until there is a node */
@@ -90,8 +93,7 @@ struct daemon {
     struct event_log *event_log;
     struct client_access *readers;
     struct node *node; /* NULL until corosync said who we are */
-    qb_loop_timer_handle timer;
-    int64_t timer_at;
+    struct timer *timer;
     struct operation_result *history; /* what runner_client_list() has brought so far */
     size_t n_history, history_capacity;
     int exit_status;
@@ -106,26 +108,7 @@ static void on_timer(void *data)
     struct daemon *daemon = data;
     struct node_event event = {.type = NODE_TICK};
 
-    daemon->timer = 0;
-    daemon->timer_at = INT64_MAX;
     step(daemon, &event);
-}
-
-static void arm_timer(struct daemon *daemon)
-{
-    int64_t deadline = node_deadline(daemon->node);
-    int64_t left = deadline - hf_boottime_ms();
-
-    if (deadline == daemon->timer_at && (daemon->timer != 0 || deadline == INT64_MAX))
-        return;
-    if (daemon->timer != 0)
-        qb_loop_timer_del(daemon->loop, daemon->timer);
-    daemon->timer = 0;
-    daemon->timer_at = deadline;
-    if (deadline == INT64_MAX)
-        return;
-    qb_loop_timer_add(daemon->loop, QB_LOOP_HIGH, left > 0 ? (uint64_t)left * 1000000 : 0, daemon, on_timer,
-                      &daemon->timer);
 }
 
 /* The runner refuses only what breaks its limits. */
@@ -153,6 +136,12 @@ static uint64_t fence_key(const struct node_effect *effect)
     return effect->client << 32 | (uint32_t)effect->ticket;
 }
 
+static void send_reply(struct daemon *daemon, uint64_t client, const char *text, size_t length)
+{
+    if (!agent_server_reply(daemon->agents, client, text, length))
+        hf_control_reply(daemon->control, client, text, length);
+}
+
 static void perform(struct daemon *daemon, const struct node_effect *effect)
 {
     switch (effect->type) {
@@ -175,7 +164,7 @@ static void perform(struct daemon *daemon, const struct node_effect *effect)
         lock_setup_perform(daemon->arrange, effect);
         break;
     case NODE_REPLY:
-        hf_control_reply(daemon->control, effect->client, effect->bytes, effect->length);
+        send_reply(daemon, effect->client, effect->bytes, effect->length);
         break;
     case NODE_GIVE_UP:
         disk_give_up(daemon->disk, effect->bytes, effect->length);
@@ -298,7 +287,7 @@ static void step(struct daemon *daemon, struct node_event *event)
     guard_side_duty(daemon->guard, node_duty(daemon->node));
     vote_refresh(daemon->vote);
     file_sync_check(daemon->file_sync);
-    arm_timer(daemon);
+    timer_set(daemon->timer, node_deadline(daemon->node));
 }
 
 /* --- corosync --- */
@@ -532,7 +521,7 @@ static void reply(struct daemon *daemon, uint64_t client, const struct hf_error 
         hf_buf_puts(&text, "\"");
     }
     hf_buf_printf(&text, ">%s</reply>", payload);
-    hf_control_reply(daemon->control, client, hf_buf_text(&text), text.length);
+    send_reply(daemon, client, hf_buf_text(&text), text.length);
     hf_buf_free(&text);
 }
 
@@ -781,7 +770,7 @@ static struct hf_error *start(struct daemon *daemon)
     if (mkdir(HF_RUNDIR, 0755) == 0)
         chmod(HF_RUNDIR, 0755); /* the umask would keep holdfast-webd from its socket there */
     daemon->loop = qb_loop_create();
-    daemon->timer_at = INT64_MAX;
+    daemon->timer = timer_new(daemon->loop, QB_LOOP_HIGH, on_timer, daemon);
     daemon->schema = cib_schema_new();
     daemon->fences = fence_runner_new(daemon->loop, NULL, on_fenced, daemon);
     daemon->readers = client_access_new();
@@ -795,6 +784,7 @@ static struct hf_error *start(struct daemon *daemon)
         error = open_store(daemon);
     if (error != NULL)
         return error;
+    daemon->agents = agent_server_start(daemon->loop, on_request, daemon);
     daemon->event_log = event_log_open(daemon->loop, daemon->options.state_directory);
     daemon->kept = start_store_open(daemon->loop, daemon->options.state_directory, send_call, daemon);
     qb_loop_signal_add(daemon->loop, QB_LOOP_HIGH, SIGTERM, daemon, on_signal, &handle);
@@ -827,8 +817,10 @@ static void finish(struct daemon *daemon)
     event_log_close(daemon->event_log);
     client_access_free(daemon->readers);
     disk_stop(daemon->disk);
+    agent_server_stop(daemon->agents);
     hf_control_unlisten(daemon->control);
     file_sync_free(daemon->file_sync);
+    timer_free(daemon->timer);
     node_free(daemon->node);
     cib_saved_free(&daemon->saved);
     cib_store_close(daemon->store);

@@ -16,6 +16,9 @@
 #include "proto/guard/protocol.h"
 #include "proto/runner/protocol.h"
 
+/* Each probe wakes up the daemon, which is much of what an idle node spends. */
+enum { CALLS_PER_PROBE = 3 };
+
 static void probe_close(int *fd)
 {
     if (*fd >= 0)
@@ -24,7 +27,7 @@ static void probe_close(int *fd)
 }
 
 /* The probe is a connection that sends nothing. A daemon of any version closes it if its event loop works. */
-static void probe_socket(int *fd, const char *daemon, const char *path, struct hf_buf *facts)
+static void probe_socket(int *fd, const char *daemon, const char *path, bool again, struct hf_buf *facts)
 {
     char byte;
 
@@ -33,7 +36,8 @@ static void probe_socket(int *fd, const char *daemon, const char *path, struct h
         return;
     }
     probe_close(fd);
-    hf_error_free(hf_socket_connect(path, SOCK_SEQPACKET | SOCK_NONBLOCK, 0, fd));
+    if (again)
+        hf_error_free(hf_socket_connect(path, SOCK_SEQPACKET | SOCK_NONBLOCK, 0, fd));
     if (*fd >= 0)
         shutdown(*fd, SHUT_WR);
 }
@@ -48,7 +52,7 @@ static void probe_hookd(int *fd, struct hf_buf *facts)
         probe_close(fd);
         return;
     }
-    probe_socket(fd, "holdfast-hookd", HOOKS_SOCKET, facts);
+    probe_socket(fd, "holdfast-hookd", HOOKS_SOCKET, true, facts);
     if (*fd < 0)
         FACT_WRITE(facts, FACT_DAEMON, "holdfast-hookd", "stopped");
 }
@@ -85,14 +89,16 @@ static void probe_webd(struct hf_buf *facts)
 
 void daemon_probes_init(struct daemon_probes *probes)
 {
-    *probes = (struct daemon_probes){-1, -1, -1};
+    *probes = (struct daemon_probes){.guard = -1, .runner = -1, .hookd = -1};
 }
 
 /* The node notices a stopped guard or runner by the loss of its own connection. */
 void daemon_probes_run(struct daemon_probes *probes, struct hf_buf *facts)
 {
-    probe_socket(&probes->guard, "holdfast-guard", GUARD_SOCKET, facts);
-    probe_socket(&probes->runner, "holdfast-runner", RUNNER_SOCKET, facts);
+    bool again = probes->calls++ % CALLS_PER_PROBE == 0;
+
+    probe_socket(&probes->guard, "holdfast-guard", GUARD_SOCKET, again, facts);
+    probe_socket(&probes->runner, "holdfast-runner", RUNNER_SOCKET, again, facts);
     probe_hookd(&probes->hookd, facts);
     probe_webd(facts);
 }

@@ -13,6 +13,8 @@
 #include "daemon/holdfastd/observe/daemons.h"
 #include "daemon/holdfastd/observe/links.h"
 #include "daemon/holdfastd/observe/vip_probe.h"
+#include "daemon/holdfastd/timer.h"
+#include "lib/clock.h"
 #include "lib/worker.h"
 #include "proto/checkd/client.h"
 #include "proto/facts/facts.h"
@@ -20,9 +22,7 @@
 #include "proto/facts/watch.h"
 #include "proto/guard/client.h"
 
-#define TICK_NS UINT64_C(1000000000)
-
-enum { WATCHES_PER_TICK = 200, PATH_TICKS = 2, NO_PATH_TICKS = 60, STUCK_TICKS = 10 };
+enum { TICK_MS = 1000, WATCHES_PER_TICK = 200, PATH_TICKS = 2, NO_PATH_TICKS = 60, STUCK_TICKS = 10 };
 
 /* One query of holdfast-facts. The thread owns the last three members while a poll is under way. */
 struct collection {
@@ -52,7 +52,7 @@ struct observer {
     const struct tickle_process *tickle;
     void (*step)(void *context, struct node_event *event);
     void *context;
-    qb_loop_timer_handle timer;
+    struct timer *timer;
     char *sent[FACTS_SOURCE_COUNT];
 
     struct cib_digest configuration;
@@ -317,7 +317,7 @@ static void observer_tick(void *data)
 {
     struct observer *observer = data;
 
-    qb_loop_timer_add(observer->loop, QB_LOOP_MED, TICK_NS, observer, observer_tick, &observer->timer);
+    timer_set(observer->timer, hf_boottime_ms() + TICK_MS);
     observer_probe_daemons(observer);
     observer_query_paths(observer);
     observer_collect(observer);
@@ -364,7 +364,8 @@ struct observer *observer_start(qb_loop_t *loop, const struct node *node, const 
     daemon_probes_init(&observer->probes);
     observer->machine.collector = collector_new(loop, "observe-machine", collection_done, &observer->machine);
     observer->worker = hf_worker_start(loop, QB_LOOP_MED, &hooks, observer);
-    qb_loop_timer_add(loop, QB_LOOP_MED, TICK_NS, observer, observer_tick, &observer->timer);
+    observer->timer = timer_new(loop, QB_LOOP_MED, observer_tick, observer);
+    timer_set(observer->timer, hf_boottime_ms() + TICK_MS);
     return observer;
 }
 
@@ -372,7 +373,7 @@ void observer_stop(struct observer *observer)
 {
     if (observer == NULL)
         return;
-    qb_loop_timer_del(observer->loop, observer->timer);
+    timer_free(observer->timer);
     collector_free(observer->machine.collector);
     collector_free(observer->proxies.collector);
     guard_client_free(observer->path_query);

@@ -69,8 +69,10 @@ void hidden_attr_put(const struct node *node, const char *id, const struct hidde
 {
     const char *name = request->name, *value = request->value;
     /* Agents repeat their values at every monitor, and every write aborts the transition.  So skip an
-     * unchanged value, unless this node has a write in flight that may concern the same attribute. */
-    bool sure = cib_replica_spoke(node->replica);
+     * unchanged value, unless this node has a write in flight that may concern the same attribute.  A
+     * promotion score has none, because its only writer is one agent, which waits for each reply. */
+    bool is_score = strncmp(name, "master-", strlen("master-")) == 0 && cib_replica_in_sync(node->replica);
+    bool sure = is_score || cib_replica_spoke(node->replica);
     const char *waiting = value_of(node, id, HISTORY_DAMPENED, name);
     bool is_so = sure && same(value_of(node, id, "", name), value);
 
