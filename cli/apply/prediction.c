@@ -10,7 +10,7 @@
 #include "lib/xml.h"
 #include "lib/zone.h"
 
-#define VIP_SCORE "1000" /* what agents/VIP sets when nothing is tracked */
+#define VIP_SCORE "1000" /* what the VIP agent sets when nothing is tracked */
 
 /* A VIP gets its promotion score only when it has started.  Without a score, the scheduler would neither
  * promote a new VIP nor start what depends on it. */

@@ -126,7 +126,8 @@ const struct vip_parameter vip_parameters[] = {
         .wrong = "0.005",
         .summary = "Time between adverts, in seconds",
         .description = "Time between adverts, in seconds: 0.01 to 40.95 for version 3 (0.1 by default), "
-                       "whole seconds for version 2 (1 by default).",
+                       "whole seconds for version 2 (1 by default). With lock servers and without vrid, 0.1 means a "
+                       "quarter of the lease, from 0.1 to 1 s, because no failover then depends on adverts.",
     },
     {
         .name = "priority",
@@ -501,4 +502,11 @@ const struct vip_parameter *vip_parameter_named(const char *name, size_t length)
         if (strlen(vip_parameters[i].name) == length && strncmp(vip_parameters[i].name, name, length) == 0)
             return &vip_parameters[i];
     return NULL;
+}
+
+const char *vip_parameter_type(const struct vip_parameter *parameter)
+{
+    if (parameter->syntax == VIP_SYNTAX_NUMBER)
+        return "integer";
+    return parameter->syntax == VIP_SYNTAX_FLAG ? "boolean" : "string";
 }

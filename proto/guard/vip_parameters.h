@@ -1,7 +1,7 @@
 /* vip_parameters.h - the table of the parameters of ocf:holdfast:VIP.
  *
  * vip_options.c takes the syntax and the defaults from the table, and its test tries each row's examples.
- * After a change, run `make vip-parameters' to regenerate the agent's meta-data and the manual; `make check'
+ * After a change, run `make vip-parameters' to regenerate the manual; `make check'
  * fails until then.  The names follow IPaddr2 and keepalived. */
 #ifndef HF_PROTO_GUARD_VIP_PARAMETERS_H
 #define HF_PROTO_GUARD_VIP_PARAMETERS_H
@@ -60,5 +60,7 @@ extern const size_t vip_parameter_count;
 
 /* The parameter whose name is these length bytes, or NULL. */
 const struct vip_parameter *vip_parameter_named(const char *name, size_t length);
+/* Its type in OCF meta-data. */
+const char *vip_parameter_type(const struct vip_parameter *parameter);
 
 #endif

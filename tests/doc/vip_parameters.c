@@ -1,10 +1,10 @@
-/* vip_parameters.c - keeps the VIP agent and the manual consistent with proto/guard/vip_parameters.c.
+/* vip_parameters.c - keeps the manual consistent with proto/guard/vip_parameters.c.
  *
  *     srcdir=TREE vip_parameters [--write]
  *
  * Each file has a section between two marks that is generated from the parameter table.  This program
- * compares or rewrites those sections.  They are committed, so that the agent's `meta-data' needs no other
- * program, the manual is readable in the source tree, and a cross build need not run what it compiles. */
+ * compares or rewrites those sections.  They are committed, so that the manual is readable in the source
+ * tree, and a cross build need not run what it compiles. */
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
@@ -43,50 +43,6 @@ static void put_folded(struct hf_buf *out, const char *text, const char *special
 
 /* --- the agent --- */
 
-/* Appends text, escaped for XML and quoted as a shell word. */
-static void put_word(struct hf_buf *out, const char *text)
-{
-    HF_CLEANUP(hf_buf_free) struct hf_buf xml = {0};
-
-    hf_buf_xml(&xml, text != NULL ? text : "");
-    hf_buf_puts(out, " \"");
-    put_folded(out, hf_buf_text(&xml), "\\\"$`");
-    hf_buf_putc(out, '"');
-}
-
-static const char *ocf_type(const struct vip_parameter *parameter)
-{
-    if (parameter->syntax == VIP_SYNTAX_NUMBER)
-        return "integer";
-    return parameter->syntax == VIP_SYNTAX_FLAG ? "boolean" : "string";
-}
-
-static void put_agent(struct hf_buf *out)
-{
-    HF_CLEANUP(hf_buf_free) struct hf_buf names = {0};
-
-    for (size_t i = 0; i < vip_parameter_count; i++)
-        hf_buf_printf(&names, "%s%s", i > 0 ? " " : "", vip_parameters[i].name);
-    hf_buf_puts(out, "parameters='");
-    put_folded(out, hf_buf_text(&names), "");
-    hf_buf_puts(out, "'\ndescribe_parameters() {\n");
-    for (size_t i = 0; i < vip_parameter_count; i++) {
-        const struct vip_parameter *parameter = &vip_parameters[i];
-        const char *kind = parameter->restarts ? "restarts" : "reloads";
-
-        hf_buf_printf(out, "    parameter %s %s %s", parameter->name,
-                      parameter->identifies ? "identifies" : kind, ocf_type(parameter));
-        put_word(out, parameter->by_default);
-        put_word(out, parameter->summary);
-        if (parameter->description != NULL) {
-            hf_buf_puts(out, " \\\n       ");
-            put_word(out, parameter->description);
-        }
-        hf_buf_putc(out, '\n');
-    }
-    hf_buf_puts(out, "}\n");
-}
-
 /* --- the manual --- */
 
 static void put_man_page(struct hf_buf *out)
@@ -124,7 +80,6 @@ static const struct part {
     const char *path;
     void (*put)(struct hf_buf *out);
 } parts[] = {
-    {"agents/VIP", put_agent},
     {"doc/man/ocf_holdfast_VIP.7", put_man_page},
     {"doc/vip.md", put_table},
 };

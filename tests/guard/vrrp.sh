@@ -281,7 +281,7 @@ agent() { # NODE ACTION NAME=VALUE...: exits with the agent's code
     local n=$1 action=$2
     shift 2
     lab exec "$n" env PATH="/mnt:$PATH" HOLDFAST_AGENT_LIB=/mnt OCF_RESOURCE_INSTANCE=web:0 \
-        OCF_RESKEY_CRM_meta_timeout=10000 OCF_RESKEY_ip="$vip $vip6" "${@/#/OCF_RESKEY_}" sh /mnt/VIP "$action"
+        OCF_RESKEY_CRM_meta_timeout=10000 OCF_RESKEY_ip="$vip $vip6" "${@/#/OCF_RESKEY_}" /mnt/VIP "$action"
 }
 ends() { # CLAIM CODE NODE ACTION NAME=VALUE...
     local claim=$1 code=$2 out
@@ -290,7 +290,7 @@ ends() { # CLAIM CODE NODE ACTION NAME=VALUE...
     equal "$claim" "$code" $?
     printf '%s\n' "$out" >"$scratch/agent"
 }
-cp "$top/agents/VIP" "$build/holdfast-runner" "$top/agents/agent.sh" "$share/"
+cp "$build/VIP" "$build/holdfast-runner" "$top/agents/agent.sh" "$top/agents/vip-tracking.sh" "$share/"
 ends "not running" 7 n1 monitor
 ends "valid" 0 n1 validate-all vrid=20
 ends "start" 0 n1 start vrid=20

@@ -41,7 +41,12 @@ check "all are on n1" has n1 1 1 $count
 story "the node is taken out of use"
 # Each demotion blocks until /mnt/go exists.  VIPs after the first 48 can therefore move only through the list that the
 # first agent gets.
-on n1 sed -i 's#^demote) demote ;;#demote) demote || exit; until [ -e /mnt/go ]; do sleep 1; done ;;#' /usr/lib/ocf/resource.d/holdfast/VIP
+on n1 mv /usr/lib/ocf/resource.d/holdfast/VIP /root/VIP
+on n1 install /dev/stdin /usr/lib/ocf/resource.d/holdfast/VIP <<'AGENT'
+#!/bin/sh
+/root/VIP "$1" || exit
+while [ "$1" = demote ] && [ ! -e /mnt/go ]; do sleep 1; done
+AGENT
 check "demotions may take long" hf n1 --wait=200 configure op_defaults timeout=300s
 check "standby" hf n1 node standby n1
 within 30 "the even ones are on n2" has n2 2 2 78
