@@ -33,6 +33,11 @@ uint32_t delay_round(int64_t ms)
     return (uint32_t)((ms + unit - 1) / unit * unit);
 }
 
+uint32_t delay_resolution_ms(uint32_t lease_ms)
+{
+    return lease_ms > 1000 ? lease_ms / 10 : 100;
+}
+
 /* An owner uses 90 % of the lease, and renews it after 25 %. */
 uint32_t delay_allowed_ms(uint32_t lease_ms)
 {
@@ -158,11 +163,13 @@ void delays_clear(struct delays *record)
 static uint32_t delays_lease_for(const struct delay_entry *entry)
 {
     static const uint32_t leases[] = {200, 300, 500, 1000, 2000, 3000, 5000, DELAY_ADVISED_LEASE_MAX_MS};
-    uint64_t ms = (uint64_t)entry->ms + (entry->kind == DELAY_PAUSE ? DELAY_RESOLUTION_MS : 0);
 
-    for (size_t i = 0; i < HF_ARRAY_LENGTH(leases); i++)
-        if (ms <= delay_allowed_ms(leases[i]))
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(leases); i++) {
+        uint64_t unseen = entry->kind == DELAY_PAUSE ? delay_resolution_ms(leases[i]) : 0;
+
+        if (entry->ms + unseen <= delay_allowed_ms(leases[i]))
             return leases[i];
+    }
     return 0;
 }
 

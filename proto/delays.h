@@ -17,7 +17,6 @@ enum {
     DELAYS_ENTRIES_MAX = 16384,
     DELAYS_FILE_MAX = 1024 * 1024,
     DELAY_PAUSE_MIN_MS = 20,            /* shorter pauses are not recorded */
-    DELAY_RESOLUTION_MS = 100,          /* a pause may have been longer than recorded by this much */
     DELAY_ADVISED_LEASE_MAX_MS = 10000, /* a longer lease would defeat the purpose of a fast failover */
 };
 
@@ -48,6 +47,8 @@ const char *delay_kind_name(enum delay_kind kind);
 uint32_t delays_day(int64_t realtime_ms);
 /* Rounds up to two significant digits, which limits the size of the record. */
 uint32_t delay_round(int64_t ms);
+/* A pause may have been longer than recorded by this much. */
+uint32_t delay_resolution_ms(uint32_t lease_ms);
 /* The longest pause or round trip that never costs an owner its locks. */
 uint32_t delay_allowed_ms(uint32_t lease_ms);
 /* Formats a duration as "300 ms" or "1.5 s". The result is valid until the end of the enclosing block. */

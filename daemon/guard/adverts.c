@@ -12,6 +12,7 @@ enum { VRID_ATTEMPTS = 32 }; /* after this many collisions, the VIP keeps its VR
 struct arrival {
     const char *interface;
     const struct vrrp_received *packet;
+    int64_t at;
     bool well_formed;
     struct vrrp_advert advert; /* valid if well_formed */
 };
@@ -96,9 +97,10 @@ static void adverts_follow_master(struct guard *guard, struct group *group)
     }
 }
 
-static void adverts_hear(struct guard *guard, const struct family *family, const struct vrrp_address *from,
+static void adverts_hear(struct guard *guard, const struct family *family, const struct arrival *arrival,
                          const struct vrrp_advert *advert)
 {
+    const struct vrrp_address *from = &arrival->packet->source;
     struct vip *vip = family->vip;
 
     vip->state.master_heard = vip->group->master_heard = true;
@@ -108,7 +110,7 @@ static void adverts_hear(struct guard *guard, const struct family *family, const
                 (struct vrrp_event){.type = VRRP_HEARD, .advert = advert, .source = *from});
     if (family_any_master(vip->group))
         return;
-    vip->master_heard_at = guard->now;
+    vip->master_heard_at = arrival->at;
     if (advert->priority != 0)
         adverts_follow_master(guard, vip->group);
 }
@@ -128,7 +130,7 @@ static void adverts_with_same_vrid(struct guard *guard, struct vip *vip, const s
         return;
     refusal = vrrp_check(&family->vrrp, arrival->packet, &advert);
     if (refusal == VRRP_ACCEPTED)
-        adverts_hear(guard, family, from, &advert);
+        adverts_hear(guard, family, arrival, &advert);
     else if (refusal != VRRP_OWN_PACKET)
         adverts_refuse(guard, family, from, refusal);
 }
@@ -144,10 +146,11 @@ static void adverts_with_same_address(struct guard *guard, struct vip *vip, cons
         vrid_change(guard, vip, arrival->advert.vrid);
 }
 
-void adverts_receive(struct guard *guard, const char *interface, const struct vrrp_received *packet)
+void adverts_receive(struct guard *guard, const struct guard_event *event)
 {
     enum { VRID_BYTE = 1 }; /* in every version, so that a malformed advert is counted for its VIP */
-    struct arrival arrival = {.interface = interface, .packet = packet};
+    const struct vrrp_received *packet = event->packet;
+    struct arrival arrival = {.interface = event->interface, .packet = packet, .at = guard->now - event->age};
 
     if (packet->length <= VRID_BYTE || packet->bytes[VRID_BYTE] == 0)
         return;
@@ -163,4 +166,22 @@ void adverts_receive(struct guard *guard, const char *interface, const struct vr
         if (address != NULL)
             adverts_with_same_address(guard, address->vip, &arrival);
     }
+}
+
+/* While a lock has a known holder, the lock servers announce every failover, and adverts decide nothing. */
+void adverts_check(struct guard *guard)
+{
+    guard->calm = !guard->stirred;
+    guard->stirred = false;
+    for (size_t i = 0; i < guard->groups.count && guard->calm; i++) {
+        const struct group *group = guard->groups.items[i];
+
+        guard->calm =
+            group->lock != NULL ? group->lock->owned || group->lock->taken : group_is_anycast(group);
+    }
+}
+
+bool guard_adverts_can_wait(const struct guard *guard)
+{
+    return guard->calm && !guard->stirred;
 }

@@ -44,9 +44,9 @@ static void delay_meter_count(struct delay_meter *meter, enum delay_kind kind, i
 /* --- pauses --- */
 
 /* The part of a pause that the guard would have slept through is invisible, so the sleep is limited. */
-int64_t delay_meter_sleep(struct delay_meter *meter, int64_t due)
+int64_t delay_meter_sleep(struct delay_meter *meter, uint32_t lease_ms, int64_t due)
 {
-    int64_t latest = meter->awake_at + DELAY_RESOLUTION_MS * MS;
+    int64_t latest = meter->awake_at + delay_resolution_ms(lease_ms) * MS;
 
     if (meter->servers == 0)
         return due;

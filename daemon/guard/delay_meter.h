@@ -21,7 +21,7 @@ struct delay_meter {
 struct delay_meter delay_meter_new(unsigned servers, int64_t now);
 
 /* Call these before and after the loop sleeps. The first returns the time at which the loop must wake up. */
-int64_t delay_meter_sleep(struct delay_meter *meter, int64_t due);
+int64_t delay_meter_sleep(struct delay_meter *meter, uint32_t lease_ms, int64_t due);
 void delay_meter_wake(struct delay_meter *meter, int64_t now);
 
 /* A frame was sent to a server, or the connection was lost. */

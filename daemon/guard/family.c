@@ -8,6 +8,7 @@
 
 /* Without a lease, a gate stays open for this many tenths of the time before another node can take over. */
 enum { OPEN_TENTHS = 9 };
+enum { DEFAULT_INTERVAL_US = 100000, RELAXED_MAX_MS = 1000 };
 
 static struct vrrp_config family_config(const struct vip_config *vip, enum vrrp_family which)
 {
@@ -73,6 +74,18 @@ bool family_is_silent(const struct family *family)
 {
     return vip_is_silent(family->vip) ||
            (family->vrrp.config.right == VRRP_RIGHT_LOCK && !family->had_source);
+}
+
+/* Without a configured VRID, only guards listen, and under a lock they need adverts for no failover.  Three
+ * missed adverts must still take less than a lease, because that ends the hold-down of older versions. */
+uint32_t family_interval_us(const struct guard *guard, const struct vip *vip)
+{
+    uint32_t relaxed_ms = (uint32_t)earlier(guard->settings.lease.lease_ms / 4, RELAXED_MAX_MS) / 10 * 10;
+
+    if (vip->state.right != VRRP_RIGHT_LOCK || vip->config.vrid != 0 ||
+        vip->config.interval_us != DEFAULT_INTERVAL_US || relaxed_ms * 1000 < DEFAULT_INTERVAL_US)
+        return vip->config.interval_us;
+    return relaxed_ms * 1000;
 }
 
 bool family_all_master(const struct vip *vip)

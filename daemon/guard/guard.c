@@ -19,6 +19,7 @@ static void guard_check_if_due(struct guard *guard)
     guard->checked_at = guard->now;
     guard->check_at = guard->now + CHECK_MS * MS;
     alone_check(guard);
+    adverts_check(guard);
     update_await(guard, GUARD_DO_CHECK, UPDATE_SIZE(size));
 }
 
@@ -216,7 +217,7 @@ static void guard_dispatch(struct guard *guard, const struct guard_event *event)
                                                .length = event->length});
         break;
     case GUARD_ON_PACKET:
-        adverts_receive(guard, event->interface, event->packet);
+        adverts_receive(guard, event);
         break;
     case GUARD_ON_CLAIM:
         health_claimed(guard, event);
@@ -294,7 +295,24 @@ static struct vip_standing guard_standing(const struct vip *vip)
     return standing;
 }
 
-void guard_orders(const struct guard *guard, struct hf_buf *file)
+static void guard_put_vip(struct vip *vip, struct hf_buf *file)
+{
+    const struct vip_standing standing = guard_standing(vip);
+    struct saved_order *saved = &vip->saved;
+    size_t start = file->length;
+
+    if (saved->length > 0 && saved->standing.priority == standing.priority &&
+        saved->standing.flags == standing.flags) {
+        hf_buf_add(file, saved->bytes, saved->length);
+        return;
+    }
+    orders_put_vip(file, &vip->config, standing);
+    saved->standing = standing;
+    saved->length = file->length - start <= sizeof(saved->bytes) ? file->length - start : 0;
+    memcpy(saved->bytes, file->data + start, saved->length);
+}
+
+void guard_orders(struct guard *guard, struct hf_buf *file)
 {
     orders_put_head(file, guard->settings.lease.boot, guard->top_token);
     for (size_t i = 0; i < guard->locks.count; i++) {
@@ -304,10 +322,10 @@ void guard_orders(const struct guard *guard, struct hf_buf *file)
             orders_put_want(file, &lock->want);
     }
     for (size_t i = 0; i < guard->vips.count; i++) {
-        const struct vip *vip = guard->vips.items[i];
+        struct vip *vip = guard->vips.items[i];
 
         if (vip->role != ROLE_STOPPING)
-            orders_put_vip(file, &vip->config, guard_standing(vip));
+            guard_put_vip(vip, file);
     }
     if (guard->alive.limit_ms > 0)
         orders_put_alive(file, &guard->alive);

@@ -81,7 +81,7 @@ enum guard_input {
     GUARD_ON_LINK_QUIET, /* server: an answer is overdue */
     GUARD_ON_LINK_FRAME, /* server, bytes, length */
     /* The network. */
-    GUARD_ON_PACKET,  /* interface, packet: of VRRP */
+    GUARD_ON_PACKET,  /* interface, packet: of VRRP; age */
     GUARD_ON_CLAIM,   /* interface, claimed, mac: another machine claims an address */
     GUARD_ON_NETWORK, /* an interface, an address or a filter has changed; present: an interface has failed */
     GUARD_ON_ADDRESS, /* address: its `protected' or its `fault' has changed */
@@ -119,7 +119,10 @@ struct guard_event {
             const struct gate_address *claimed;
             const uint8_t *mac;
         };
-        const struct vrrp_received *packet;
+        struct {
+            const struct vrrp_received *packet;
+            int64_t age; /* how long it has waited to be read */
+        };
         const struct guard_address *address;
         const char *vip;
         int64_t wall; /* CLOCK_REALTIME, ns */
@@ -250,8 +253,11 @@ uint32_t guard_lease_ms(const struct guard *guard);
 
 /* After GUARD_ON_RETIRE: nothing is left to give up. */
 bool guard_retired(const struct guard *guard);
+/* Whether the shell need not wake up for a VRRP packet.  It must then report the packets that have arrived
+ * before any other event, and before each tick. */
+bool guard_adverts_can_wait(const struct guard *guard);
 /* Appends the state for the next guard of this boot, in the format of orders_decode(). */
-void guard_orders(const struct guard *guard, struct hf_buf *file);
+void guard_orders(struct guard *guard, struct hf_buf *file);
 /* Look up a VIP by its position in id order, or by id.  The result is NULL, or borrowed until the next
  * step. */
 const struct vip_config *guard_vip_at(const struct guard *guard, size_t place);

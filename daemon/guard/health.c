@@ -98,6 +98,7 @@ void health_look(const struct guard *guard, struct vip *vip, const struct guard_
 
         vip->families[i].has_source = source != NULL;
         vip->families[i].had_source |= source != NULL;
+        vrrp->interval_us = family_interval_us(guard, vip);
         vrrp->silent = family_is_silent(&vip->families[i]);
         if (source != NULL)
             vrrp->primary = guard_address_to_vrrp(source);
@@ -179,7 +180,7 @@ static bool health_is_claimed(const struct guard *guard, const struct vip *vip)
 {
     const struct group *group = vip->group;
     int64_t silence = vip_is_mute(vip) ? guard->settings.lease.lease_ms * MS
-                                       : SILENT_ADVERTS * US * vip->config.interval_us;
+                                       : SILENT_ADVERTS * US * family_interval_us(guard, vip);
 
     if (vip->claim.heard_at == 0 || guard->now - vip->claim.heard_at > CLAIM_MS * MS)
         return false;

@@ -201,6 +201,7 @@ struct vip *lifecycle_draft(struct guard *guard, const struct vip_config *config
     draft = spares_take(&guard->spare_vips);
     draft->config = *config;
     draft->config.flags &= ~(VIP_PROMOTED | VIP_STANDS_BACK);
+    draft->id_hash = vip_id_hash(config->id);
     draft->role = ROLE_STANDING_BACK;
     draft->given_priority = -1;
     draft->state.since = guard->now;

@@ -154,6 +154,7 @@ static void locks_note_change(struct guard *guard, const char *name)
         lock->taken_at = guard->now;
         agenda_touch(guard, lock->group);
     }
+    guard->stirred |= lock->taken != status.taken;
     lock->taken = status.taken;
     locks_list_changed(guard, lock);
 }

@@ -100,6 +100,13 @@ struct annex {
     struct vip_address more[VIP_MORE_MAX];
 };
 
+/* A VIP's entry in the file of orders.  Every order of an agent rewrites the whole file. */
+struct saved_order {
+    size_t length; /* 0: not known, or too long to keep */
+    struct vip_standing standing;
+    uint8_t bytes[256];
+};
+
 struct vip {
     struct vip_config config; /* begins with the key */
     struct vip_state state;   /* reports.c derives it from the members below */
@@ -107,6 +114,7 @@ struct vip {
     struct group *group;
     struct vip *same_vrid; /* the next VIP with the same state.vrid */
     unsigned vrid_attempts;
+    uint32_t id_hash; /* vip_id_hash() */
     struct vip *next; /* in its group; placed near the fields that a scan reads */
     enum role role;
     bool touched;               /* since clients were told */
@@ -124,6 +132,7 @@ struct vip {
     struct steps steps;
     char warning[TEXT_SIZE]; /* a transient error, or another machine's misbehaviour */
     int64_t warned_at;
+    struct saved_order saved;
 };
 
 /* Whether a group holds its lock (group.c). */
@@ -207,6 +216,7 @@ struct guard {
     struct hf_heap timers; /* all groups, by when they are due */
     uint64_t last_ticket, last_step_ticket;
     int64_t checked_at, check_at;
+    bool stirred, calm;         /* a VIP has changed since the last check; see guard_adverts_can_wait() */
     char gate_fault[TEXT_SIZE]; /* what the last check could not repair */
 
     /* Agents. */
@@ -378,6 +388,8 @@ void family_init_all(const struct guard *guard, struct vip *vip, enum vrrp_right
 struct family *family_of(struct vip *vip, enum vrrp_family which);
 /* Under a lock, an instance works without adverts if its interface has never had a source address. */
 bool family_is_silent(const struct family *family);
+/* The time between the VIP's adverts. */
+uint32_t family_interval_us(const struct guard *guard, const struct vip *vip);
 bool family_all_master(const struct vip *vip);
 bool family_any_master(const struct group *group);
 /* The VIP is MASTER, and waits for no prepare step. */
@@ -489,7 +501,10 @@ void advert_senders_follow_lock(struct guard *guard, struct group *group);
 
 /* --- adverts.c: what other routers say --- */
 
-void adverts_receive(struct guard *guard, const char *interface, const struct vrrp_received *packet);
+/* GUARD_ON_PACKET */
+void adverts_receive(struct guard *guard, const struct guard_event *event);
+/* At each check: decides whether adverts can wait. */
+void adverts_check(struct guard *guard);
 
 /* --- lifecycle.c: creating, changing and removing VIPs --- */
 

@@ -127,6 +127,7 @@ static void news_of_vip(struct guard *guard, struct vip *vip)
     vip->touched = false;
     news_refresh_vip(guard, vip);
     if (!news_same_vip(&vip->state, &vip->told)) {
+        guard->stirred = true;
         if (vip->state.failover_ms != vip->told.failover_ms)
             news_tell_failover(guard, NULL, vip);
         update_tell(guard, NULL, GUARD_VIP_STATE, &vip->state, sizeof(vip->state));
@@ -352,7 +353,7 @@ void reports_tell_only(struct guard *guard, uint64_t client, uint32_t hash)
     for (size_t i = 0; i < guard->vips.count; i++) {
         struct vip *vip = guard->vips.items[i];
 
-        if (vip_id_hash(vip->config.id) != hash)
+        if (vip->id_hash != hash)
             continue;
         news_count_adverts(vip);
         update_tell(guard, &client, GUARD_VIP_STATE, &vip->state, sizeof(vip->state));

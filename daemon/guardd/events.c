@@ -2,6 +2,7 @@
 #include "daemon/guardd/guardd.h"
 
 #include <errno.h>
+#include <poll.h>
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
@@ -17,6 +18,8 @@
 
 enum { NAMES_S = 60 /* how long to wait for DNS during boot */ };
 
+static void on_network(void *context, uint32_t events);
+
 /* --- clients --- */
 
 /* A VIP is started or promoted with the network as it is now, not as it was at the last check. */
@@ -27,6 +30,9 @@ static void on_order(void *context, uint64_t client, const struct guard_frame *f
     struct guard_event event = {.type = GUARD_ON_ORDER, .client = client, .frame = frame};
     const struct vip_config *vip = NULL;
 
+    if ((frame->type == GUARD_VIP_START || frame->type == GUARD_VIP_PROMOTE) &&
+        poll(&(struct pollfd){.fd = network_fd(guardd->network), .events = POLLIN}, 1, 0) > 0)
+        on_network(guardd, EPOLLIN);
     if (frame->type == GUARD_VIP_START && frame->vip.address_count == 0)
         guardd->sockets_stale = true; /* no GUARD_DO_PROTECT opens its socket */
     if (frame->type == GUARD_VIP_START)
@@ -34,7 +40,6 @@ static void on_order(void *context, uint64_t client, const struct guard_frame *f
     else if (frame->type == GUARD_VIP_PROMOTE)
         vip = guard_vip(guardd->guard, frame->vip_order.id);
     if (vip != NULL) {
-        network_forget(guardd->network, survey_interface(&survey, vip_advert_interface(vip))->ifindex);
         survey_vip(&survey, vip);
         event.network = &survey.seen;
     }
@@ -70,10 +75,10 @@ static void on_link(void *context, struct guard_event event)
     guardd_step(guardd, event);
 }
 
-static void on_packet(void *context, const char *interface, const struct vrrp_received *packet)
+static void on_packet(void *context, const char *interface, const struct vrrp_received *packet, int64_t age)
 {
-    guardd_step(context,
-                (struct guard_event){.type = GUARD_ON_PACKET, .interface = interface, .packet = packet});
+    guardd_step(context, (struct guard_event){
+                             .type = GUARD_ON_PACKET, .interface = interface, .packet = packet, .age = age});
 }
 
 static void on_claim(void *context, int ifindex, const struct gate_address *address, const uint8_t mac[6])
@@ -382,8 +387,9 @@ void guardd_run(struct guardd *guardd)
         int64_t due = earlier(links_deadline(guardd->links), addresses_deadline(guardd->addresses)), now;
 
         due = earlier(due, carriers_deadline(guardd->carriers));
-        loop_once(guardd->loop,
-                  delay_meter_sleep(&guardd->delays, earlier(due, guard_deadline(guardd->guard))));
+        sockets_defer(guardd->sockets, guard_adverts_can_wait(guardd->guard));
+        loop_once(guardd->loop, delay_meter_sleep(&guardd->delays, guard_lease_ms(guardd->guard),
+                                                  earlier(due, guard_deadline(guardd->guard))));
         now = hf_boottime_ns();
         delay_meter_wake(&guardd->delays, now);
         if (now >= guard_deadline(guardd->guard))

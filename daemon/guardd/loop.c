@@ -21,16 +21,14 @@ struct loop {
     int epoll, timer;
     int64_t armed; /* what the timer is set to */
     struct watch *watches;
-    struct watch timer_watch;
+    struct watch timer_watch, wake_watch;
 };
 
 static void on_timer(void *context, uint32_t events)
 {
     struct loop *loop = context;
-    uint64_t count;
 
-    if (read(loop->timer, &count, sizeof(count)) > 0)
-        loop->armed = INT64_MAX;
+    loop->armed = INT64_MIN; /* Setting the timer again also resets it, which saves a read(). */
 }
 
 struct hf_error *loop_new(struct loop **result)
@@ -134,6 +132,11 @@ static void arm(struct loop *loop, int64_t deadline)
         loop->armed = deadline;
 }
 
+void loop_on_wake(struct loop *loop, loop_handler *handler, void *context)
+{
+    loop->wake_watch = (struct watch){.handler = handler, .context = context};
+}
+
 void loop_once(struct loop *loop, int64_t deadline)
 {
     struct epoll_event events[EVENTS_AT_ONCE];
@@ -141,6 +144,8 @@ void loop_once(struct loop *loop, int64_t deadline)
 
     arm(loop, deadline);
     count = epoll_wait(loop->epoll, events, EVENTS_AT_ONCE, -1);
+    if (loop->wake_watch.handler != NULL)
+        loop->wake_watch.handler(loop->wake_watch.context, 0);
     for (int i = 0; i < count; i++) {
         const struct watch *watch = events[i].data.ptr;
 

@@ -26,5 +26,7 @@ void loop_unwatch(struct loop *loop, int fd);
 /* Waits until a descriptor is ready or deadline (CLOCK_BOOTTIME, ns; INT64_MAX: never) has come, and calls
  * the handlers of what is ready. */
 void loop_once(struct loop *loop, int64_t deadline);
+/* The handler runs after each wake-up, before all others. */
+void loop_on_wake(struct loop *loop, loop_handler *handler, void *context);
 
 #endif

@@ -9,7 +9,12 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "lib/clock.h"
+
+#define SECOND INT64_C(1000000000)
+
 enum { READS_AT_ONCE = 64, PACKET_MAX = VRRP_PACKET_MAX + 60 };
+enum { CROWDED_S = 10 }; /* how long no packet is deferred after too many have piled up */
 
 struct port {
     struct port *next;
@@ -27,13 +32,18 @@ struct sockets {
     sockets_handler *handler;
     void *context;
     struct port *ports;
+    bool deferred;
+    int64_t crowded_until;
 };
+
+static void on_wake(void *context, uint32_t events);
 
 struct sockets *sockets_new(struct loop *loop, struct blocking_calls *errands, sockets_handler *handler, void *context)
 {
     struct sockets *sockets = hf_calloc(1, sizeof(*sockets));
 
     *sockets = (struct sockets){.loop = loop, .errands = errands, .handler = handler, .context = context};
+    loop_on_wake(loop, on_wake, sockets);
     return sockets;
 }
 
@@ -54,6 +64,7 @@ void sockets_free(struct sockets *sockets)
 {
     if (sockets == NULL)
         return;
+    loop_on_wake(sockets->loop, NULL, NULL);
     sockets_begin(sockets);
     sockets_end(sockets);
     free(sockets);
@@ -79,6 +90,22 @@ static int read_control(struct msghdr *message, struct vrrp_address *destination
         }
     }
     return hops;
+}
+
+/* The kernel's timestamp follows the wall clock, so an implausible age counts as 0. */
+static int64_t read_age(struct msghdr *message)
+{
+    for (struct cmsghdr *one = CMSG_FIRSTHDR(message); one != NULL; one = CMSG_NXTHDR(message, one)) {
+        struct timespec at;
+        int64_t age;
+
+        if (one->cmsg_level != SOL_SOCKET || one->cmsg_type != SCM_TIMESTAMPNS)
+            continue;
+        memcpy(&at, CMSG_DATA(one), sizeof(at));
+        age = hf_realtime_ns() - (at.tv_sec * SECOND + at.tv_nsec);
+        return age > 0 && age < 2 * SECOND ? age : 0;
+    }
+    return 0;
 }
 
 /* False if there is nothing more to read. */
@@ -111,24 +138,58 @@ static bool read_one(struct port *port)
         memcpy(received.source.bytes, &from.sin6_addr, 16);
         received.ttl = read_control(&message, &received.destination);
     }
-    port->sockets->handler(port->sockets->context, port->interface, &received);
+    port->sockets->handler(port->sockets->context, port->interface, &received, read_age(&message));
     return true;
 }
 
-static void on_port(void *context, uint32_t events)
+/* Returns false if packets are left, or if one of them has led to the socket being closed. */
+static bool read_all(struct port *port)
 {
-    struct port *port = context;
     struct sockets *sockets = port->sockets;
 
     for (int i = 0; i < READS_AT_ONCE; i++) {
         const struct port *known = sockets->ports;
 
-        /* What a packet leads to may close this socket. */
         while (known != NULL && known != port)
             known = known->next;
-        if (known == NULL || !read_one(port))
-            return;
+        if (known == NULL)
+            return false;
+        if (!read_one(port))
+            return true;
     }
+    return false;
+}
+
+static void on_port(void *context, uint32_t events)
+{
+    read_all(context);
+}
+
+static void on_wake(void *context, uint32_t events)
+{
+    struct sockets *sockets = context;
+
+    for (struct port *port = sockets->ports; port != NULL && sockets->deferred; port = port->next) {
+        if (!read_all(port)) {
+            sockets->crowded_until = hf_boottime_ns() + CROWDED_S * SECOND;
+            return;
+        }
+    }
+}
+
+static void watch_port(struct port *port)
+{
+    loop_watch(port->sockets->loop, port->fd, port->sockets->deferred ? 0 : EPOLLIN, on_port, port);
+}
+
+void sockets_defer(struct sockets *sockets, bool deferred)
+{
+    deferred = deferred && hf_boottime_ns() >= sockets->crowded_until;
+    if (sockets->deferred == deferred)
+        return;
+    sockets->deferred = deferred;
+    for (struct port *port = sockets->ports; port != NULL; port = port->next)
+        watch_port(port);
 }
 
 /* --- sockets --- */
@@ -174,7 +235,7 @@ static struct hf_error *open_port(const char *interface, int ifindex, enum vrrp_
 
     if (fd >= 0 &&
         setsockopt(fd, SOL_SOCKET, SO_BINDTODEVICE, interface, (socklen_t)strlen(interface) + 1) == 0 &&
-        set(fd, SOL_SOCKET, SO_PRIORITY, 6) &&
+        set(fd, SOL_SOCKET, SO_PRIORITY, 6) && set(fd, SOL_SOCKET, SO_TIMESTAMPNS, 1) &&
         (family == VRRP_IPV4 ? set_ipv4(fd, ifindex) : set_ipv6(fd, ifindex))) {
         *result = fd;
         return NULL;
@@ -229,7 +290,7 @@ struct hf_error *sockets_need(struct sockets *sockets, const char *interface, in
     port->fd = fd;
     port->ifindex = ifindex;
     port->needed = true;
-    loop_watch(sockets->loop, fd, EPOLLIN, on_port, port);
+    watch_port(port);
     return NULL;
 }
 

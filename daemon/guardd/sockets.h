@@ -13,7 +13,7 @@
 struct sockets;
 
 /* interface: the one that it came in by; received borrows its bytes. */
-typedef void sockets_handler(void *context, const char *interface, const struct vrrp_received *received);
+typedef void sockets_handler(void *context, const char *interface, const struct vrrp_received *received, int64_t age);
 
 /* Without a socket yet.  handler is called for each packet that comes in; loop is borrowed, and outlives it.
  */
@@ -33,5 +33,9 @@ void sockets_end(struct sockets *sockets);
 struct hf_error *sockets_send(struct sockets *sockets, const char *interface,
                               const struct vrrp_address *source, const struct vrrp_address *destination,
                               const void *bytes, size_t length) HF_MUST_CHECK;
+
+/* While packets are deferred, they do not wake the loop, and are read when it wakes up for another reason.  The
+ * handler's `age' tells how long a packet has waited, in ns. */
+void sockets_defer(struct sockets *sockets, bool deferred);
 
 #endif

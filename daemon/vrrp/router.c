@@ -426,6 +426,9 @@ static void tick(struct vrrp_router *router, int64_t now, struct vrrp_update *up
         /* Section 6.4.3, Adver_Timer fires. After a long sleep the missed ones are not caught up on. */
         send_advert(router, router->priority, update);
         router->advert_at = now + router->config.interval_us;
+        /* Under a lock, all instances advertise at the same times, so that they share one wake-up. */
+        if (router->config.right == VRRP_RIGHT_LOCK)
+            router->advert_at -= now % router->config.interval_us;
     }
     announce_tick(router, now, update);
 }

@@ -45,20 +45,21 @@ static void ask_all(struct delay_meter *meter, int64_t ms)
     delay_meter_wake(meter, ms * MS);
     for (unsigned i = 0; i < 3; i++)
         delay_meter_asked(meter, i, ms * MS);
-    delay_meter_sleep(meter, INT64_MAX);
+    delay_meter_sleep(meter, 1000, INT64_MAX);
 }
 
 static void test_a_pause_is_a_late_wakeup(void **state)
 {
     struct delay_meter meter = connected_meter();
 
-    assert_int_equal(1075 * MS, delay_meter_sleep(&meter, 1075 * MS));
+    assert_int_equal(1075 * MS, delay_meter_sleep(&meter, 1000, 1075 * MS));
     delay_meter_wake(&meter, 1080 * MS);
-    assert_int_equal(1180 * MS, delay_meter_sleep(&meter, 9000 * MS));
+    assert_int_equal(1180 * MS, delay_meter_sleep(&meter, 1000, 9000 * MS));
     delay_meter_wake(&meter, 1421 * MS);
-    delay_meter_sleep(&meter, 0); /* Overdue work is not another pause. */
+    delay_meter_sleep(&meter, 1000, 0); /* Overdue work is not another pause. */
     delay_meter_wake(&meter, 1422 * MS);
     assert_measured(&meter, "pause 250 x1;");
+    assert_int_equal(1722 * MS, delay_meter_sleep(&meter, 3000, 9000 * MS));
 }
 
 static void test_a_round_trip_ends_with_the_majority(void **state)

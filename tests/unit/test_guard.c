@@ -388,6 +388,24 @@ static void a_new_owner_ends_the_hold_down(void **state)
     assert_int_equal(VIP.state, VRRP_MASTER);
 }
 
+static void adverts_wait_only_while_every_lock_has_a_holder(void **state)
+{
+    make_master("vip/web");
+    assert_false(guard_adverts_can_wait(rig->guard));
+    rig_elapse(rig, 3 * SECOND);
+    assert_true(guard_adverts_can_wait(rig->guard));
+    start(second_vip("plain", ""));
+    assert_false(guard_adverts_can_wait(rig->guard));
+    rig_elapse(rig, 3 * SECOND);
+    assert_false(guard_adverts_can_wait(rig->guard));
+    tell(GUARD_VIP_STOP, "plain", "");
+    rig_elapse(rig, 3 * SECOND);
+    assert_true(guard_adverts_can_wait(rig->guard));
+    lose_the_lock();
+    rig_elapse(rig, 3 * SECOND);
+    assert_false(guard_adverts_can_wait(rig->guard));
+}
+
 static void without_a_carrier_the_lock_is_offered(void **state)
 {
     const struct guard_interface eth0 = rig->eth[0];
@@ -1666,6 +1684,7 @@ int main(void)
         STORY(the_owner_says_priorities),
         STORY(a_failed_interface_is_handled_right_after_a_check),
         STORY(a_new_owner_ends_the_hold_down),
+        STORY(adverts_wait_only_while_every_lock_has_a_holder),
         STORY(without_a_carrier_the_lock_is_offered),
         STORY(what_is_tracked_has_weight),
         STORY(a_faulty_node_gives_up_a_lost_promotion),

@@ -51,6 +51,17 @@ token() { on "$1" holdfast-guard --status --json | jq -er '.locks[] | select((.l
 find_owner() { if token n1; then echo n1 >"$scratch/owner"; else token n2 && echo n2 >"$scratch/owner"; fi; }
 is_first() { on "$1" holdfast-guard --status --json | jq -e '.locks[] | select(.lock | startswith("vip/")) | .rank == 0'; }
 is_ready_again() { is_first n1 && is_first n2 && settled n1 && find_owner; }
+wakeups() { on "$1" sh -c "awk '/^voluntary/ { print \$2 }' /proc/\$(pidof $2)/status"; } # NODE PROGRAM
+adverts_heard() { guard_says "$1" | grep -oP '\d+(?= heard, )'; }
+sleeps() { # NODE
+    local heard guard tickle
+    heard=$(adverts_heard "$1") guard=$(wakeups "$1" holdfast-guard) tickle=$(wakeups "$1" holdfast-tickle)
+    sleep 2
+    guard=$(($(wakeups "$1" holdfast-guard) - guard)) tickle=$(($(wakeups "$1" holdfast-tickle) - tickle))
+    heard=$(($(adverts_heard "$1") - heard))
+    echo "$heard adverts; the guard woke up $guard times, holdfast-tickle $tickle times"
+    [ $((2 * guard)) -lt "$heard" ] && [ "$tickle" = 0 ]
+}
 linked() { on n1 corosync-cfgtool -n | grep 'LINK: 1.* connected'; }
 restart_daemon() { on "$1" pkill -TERM -x "${2:0:15}" && await 10 has_ended "$1" "$2" && lab start "$1"; } # NODE DAEMON
 
@@ -111,7 +122,7 @@ fi
 for n in n1 n2; do within 60 "$n has two paths to each lock server" paths_up $n 6; done
 within 30 "corosync uses the second link" linked
 check "without fencing" hf n1 configure property stonith-enabled=false
-check "a VIP" hf n1 --wait=60 configure vip $vip/24 nic=eth2
+check "a VIP" hf n1 --wait=60 configure vip $vip/24 nic=eth2 advert_int=0.01
 
 if [ "$mode" = setup ]; then
     story "the arbiter's addresses change"
@@ -132,6 +143,9 @@ within 30 "a node owns its lock" find_owner
 [ "$failed" = 0 ] || finish
 owner=$(cat "$scratch/owner") held=$(token "$owner")
 other=$([ "$owner" = n1 ] && echo n2 || echo n1)
+
+story "an idle backup node"
+within 60 "its guard wakes up less than once for two adverts, and holdfast-tickle not at all" sleeps "$other"
 
 if [ -n "${HOLDFAST_FULL:-}" ] || [ "$mode" != manual ]; then
     story "the second network fails"
