@@ -14,7 +14,6 @@
 
 enum {
     RESERVED_SHARE = 16, /* one connection in so many is kept for the admitted clusters */
-    QUEUE_LONG = 64,     /* connections that were accepted since the kernel's queue was empty */
     STALE_MS = 750,      /* a node gives up 1 s after it began to connect */
     HELLO_MAX = 4096,
 };
@@ -61,7 +60,7 @@ void admission_turn_away(struct server *server, int fd, int64_t now)
     (void)!send(fd, overload_alert, sizeof(overload_alert), MSG_NOSIGNAL);
 }
 
-static bool admission_is_stale(int fd)
+bool admission_is_stale(int fd)
 {
     struct tcp_info info;
     socklen_t length = sizeof(info);
@@ -77,8 +76,6 @@ enum refusal admission_screen(struct server *server, int fd, struct tls_peer *pe
     const struct lock_keys *keys;
     ssize_t length;
 
-    if (server->accepted_in_a_row > QUEUE_LONG && admission_is_stale(fd))
-        return REFUSED_STALE;
     if (!admission_is_closed(server))
         return REFUSED_NOTHING;
     length = recv(fd, hello, sizeof(hello), MSG_PEEK);

@@ -16,6 +16,9 @@
 enum { ACCEPTS_PER_TURN = 8, SENDS_AT_ONCE = 4, READ_BYTES = 4 * FRAME_MAX, OUTPUT_MAX = 16 * FRAME_MAX };
 
 enum {
+    REFUSALS_PER_TURN = 32,                  /* these cost about as much as one handshake */
+    QUEUE_LONG = 64,                         /* connections accepted since the kernel's queue was empty */
+    BACKLOG_SHORT = 128,                     /* what a busy server can handle before the clients give up */
     CLUSTER_BYTES_PER_TURN = 4 * READ_BYTES, /* then the other clusters are served */
     COPIES_SHARE = 4,                        /* at most one connection in so many is for copies */
 };
@@ -23,6 +26,8 @@ enum {
 #define LOG_EVERY (INT64_C(10000) * NS_PER_MS) /* a refusal of one kind is logged at most so often */
 
 #define ACCEPT_AGAIN (INT64_C(100) * NS_PER_MS) /* after there was no file, or no memory, for a newcomer */
+
+#define SHORT_QUEUE_TIME (INT64_C(2000) * NS_PER_MS) /* a node tries again within this time */
 
 /* --- lists and limits --- */
 
@@ -294,7 +299,7 @@ void conn_recheck_keys(struct server *server)
     }
 }
 
-static void add(struct server *server, int fd, const uint8_t address[16])
+static struct conn *add(struct server *server, int fd, const uint8_t address[16])
 {
     struct conn *conn = hf_calloc(1, sizeof(*conn));
     struct address **at = address_slot(server, address);
@@ -314,6 +319,7 @@ static void add(struct server *server, int fd, const uint8_t address[16])
     setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &one, sizeof(one));
     list_append(server, conn, LIMIT_HANDSHAKE);
     server_watch(server->handshake_fd, fd, EPOLLIN | EPOLLRDHUP, WATCH_CONN, conn->number);
+    return conn;
 }
 
 /* Afterwards there is one stranger less, of this address if it is not NULL.  The oldest is closed, unless
@@ -353,36 +359,70 @@ static enum refusal make_room(struct server *server, const uint8_t address[16])
     return is_full(server) ? REFUSED_SERVER_LIMIT : REFUSED_NOTHING;
 }
 
-void conn_accept(struct server *server, int listener)
+static void set_backlog(const struct server *server, int backlog)
 {
-    for (int i = 0; i < ACCEPTS_PER_TURN; i++) {
+    for (unsigned i = 0; i < server->listener_count; i++)
+        (void)!listen(server->listeners[i], backlog);
+}
+
+/* Discarding stale connections could take all the time that renewals leave.  With a short queue, the kernel
+ * drops the excess for free, and the rest is still fresh. */
+static void shorten_queue(struct server *server)
+{
+    if (server->short_queue_until == 0)
+        set_backlog(server, BACKLOG_SHORT);
+    server->short_queue_until = hf_boottime_ns() + SHORT_QUEUE_TIME;
+}
+
+/* Returns the new connection, or NULL if it was refused. */
+static struct conn *let_in(struct server *server, int fd, const struct sockaddr_storage *peer, bool queued)
+{
+    struct tls_peer claim = {0};
+    uint8_t address[16];
+    enum refusal cause = queued && admission_is_stale(fd) ? REFUSED_STALE : REFUSED_NOTHING;
+
+    if (cause == REFUSED_STALE || (queued && server->short_queue_until != 0))
+        shorten_queue(server);
+    address_bytes(peer, address);
+    if (cause == REFUSED_NOTHING)
+        cause = admission_screen(server, fd, &claim, hf_boottime_ns());
+    if (cause == REFUSED_NOTHING)
+        cause = make_room(server, address);
+    if (cause == REFUSED_NOTHING)
+        return add(server, fd, address);
+    if (cause == REFUSED_SERVER_LIMIT)
+        admission_turn_away(server, fd, hf_boottime_ns());
+    refuse(server, cause, address, &claim);
+    close(fd);
+    return NULL;
+}
+
+/* A connection from a long queue has little time left, so its handshake begins at once. */
+void conn_accept(struct server *server, unsigned listener)
+{
+    for (int accepted = 0, refused = 0; accepted < ACCEPTS_PER_TURN && refused < REFUSALS_PER_TURN;) {
         struct sockaddr_storage peer = {0};
         socklen_t length = sizeof(peer);
-        struct tls_peer claim = {0};
-        uint8_t address[16];
-        enum refusal cause;
-        int fd = accept4(listener, (struct sockaddr *)&peer, &length, SOCK_NONBLOCK | SOCK_CLOEXEC);
+        struct conn *conn;
+        bool queued;
+        int fd = accept4(server->listeners[listener], (struct sockaddr *)&peer, &length,
+                         SOCK_NONBLOCK | SOCK_CLOEXEC);
 
         if (fd < 0) {
             if (errno == EMFILE || errno == ENFILE || errno == ENOMEM || errno == ENOBUFS)
                 server->accept_at = hf_boottime_ns() + ACCEPT_AGAIN;
             if (errno == EAGAIN)
-                server->accepted_in_a_row = 0;
+                server->accepted_in_a_row[listener] = 0;
             return;
         }
-        server->accepted_in_a_row++;
-        address_bytes(&peer, address);
-        cause = admission_screen(server, fd, &claim, hf_boottime_ns());
-        if (cause == REFUSED_NOTHING)
-            cause = make_room(server, address);
-        if (cause == REFUSED_SERVER_LIMIT)
-            admission_turn_away(server, fd, hf_boottime_ns());
-        if (cause != REFUSED_NOTHING) {
-            refuse(server, cause, address, &claim);
-            close(fd);
-            continue;
+        queued = ++server->accepted_in_a_row[listener] > QUEUE_LONG;
+        conn = let_in(server, fd, &peer, queued);
+        if (conn != NULL && queued) {
+            conn_handshake(server, conn->number);
+            return;
         }
-        add(server, fd, address);
+        accepted += conn != NULL;
+        refused += conn == NULL;
     }
 }
 
@@ -394,6 +434,10 @@ void conn_admit(struct server *server, int64_t now)
     bool room = (busy < server->config->half_open || busy <= server->config->connections_per_cluster) &&
                 now >= server->accept_at;
 
+    if (server->short_queue_until != 0 && now >= server->short_queue_until) {
+        set_backlog(server, BACKLOG);
+        server->short_queue_until = 0;
+    }
     if (room == server->accepting)
         return;
     server->accepting = room;
@@ -437,11 +481,16 @@ static void establish(struct server *server, struct conn *conn)
         conn_ready(server, conn->number, EPOLLIN);
 }
 
-/* The ClientHello may have arrived since the connection was accepted.  False if the connection is gone. */
+/* The ClientHello may have arrived since the connection was accepted.  False if it has still not arrived, or if
+ * the connection is gone. */
 static bool begin_tls(struct server *server, struct conn *conn)
 {
-    enum refusal cause = admission_screen(server, conn->fd, &conn->peer, hf_boottime_ns());
+    enum refusal cause;
+    char first;
 
+    if (recv(conn->fd, &first, 1, MSG_PEEK) < 0 && errno == EAGAIN)
+        return false;
+    cause = admission_screen(server, conn->fd, &conn->peer, hf_boottime_ns());
     if (cause != REFUSED_NOTHING) {
         conn_close(server, conn->number, cause);
         return false;

@@ -75,7 +75,7 @@ struct address {
     uint32_t count, kinds[CONN_KINDS];
 };
 
-enum { ADDRESS_BUCKETS = 4096, ADMINS = 8 };
+enum { ADDRESS_BUCKETS = 4096, ADMINS = 8, BACKLOG = 4096 };
 
 /* Somebody at the status socket. */
 struct admin {
@@ -116,7 +116,8 @@ struct server {
     enum lock_overload overload;
     uint64_t admissions;
     int64_t turned_away_at;
-    size_t accepted_in_a_row; /* since the kernel's queue was empty */
+    size_t accepted_in_a_row[ARBITER_LISTEN_MAX]; /* since that listener's queue was empty */
+    int64_t short_queue_until; /* 0 while the listeners have the full BACKLOG */
     /* what waits for the disk */
     struct record *queue;
     size_t queued, queue_capacity;
@@ -145,7 +146,7 @@ void server_watch(int epoll_fd, int fd, uint32_t events, enum watch kind, uint32
 
 /* --- conn.c --- */
 
-void conn_accept(struct server *server, int listener);
+void conn_accept(struct server *server, unsigned listener);
 /* Once a turn: lets newcomers wait in the kernel's queue while too many shake hands, and in again. */
 void conn_admit(struct server *server, int64_t now);
 /* A handshake's socket is ready. */
@@ -171,6 +172,8 @@ void conn_close_all(struct server *server);
 /* Looks at a new connection without reading from it.  Returns why it is to be closed before its handshake, and
  * whom it claims to be. */
 enum refusal admission_screen(struct server *server, int fd, struct tls_peer *peer, int64_t now);
+/* Whether the client of a queued connection has given up, or will before the handshake is done. */
+bool admission_is_stale(int fd);
 /* Tells a new connection that the server is overloaded.  The caller closes it. */
 void admission_turn_away(struct server *server, int fd, int64_t now);
 /* Whether the cluster with this identity may open a connection. */

@@ -20,7 +20,6 @@ enum {
     EVENTS_PER_TURN = 256,
     HANDSHAKES_PER_TURN = 8,
     NEWCOMERS_US = 400, /* in each turn; a full turn of renewals takes about six times as long */
-    BACKLOG = 4096,
     OTHER_FILES = 64, /* besides connections */
     LAZY_MS = 20,     /* a release is written no later; the successor's bid comes before that */
 };
@@ -426,7 +425,7 @@ static void serve_newcomers(struct server *server)
         uint32_t number = (uint32_t)events[i].data.u64;
 
         if (events[i].data.u64 >> 32 == WATCH_LISTENER)
-            conn_accept(server, server->listeners[number]);
+            conn_accept(server, number);
         else
             conn_handshake(server, number);
     }

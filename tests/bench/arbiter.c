@@ -1,7 +1,7 @@
 /* arbiter.c - loads one lock server: 5,000 clusters of two nodes, a renewal every 250 ms each.
  *
  *     arbiter SERVER-PROGRAM [--clusters N] [--lease MS] [--seconds N] [--copies KIB] [--more N]
- *                            [--pin CPU] [--share PERCENT]
+ *                            [--pin CPU] [--share PERCENT] [--restart MS]
  *
  * Starts the server on loopback with keys of its own, and plays all nodes with the real holder
  * (daemon/lease/) and the real connections (proto/lock/link.c) in this process: the first node of each
@@ -10,6 +10,7 @@
  * --copies: each cluster changes its configuration of so many KiB once a minute, and brings it to the server.
  * --more: afterwards so many more clusters connect all at once from a second process, and it measures again
  * for twice as long.
+ * --restart: at the end the server is down for so long, and it measures until all clusters are back.
  * --pin: all threads of the server share this processor.
  * --share: the server runs only for this part of every 10 ms.  A node costs about as much as the server spends on
  * it, so a small machine can overload only a server that is slowed down.
@@ -18,6 +19,7 @@
  * nodes of that version.
  */
 #include <errno.h>
+#include <fcntl.h>
 #include <ftw.h>
 #include <inttypes.h>
 #include <netinet/in.h>
@@ -67,7 +69,7 @@ struct newcomers {
 
 struct bench {
     char dir[64];
-    pid_t server;
+    _Atomic pid_t server;
     int port;
     unsigned clusters, more;
     unsigned first_cluster; /* of this process */
@@ -383,6 +385,16 @@ static int free_port(void)
     return ntohs(address.sin_port);
 }
 
+/* lock_key_new() would wait for the disk thousands of times. */
+static void write_key(const char *path, const char *cluster, unsigned number)
+{
+    int fd = open(path, O_WRONLY | O_CREAT, 0600);
+
+    if (fd < 0 || dprintf(fd, "cluster %s\nkey %016" PRIx64 "%048x\n", cluster, now_ns(), number) < 0)
+        die(hf_error_errno(errno, "cannot write %s", path));
+    close(fd);
+}
+
 static void pin_server(const struct bench *bench)
 {
     cpu_set_t set;
@@ -399,7 +411,8 @@ static void *throttle(void *context)
 {
     const struct bench *bench = context;
 
-    while (kill(bench->server, SIGSTOP) == 0) {
+    for (;;) {
+        kill(bench->server, SIGSTOP);
         usleep((100 - bench->share) * 100);
         kill(bench->server, SIGCONT);
         usleep(bench->share * 100);
@@ -424,6 +437,25 @@ static void say_status(const struct bench *bench)
     fclose(status);
 }
 
+static void launch_server(struct bench *bench, const char *program)
+{
+    char path[128];
+    pid_t pid;
+
+    snprintf(path, sizeof(path), "%s/conf", bench->dir);
+    pid = fork();
+    if (pid < 0)
+        die(hf_error_errno(errno, "cannot start the server"));
+    if (pid > 0) {
+        bench->server = pid;
+        return;
+    }
+    prctl(PR_SET_PDEATHSIG, SIGKILL);
+    pin_server(bench);
+    execl(program, program, "-c", path, "-f", (char *)NULL);
+    _exit(127);
+}
+
 static void start_server(struct bench *bench, const char *program)
 {
     char path[128];
@@ -436,7 +468,7 @@ static void start_server(struct bench *bench, const char *program)
 
         snprintf(cluster, sizeof(cluster), "c%u", i);
         snprintf(path, sizeof(path), "%s/keys/%s.key", bench->dir, cluster);
-        die(lock_key_new(path, cluster));
+        write_key(path, cluster, i);
     }
     bench->port = free_port();
     snprintf(path, sizeof(path), "%s/conf", bench->dir);
@@ -447,13 +479,7 @@ static void start_server(struct bench *bench, const char *program)
             "connections = 20000\nconnections-per-address = 20000\nmax-hold = %ums\n",
             bench->port, bench->port, bench->dir, bench->dir, bench->dir, bench->lease_ms);
     fclose(file);
-    bench->server = fork();
-    if (bench->server == 0) {
-        prctl(PR_SET_PDEATHSIG, SIGKILL);
-        pin_server(bench);
-        execl(program, program, "-c", path, "-f", (char *)NULL);
-        _exit(127);
-    }
+    launch_server(bench, program);
     usleep(1500000); /* it reads its keys, and the longest hold passes */
 }
 
@@ -537,18 +563,24 @@ static pid_t start_newcomers(struct bench *bench)
     }
 }
 
-static void ramp_up(struct bench *bench)
+static void await_owners(struct bench *bench, const char *what)
 {
     int64_t begin = now_ns(), limit = begin + RAMP_UP_S * (1000 * MS);
+
+    while ((bench->started < bench->count || bench->up < bench->count || bench->owners < bench->clusters) &&
+           now_ns() < limit)
+        run_until(bench, now_ns() + 100 * MS);
+    printf("%s: %u connections, %u owners in %.1f s, server CPU %.1f s\n", what, bench->up, bench->owners,
+           (double)(now_ns() - begin) / 1e9, server_cpu(bench));
+}
+
+static void ramp_up(struct bench *bench)
+{
     pthread_t copier;
 
     if (bench->share < 100 && pthread_create(&copier, NULL, throttle, bench) != 0)
         abort();
-    while ((bench->started < bench->count || bench->up < bench->count || bench->owners < bench->clusters) &&
-           now_ns() < limit)
-        run_until(bench, now_ns() + 100 * MS);
-    printf("ramp-up: %u connections, %u owners in %.1f s, server CPU %.1f s\n", bench->up, bench->owners,
-           (double)(now_ns() - begin) / 1e9, server_cpu(bench));
+    await_owners(bench, "ramp-up");
     run_until(bench, now_ns() + 2000 * MS);
     for (int i = 0; i < COPIERS && bench->copy_kib > 0; i++)
         if (pthread_create(&copier, NULL, copy, bench) != 0)
@@ -600,6 +632,17 @@ static int measure_overload(struct bench *bench, int seconds)
     return failed;
 }
 
+static void measure_restart(struct bench *bench, const char *program, int down_ms)
+{
+    kill(bench->server, SIGKILL);
+    while (bench->up > 0)
+        run_until(bench, now_ns() + MS);
+    run_until(bench, now_ns() + down_ms * MS);
+    waitpid(bench->server, NULL, 0);
+    launch_server(bench, program);
+    await_owners(bench, "after a restart");
+}
+
 static void clean_up(struct bench *bench)
 {
     char command[128];
@@ -615,7 +658,7 @@ int main(int argc, char **argv)
 {
     struct bench bench = {.dir = "/tmp/bench-arbiter.XXXXXX", .clusters = 5000, .lease_ms = 1000, .pin = -1, .share = 100};
     struct rlimit files = {.rlim_cur = 65536, .rlim_max = 65536};
-    int seconds = 20, failed;
+    int seconds = 20, down_ms = -1, failed;
     pid_t newcomers = 0;
 
     for (int i = 2; i + 1 < argc; i += 2) {
@@ -631,13 +674,15 @@ int main(int argc, char **argv)
             bench.more = (unsigned)atoi(argv[i + 1]);
         else if (strcmp(argv[i], "--pin") == 0)
             bench.pin = atoi(argv[i + 1]);
+        else if (strcmp(argv[i], "--restart") == 0)
+            down_ms = atoi(argv[i + 1]);
         else if (strcmp(argv[i], "--share") == 0)
             bench.share = (unsigned)atoi(argv[i + 1]);
     }
     if (argc < 2 || bench.clusters == 0 || bench.share > 100 || mkdtemp(bench.dir) == NULL) {
         fprintf(stderr,
                 "usage: arbiter SERVER-PROGRAM [--clusters N] [--lease MS] [--seconds N] [--copies KIB]\n"
-                "                              [--more N] [--pin CPU] [--share PERCENT]\n");
+                "                              [--more N] [--pin CPU] [--share PERCENT] [--restart MS]\n");
         return 2;
     }
     if (setrlimit(RLIMIT_NOFILE, &files) != 0) {
@@ -661,6 +706,8 @@ int main(int argc, char **argv)
         kill(newcomers, SIGKILL);
         waitpid(newcomers, NULL, 0);
     }
+    if (down_ms >= 0)
+        measure_restart(&bench, argv[1], down_ms);
     clean_up(&bench);
     return failed;
 }
