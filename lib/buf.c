@@ -8,8 +8,11 @@
 
 static void room(struct hf_buf *buf, size_t more)
 {
-    if (buf->length + more + 1 > buf->capacity)
-        hf_grow(&buf->data, &buf->capacity, buf->length + more + 1, 1);
+    enum { FIRST = 64 }; /* saves most messages and lines from growing in small steps */
+    size_t wanted = buf->length + more + 1;
+
+    if (wanted > buf->capacity)
+        hf_grow(&buf->data, &buf->capacity, wanted < FIRST ? FIRST : wanted, 1);
 }
 
 void hf_buf_add(struct hf_buf *buf, const void *bytes, size_t length)

@@ -13,8 +13,11 @@ static_assert(sizeof(struct vip_address) == 17, "a frame has `more' as memory ha
 
 bool guard_name_ok(const char *name)
 {
-    size_t length = strspn(name, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-:@/");
+    size_t length = 0;
 
+    /* strspn() would build a table for each name.  In ASCII, - . / and : surround the digits. */
+    for (char c; ((c = name[length]) >= 'a' && c <= 'z') || (c >= '@' && c <= 'Z') || (c >= '-' && c <= ':') || c == '_';)
+        length++;
     return length > 0 && length <= GUARD_NAME_MAX && name[length] == '\0';
 }
 

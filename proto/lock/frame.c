@@ -58,18 +58,15 @@ static void put_size(uint8_t *bytes, size_t length)
     bytes[1] = (uint8_t)length;
 }
 
-static bool name_byte_ok(unsigned char c)
-{
-    /* In ASCII, - . / and : surround the digits, and @ precedes the capitals. */
-    return (c >= 'a' && c <= 'z') || (c >= '-' && c <= ':') || (c >= '@' && c <= 'Z') || c == '_';
-}
+
+static const bool in_name[256] = {['a' ... 'z'] = true, ['A' ... 'Z'] = true, ['0' ... '9'] = true, ['.'] = true, ['_'] = true, ['-'] = true, [':'] = true, ['@'] = true, ['/'] = true};
 
 bool frame_name_ok(const char *name)
 {
     size_t length = 0;
 
     for (; name[length] != '\0'; length++)
-        if (length == FRAME_NAME_MAX || !name_byte_ok((unsigned char)name[length]))
+        if (length == FRAME_NAME_MAX || !in_name[(unsigned char)name[length]])
             return false;
     return length > 0;
 }
@@ -216,6 +213,7 @@ static void get_name(struct hf_reader *reader, char name[FRAME_NAME_MAX + 1], bo
 {
     size_t length = hf_get_u8(reader);
     const uint8_t *bytes = reader->at;
+    bool valid = length > 0 || may_be_empty;
 
     name[0] = '\0';
     if (reader->failed || length > FRAME_NAME_MAX || length > reader->left) {
@@ -224,13 +222,12 @@ static void get_name(struct hf_reader *reader, char name[FRAME_NAME_MAX + 1], bo
     }
     for (size_t i = 0; i < length; i++) {
         name[i] = (char)bytes[i];
-        if (!name_byte_ok(bytes[i]))
-            reader->failed = true;
+        valid &= in_name[bytes[i]];
     }
     name[length] = '\0';
     reader->at += length;
     reader->left -= length;
-    if (length == 0 && !may_be_empty)
+    if (!valid)
         reader->failed = true;
 }
 
