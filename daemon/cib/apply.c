@@ -246,7 +246,7 @@ static void begin_generation(struct cib_replica *replica)
 
 void cib_say_quorum(struct cib_replica *replica)
 {
-    struct cib_message message = {.type = CIB_QUORUM, .tag = replica->tag};
+    struct cib_message message;
     bool quorate = replica->local_quorum == CIB_QUORUM_YES;
 
     if (cib_dc(replica) != replica->self || !replica->synced || replica->local_quorum == CIB_QUORUM_UNKNOWN)
@@ -254,6 +254,7 @@ void cib_say_quorum(struct cib_replica *replica)
     if (replica->said_quorum && replica->said_quorate == quorate &&
         (!quorate || (replica->local_term <= replica->said_term && replica->local_blind == replica->said_blind)))
         return;
+    message = (struct cib_message){.type = CIB_QUORUM, .tag = replica->tag};
     replica->said_quorum = true;
     replica->said_quorate = message.quorate = quorate;
     replica->said_blind = message.blind = replica->local_blind;
@@ -318,7 +319,6 @@ static bool has_other_digest(const struct cib_replica *replica, const struct cib
 static bool compare(struct cib_replica *replica, struct peer *peer, const struct cib_message *message)
 {
     HF_CLEANUP(hf_freep) char *where = NULL;
-    struct cib_message resync = {.type = CIB_RESYNC, .tag = replica->tag, .member = peer->member};
     struct cib_update *update;
 
     if (peer->member == replica->self || !has_other_digest(replica, message))
@@ -333,7 +333,8 @@ static bool compare(struct cib_replica *replica, struct peer *peer, const struct
     update = cib_tell(replica, CIB_UPDATE_DIVERGED);
     update->member = peer->member;
     update->text = HF_STEAL(where);
-    cib_multicast(replica, &resync);
+    cib_multicast(replica,
+                  &(struct cib_message){.type = CIB_RESYNC, .tag = replica->tag, .member = peer->member});
     return true;
 }
 
@@ -394,14 +395,16 @@ int64_t cib_apply_ack_at(const struct cib_replica *replica)
 
 void cib_say_ack(struct cib_replica *replica)
 {
-    struct cib_message message = {.type = CIB_ACK, .tag = replica->tag, .index = durable(replica)};
+    uint64_t index = durable(replica);
+    bool full = replica->disk_low || replica->disk_failed;
+    struct cib_message message; /* large, and most steps send none */
 
-    message.full = replica->disk_low || replica->disk_failed;
     if (replica->phase != PHASE_ACTIVE || !replica->synced || replica->ack_flying || must_learn(replica))
         return;
-    if (replica->said_any && (message.index == replica->said_index || replica->now < cib_apply_ack_at(replica)) &&
-        message.full == replica->said_full && replica->now < cib_watch_ping_at(replica))
+    if (replica->said_any && (index == replica->said_index || replica->now < cib_apply_ack_at(replica)) &&
+        full == replica->said_full && replica->now < cib_watch_ping_at(replica))
         return;
+    message = (struct cib_message){.type = CIB_ACK, .tag = replica->tag, .index = index, .full = full};
     if (message.index >= replica->digests_from)
         message.digest = replica->digests[message.index % DIGEST_WINDOW];
     else if (!replica->said_any && !message.full)

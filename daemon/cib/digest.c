@@ -15,12 +15,12 @@ static const uint64_t root2 = 0x6a09e667f3bcc909, root3 = 0xbb67ae8584caa73b, ro
                       root7 = 0xa54ff53a5f1d36f1;
 
 /* Both halves of the 128-bit product, folded: every input bit reaches every output bit. */
-static uint64_t fold(uint64_t x, uint64_t y)
+static inline uint64_t fold(uint64_t x, uint64_t y)
 {
     return (x * y) ^ hf_multiply_high(x, y);
 }
 
-static struct cib_digest mix(struct cib_digest state, uint64_t word)
+__attribute__((always_inline)) static inline struct cib_digest mix(struct cib_digest state, uint64_t word)
 {
     return (struct cib_digest){
         .a = fold(state.a ^ word ^ root2, (state.b ^ root3) | 1) + root5,
@@ -28,12 +28,25 @@ static struct cib_digest mix(struct cib_digest state, uint64_t word)
     };
 }
 
-static uint64_t little_endian(const unsigned char *bytes, size_t length)
+static uint64_t little_endian(const unsigned char *bytes)
 {
-    uint64_t word = 0;
+    uint64_t word;
 
-    memcpy(&word, bytes, length);
+    memcpy(&word, bytes, sizeof(word));
     return le64toh(word);
+}
+
+/* The same for 1 to 7 bytes.  The reads may overlap, which avoids a loop and a call of memcpy(). */
+static uint64_t little_endian_short(const unsigned char *bytes, size_t length)
+{
+    uint32_t low, high;
+
+    if (length < sizeof(low))
+        return bytes[0] | (uint64_t)bytes[length / 2] << 8 * (length / 2) |
+               (uint64_t)bytes[length - 1] << 8 * (length - 1);
+    memcpy(&low, bytes, sizeof(low));
+    memcpy(&high, bytes + length - sizeof(high), sizeof(high));
+    return le32toh(low) | (uint64_t)le32toh(high) << 8 * (length - sizeof(high));
 }
 
 static struct cib_digest mix_bytes(struct cib_digest state, const void *bytes, size_t length)
@@ -42,8 +55,8 @@ static struct cib_digest mix_bytes(struct cib_digest state, const void *bytes, s
 
     state = mix(state, length);
     for (; length >= 8; at += 8, length -= 8)
-        state = mix(state, little_endian(at, 8));
-    return length == 0 ? state : mix(state, little_endian(at, length));
+        state = mix(state, little_endian(at));
+    return length == 0 ? state : mix(state, little_endian_short(at, length));
 }
 
 bool cib_digest_equal(struct cib_digest one, struct cib_digest other)

@@ -314,6 +314,8 @@ static bool send_one(struct cib_replica *replica)
         }
         return true;
     }
+    if (list_length(&replica->queued[CIB_REQUEST_STATUS]) + list_length(&replica->queued[CIB_REQUEST_CHANGE]) == 0)
+        return false;
     return send_batch(replica);
 }
 

@@ -12,6 +12,7 @@
 #include "lib/wire.h"
 #include "lib/xml.h"
 #include "lib/xml_attributes.h"
+#include "lib/xml_build.h"
 
 enum { STATUS_FORMAT = 1, ATTRIBUTES_LIMIT = 256, FENCING_LIMIT = 100 /* fencing operations remembered */ };
 
@@ -568,13 +569,18 @@ static xmlNode *read_entry(struct hf_reader *reader, const char *kind)
 {
     xmlNode *entry = xmlNewNode(NULL, BAD_CAST kind);
     unsigned count = hf_get_u16(reader);
+    xmlAttr *last = NULL;
 
     for (unsigned i = 0; i < count && !reader->failed; i++) {
-        HF_CLEANUP(hf_freep) char *name = hf_get_string(reader);
-        HF_CLEANUP(hf_freep) char *value = hf_get_string(reader);
+        size_t name_length, length;
+        const xmlChar *name = hf_get_bytes(reader, &name_length);
+        const char *value = hf_get_bytes(reader, &length);
 
-        if (!reader->failed)
-            xmlNewProp(entry, BAD_CAST name, BAD_CAST value);
+        if (reader->failed)
+            break;
+        last = hf_xml_append_attribute(entry, last, xmlStrndup(name, (int)name_length), value, length);
+        if (last == NULL)
+            abort();
     }
     return entry;
 }
@@ -639,7 +645,7 @@ bool cib_status_is_results(const void *bytes, size_t length, const char *but_of)
             if (hf_get_u8(&reader) != 0 && passes(&reader, but_of) && i == 2)
                 return false;
         for (unsigned strings = 2U * hf_get_u16(&reader); strings > 0; strings--)
-            passes(&reader, "");
+            hf_get_bytes(&reader, &length);
     }
     return !reader.failed;
 }

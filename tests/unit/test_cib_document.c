@@ -419,6 +419,23 @@ static struct cib_digest digest_of(const char *text)
     return cib_digest_tree(parse(text, &xml));
 }
 
+/* Digests are on disks and in messages, so they must stay as released.  Each length is read differently. */
+static void test_digest_of_bytes_is_stable(void **state)
+{
+    static const char *const expected[] = {
+        "4e4facfddfa1e959bae1cab0c37665fb", "ad9813a68d30f7b2edc667db4ca68ebd",
+        "9795c41cccbbbda20924949b61eb30ba", "ea3412ae0cc1b6b7d37ce77d1d23152e",
+        "97af7e94a5188772f5a4edf74df5fd92", "40afa3307e0c4d581ff8a19a82ad8ae5",
+        "3ba0f6f057a38571fc76aa880d865430", "e92a1e1df4c67883295d13535a3c1b93"};
+    unsigned char bytes[HF_ARRAY_LENGTH(expected)];
+    char text[CIB_DIGEST_TEXT];
+
+    for (size_t i = 0; i < sizeof(bytes); i++) {
+        bytes[i] = (unsigned char)(200 + 37 * i);
+        assert_string_equal(cib_digest_text(cib_digest_bytes(bytes, i + 1), text), expected[i]);
+    }
+}
+
 static void test_digest_is_sensitive(void **state)
 {
     static const char *const different[] = {
@@ -605,6 +622,7 @@ int main(void)
         cmocka_unit_test(test_fencing_history),
         cmocka_unit_test(test_parse),
         cmocka_unit_test(test_parse_refusals),
+        cmocka_unit_test(test_digest_of_bytes_is_stable),
         cmocka_unit_test(test_digest_is_sensitive),
         cmocka_unit_test(test_random_changes),
     };
