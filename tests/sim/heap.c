@@ -1,9 +1,6 @@
-/* heap.c - replaces malloc() in the random runs, which spend a fifth of their time in the C library's.
- *
- * The simulation has one thread, and allocates small pieces of a few sizes again and again.  Each size has
- * its own pages and a list of free pieces.  Larger pieces come from the C library.  A build with sanitizers
- * keeps their allocator. */
-#include <stdint.h>
+/* heap.c - see heap.h. */
+#include "tests/sim/heap.h"
+
 #include <stdlib.h>
 #include <string.h>
 
@@ -12,6 +9,13 @@
 #define HEAP_IS_SANITIZED
 #endif
 #endif
+
+static uint64_t allocations;
+
+uint64_t heap_allocations(void)
+{
+    return allocations;
+}
 
 #if defined(__GLIBC__) && !defined(__SANITIZE_ADDRESS__) && !defined(HEAP_IS_SANITIZED)
 
@@ -66,6 +70,7 @@ static void *heap_take(size_t size)
     size_t steps = (size + STEP - 1) / STEP + (size == 0);
     struct piece *piece = free_pieces[steps];
 
+    allocations++;
     if (piece == NULL)
         return heap_take_page(steps);
     if (piece->mark != FREE_MARK)

@@ -147,6 +147,9 @@ void owners_request(struct machine *machine, const void *bytes, size_t length)
     struct frame frame;
     struct frame_item items[FRAME_ITEMS_MAX];
 
+    /* Only a release matters here, and a frame with one contains its code. */
+    if (memchr((const char *)bytes + FRAME_HEADER, FRAME_RELEASE, length - FRAME_HEADER) == NULL)
+        return;
     if (frame_decode(bytes, length, &frame, items) != NULL)
         abort();
     for (const struct frame_item *item = items; item < items + frame.items; item++)

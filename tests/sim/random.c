@@ -5,6 +5,7 @@
 
 #include "lib/program.h"
 #include "lib/xml.h"
+#include "tests/sim/heap.h"
 #include "tests/sim/run.h"
 
 enum { REPLAY_EVERY = 20, SKIP_MOST = 100000 }; /* seeds */
@@ -102,6 +103,7 @@ static struct hf_error *random_story(struct campaign *campaign, const char *path
 static void random_report(const struct campaign *campaign)
 {
     const struct verdict_counts *checked = &campaign->checked;
+    uint64_t runs = campaign->passed + campaign->failed + campaign->replayed;
     struct tms used;
     double ms;
 
@@ -113,8 +115,9 @@ static void random_report(const struct campaign *campaign)
            checked->verdicts[VERDICT_DOWN], checked->alerts, checked->trials);
     printf("%" PRIu64 " faults, %" PRIu64
            " changes acknowledged, well again within %.1f s; %.1f ms of processor time a run\n",
-           campaign->faults, campaign->acknowledged, (double)campaign->slowest_ms / 1000,
-           ms / (double)(campaign->passed + campaign->failed + campaign->replayed));
+           campaign->faults, campaign->acknowledged, (double)campaign->slowest_ms / 1000, ms / (double)runs);
+    if (heap_allocations() > 0)
+        printf("%" PRIu64 " allocations a run\n", heap_allocations() / runs);
     printf("%" PRIu64 " passed, %" PRIu64 " failed\n", campaign->passed, campaign->failed);
 }
 
