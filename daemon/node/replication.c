@@ -73,8 +73,9 @@ static void contradict(struct node *node, const struct hf_buf *bytes)
     if (!executor_is_published(node) || node->farewell)
         return;
     state = cib_document_node_state(cib_replica_document(node->replica), id);
-    if (state == NULL || (strcmp(hf_xml_get_or(state, "join", ""), "member") == 0 &&
-                          cib_transient(state, NODE_LEFT_ALONE) == NULL))
+    if (state == NULL ||
+        (strcmp(hf_xml_get_or(state, "join", ""), "member") == 0 &&
+         cib_document_attribute(cib_replica_document(node->replica), id, NODE_LEFT_ALONE) == NULL))
         return;
     cib_status_update_each(bytes->data, bytes->length, look_for_mention, &mention);
     if (!mention.found)

@@ -135,6 +135,10 @@ void controller_run(struct node *node)
 
         controller_walk(node, &tick);
     }
+    if (controller->rescore_by != 0 && (controller->walk == NULL || controller->rescore_by <= node->now)) {
+        controller->rescore_by = 0;
+        controller_want(node, "an attribute of a node changed");
+    }
     leave_behind(node);
     planning_release(node);
     members_mark_lost(node);
@@ -184,6 +188,7 @@ int64_t controller_deadline(const struct node *node)
             controller_earliest(deadline, node->coordinator->absences.away[i].awaited, node->now),
             node->coordinator->absences.away[i].deadline, node->now);
     deadline = controller_earliest(deadline, controller->join_by, node->now);
+    deadline = controller_earliest(deadline, controller->rescore_by, node->now);
     deadline = controller_earliest(deadline, controller->joiners_by, node->now);
     deadline = controller_earliest(deadline, drain_until(node), node->now);
     deadline = controller_earliest(deadline, vip_failover_until(node), node->now);

@@ -180,6 +180,7 @@ void planning_run(struct node *node)
 
     lost_tell(node, &input);
     controller->wanted = false;
+    controller->rescore_by = 0;
     controller->last_run = node->now;
     if (controller->discarded < PATIENCE) {
         order_plan(node, &input);

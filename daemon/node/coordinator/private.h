@@ -134,6 +134,7 @@ struct controller {
     int64_t not_before;        /* ms: retry time after failed fencing, unless something else happens */
     int64_t last_run;          /* ms */
     int64_t recheck_at;        /* epoch seconds, 0: none */
+    int64_t rescore_by;        /* ms: when changed promotion scores abort the transition; 0 if none waits */
     int64_t recheck_by;        /* ms: the same deadline, in case the wall clock is set back */
     struct recovery *recovery; /* what failed, and when it is tried again */
 

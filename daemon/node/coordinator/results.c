@@ -6,6 +6,8 @@
 #include "daemon/node/coordinator/private.h"
 #include "proto/phrases.h"
 
+enum { LARGE_TRANSITION = 500 /* actions still to do */, RESCORE_MS = 2000 };
+
 enum { INFINITY_SCORE = 1000000 };
 
 static int64_t failcount_now(const xmlNode *state, const char *name)
@@ -124,6 +126,31 @@ static void history_seen(struct node *node, const struct cib_status_seen *seen)
     operation_seen(node, seen->node_id, seen->resource, seen->entry);
 }
 
+/* Every start of a promotable resource sets a score.  If each of them aborted a large transition, the
+ * scheduler would run more than the agents.  A score that cannot affect a planned promotion therefore waits a
+ * little. */
+static bool score_can_wait(const struct controller *controller, const char *attribute)
+{
+    const char *resource = attribute + strlen("master-");
+    struct transition_counts counts;
+    size_t length;
+
+    if (controller->walk == NULL || strncmp(attribute, "master-", strlen("master-")) != 0)
+        return false;
+    counts = transition_counts(controller->walk);
+    if (counts.total - counts.confirmed < LARGE_TRANSITION)
+        return false;
+    length = strcspn(resource, ":");
+    for (int i = 0; i < sched_graph(controller->plan)->n_actions; i++) {
+        const struct operation *op = &sched_graph(controller->plan)->actions[i].op;
+
+        if (op->resource != NULL && strcmp(op->task, "promote") == 0 &&
+            strcspn(op->resource, ":") == length && strncmp(op->resource, resource, length) == 0)
+            return false;
+    }
+    return true;
+}
+
 static void status_seen(void *context, const struct cib_status_seen *seen)
 {
     struct node *node = context;
@@ -150,7 +177,10 @@ static void status_seen(void *context, const struct cib_status_seen *seen)
             (strncmp(seen->name, NODE_TROUBLE_ATTRIBUTE, strlen(NODE_TROUBLE_ATTRIBUTE)) == 0 &&
              strcmp(seen->name, NODE_TROUBLE_ATTRIBUTE NODE_ALONE_TROUBLE) != 0))
             break; /* the scheduler does not use these */
-        controller_want(node, "an attribute of a node changed");
+        if (!score_can_wait(node->controller, seen->name))
+            controller_want(node, "an attribute of a node changed");
+        else if (node->controller->rescore_by == 0)
+            node->controller->rescore_by = node->now + RESCORE_MS;
         break;
     case CIB_STATUS_TICKET:
         controller_want(node, "a ticket changed");

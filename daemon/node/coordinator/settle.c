@@ -52,8 +52,8 @@ bool controller_idle(const struct node *node)
     const struct controller *controller = node->controller;
 
     if (controller == NULL || controller->wanted || controller->planning || controller->walk != NULL ||
-        controller->held || members_awaited(node) || !executor_is_published(node) ||
-        !cib_replica_idle(node->replica) || started_searching(node))
+        controller->rescore_by != 0 || controller->held || members_awaited(node) ||
+        !executor_is_published(node) || !cib_replica_idle(node->replica) || started_searching(node))
         return false;
     return members_published(node);
 }
