@@ -125,9 +125,10 @@ const struct vip_parameter vip_parameters[] = {
         .example = "0.05",
         .wrong = "0.005",
         .summary = "Time between adverts, in seconds",
-        .description = "Time between adverts, in seconds: 0.01 to 40.95 for version 3 (0.1 by default), "
-                       "whole seconds for version 2 (1 by default). With lock servers and without vrid, 0.1 means a "
-                       "quarter of the lease, from 0.1 to 1 s, because no failover then depends on adverts.",
+        .description =
+            "Time between adverts, in seconds: 0.01 to 40.95 for version 3 (0.1 by default), "
+            "whole seconds for version 2 (1 by default). With lock servers and without vrid, 0.1 means a "
+            "quarter of the lease, from 0.1 to 1 s, because no failover then depends on adverts.",
     },
     {
         .name = "priority",
