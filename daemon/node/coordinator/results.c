@@ -146,7 +146,7 @@ static bool score_can_wait(const struct controller *controller, const char *attr
 
         if (op->resource != NULL && strcmp(op->task, "promote") == 0 &&
             strcspn(op->resource, ":") == length && strncmp(op->resource, resource, length) == 0)
-            return false;
+            return vip_is(op->class, op->provider, op->type); /* Its guard weighs the faults itself. */
     }
     return true;
 }
