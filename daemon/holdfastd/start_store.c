@@ -107,6 +107,13 @@ static void lose_patience(void *data)
     release(kept, NULL, false);
 }
 
+static void wait_patiently(struct start_store *kept)
+{
+    if (!kept->timer_set)
+        kept->timer_set = qb_loop_timer_add(kept->loop, QB_LOOP_MED, PATIENCE_MS * 1000000ULL, kept,
+                                            lose_patience, &kept->timer) == 0;
+}
+
 /* --- writing --- */
 
 /* Rewrites the whole file.  Only one write runs at a time; later changes go into the next one. */
@@ -170,6 +177,11 @@ static void written(void *context, struct hf_job *head)
     kept->writing = 0;
     drop_gone(kept);
     release(kept, NULL, true);
+    if (kept->timer_set)
+        qb_loop_timer_del(kept->loop, kept->timer);
+    kept->timer_set = false;
+    if (kept->held != NULL)
+        wait_patiently(kept);
     begin_to_write(kept);
 }
 
@@ -246,9 +258,7 @@ void start_store_run(struct start_store *kept, const struct operation *call)
     operation_copy(&held->call, call);
     *kept->held_end = held;
     kept->held_end = &held->next;
-    if (!kept->timer_set)
-        kept->timer_set = qb_loop_timer_add(kept->loop, QB_LOOP_MED, PATIENCE_MS * 1000000ULL, kept,
-                                            lose_patience, &kept->timer) == 0;
+    wait_patiently(kept);
 }
 
 /* --- reading --- */
