@@ -155,6 +155,14 @@ static struct hf_error *apply_change(struct cib_replica *replica, const struct c
     return error;
 }
 
+/* Acknowledgements cost the square of the group's size.  In a large group, a routine status update is therefore
+ * answered on delivery: it is stored nowhere, and every member applies it before anything that follows from it. */
+static bool is_unconfirmed(const struct cib_replica *replica, const struct cib_request *request)
+{
+    return replica->confirms_late && request->kind == CIB_REQUEST_STATUS &&
+           cib_status_is_routine(request->body, request->length);
+}
+
 static struct hf_error *apply_status(struct cib_replica *replica, const struct cib_request *request)
 {
     struct hf_error *error = cib_document_status_update(replica->document, request->body, request->length);
@@ -164,7 +172,7 @@ static struct hf_error *apply_status(struct cib_replica *replica, const struct c
     if (error != NULL)
         return error;
     cib_apply_entry(replica, false);
-    if (cib_status_is_results(request->body, request->length, "")) {
+    if (is_unconfirmed(replica, request) || cib_status_is_results(request->body, request->length, "")) {
         replica->n_results = results + 1;
         replica->result_at = replica->now;
     }
@@ -217,7 +225,8 @@ void cib_apply_request(struct cib_replica *replica, cib_member sender, const str
     }
     mine.index = replica->index;
     mine.version = cib_document_version(replica->document);
-    if (error != NULL || mine.client == 0 || (replica->broken & CIB_BROKEN_EARLY_ANSWER) != 0)
+    if (error != NULL || mine.client == 0 || is_unconfirmed(replica, request) ||
+        (replica->broken & CIB_BROKEN_EARLY_ANSWER) != 0)
         cib_request_answer(replica, &mine, error);
     else
         cib_request_wait(replica, &mine);
@@ -390,6 +399,8 @@ int64_t cib_apply_ack_at(const struct cib_replica *replica)
         replica->said_index + replica->n_results < replica->index ||
         (pause == 0 && replica->index - replica->said_index < BATCH_RESULTS))
         return 0;
+    if (replica->confirms_late)
+        return replica->said_at + replica->ack_limit / 2;
     return calm < latest ? calm : latest;
 }
 

@@ -37,6 +37,7 @@ struct cib_document {
     xmlHashTable *history; /* (node id, resource id) -> <lrm_resource>; (node id, id, "nvpair") -> <nvpair> */
     struct cib_undo *undo;
     size_t n_undo, c_undo;
+    const xmlChar *recent_names[32]; /* of the last element of a status update, which the next one repeats */
     bool refuses_absent; /* cib_document_refuse_absent() */
 };
 

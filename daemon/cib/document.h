@@ -132,6 +132,8 @@ typedef void cib_status_visitor(void *context, const struct cib_status_seen *see
 void cib_status_update_each(const void *bytes, size_t length, cib_status_visitor *visitor, void *context);
 /* Whether the update only records operations, and none of an agent of the type but_of. */
 bool cib_status_is_results(const void *bytes, size_t length, const char *but_of);
+/* Whether it only changes histories and transient attributes, and not the state of a node, a ticket or fencing. */
+bool cib_status_is_routine(const void *bytes, size_t length);
 
 /* Operations of a status update, appended to buf in order. */
 

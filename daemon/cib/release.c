@@ -33,6 +33,19 @@ static void release_write(cib_member mark, char version[CIB_RELEASE_TEXT])
     }
 }
 
+static bool is_mark(cib_member entry)
+{
+    return entry >> (RELEASE_PARTS * RELEASE_BITS) == 1;
+}
+
+bool cib_release_is_announced(const struct cib_hello *hello)
+{
+    for (size_t i = 0; i < hello->seniority.count; i++)
+        if (is_mark(hello->seniority.list[i]))
+            return true;
+    return false;
+}
+
 /* Versions 0.1.0 and 0.2.0 send no mark, but only the second one sends CIB_TAKES_ABSENT. */
 void cib_release_of(const struct cib_hello *hello, char version[CIB_RELEASE_TEXT])
 {
@@ -41,7 +54,7 @@ void cib_release_of(const struct cib_hello *hello, char version[CIB_RELEASE_TEXT
     for (size_t i = 0; i < hello->seniority.count; i++) {
         cib_member entry = hello->seniority.list[i];
 
-        if (entry >> (RELEASE_PARTS * RELEASE_BITS) == 1) {
+        if (is_mark(entry)) {
             release_write(entry, version);
             return;
         }

@@ -11,5 +11,7 @@
 cib_member cib_release_mark(const char *version);
 /* Writes the version of the member that sent this HELLO. */
 void cib_release_of(const struct cib_hello *hello, char version[CIB_RELEASE_TEXT]);
+/* Whether the sender runs version 0.3.0 or later. */
+bool cib_release_is_announced(const struct cib_hello *hello);
 
 #endif

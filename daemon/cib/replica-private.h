@@ -118,6 +118,7 @@ struct cib_replica {
     cib_member told_dc; /* the last CIB_UPDATE_DC */
     bool told_sync;
     bool refuses_absent; /* there is a member that does: CIB_TAKES_ABSENT */
+    bool confirms_late;  /* a large group in which nobody waits for acknowledgements of routine updates */
     bool spoilt;         /* this member's state is known to be wrong */
 
     /* quorum: what the shell says, what the group agreed on */
@@ -162,7 +163,7 @@ struct cib_replica {
     uint64_t said_index;
     bool said_full, ack_flying, said_any;
     int64_t said_at;
-    uint64_t n_results; /* so many of the last entries are results of operations */
+    uint64_t n_results; /* so many of the last entries need no prompt acknowledgement */
     int64_t result_at;  /* ms: when the last one came */
 
     int64_t now;

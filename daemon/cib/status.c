@@ -242,6 +242,11 @@ static const xmlChar *intern_name(struct cib_document *document, const char *nam
     return xmlDictLookup(document->xml->dict, BAD_CAST text, (int)length);
 }
 
+static bool is_named(const xmlChar *known, const char *name, size_t length)
+{
+    return strlen((const char *)known) == length && memcmp(known, name, length) == 0;
+}
+
 /* The fields borrow from the message.  A repeated name replaces the earlier value. */
 static struct hf_error *read_fields(struct cib_document *document, struct hf_reader *reader,
                                     struct hf_xml_field fields[ATTRIBUTES_LIMIT], size_t *count)
@@ -251,6 +256,7 @@ static struct hf_error *read_fields(struct cib_document *document, struct hf_rea
     if (sent > ATTRIBUTES_LIMIT)
         return malformed("too many attributes");
     for (unsigned i = 0; i < sent; i++) {
+        const xmlChar **recent = &document->recent_names[i % HF_ARRAY_LENGTH(document->recent_names)];
         struct hf_xml_field field;
         size_t length, place = 0;
         const char *name = hf_get_bytes(reader, &length);
@@ -258,7 +264,9 @@ static struct hf_error *read_fields(struct cib_document *document, struct hf_rea
         field.value = hf_get_bytes(reader, &field.length);
         if (reader->failed || memchr(field.value, '\0', field.length) != NULL)
             return malformed("truncated");
-        field.name = intern_name(document, name, length);
+        if (*recent == NULL || !is_named(*recent, name, length))
+            *recent = intern_name(document, name, length);
+        field.name = *recent;
         if (field.name == NULL)
             return malformed("invalid attribute name");
         while (place < *count && fields[place].name != field.name)
@@ -630,6 +638,27 @@ static bool passes(struct hf_reader *reader, const char *text)
     return !reader->failed && length == strlen(text) && memcmp(bytes, text, length) == 0;
 }
 
+static bool passes_optional(struct hf_reader *reader, const char *text)
+{
+    return hf_get_u8(reader) != 0 && passes(reader, text);
+}
+
+/* Passes over the rest of OP_PUT_HISTORY; whether its agent has this type. */
+static bool passes_history(struct hf_reader *reader, const char *type)
+{
+    size_t length;
+    bool matches;
+
+    passes(reader, "");          /* resource */
+    passes_optional(reader, ""); /* class */
+    passes_optional(reader, ""); /* provider */
+    matches = passes_optional(reader, type);
+    passes_optional(reader, ""); /* container */
+    for (unsigned strings = 2U * hf_get_u16(reader); strings > 0; strings--)
+        hf_get_bytes(reader, &length);
+    return matches;
+}
+
 bool cib_status_is_results(const void *bytes, size_t length, const char *but_of)
 {
     struct hf_reader reader = hf_reader(bytes, length);
@@ -640,12 +669,33 @@ bool cib_status_is_results(const void *bytes, size_t length, const char *but_of)
         if (hf_get_u8(&reader) != OP_PUT_HISTORY)
             return false;
         passes(&reader, ""); /* node */
-        passes(&reader, ""); /* resource */
-        for (int i = 0; i < 4; i++) /* class, provider, type, container */
-            if (hf_get_u8(&reader) != 0 && passes(&reader, but_of) && i == 2)
-                return false;
-        for (unsigned strings = 2U * hf_get_u16(&reader); strings > 0; strings--)
-            hf_get_bytes(&reader, &length);
+        if (passes_history(&reader, but_of))
+            return false;
+    }
+    return !reader.failed;
+}
+
+bool cib_status_is_routine(const void *bytes, size_t length)
+{
+    struct hf_reader reader = hf_reader(bytes, length);
+
+    if (hf_get_u8(&reader) != STATUS_FORMAT)
+        return false;
+    while (reader.left > 0 && !reader.failed) {
+        unsigned operation = hf_get_u8(&reader);
+
+        passes(&reader, ""); /* node */
+        if (operation == OP_PUT_HISTORY) {
+            passes_history(&reader, "");
+        } else if (operation == OP_REMOVE_HISTORY) {
+            passes_optional(&reader, "");
+            passes_optional(&reader, "");
+        } else if (operation == OP_SET_ATTRIBUTE) {
+            passes(&reader, "");
+            passes_optional(&reader, "");
+        } else {
+            return false;
+        }
     }
     return !reader.failed;
 }

@@ -7,6 +7,7 @@
  *
  * A busy machine is not silence either.  Who speaks and only does not acknowledge has a slow disk or much to
  * do; and where most are silent at once, something is in the way of all.  Both are given much longer. */
+#include "daemon/cib/release.h"
 #include "daemon/cib/replica-private.h"
 
 /* So many limits pass before a member is expelled. */
@@ -19,6 +20,10 @@ void cib_watch_scale(struct cib_replica *replica)
     size_t more = cib_replica_first_release(replica) ? 0 : (replica->n_peers - 1) / SMALL_GROUP;
 
     replica->ack_limit = replica->least_limit * (int64_t)(1 + more);
+    replica->confirms_late = replica->n_peers > SMALL_GROUP;
+    for (size_t i = 0; i < replica->n_peers; i++)
+        if (!cib_release_is_announced(&replica->peers[i].hello))
+            replica->confirms_late = false; /* It waits for them. */
 }
 
 static int64_t ping_interval(const struct cib_replica *replica)

@@ -142,14 +142,29 @@ static void test_a_large_group_acknowledges_results_together(void **state)
         member_put_result(story->world, i % 16);
         ELAPSE(20);
     }
-    assert_in_range(story->ledger.acks, 16 * 8, 16 * 12); /* twice a second; one for each pause would be 100 */
+    assert_in_range(story->ledger.acks, 16 * 2, 16 * 4); /* every other second; one for each pause would be 100 */
     change = SUBMIT(0);
     for (unsigned i = 0; i < 10; i++) {
         member_put_result(story->world, i);
         ELAPSE(20);
     }
     assert_int_equal(outcome(story, change), OUTCOME_DONE);
-    assert_true(world_until(story->world, members_settled, NULL, 250));
+    assert_true(world_until(story->world, members_settled, NULL, 2250));
+    nothing_wrong(story);
+    end(story);
+}
+
+static void test_a_large_group_acknowledges_sooner_for_older_members(void **state)
+{
+    struct story *story = tell(16, 0);
+
+    story->ledger.broken = CIB_FIRST_RELEASE;
+    start_all(story);
+    ELAPSE(100);
+    story->ledger.acks = 0;
+    member_put_result(story->world, 0);
+    ELAPSE(250);
+    assert_true(story->ledger.acks >= 16);
     nothing_wrong(story);
     end(story);
 }
@@ -876,6 +891,7 @@ int main(void)
         cmocka_unit_test(test_change_outlasts_a_new_ring),
         cmocka_unit_test(test_busy_member_is_waited_for),
         cmocka_unit_test(test_a_large_group_acknowledges_results_together),
+        cmocka_unit_test(test_a_large_group_acknowledges_sooner_for_older_members),
         cmocka_unit_test(test_refusal_has_a_reason),
         cmocka_unit_test(test_an_old_member_decides_what_may_be_absent),
         cmocka_unit_test(test_members_know_each_others_version),
