@@ -1,6 +1,6 @@
 """load.py - a benchmark: 10,000 clients wait at one node for the endpoints of a service, over TLS and on localhost without.
 
-WEB_QUICK=1 measures only the time that a change takes to reach all clients over TLS.
+WEB_QUICK=tls, localhost or both measures only the memory, and the time that a change takes to reach all clients.
 """
 import ctypes
 import os
@@ -14,7 +14,7 @@ import time
 from common import ONE, TLS, TWO, holdfast, lab, on, story, within
 
 CLIENTS, WAIT = int(os.environ.get("WEB_CLIENTS", 10000)), 60
-QUICK, CHANGES = bool(os.environ.get("WEB_QUICK")), 9
+QUICK, CHANGES = os.environ.get("WEB_QUICK"), 9
 resource.setrlimit(resource.RLIMIT_NOFILE, (CLIENTS + 100,) * 2)
 assert ctypes.CDLL(None).setns(os.open(f"/proc/{lab('pid', 'n1').stdout.strip()}/ns/net", os.O_RDONLY), 0) == 0
 HAPROXY = f"/proc/{lab('pid', 'n1').stdout.strip()}/root/run/resource-agents/holdfast-haproxy-haproxy/stats.sock"
@@ -113,7 +113,9 @@ def measure_changes(waiting: Waiting) -> None:
           f"the last after {statistics.median(last):.0f} (medians of {CHANGES}), {max(last):.0f} at most")
 
 
-for tls, options in [(True, "--listen all"), (False, "")][:1 if QUICK else 2]:
+for tls, options in (True, "--listen all"), (False, ""):
+    if QUICK == ("localhost" if tls else "tls"):
+        continue
     story("TLS" if tls else "localhost")
     holdfast("web on " + options)
     within(30, "it serves", lambda: holdfast("endpoints servers"), TWO)
