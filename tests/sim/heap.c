@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 
 #ifdef __has_feature
 #if __has_feature(address_sanitizer)
@@ -19,7 +20,7 @@ uint64_t heap_allocations(void)
 
 #if defined(__GLIBC__) && !defined(__SANITIZE_ADDRESS__) && !defined(HEAP_IS_SANITIZED)
 
-enum { STEP = 16, PIECE_MOST = 2048, PAGE = 16 * 1024, PAGES = 4096 };
+enum { STEP = 16, PIECE_MOST = 2048, PAGE = 16 * 1024, PAGES = 4096, HUGE_PAGE = 2 * 1024 * 1024 };
 
 #define FREE_MARK ((uintptr_t)UINT64_C(0x9d2c5680f4eef4ee))
 
@@ -33,7 +34,7 @@ struct piece {
     uintptr_t mark; /* FREE_MARK while it is free, to detect a double free or a write after free */
 };
 
-static _Alignas(STEP) char pages[PAGES][PAGE];
+static _Alignas(HUGE_PAGE) char pages[PAGES][PAGE];
 static uint8_t steps_of_page[PAGES];
 static size_t pages_used;
 static struct piece *free_pieces[PIECE_MOST / STEP + 1];
@@ -58,6 +59,8 @@ __attribute__((noinline)) static void *heap_take_page(size_t steps)
 
     if (pages_used == PAGES)
         return __libc_malloc(steps * STEP);
+    if (pages_used == 0) /* fewer TLB misses, which are costly in a virtual machine */
+        madvise(pages, sizeof(pages), MADV_HUGEPAGE);
     page = pages[pages_used];
     steps_of_page[pages_used++] = (uint8_t)steps;
     for (size_t i = PAGE / (steps * STEP) - 1; i > 0; i--)
