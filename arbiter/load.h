@@ -11,8 +11,8 @@
 #include <stdint.h>
 
 enum {
-    LOAD_FULL_PERCENT = 80,
-    LOAD_CLEAR_PERCENT = 65,
+    LOAD_FULL_PERCENT = 85,
+    LOAD_CLEAR_PERCENT = 75,
 };
 
 /* Zero-initialized.  Times are CLOCK_BOOTTIME, ns. */
