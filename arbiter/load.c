@@ -8,7 +8,7 @@ enum {
     /* With fewer requests in a window, the time went to a pause of the machine or to another process. */
     WINDOW_SERVED_MIN = 250,
     LATE_SHARE = 4, /* a pass is too slow if one renewal in so many is late */
-    SHED_SHARE = 8, /* one connection in so many is then closed */
+    SHED_SHARE = 4, /* one connection in so many is then closed */
 };
 
 static void load_measure(struct load *load, const struct load_turn *turn)
@@ -50,7 +50,7 @@ static bool load_is_too_slow(struct load *load, const struct load_turn *turn)
     load->pass_served = 0;
     load->renewals = turn->renewals;
     load->late_renewals = turn->late_renewals;
-    return load->passes > 2;
+    return load->passes > 1;
 }
 
 size_t load_step(struct load *load, const struct load_turn *turn)
@@ -58,7 +58,7 @@ size_t load_step(struct load *load, const struct load_turn *turn)
     load_measure(load, turn);
     if (!load_is_too_slow(load, turn))
         return 0;
-    load->passes = 1; /* The next pass still shows the delay of this one. */
+    load->passes = 0;
     load->percent = 100;
     load->full = true;
     return turn->connections / SHED_SHARE;

@@ -80,6 +80,7 @@ struct bench {
     uint32_t lease_ms;
     struct node *nodes;
     int64_t *due; /* by node; the scan of this array is the benchmark's timer */
+    int64_t own_delay; /* the longest time between two scans */
     unsigned scan_from;
     unsigned count, started, up, owners, lost;
     int epoll_fd;
@@ -137,7 +138,7 @@ static void step(struct node *node, struct lease_event event)
         const struct lease_update *update = &updates.items[i];
 
         if (update->action == LEASE_SEND) {
-            node->asked = event.now;
+            node->asked = node->asked == 0 ? event.now : node->asked;
             link_send(node->link, event.now, (uint8_t *)updates.bytes.data + update->offset, update->length);
         } else if (update->action == LEASE_OWNED) {
             node->owns = true;
@@ -163,6 +164,7 @@ static void on_up(void *context)
     struct node *node = context;
 
     node->up = true;
+    node->asked = 0;
     node->bench->up++;
     step(node, (struct lease_event){.type = LEASE_LINK_UP});
 }
@@ -264,6 +266,8 @@ static void run_until(struct bench *bench, int64_t until)
         /* Answers come first, so that a server which has spoken does not seem silent. */
         if (now - last_scan < (count == 512 ? 50 : 4) * MS)
             continue;
+        if (last_scan != 0 && now - last_scan > bench->own_delay)
+            bench->own_delay = now - last_scan;
         last_scan = now;
         for (int i = 0; i < 8 && bench->started < bench->count && bench->started - bench->up < AT_ONCE; i++)
             add_node(bench, bench->started);
@@ -596,6 +600,7 @@ static int measure(struct bench *bench, int seconds)
     bench->latency_count = 0;
     bench->refused = 0;
     bench->slowest = 0;
+    bench->own_delay = 0;
     bench->measuring = true;
     begin = now_ns();
     cpu = server_cpu(bench);
@@ -613,6 +618,7 @@ static int measure(struct bench *bench, int seconds)
            "worst %.2f ms\n",
            percentile(bench, 0.5), percentile(bench, 0.99), percentile(bench, 0.999), percentile(bench, 1));
     printf("locks lost meanwhile: %u\n", bench->lost - lost);
+    printf("the benchmark itself was late by up to %.0f ms\n", (double)bench->own_delay / 1e6);
     if (bench->copy_kib > 0)
         say_copies(bench, bench->copied - copied, wall);
     say_status(bench);

@@ -134,7 +134,7 @@ static void a_server_that_slows_down_keeps_what_it_can_serve(void **state)
         model_run(model, 10);
     assert_true(model->load.full);
     assert_int_equal(model->lost, 0);
-    assert_in_range(model->connected, 1250, 2000);
+    assert_in_range(model->connected, 1000, 2000);
     test_free(model);
 }
 
