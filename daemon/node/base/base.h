@@ -83,7 +83,7 @@ struct node {
     void (*on_update)(struct node *node, struct cib_update *update);
     bool stepping; /* updates are being handled, so new events are queued in waiting */
     struct pending_event *waiting, **waiting_end;
-    struct node_properties properties;
+    struct node_properties cached;
     bool is_dc;
     cib_member dc;   /* the latest coordinator */
     int quorum_said; /* what was logged last: 1 quorum, -1 no quorum, 0 nothing */
@@ -113,7 +113,7 @@ const xmlNode *node_cib(const struct node *node);
 /* A cluster option's value; borrowed. */
 const char *node_property(const struct node *node, const char *name, const char *missing);
 bool node_fencing_enabled(const struct node *node);
-/* Sets node->properties.  node_replica_step() repeats this after each change of the configuration. */
+/* Sets node->cached.  node_replica_step() repeats this after each change of the configuration. */
 void node_read_properties(struct node *node);
 /* Submits an event to the replica, and passes the resulting updates to node->on_update. */
 void node_replica_step(struct node *node, struct cib_event *event);

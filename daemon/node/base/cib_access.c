@@ -26,7 +26,7 @@ const char *node_property(const struct node *node, const char *name, const char 
 
 void node_read_properties(struct node *node)
 {
-    struct node_properties *properties = &node->properties;
+    struct node_properties *properties = &node->cached;
 
     properties->configuration = cib_document_configuration_digest(cib_replica_document(node->replica));
     properties->fencing_enabled = true;
@@ -37,7 +37,7 @@ void node_read_properties(struct node *node)
 
 bool node_fencing_enabled(const struct node *node)
 {
-    return node->properties.fencing_enabled;
+    return node->cached.fencing_enabled;
 }
 
 static void replica_step_now(struct node *node, struct cib_event *event)
@@ -46,7 +46,7 @@ static void replica_step_now(struct node *node, struct cib_event *event)
 
     event->now = node->now;
     cib_replica_step(node->replica, event, &updates);
-    if (!cib_digest_equal(node->properties.configuration,
+    if (!cib_digest_equal(node->cached.configuration,
                           cib_document_configuration_digest(cib_replica_document(node->replica))))
         node_read_properties(node);
     for (size_t i = 0; i < updates.count; i++)

@@ -596,7 +596,7 @@ struct node_duty node_duty(const struct node *node)
         return duty;
     for (const struct tenant *tenant = leases->leased; tenant != NULL; tenant = tenant->next_leased)
         late = late || (tenant->last.leased && tenant->using && leases->known && !owns(node, tenant));
-    duty.needed = leases->n_bound > 0 && !node_fencing_enabled(node) && !node->properties.ignores_quorum;
+    duty.needed = leases->n_bound > 0 && !node_fencing_enabled(node) && !node->cached.ignores_quorum;
     if (self_fencing)
         duty.needed = leases->n_ungated > 0;
     duty.late = duty.needed && late;
