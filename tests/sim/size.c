@@ -61,6 +61,28 @@ static void a_node_is_not_flooded_with_probes(struct report *report)
     cluster_free(cluster);
 }
 
+static void scores_do_not_keep_aborting_a_large_transition(struct report *report)
+{
+    struct cluster *cluster = make(report, 2, 600, 0);
+    unsigned before;
+
+    for (int i = 0; i < 1000 && cluster_count(cluster, "monitor") == 0; i++)
+        cluster_elapse(cluster, 1);
+    before = cluster_transitions(cluster);
+    for (int score = 1; score <= 5; score++) {
+        HF_CLEANUP(hf_freep)
+        char *request = hf_asprintf("<attribute node='n1' name='master-db' value='%d'/>", score);
+
+        expect_done(report, cluster, 0, request);
+    }
+    cluster_elapse(cluster, 100);
+    expect(report, cluster_transitions(cluster) == before, "the transition goes on");
+    expect_settled(report, cluster);
+    expect(report, cluster_transitions(cluster) == before + 1, "one more run takes all scores into account");
+    expect(report, cluster_count(cluster, "start") == 600, "everything is started once");
+    cluster_free(cluster);
+}
+
 static unsigned count_running(const struct cluster *cluster, unsigned node, unsigned resources)
 {
     unsigned count = 0;
@@ -158,6 +180,7 @@ static void a_score_that_is_said_again_is_not_written_while_others_write(struct 
 
 static const struct story stories[] = {
     STORY(a_node_is_not_flooded_with_probes),
+    STORY(scores_do_not_keep_aborting_a_large_transition),
     STORY(stops_take_turns_only_with_quorum),
     STORY(sixteen_nodes_start_and_take_a_joiner),
     STORY(a_new_view_does_not_wait_for_the_lock_that_it_has),
