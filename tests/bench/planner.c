@@ -93,8 +93,8 @@ static void measure(const char *path)
         exit(1);
     }
     double highest = memory("VmHWM:");
-    malloc_trim(0); /* as holdfastd does then */
     planner_result_clear(&result);
+    malloc_trim(0); /* as holdfastd does then */
     double stays = memory("VmRSS:"), both = in_use();
     printf("%s: text %.1f, document %.1f, second copy %.1f, highest %.1f, stays %.1f\n", path,
            (double)size.st_size / 1024 / 1024, own - start, both - own, highest, stays);
