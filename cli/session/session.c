@@ -219,7 +219,7 @@ struct hf_error *session_cib(struct session *session, xmlDoc **cib)
     return session_fresh(session, cib);
 }
 
-/* The CIB, perhaps without its status.  A daemon of the first release knows no such query. */
+/* Returns the CIB, possibly without its status.  Version 0.1.0 does not support that query. */
 static struct hf_error *fresh_configuration(struct session *session, xmlDoc **cib)
 {
     struct hf_error *error = query_cib(session, "<query what=\"configuration\"/>", cib);
