@@ -20,6 +20,7 @@ struct candidate {
     bool banned;    /* a member must not be promoted here */
     bool starting;  /* a member has not finished starting */
     bool promoted;  /* the history of a member says so, rightly or not */
+    bool promoting; /* a member's promotion is waiting for the lock */
     bool delayed;   /* a member's preempt_delay has not passed */
     bool requested; /* `resource move` has left a constraint for this node */
     bool owns;      /* the group is promoted here now */
@@ -164,6 +165,7 @@ static void add_instance(struct run *run, struct candidate *candidate, struct re
     candidate->unfit |= instance->fitness == VIP_UNFIT;
     candidate->starting |= silent || !sc_nodes_have(&instance->active, node);
     candidate->promoted |= instance->superseded || instance->orig_role == ROLE_PROMOTED;
+    candidate->promoting |= instance->under_way == TASK_PROMOTE;
     candidate->delayed |= sc_vip_is_delayed(run, instance, node);
     candidate->requested |= has_move_constraint(instance->parent, node);
     candidate->faults += sc_vip_faults(run, instance, node);
@@ -274,8 +276,10 @@ static void hold_back(struct run *run, struct sync_group *group)
         if (candidate->delayed || (incomplete && candidate->score > owner->score))
             candidate->score = owner->score;
         if (candidate->promoted && !candidate->owns && compare_candidates(candidate, owner) < 0) {
-            /* This node has just lost the group, and its report of the cause is still on its way. */
-            candidate->faults = owner->faults;
+            /* This node has just lost the group, and its report of the cause is still on its way.  Or it has
+             * lost the race for the lock.  Its guard may then be hung, so only a faulty owner gives way. */
+            if (!candidate->promoting)
+                candidate->faults = owner->faults;
             candidate->placed = owner->placed;
             candidate->score = owner->score;
         }

@@ -16,7 +16,9 @@
 
 static const char *const ids[] = {"a", "b"};
 
-/* The terms by which a node says that it has promoted a and b; 0 for unpromoted. */
+enum { PENDING = -1 };
+
+/* The terms by which a node says that it has promoted a and b; 0 for unpromoted, or PENDING. */
 struct side {
     int terms[2];
     const char *unfit; /* what its guard says of b, or NULL */
@@ -34,14 +36,16 @@ static void add_node(struct hf_buf *xml, int number, struct side side)
         hf_buf_printf(xml, "<nvpair id='holdfast-unfit-b' name='holdfast-unfit-b' value='%s'/>", side.unfit);
     hf_buf_puts(xml, "</instance_attributes></transient_attributes><lrm><lrm_resources>");
     for (int i = 0; i < 2; i++) {
-        const char *task = side.terms[i] > 0 ? "promote" : "start";
+        const char *task = side.terms[i] != 0 ? "promote" : "start";
+        bool pending = side.terms[i] == PENDING;
 
         hf_buf_printf(xml,
                       "<lrm_resource id='%s' class='ocf' provider='holdfast' type='VIP'>"
                       "<lrm_rsc_op id='%s_last_0' operation_key='%s_%s_0' operation='%s' call-id='1' "
                       "transition-key='1:1:0:00000000-0000-0000-0000-000000000000' "
-                      "rc-code='0' op-status='0' interval='0' lock-term='%d'/></lrm_resource>",
-                      ids[i], ids[i], ids[i], task, task, side.terms[i]);
+                      "rc-code='%d' op-status='%d' interval='0' lock-term='%d'/></lrm_resource>",
+                      ids[i], ids[i], ids[i], task, task, pending ? 193 : 0, pending ? -1 : 0,
+                      pending ? 0 : side.terms[i]);
     }
     hf_buf_puts(xml, "</lrm_resources></lrm></node_state>");
 }
@@ -81,7 +85,7 @@ static void expect_promoted(const char *node, const char *constraints, struct si
     struct sched_output *output;
     int count, promoted = 0;
 
-    assert_null(sched_run(cib, &(struct sched_input){.now = 1}, &output));
+    assert_null(sched_run(cib, &(struct sched_input){.now = 1, .under_way = true}, &output));
     list = sched_promotions(output, &count);
     for (int i = 0; i < count; i++) {
         assert_int_equal(list[i].promoted, strcmp(list[i].node, node) == 0);
@@ -97,6 +101,13 @@ static void a_former_owner_waits_until_it_has_reported_its_loss(void **state)
     expect_promoted("n2", PREFER_N1, (struct side){{1, 1}, NULL}, (struct side){{2, 2}, NULL});
     expect_promoted("n2", PREFER_N1, (struct side){{0, 1}, NULL}, (struct side){{2, 0}, NULL});
     expect_promoted("n1", PREFER_N1, (struct side){{0, 0}, NULL}, (struct side){{2, 2}, NULL});
+}
+
+static void only_a_faulty_owner_gives_way_to_a_pending_promotion(void **state)
+{
+    expect_promoted("n2", "", (struct side){{3, 3}, "poor x"}, (struct side){{PENDING, PENDING}, NULL});
+    expect_promoted("n2", "", (struct side){{3, 3}, "poor x"}, (struct side){{0, PENDING}, NULL});
+    expect_promoted("n2", PREFER_N1, (struct side){{PENDING, PENDING}, NULL}, (struct side){{3, 3}, NULL});
 }
 
 static void a_move_that_is_half_recorded_is_completed(void **state)
@@ -129,6 +140,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_former_owner_waits_until_it_has_reported_its_loss),
+        cmocka_unit_test(only_a_faulty_owner_gives_way_to_a_pending_promotion),
         cmocka_unit_test(a_move_that_is_half_recorded_is_completed),
         cmocka_unit_test(faults_count_before_scores),
         cmocka_unit_test(members_that_depend_on_each_other_stay_together),

@@ -10,9 +10,11 @@ start_worker() { on "$1" sh -c '/usr/local/bin/queue-worker >/dev/null 2>&1 &'; 
 keepalived_pair() { hf n1 "$@" import /root/keepalived.conf --id n1 --peer /root/keepalived.conf --peer-id n2 --apply; }
 
 lock_token() { on "$1" holdfast-guard --status --json | jq -r '.locks[] | select((.lock | startswith("vip/")) and .state == "owning") | .token'; }
+takeovers() { lab log "$1" | grep -c 'the guard took over this VIP'; }
+took_over() { [ "$(takeovers "$1")" -gt "$2" ]; } # NODE COUNT
 
 story "two machines and an arbiter"
-check "the lab is up" lab up --nodes 2 --arbiter --lease 1000 --token 1000
+check "the lab is up" lab up --nodes 2 --arbiter --lease 2000 --token 1000
 [ "$failed" = 0 ] || finish
 for n in n1 n2; do
     put $n /usr/local/bin/probe <<'END'
@@ -74,6 +76,17 @@ on n1 touch /tmp/fail
 within 20 "it fails: the address moves" only_on n2 n1
 on n1 rm /tmp/fail
 within 20 "it recovers: the address comes back" only_on n1 n2
+
+# The coordinator promotes the standby after one second, and the owner takes its lock back after one lease.
+story "the standby misses its turn"
+before=$(takeovers n1)
+on n2 pkill -STOP -x holdfast-guard
+on n1 touch /tmp/fail
+within 20 "the owner offers its lock, and takes it back" took_over n1 "$before"
+on n2 pkill -CONT -x holdfast-guard
+within 5 "the address still moves, long before the promotion times out" only_on n2 n1
+on n1 rm /tmp/fail
+within 20 "it comes back when the script recovers" only_on n1 n2
 
 story "a file"
 equal "it was created with its initial number" 1 "$(on n1 cat /run/load)"
