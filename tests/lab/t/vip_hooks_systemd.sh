@@ -68,7 +68,7 @@ within 10 "its hook ran" on n2 grep -x down /etc/old
 
 story "mistakes"
 check "a hook with an unknown user" hf n1 --wait=60 resource param old set notify_fault "user=ghost true"
-check "check names it" says "hook of the VIP old cannot run on n[12]: notify_fault: there is no user 'ghost'" hf n1 check
+check "check names it" says "hook or step of the VIP old cannot run on n[12]: notify_fault: there is no user 'ghost'" hf n1 check
 check "a VIP with neither ip nor vrid" says "needs the parameter 'ip'" hf n1 configure primitive empty ocf:holdfast:VIP
 
 story "the owner shuts its services down"
