@@ -74,7 +74,7 @@ report_test() { # PID STATUS
     read -r p f s <<<"${totals:-0 0 0}"
     grep -E '^skipped ' "$log" >>"$log_dir/skipped"
     if [ "$f" != 0 ]; then
-        { echo "$command:"; grep -av '^finding: ' "$log" | grep -a -A4 '^FAIL' | head -40; grep -a '^finding: ' "$log"; } | note_failure
+        { echo "$command:"; grep -av '^finding: ' "$log" | grep -a -A10 '^FAIL' | head -50; grep -a '^finding: ' "$log"; } | note_failure
     elif [ -z "$totals" ] || [[ $status != 0 && $status != 77 ]]; then
         f=1
         case $status in
