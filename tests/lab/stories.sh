@@ -10,10 +10,15 @@ export LAB
 scratch=$(mktemp -d)
 vip=10.77.0.100
 
+logs_of() { # NODE: its log files, and its journal if it runs systemd
+    lab log "$1"
+    lab exec "$1" sh -c '[ ! -d /run/systemd/system ] || timeout 10 journalctl --no-pager -o short-precise'
+}
+
 ended() {
     # what a failure looked like from the inside
     if [ "$failed" != 0 ] && [ -n "${LAB_KEEP_LOGS:-}" ]; then
-        for n in n1 n2 n3; do lab log "$n" >"$LAB_KEEP_LOGS/$LAB-$n.log" 2>/dev/null; done
+        for n in n1 n2 n3; do logs_of "$n" >"$LAB_KEEP_LOGS/$LAB-$n.log" 2>/dev/null; done
     fi
     lab down
     rm -rf "$scratch"

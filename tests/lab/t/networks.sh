@@ -49,6 +49,7 @@ answers() { on client ping -c 1 -W 3 $vip; }
 # A lease that ran out, however briefly, is acquired again with another token.
 token() { on "$1" holdfast-guard --status --json | jq -er '.locks[] | select((.lock | startswith("vip/")) and .state == "owning") | .token'; }
 find_owner() { if token n1; then echo n1 >"$scratch/owner"; else token n2 && echo n2 >"$scratch/owner"; fi; }
+has_released() { logs_of "$1" | grep "released lock vip/.* (token $2)"; } # NODE TOKEN
 is_first() { on "$1" holdfast-guard --status --json | jq -e '.locks[] | select(.lock | startswith("vip/")) | .rank == 0'; }
 is_ready_again() { is_first n1 && is_first n2 && settled n1 && find_owner; }
 wakeups() { on "$1" sh -c "awk '/^voluntary/ { print \$2 }' /proc/\$(pidof $2)/status"; } # NODE PROGRAM
@@ -163,7 +164,7 @@ story "the owner loses the VIP's interface"
 within 30 "the successor is first in the queue for the lock" is_first "$other"
 check "the interface is deleted" on "$owner" ip link delete eth2
 within 30 "the other node takes the VIP" has_address "$other"
-check "the owner released the lock" sh -c "lab log $owner holdfast-guard | grep 'released lock vip/.* (token $held)'"
+within 10 "the owner released the lock" has_released "$owner" "$held"
 check "the interface is back" on "$owner" sh -ec "ip link add link eth0 name eth2 up type macvlan mode bridge
     ip address add 10.77.8.${owner#n}/24 dev eth2"
 within 30 "the cluster is idle" is_ready_again
