@@ -1,5 +1,5 @@
 /* fuzz_guard_config.c - libFuzzer target: any text is a configuration of the guard or refused with a reason,
- * and any bytes are a file of its orders or refused.  Run by tests/fuzz/guard. */
+ * and any bytes are a file of its orders or refused. */
 #include <stdlib.h>
 #include <string.h>
 

@@ -1,10 +1,5 @@
 /* fuzz_guard_protocol.c - libFuzzer target: a frame of the guard's socket is refused with a reason, or means
- * the same when it is encoded again.
- *
- *     clang -g -O1 -fsanitize=fuzzer,address,undefined -D_GNU_SOURCE -DHF_RUNDIR='"/run"' -I. \
- *         tests/fuzz/fuzz_guard_protocol.c proto/guard/{address,protocol,vip}.c \
- *         lib/{alloc,buf,error,wire}.c -o fuzz_guard_protocol
- *     ./fuzz_guard_protocol -max_total_time=60 -max_len=1024 */
+ * the same when it is encoded again. */
 #include <stdlib.h>
 #include <string.h>
 

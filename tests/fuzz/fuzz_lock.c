@@ -1,5 +1,5 @@
 /* fuzz_lock.c - the lock protocol's foreign bytes: frames into table and holder, records, TLS identities,
- * key files' and configuration's text.  Built and run by tests/fuzz/lock. */
+ * key files' and configuration's text. */
 #include <stddef.h>
 #include <stdint.h>
 #include <string.h>

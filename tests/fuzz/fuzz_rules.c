@@ -2,7 +2,7 @@
  * bytes.
  *
  * What is well-formed XML is taken as a <rule> and as a set of attributes with rules in it; anything else as
- * each kind of text.  Build: see tests/fuzz/sched. */
+ * each kind of text. */
 #include <stddef.h>
 #include <stdint.h>
 

@@ -1,6 +1,4 @@
-/* fuzz_sched.c - the scheduler and the engine on any CIB: bytes that libFuzzer makes.
- *
- * Build: see tests/fuzz/sched. */
+/* fuzz_sched.c - the scheduler and the engine on any CIB: bytes that libFuzzer makes. */
 #include <stddef.h>
 #include <stdint.h>
 
