@@ -33,6 +33,10 @@ dist_sysusers_DATA =
 # The test scripts that depend on a part of the product read these.
 AM_TESTS_ENVIRONMENT = export HOLDFAST_WITH_WEB=$(WITH_WEB) HOLDFAST_WITH_IPVS=$(WITH_IPVS);
 
+%.service: %.service.in Makefile
+	$(AM_V_GEN)$(MKDIR_P) $(@D) && $(SED) -e 's|@bindir[@]|$(bindir)|g' -e 's|@sbindir[@]|$(sbindir)|g' \
+	    -e 's|@pkglibexecdir[@]|$(pkglibexecdir)|g' -e 's|@sysconfdir[@]|$(sysconfdir)|g' $< >$@.new && mv $@.new $@
+
 include lib/module.am
 include proto/module.am
 include daemon/lease/module.am
