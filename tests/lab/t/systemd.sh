@@ -148,6 +148,21 @@ within 60 "n2 balances again" balances n2
 check "the cluster settles" settled n1 120
 refute "no stop failed" grep "^Failed" <(hf n1 status)
 
+story "one command names holdfastd after the daemons that it needs"
+daemons=(holdfast-checkd holdfast-guard holdfast-runner holdfastd)
+for verb in restart stop; do
+    check "$verb" on n2 timeout 120 systemctl $verb "${daemons[@]}"
+    check "they run again" on n2 systemctl start holdfast-guard holdfastd
+    within 60 "n2 balances again" balances n2
+    check "the cluster settles" settled n1 120
+    refute "no stop failed" grep "^Failed" <(hf n1 status)
+done
+check "the guard hangs" on n2 sh -ec 'cd /sys/fs/cgroup/system.slice/holdfast-guard.service && mkdir frozen
+    pidof holdfast-guard >frozen/cgroup.procs && echo 1 >frozen/cgroup.freeze'
+check "a restart kills it" on n2 timeout 30 systemctl restart holdfast-guard
+within 60 "the VIP answers" on client ping -c 1 -W 1 "$vip"
+check "the cluster settles" settled n1 120
+
 story "all machines shut down at once"
 shut_down poweroff arb n1 n2
 for n in n1 n2; do
