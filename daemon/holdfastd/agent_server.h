@@ -2,6 +2,8 @@
 #ifndef HOLDFASTD_AGENT_SERVER_H
 #define HOLDFASTD_AGENT_SERVER_H
 
+#include <stdbool.h>
+
 #include "lib/control.h"
 
 struct agent_server;
