@@ -75,8 +75,8 @@ static bool scan_read_counters(uint64_t counters[SCAN_COUNTERS])
     HF_CLEANUP(hf_buf_free) struct hf_buf text = {0};
     char *at;
 
-    if (hf_read_file("/proc/net/snmp", SNMP_BYTES, &text) != 0 ||
-        (at = strstr(hf_buf_text(&text), "\nTcp: ")) == NULL || (at = strstr(at + 1, "\nTcp: ")) == NULL)
+    if (hf_read_file("/proc/net/snmp", SNMP_BYTES, &text) != 0 || text.length == 0 ||
+        (at = strstr(text.data, "\nTcp: ")) == NULL || (at = strstr(at + 1, "\nTcp: ")) == NULL)
         return false;
     at += strlen("\nTcp:");
     for (int column = 1, i = 0; i < SCAN_COUNTERS; column++) {
