@@ -128,6 +128,10 @@ static void news_of_vip(struct guard *guard, struct vip *vip)
     news_refresh_vip(guard, vip);
     if (!news_same_vip(&vip->state, &vip->told)) {
         guard->stirred = true;
+        /* holdfastd acts on each frame.  If the coordinator saw a release without the fault that caused it,
+         * it would call the VIP back. */
+        if (vip->state.poor && !vip->told.poor && vip->told.state == VRRP_MASTER)
+            news_tell_fitness(guard, NULL, vip);
         if (vip->state.failover_ms != vip->told.failover_ms)
             news_tell_failover(guard, NULL, vip);
         update_tell(guard, NULL, GUARD_VIP_STATE, &vip->state, sizeof(vip->state));

@@ -202,6 +202,8 @@ static void note_news(struct rig *rig, const struct guard_frame *frame)
 
     assert_null(guard_encode(frame, &bytes));
     assert_null(guard_decode(bytes.data, bytes.length, &rig->told[frame->type]));
+    if (frame->type == GUARD_VIP_STATE)
+        rig->poor_before_state = rig->told[GUARD_FITNESS].fitness.poor;
     if (frame->type == GUARD_ANSWER)
         hf_buf_puts(&rig->done, frame->answer.done ? "done; " : "refused; ");
 }

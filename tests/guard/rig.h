@@ -31,6 +31,7 @@ struct rig {
     uint32_t metric;                        /* of the last GUARD_DO_OPEN */
     int64_t service_until;                  /* of the last GUARD_DO_SERVICE_GATE */
     struct guard_frame told[UINT8_MAX + 1]; /* the last of each type */
+    bool poor_before_state;                 /* what FITNESS had said when the last VIP_STATE was sent */
     struct orders saved;
     size_t reservations; /* how often guard_reserve() has allocated */
 

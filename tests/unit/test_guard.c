@@ -255,6 +255,19 @@ static void a_faulty_node_gives_up_a_lost_promotion(void **state)
     says(ANSWER.text, "which is tracked, is down");
 }
 
+static void an_owner_reports_its_fault_before_its_release(void **state)
+{
+    struct vip_config config = vip("web", "vip/web");
+
+    config.tracks[config.track_count++] = (struct vip_track){VIP_TRACK_SCRIPT, "check", 0};
+    start(config);
+    promote("web");
+    assert_int_equal(VIP.state, VRRP_MASTER);
+    order((struct guard_frame){.type = GUARD_VIP_TRACK, .vip_order = {.id = "web", .track = "check"}});
+    assert_int_equal(VIP.state, VRRP_BACKUP);
+    assert_true(rig->poor_before_state);
+}
+
 static void who_hears_a_master_is_there_to_fall_back_on(void **state)
 {
     make_backup_of_node2();
@@ -1688,6 +1701,7 @@ int main(void)
         STORY(without_a_carrier_the_lock_is_offered),
         STORY(what_is_tracked_has_weight),
         STORY(a_faulty_node_gives_up_a_lost_promotion),
+        STORY(an_owner_reports_its_fault_before_its_release),
         STORY(a_restarted_guard_goes_on),
         STORY(peers_may_name_this_node),
         STORY(vips_of_a_group_move_together),
