@@ -132,6 +132,14 @@ bool sc_held_words(struct run *run, const struct resource *rsc, struct sched_rea
     reason->rank = SCHED_RANK_FENCING;
     reason->kind = SCHED_CAUSE_NODE_ABSENT;
     reason->node = where;
+    if (held->held_by->lost.joining) {
+        reason->cause = hf_arena_printf(run->arena,
+                                        "%s may run on %s, which has not reported what it runs; without "
+                                        "fencing, the takeover waits until the node reports or is off",
+                                        what, where);
+        reason->remedy = hf_arena_printf(run->arena, "ssh root@%s holdfast check", where);
+        return true;
+    }
     if (held->held_by->lost.heard || !held->held_by->lost.is) {
         reason->cause =
             hf_arena_printf(run->arena,

@@ -50,10 +50,12 @@ struct history_place {
 /* A transient attribute of a node that no device fences, and whose machine is not heard: since when (epoch seconds),
  * after how many ms it has noticed, and in how many more a watchdog has reset it at the latest (0: it has none).
  * HISTORY_LOST_UNKNOWN behind these: nobody knows what ran there.  HISTORY_LOST_OVER: what did must have stopped.
- * HISTORY_LOST_HEARD behind "unknown": only its daemon is lost, so that nothing stops there and no time counts. */
+ * HISTORY_LOST_HEARD behind "unknown": only its daemon is lost, so that nothing stops there and no time counts.
+ * HISTORY_LOST_JOINING after "heard": the daemon is a member again, but has not reported what runs there. */
 #define HISTORY_LOST "machine-lost"
 #define HISTORY_LOST_UNKNOWN "unknown"
 #define HISTORY_LOST_HEARD "heard"
+#define HISTORY_LOST_JOINING "joining"
 #define HISTORY_LOST_OVER "over"
 
 /* Transient attributes that nobody decides by; the attribute's own name is behind these.  The value of a dampened one

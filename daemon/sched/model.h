@@ -237,6 +237,7 @@ struct node {
         int64_t notice_ms, limit_ms; /* as its node_state says (history.h) */
         bool unknown;                /* what ran there: anything may */
         bool heard;                  /* its machine is, after all, but has no daemon to stop anything */
+        bool joining;                /* it has a daemon, which has not reported what runs there */
     } lost;
     const xmlNode *state;       /* its node_state in status */
     struct histories histories; /* what that says of resources */

@@ -39,6 +39,7 @@ void sc_unpack_lost(struct run *run, struct node *node)
     node->lost.limit_ms = sc_number(end, &end);
     node->lost.unknown = strstr(end, HISTORY_LOST_UNKNOWN) != NULL;
     node->lost.heard = strstr(end, HISTORY_LOST_HEARD) != NULL;
+    node->lost.joining = strstr(end, HISTORY_LOST_JOINING) != NULL;
     node->lost.for_ms = lost_for(run, node, since);
 }
 

@@ -17,7 +17,7 @@ bool evidence_daemon_is_gone(const struct status_report *report, const struct st
     const char *lost = cib_transient(state, HISTORY_LOST);
 
     if (!node->online)
-        return lost != NULL && strstr(lost, HISTORY_LOST_HEARD) != NULL;
+        return lost != NULL && strstr(lost, HISTORY_LOST_HEARD) != NULL && !evidence_is_joining(report, node);
     if (cib_transient(state, HISTORY_LEFT_ALONE) != NULL)
         return true;
     /* The CIB keeps a node online for a while, in case its daemon is only restarting. */

@@ -65,6 +65,11 @@ void cluster_runner(struct cluster *cluster, unsigned node)
     sim_runner_start(&cluster->machines[node]);
 }
 
+void cluster_stop_runner(struct cluster *cluster, unsigned node, bool stopped)
+{
+    (stopped ? sim_runner_kill : sim_runner_start)(&cluster->machines[node]);
+}
+
 void cluster_stop_guard(struct cluster *cluster, unsigned node, bool stopped)
 {
     process_stop(&cluster->machines[node].guard_process, stopped);

@@ -61,6 +61,8 @@ void cluster_crash(struct cluster *cluster, unsigned node, int64_t ms);
 void cluster_kill(struct cluster *cluster, unsigned node, int64_t ms);
 /* The runner alone dies, and is there again at once. */
 void cluster_runner(struct cluster *cluster, unsigned node);
+/* The runner alone dies and stays dead, or is started again. */
+void cluster_stop_runner(struct cluster *cluster, unsigned node, bool stopped);
 /* Fence agents fail from now on, or not any more. */
 void cluster_break_fencing(struct cluster *cluster, bool broken);
 /* The scheduler of the node loses its copy of the CIB. */

@@ -307,6 +307,43 @@ static void a_dead_daemon_is_remembered_until_its_machine_is_off(struct report *
     }
 }
 
+/* The owner's agent runner is dead, so the node can neither stop nor report its resources.  Either the node
+ * is cut off for less than the waiting time, or all daemons restart and forget what it runs. */
+static void a_member_that_cannot_report_keeps_its_resources(struct report *report)
+{
+    for (uint64_t seed = 80; seed < 92; seed++) {
+        unsigned nodes = seed % 3 == 0 ? 2 : 3, owner;
+        struct cluster *cluster = make(report, nodes, seed, nodes == 2);
+
+        expect_settled(report, cluster);
+        owner = (unsigned)cluster_where(cluster, "slow");
+        cluster_stop_runner(cluster, owner, true);
+        if (seed % 2 == 0) {
+            cut_off(cluster, owner);
+            cluster_elapse(cluster, 3000);
+            cluster_heal(cluster);
+        } else {
+            for (unsigned node = 0; node < nodes; node++)
+                world_exit(cluster_world(cluster), node);
+            for (unsigned node = 0; node < nodes; node++)
+                world_start(cluster_world(cluster), node);
+        }
+        cluster_elapse(cluster, 90000);
+        expect(report, cluster_where(cluster, "slow") == (int)owner, "the resource stays on its node");
+        expect(report, status_advises(cluster, owner == 0, "holdfast check"), "status shows the remedy");
+        if (seed % 4 < 2) {
+            cluster_stop_runner(cluster, owner, false);
+            expect_settled(report, cluster);
+            expect(report, cluster_where(cluster, "slow") >= 0, "the resource runs after the node's report");
+        } else {
+            cluster_power_off(cluster, owner);
+            cluster_elapse(cluster, 60000);
+            expect_all_but_on(report, cluster, (int)owner);
+        }
+        cluster_free(cluster);
+    }
+}
+
 static void a_node_that_left_is_not_waited_for(struct report *report)
 {
     for (uint64_t seed = 70; seed < 74; seed++) {
@@ -382,6 +419,7 @@ static void a_vip_moves_though_its_service_is_left_alone(struct report *report)
 static const struct story stories[] = {
     STORY(a_vip_moves_though_its_service_is_left_alone),
     STORY(a_dead_daemon_is_remembered_until_its_machine_is_off),
+    STORY(a_member_that_cannot_report_keeps_its_resources),
     STORY(a_node_that_left_is_not_waited_for),
     STORY(a_node_that_never_was_a_member_is_not_waited_for),
     STORY(a_node_that_left_may_have_come_back),

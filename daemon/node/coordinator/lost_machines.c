@@ -127,6 +127,15 @@ bool lost_is_unattended(const xmlNode *state)
     return is_marked(state, HISTORY_LOST_HEARD);
 }
 
+/* Whether a node may run resources, although the status says nothing about it. */
+static bool may_run_unnoticed(struct node *node, uint32_t id)
+{
+    if (id == node->self)
+        return started_any(node);
+    /* With two nodes, only the other one can have held the lock. */
+    return peers_has(node, id) || (copies_others_decided(node) && node->n_names == 2);
+}
+
 /* A machine without a daemon stops nothing, however long the others wait.  If a member knows what runs there,
  * only that is left alone (members.c). */
 static void mark_unattended(struct node *node, const struct known_node *peer, const xmlNode *state,
@@ -134,10 +143,8 @@ static void mark_unattended(struct node *node, const struct known_node *peer, co
 {
     char id[12];
 
-    if (node_is_member(node, peer->id) || node_fencing_enabled(node))
+    if (node_fencing_enabled(node) || !may_run_unnoticed(node, peer->id))
         return;
-    if (!peers_has(node, peer->id) && !(copies_others_decided(node) && node->n_names == 2))
-        return; /* with two nodes, only the other one can have held the lock */
     if (state != NULL && (!is_marked(state, HISTORY_LOST_UNKNOWN) || lost_is_unattended(state)))
         return;
     node_log(node, LOG_NOTICE,
@@ -147,6 +154,31 @@ static void mark_unattended(struct node *node, const struct known_node *peer, co
     cib_status_set_node(update, node_id_text(peer->id, id), "uname", peer->name);
     cib_status_set_node(update, id, "join", "down"); /* a daemon that joins meanwhile contradicts this */
     put_mark(node, peer->id, state, " " HISTORY_LOST_UNKNOWN " " HISTORY_LOST_HEARD, update);
+}
+
+/* A node that is a member again no longer stops its resources, and its watchdog no longer resets it.  If it
+ * cannot report its state, for example because its agent runner is dead, it keeps what it may be running. */
+static void mark_joining(struct node *node, const struct known_node *peer, const xmlNode *state,
+                         struct hf_buf *update)
+{
+    const char *expected = hf_xml_get(state, "expected");
+    bool unknown = expected == NULL || is_marked(state, HISTORY_LOST_UNKNOWN);
+    char id[12];
+
+    if (node_fencing_enabled(node) || !members_are_overdue(node) ||
+        strcmp(hf_xml_get_or(state, "in_ccm", ""), "true") == 0 || is_marked(state, HISTORY_LOST_OVER) ||
+        is_marked(state, HISTORY_LOST_JOINING))
+        return;
+    if (unknown ? !may_run_unnoticed(node, peer->id) : strcmp(expected, "member") != 0)
+        return;
+    node_log(node, LOG_WARNING,
+             "%s has not reported what it runs; its resources will not be started elsewhere", peer->name);
+    cib_status_set_node(update, node_id_text(peer->id, id), "uname", peer->name);
+    cib_status_set_node(update, id, "join", "down"); /* a node that reports meanwhile contradicts this */
+    put_mark(node, peer->id, state,
+             unknown ? " " HISTORY_LOST_UNKNOWN " " HISTORY_LOST_HEARD " " HISTORY_LOST_JOINING
+                     : " " HISTORY_LOST_HEARD " " HISTORY_LOST_JOINING,
+             update);
 }
 
 /* The coordinator of an earlier ring may have ended the wait for an earlier loss of the same machine.  Its
@@ -168,6 +200,10 @@ void lost_mark_unknown(struct node *node, struct hf_buf *update)
 
         state = cib_document_node_state(cib_replica_document(node->replica), node_id_text(number, id));
         restore_mark(node, number, state, update);
+        if (node_is_member(node, number)) {
+            mark_joining(node, &node->names[i], state, update);
+            continue;
+        }
         if (node_is_heard(node, number)) {
             mark_unattended(node, &node->names[i], state, update);
             continue;

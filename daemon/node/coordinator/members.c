@@ -293,6 +293,11 @@ void members_watch_joining(struct node *node)
         controller->join_by = node->now + JOIN_LIMIT_MS;
 }
 
+bool members_are_overdue(const struct node *node)
+{
+    return node->controller->join_by != 0 && node->controller->join_by <= node->now;
+}
+
 /* A partition without quorum stops its resources without waiting. */
 static bool awaiting_takeover(const struct node *node)
 {

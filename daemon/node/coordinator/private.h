@@ -274,6 +274,8 @@ void members_note_joiners(struct node *node);
 void members_renewed(struct node *node, const char *id);
 /* Limits the wait for members to publish their state. */
 void members_watch_joining(struct node *node);
+/* Whether that limit has passed. */
+bool members_are_overdue(const struct node *node);
 /* Whether nothing may be decided yet. */
 bool members_awaited(const struct node *node);
 
