@@ -32,7 +32,9 @@
 #define TOLERANCE (20 * MS)
 #define LOCK "rsc/web" /* holdfastd's; the VIP has its own, which comes and goes with it */
 
-enum { SERVERS = 3 };
+/* The lease must outlast the delays of a busy machine.  A guard that is traced waits for its tracer, and one
+ * that is built with sanitizers cannot lock its memory. */
+enum { SERVERS = 3, LEASE_MS = 1500 };
 
 static char work[64], top[1024];
 static pid_t servers[SERVERS], guard;
@@ -237,17 +239,17 @@ static int start_all(void **state)
         snprintf(name, sizeof(name), "arbiter%d.conf", i);
         write_file(in_work(name),
                    "[server]\nlisten = 127.0.0.%d:7433\nstate = %s/state%d\nkeys = %s/keys\n"
-                   "status-socket = %s/arbiter%d.sock\nmax-hold = 1s\n",
-                   i + 1, work, i, work, work, i);
+                   "status-socket = %s/arbiter%d.sock\nmax-hold = %dms\n",
+                   i + 1, work, i, work, work, i, LEASE_MS);
         start_server(i);
     }
     write_file(in_work("guard.conf"),
                "[guard]\ncluster = web\nnode = node1\nserver = 127.0.0.1\nserver = 127.0.0.2\n"
-               "server = 127.0.0.3\nkey = %s/keys/web.key\nlease = 300ms\n",
-               work);
-    write_file(in_work("long.conf"),
+               "server = 127.0.0.3\nkey = %s/keys/web.key\nlease = %dms\n",
+               work, LEASE_MS);
+    write_file(in_work("short.conf"),
                "[guard]\ncluster = web\nnode = node1\nserver = 127.0.0.1\nserver = 127.0.0.2\n"
-               "server = 127.0.0.3\nkey = %s/keys/web.key\nlease = 1s\n",
+               "server = 127.0.0.3\nkey = %s/keys/web.key\nlease = 300ms\n",
                work);
     start_guard();
     return 0;
@@ -348,21 +350,21 @@ static void check_no_gap(void)
 static void test_keep(void **state)
 {
     netlab_reset_gaps();
-    spin(&holdfastd, 2000);
-    printf("    longest time without an answer in two seconds of renewals: %lld us\n",
+    spin(&holdfastd, 2 * LEASE_MS);
+    printf("    longest time without an answer in two leases of renewals: %lld us\n",
            (long long)netlab_gap(ASK_ARP) / 1000);
     check_no_gap();
     assert_int_equal(holdfastd.lost, 0);
     /* A server less is no matter. */
     kill(servers[0], SIGKILL);
     waitpid(servers[0], NULL, 0);
-    spin(&holdfastd, 1000);
+    spin(&holdfastd, 2 * LEASE_MS);
     assert_int_equal(holdfastd.lost, 0);
     assert_string_equal(guard_client_status(holdfastd.client)->servers[0].name, "127.0.0.1");
     assert_false(guard_client_status(holdfastd.client)->servers[0].up);
     assert_non_null(strstr(guard_client_status(holdfastd.client)->servers[0].reason, "Connection refused"));
     start_server(0);
-    spin(&holdfastd, 1500);
+    spin(&holdfastd, LEASE_MS + 500);
     assert_soon(guard_client_status(holdfastd.client)->servers[0].up);
     assert_int_equal(holdfastd.lost, 0);
 }
@@ -373,7 +375,7 @@ static void test_holdfastd_busy(void **state)
     unsigned lost = holdfastd.lost, owned = holdfastd.owned;
 
     for (int i = 0; i < 3; i++) {
-        netlab_sleep(900);
+        netlab_sleep(2 * LEASE_MS);
         spin(&holdfastd, 50);
         assert_true(guard_client_owns(holdfastd.client, LOCK, NULL));
     }
@@ -389,7 +391,7 @@ static void restart_holdfastd(bool orders)
 
     netlab_reset_gaps();
     close_client(&holdfastd);
-    netlab_sleep(500);
+    netlab_sleep(LEASE_MS + 200);
     open_client(&holdfastd);
     if (orders)
         order_all(&holdfastd);
@@ -409,7 +411,7 @@ static void test_news_in_backlog(void **state)
     unsigned lost = holdfastd.lost;
 
     assert_null(guard_client_want(holdfastd.client, &(struct guard_want){.lock = "rsc/other"}));
-    netlab_sleep(900);
+    netlab_sleep(2 * LEASE_MS);
     spin(&holdfastd, 50);
     assert_true(guard_client_owns(holdfastd.client, "rsc/other", NULL));
     guard_client_unwant(holdfastd.client, "rsc/other");
@@ -466,25 +468,27 @@ static void test_shorter_lease(void **state)
     unsigned attached = holdfastd.attached;
     int64_t left = 0;
 
-    end_guard(SIGKILL);
-    guard = start_guard_with("long.conf");
-    spin_until(&holdfastd, &holdfastd.attached, attached + 1, 5000);
-    for (int waited = 0; waited < 10000 && left < 600 * MS; waited += 10) {
+    for (int waited = 0; waited < 10000 && left <= LEASE_MS * MS * 3 / 4; waited += 10) {
         spin(&holdfastd, 10);
         left = deadline_in_kernel() - netlab_now();
     }
-    assert_true(left > 600 * MS);
+    assert_true(left > LEASE_MS * MS * 3 / 4);
     for (int i = 0; i < SERVERS; i++)
         kill(servers[i], SIGSTOP);
     end_guard(SIGKILL);
-    start_guard();
-    spin_until(&holdfastd, &holdfastd.attached, attached + 2, 5000);
+    guard = start_guard_with("short.conf");
+    spin_until(&holdfastd, &holdfastd.attached, attached + 1, 5000);
     left = deadline_in_kernel() - netlab_now();
     for (int i = 0; i < SERVERS; i++)
         kill(servers[i], SIGCONT);
     assert_true(left <= 270 * MS);
     spin_until_owned();
-    spin(&holdfastd, 500);
+    assert_null(netlab_unanswered());
+    end_guard(SIGKILL);
+    start_guard();
+    spin_until(&holdfastd, &holdfastd.attached, attached + 2, 5000);
+    spin(&holdfastd, LEASE_MS);
+    spin_until_owned();
     assert_null(netlab_unanswered());
 }
 
@@ -497,7 +501,7 @@ static void test_guard_stopped(void **state)
     kill(guard, SIGSTOP);
     waitpid(guard, NULL, WUNTRACED);
     deadline = deadline_in_kernel();
-    spin_until(&holdfastd, &holdfastd.lost, lost + 1, 3000);
+    spin_until(&holdfastd, &holdfastd.lost, lost + 1, LEASE_MS + 3000);
     netlab_sleep(200);
     netlab_settle();
     printf("    guard stopped: silent %lld ms later (%+lld us from its deadline), holdfastd told after %lld "
@@ -519,7 +523,7 @@ static void test_servers_stopped(void **state)
 
     kill(servers[1], SIGSTOP);
     kill(servers[2], SIGSTOP);
-    spin_until(&holdfastd, &holdfastd.lost, lost + 1, 3000);
+    spin_until(&holdfastd, &holdfastd.lost, lost + 1, LEASE_MS + 3000);
     netlab_sleep(30);
     assert_null(netlab_answered(100));
     assert_soon(!address_there(NETLAB_VIP4));
@@ -648,7 +652,7 @@ static void test_no_fork_no_disk(void **state)
         execl("/bin/sh", "sh", "-c", command, NULL);
         _exit(127);
     }
-    spin(&holdfastd, 2000);
+    spin(&holdfastd, 3 * LEASE_MS);
     kill(servers[1], SIGSTOP);
     kill(servers[2], SIGSTOP);
     spin_until(&holdfastd, &holdfastd.lost, lost + 1, 5000);
@@ -682,9 +686,9 @@ static void test_user_space_only(void **state)
 
     write_file(in_work("other.conf"),
                "[guard]\ncluster = web\nnode = node2\nserver = 127.0.0.1\nserver = 127.0.0.2\n"
-               "server = 127.0.0.3\nkey = %s/keys/web.key\nlease = 300ms\n"
+               "server = 127.0.0.3\nkey = %s/keys/web.key\nlease = %dms\n"
                "pins = %s/pins\nsocket = %s/other.sock\norders = %s/other.orders\n",
-               work, work, work, work);
+               work, LEASE_MS, work, work, work);
 
     pid_t pid = start_guard_with("other.conf");
 
@@ -702,14 +706,14 @@ static void test_user_space_only(void **state)
         netlab_try("./holdfast-guard --status --socket %s | grep -q 'gate: user space only (.*BPF'", socket));
     kill(servers[1], SIGSTOP);
     kill(servers[2], SIGSTOP);
-    for (int waited = 0; waited < 3000 && address_there("10.9.0.9"); waited += 10)
+    for (int waited = 0; waited < LEASE_MS + 3000 && address_there("10.9.0.9"); waited += 10)
         spin(&other, 10);
     assert_false(address_there("10.9.0.9"));
     kill(servers[1], SIGCONT);
     kill(servers[2], SIGCONT);
     close_client(&other);
     end_process(pid);
-    spin(&holdfastd, 500);
+    spin(&holdfastd, LEASE_MS);
     for (int waited = 0; waited < 10000 && !guard_client_owns(holdfastd.client, LOCK, NULL); waited += 10)
         spin(&holdfastd, 10);
     assert_null(netlab_unanswered());
@@ -881,7 +885,7 @@ static void test_clear(void **state)
     end_guard(SIGTERM);
     close_client(&holdfastd);
     assert_int_equal(stat(GATE_PINS "/vips-1", &info), 0);
-    netlab_sleep(400);
+    netlab_sleep(LEASE_MS + 100);
     assert_null(netlab_answered(50)); /* the address is still there, the gate is shut */
     assert_true(address_there(NETLAB_VIP4));
     netlab_run("./holdfast-guard --clear --config %s/guard.conf", work);
@@ -909,7 +913,7 @@ static void test_slow_start(void **state)
     struct guard_side *side;
     int64_t asked_at;
 
-    netlab_run("sed s/300ms/100ms/ %s/guard.conf >%s/brief.conf", work, work);
+    netlab_run("sed s/300ms/100ms/ %s/short.conf >%s/brief.conf", work, work);
     side = guard_side_open(news.loop, in_work("brief.conf"), on_node_event, &news);
     guard_side_start(side);
     netlab_sleep(400);
