@@ -77,7 +77,7 @@ static void read_nodes(struct hf_arena *arena, const xmlNode *cib, const struct 
     vip->nodes = nodes;
     for (int i = 0; i < model->n_nodes; i++) {
         const xmlNode *state = cib_node_state(cib, model->nodes[i].name);
-        const char *line = cib_transient(state, attribute);
+        const char *line = cib_transient(state, attribute), *fitness = cib_transient(state, unfit);
         struct status_vip_node *node;
 
         if (line == NULL)
@@ -86,7 +86,9 @@ static void read_nodes(struct hf_arena *arena, const xmlNode *cib, const struct 
         *node = parse_line(arena, line);
         node->node = model->nodes[i].name;
         node->online = model->nodes[i].online;
-        node->unfit = cib_transient(state, unfit) != NULL;
+        node->unfit = fitness != NULL;
+        node->ineligible =
+            fitness != NULL && strncmp(fitness, HISTORY_UNFIT_NO, strlen(HISTORY_UNFIT_NO)) == 0;
         node->guard_down = guard_down[i];
     }
     vip->owner = owner_of(vip);

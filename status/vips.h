@@ -18,7 +18,8 @@ struct status_vip_node {
     const char *right; /* what decides ownership: "lock", "quorum" or "none" */
     const char *vrid, *interface, *fault;
     bool master, has_right, contested;
-    bool unfit; /* the fault makes the node a worse owner, or none at all */
+    bool unfit;      /* the fault makes the node a worse owner, or none at all */
+    bool ineligible; /* the node cannot be the owner */
     int64_t priority, term, overlap_ms, failover_ms, lease_ms;
 };
 

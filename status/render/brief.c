@@ -65,7 +65,7 @@ static void add_finding(struct brief *brief, const struct status_report *report,
 /* --- resources --- */
 
 struct places {
-    struct hf_buf promoted, other;
+    struct hf_buf promoted, other, ineligible;
     const char *pending;
     bool failed, waiting;
 };
@@ -82,32 +82,56 @@ static void add_place(struct hf_buf *list, const char *node)
     hf_buf_printf(list, "%s%s", list->length > 0 ? " " : "", node);
 }
 
-static void find_places(const struct status_resource *resource, struct places *places)
+static struct hf_buf *list_for(const struct status_report *report, const struct status_resource *resource,
+                               const char *node, struct places *places)
+{
+    const struct status_vip_node *vip = status_vip_on(status_vips_find(&report->vips, resource->id), node);
+
+    if (resource->role == STATUS_PROMOTED)
+        return &places->promoted;
+    return vip != NULL && vip->ineligible ? &places->ineligible : &places->other;
+}
+
+static void find_places(const struct status_report *report, const struct status_resource *resource,
+                        struct places *places)
 {
     if (places->pending == NULL)
         places->pending = resource->pending;
     places->failed = places->failed || resource->failed || resource->blocked;
     places->waiting = places->waiting || resource->waiting || resource->node_unclean;
     for (int i = 0; i < resource->n_nodes && resource->n_children == 0; i++)
-        add_place(resource->role == STATUS_PROMOTED ? &places->promoted : &places->other, resource->nodes[i]);
+        add_place(list_for(report, resource, resource->nodes[i], places), resource->nodes[i]);
     for (int i = 0; i < resource->n_children; i++)
-        find_places(&resource->children[i], places);
+        find_places(report, &resource->children[i], places);
 }
 
-static void add_resource(struct brief *brief, const struct status_resource *resource)
+static void describe_places(const struct status_resource *resource, const struct places *places,
+                            struct hf_buf *says)
+{
+    if (places->promoted.length > 0)
+        hf_buf_printf(says, "promoted on %s", hf_buf_text(&places->promoted));
+    else if (resource->promotable)
+        hf_buf_puts(says, "promoted nowhere");
+    if (places->other.length > 0)
+        hf_buf_printf(says, "%s%s", says->length > 0 ? ", ready on " : "", hf_buf_text(&places->other));
+    if (places->ineligible.length > 0)
+        hf_buf_printf(says, "%snot ready on %s", says->length > 0 ? ", " : "",
+                      hf_buf_text(&places->ineligible));
+}
+
+static void add_resource(struct brief *brief, const struct status_report *report,
+                         const struct status_resource *resource)
 {
     struct places places = {0};
     struct hf_buf says = {0};
     bool runs, settled;
 
-    find_places(resource, &places);
-    runs = places.promoted.length + places.other.length > 0;
-    if (places.promoted.length > 0)
-        hf_buf_printf(&says, "promoted on %s%s", hf_buf_text(&places.promoted),
-                      places.other.length > 0 ? ", ready on " : "");
-    if (places.promoted.length == 0 && resource->promotable && runs)
-        hf_buf_puts(&says, "promoted nowhere, ready on ");
-    hf_buf_puts(&says, runs ? hf_buf_text(&places.other) : "stopped");
+    find_places(report, resource, &places);
+    runs = places.promoted.length + places.other.length + places.ineligible.length > 0;
+    if (runs)
+        describe_places(resource, &places, &says);
+    else
+        hf_buf_puts(&says, "stopped");
     if (places.failed)
         hf_buf_puts(&says, ", FAILED");
     if (places.waiting)
@@ -128,6 +152,7 @@ static void add_resource(struct brief *brief, const struct status_resource *reso
         ->idle = !runs || (places.waiting && resource->kind != STATUS_CLONE);
     hf_buf_free(&places.promoted);
     hf_buf_free(&places.other);
+    hf_buf_free(&places.ineligible);
 }
 
 /* --- the list --- */
@@ -142,7 +167,7 @@ struct brief brief_of(const struct status_report *report)
         add_finding(&brief, report, &report->findings.item[i]);
     for (int i = 0; i < model->n_resources; i++)
         if (!model->resources[i].implicit)
-            add_resource(&brief, &model->resources[i]);
+            add_resource(&brief, report, &model->resources[i]);
     hf_buf_printf(&summary, "%s: %s, coordinator %s, %d of %d nodes online", brief.well ? "Well" : "TROUBLE",
                   model->have_quorum ? "quorum" : "NO quorum", model->dc != NULL ? model->dc : "none",
                   report->n_online, model->n_nodes);

@@ -319,3 +319,8 @@ $ holdfast --force configure vip 10.0.9.2/24 id=mac use_vmac=true vrid=7 >/dev/n
 holdfast: mac: use_vmac requires vrid, from which the MAC address is derived
 hint: set vrid to a number from 1 to 255 that no other router on the network uses
 [3]
+$ unfit() { sed "/id=\"m2\"/a <nvpair id='v' name='holdfast-vip-vip' value='state=BACKUP right=lock'/><nvpair id='u' name='holdfast-unfit-vip' value='$1'/>" "$tests/vip-held.xml" >unfit.xml; }
+$ unfit 'no eth0 has no carrier'; holdfast --file unfit.xml status --brief | grep 'promoted on'
+  vip-clone promoted on n1, not ready on n2
+$ unfit 'poor the gateway does not answer'; holdfast --file unfit.xml status --brief | grep 'promoted on'
+  vip-clone promoted on n1, ready on n2
