@@ -52,13 +52,22 @@ void holds_begin(struct guard *guard, struct group *group)
         vip->steps.held = group->held || vip->steps.pending;
 }
 
+/* Whether the other VIPs of the group all wait, because those that served have been stopped. */
+static bool holds_others_wait(const struct vip *vip)
+{
+    for (const struct vip *other = vip->group->vips; other != NULL; other = other->next)
+        if (other != vip && !other->steps.held && other->role != ROLE_STOPPING)
+            return false;
+    return vip->group->holding;
+}
+
 void holds_join(struct guard *guard, struct vip *vip, bool prepared)
 {
     if (vip->group->granted_until == 0)
         return;
     if (vip->config.steps.prepare_ms > 0 && !prepared)
         holds_request(guard, vip);
-    vip->steps.held = vip->group->held || vip->steps.pending;
+    vip->steps.held = vip->group->held || vip->steps.pending || (!prepared && holds_others_wait(vip));
 }
 
 void holds_cancel(struct group *group)
