@@ -49,10 +49,9 @@ install_packages() {
     # sbd ties itself to corosync, and could reset this machine after its next boot.
     [[ " $missing " != *" sbd "* ]] || systemctl disable sbd sbd_remote >>"$log_dir/packages.log" 2>&1
     # These servers listen on the network, and only the lab's machines may run them.
-    for server in prometheus patroni etcd-server; do
-        [[ " $missing " != *" $server "* ]] || systemctl disable "${server%-server}" >>"$log_dir/packages.log" 2>&1
+    for server in prometheus patroni etcd-server:etcd openssh-server:ssh bird2:bird frr; do # PACKAGE[:UNIT]
+        [[ " $missing " != *" ${server%:*} "* ]] || systemctl disable "${server#*:}" >>"$log_dir/packages.log" 2>&1
     done
-    [[ " $missing " != *" openssh-server "* ]] || systemctl disable ssh >>"$log_dir/packages.log" 2>&1
     if [ "$(trap -p EXIT)" = "trap -- 'rm -f /usr/sbin/policy-rc.d' EXIT" ]; then
         rm -f $policy
         trap - EXIT
