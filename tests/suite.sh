@@ -59,9 +59,10 @@ start_test() { # LINE
     busy[$kind]=$((busy[$kind] + 1))
 }
 
-# The limit only ends a test that hangs. A test that computes may have to wait for all the others.
+# The limit only ends a test that hangs. A test that computes may have to wait for all the others. With --full, the tests
+# of the tier "check" run many more rounds than their SECONDS stand for.
 time_limit() { # KIND SECONDS
-    if [ "$1" = computes ]; then echo $((3600 + 4 * $2)); else echo $((400 + 3 * $2)); fi
+    if [ "$1" = computes ]; then echo $((3600 + 4 * $2)); else echo $((${HOLDFAST_FULL:+1400 +} 400 + 3 * $2)); fi
 }
 
 report_test() { # PID STATUS
