@@ -115,6 +115,13 @@ static void adverts_hear(struct guard *guard, const struct family *family, const
         adverts_follow_master(guard, vip->group);
 }
 
+/* After a stall, queued adverts can arrive before the tick that ends the lease.  The former master must not
+ * answer them. */
+static bool adverts_lease_has_ended(const struct guard *guard, const struct group *group)
+{
+    return group->right == VRRP_RIGHT_LOCK && group->granted_until != 0 && guard->now >= group->granted_until;
+}
+
 static void adverts_with_same_vrid(struct guard *guard, struct vip *vip, const struct arrival *arrival)
 {
     const struct vrrp_address *from = &arrival->packet->source;
@@ -122,7 +129,7 @@ static void adverts_with_same_vrid(struct guard *guard, struct vip *vip, const s
     struct vrrp_advert advert;
     enum vrrp_refusal refusal;
 
-    if (family == NULL)
+    if (family == NULL || adverts_lease_has_ended(guard, vip->group))
         return;
     group_check_lapse(guard, vip->group);
     if (adverts_is_credible(family, arrival) && !adverts_shares_address(family, &arrival->advert) &&

@@ -7,6 +7,7 @@ static const int64_t NEVER = INT64_MAX;
 
 enum {
     CONTENDER_ANNOUNCE_US = 100000, /* at most so often is a contender answered with an announcement */
+    CONTENDER_ANSWER_US = 100000,   /* and one that outranks this router with an advert */
     OWNER = 255,                    /* section 5.2.4 */
 };
 
@@ -391,8 +392,17 @@ static void heard_as_master(struct vrrp_router *router, const struct vrrp_event 
         router->advert_at = event->now + router->config.interval_us;
         return;
     }
-    if (router->config.right == VRRP_RIGHT_LOCK || !outranked(router, event)) {
+    if (!outranked(router, event)) {
         answer_contender(router, event->now, update);
+        return;
+    }
+    if (router->config.right == VRRP_RIGHT_LOCK) {
+        /* The contender answers each of our adverts at once, so answering each of its adverts would flood the
+         * network. */
+        if (event->now >= router->answer_from) {
+            router->answer_from = event->now + CONTENDER_ANSWER_US;
+            answer_contender(router, event->now, update);
+        }
         return;
     }
     if (router->config.version == 3)

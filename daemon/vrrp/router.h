@@ -150,6 +150,7 @@ struct vrrp_router {
     uint8_t burst_left;
     int64_t second_burst_at, refresh_at, quiet_at;
     int64_t announced_at; /* the last immediate announcement against a contender */
+    int64_t answer_from;  /* until then, a contender that outranks this router is not answered again */
     bool has_right, fit;
     bool resigned; /* the last master's last word was priority 0 */
     bool ready;    /* grouped: Master_Down_Timer has fired */

@@ -323,6 +323,17 @@ static void a_lost_lock_is_no_resignation(void **state)
     assert_false(VIP.promoted);
 }
 
+/* The guard has hung, and reads a queued advert before its timer fires. */
+static void a_master_whose_lease_has_ended_answers_no_advert(void **state)
+{
+    make_master("vip/web");
+    rig->cut = true;
+    rig->now += 2 * SECOND;
+    hear(50);
+    did("");
+    await(VRRP_BACKUP);
+}
+
 static void a_resignation_ends_a_hold_down(void **state)
 {
     make_master("vip/web");
@@ -1681,6 +1692,7 @@ int main(void)
         STORY(a_planned_move_shuts_releases_and_resigns),
         STORY(a_lock_is_kept_while_its_gate_does_not_shut),
         STORY(a_lost_lock_is_no_resignation),
+        STORY(a_master_whose_lease_has_ended_answers_no_advert),
         STORY(a_resignation_ends_a_hold_down),
         STORY(many_vips_send_what_a_few_do),
         STORY(leases_of_many_vips_are_no_news_but_known_to_who_asks),

@@ -521,6 +521,25 @@ static void an_owner_without_the_right_is_no_master(void **state)
     is(&story, VRRP_BACKUP);
 }
 
+/* The other router answers each of our adverts after 1 ms, as RFC 9568 requires of the higher one. */
+static void a_lock_holder_and_a_higher_router_do_not_flood_the_network(void **state)
+{
+    struct vrrp_config config = config_v3(100);
+    struct story story;
+    int answers = 0;
+
+    config.right = VRRP_RIGHT_LOCK;
+    story = begin(&config);
+    right(&story, true);
+    for (int ms = 0; ms < 1000; ms++) {
+        story.now += 1000;
+        hear(&story, 200, "10.0.0.9");
+        answers += story.last.send_advert;
+    }
+    is(&story, VRRP_MASTER);
+    assert_int_equal(answers, 10);
+}
+
 static void the_lock_makes_the_master(void **state)
 {
     struct vrrp_config config = config_v3(100);
@@ -1037,6 +1056,7 @@ int main(void)
         cmocka_unit_test(under_quorum_silence_must_outlast_its_loss),
         cmocka_unit_test(an_owner_without_the_right_is_no_master),
         cmocka_unit_test(the_lock_makes_the_master),
+        cmocka_unit_test(a_lock_holder_and_a_higher_router_do_not_flood_the_network),
         cmocka_unit_test(a_resignation_is_a_hint_to_bid),
         cmocka_unit_test(a_passive_router_waits_to_be_told),
         cmocka_unit_test(a_known_death_need_not_be_waited_for),
