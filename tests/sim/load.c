@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "lib/buf.h"
+#include "tests/sim/machine.h"
 #include "tests/sim/run.h"
 
 const char *const load_exclusive[] = {"plain", "leased", "gated", "first", "second", NULL};
@@ -189,5 +190,10 @@ const char *load_missing(const struct cluster *cluster, const struct plan *plan)
 
 const char *load_unserved(const struct cluster *cluster, const struct plan *plan)
 {
+    int outer = plan->load[LOAD_VIP_PAIR] ? cluster_where(cluster, "outer") : -1;
+
+    /* An owner without a carrier keeps the VIP if no node is better, but no client reaches it. */
+    if (outer >= 0 && cluster->machines[outer].no_carrier)
+        return "outer";
     return load_find_absent(cluster, plan, false);
 }
