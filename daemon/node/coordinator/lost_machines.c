@@ -136,6 +136,12 @@ static bool may_run_unnoticed(struct node *node, uint32_t id)
     return peers_has(node, id) || (copies_others_decided(node) && node->n_names == 2);
 }
 
+/* Whether the node has been in another partition that held the lock, so that its state is out of date. */
+static bool is_outdated(const struct node *node, const xmlNode *state)
+{
+    return copies_others_decided(node) && strcmp(hf_xml_get_or(state, "in_ccm", ""), "true") != 0;
+}
+
 /* A machine without a daemon stops nothing, however long the others wait.  If a member knows what runs there,
  * only that is left alone (members.c). */
 static void mark_unattended(struct node *node, const struct known_node *peer, const xmlNode *state,
@@ -145,7 +151,8 @@ static void mark_unattended(struct node *node, const struct known_node *peer, co
 
     if (node_fencing_enabled(node) || !may_run_unnoticed(node, peer->id))
         return;
-    if (state != NULL && (!is_marked(state, HISTORY_LOST_UNKNOWN) || lost_is_unattended(state)))
+    if (state != NULL && !is_outdated(node, state) &&
+        (!is_marked(state, HISTORY_LOST_UNKNOWN) || lost_is_unattended(state)))
         return;
     node_log(node, LOG_NOTICE,
              "%s is reachable, but holdfastd is not running there; its resources will not be "
