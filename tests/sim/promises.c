@@ -22,6 +22,7 @@ struct judged_lock {
     char name[FRAME_NAME_MAX + 1];
     struct promise promises[GUARD_SERVERS_MAX];
     char on_disk[GUARD_SERVERS_MAX][FRAME_NAME_MAX + 1]; /* the holder that a restarted server would see */
+    uint64_t released[GUARD_SERVERS_MAX][WORLD_NODES];   /* the term in each node's last RELEASE */
     uint64_t tokens[WORLD_NODES], top;
     const struct machine *owner; /* of the top token */
     int64_t until;
@@ -113,14 +114,23 @@ void promises_frame(const struct connection *connection, const void *bytes, size
         promises_revoke(connection->server, boot);
     for (const struct frame_item *item = items; item < items + frame.items; item++) {
         bool grants = frame.type == FRAME_REPLY && (item->op == FRAME_GRANTED || item->op == FRAME_RENEWED);
+        bool releases = frame.type == FRAME_REQUEST && item->op == FRAME_RELEASE;
+        /* A request can contain a bid and its release.  The grant is then seen after the release. */
+        bool confirms = frame.type == FRAME_REPLY && item->op == FRAME_RELEASED;
+        struct judged_lock *lock;
         struct promise *promise;
+        uint64_t *released;
 
-        if (!grants && (frame.type != FRAME_REQUEST || item->op != FRAME_RELEASE))
+        if (!grants && !releases && !confirms)
             continue;
-        promise = &promises_lock(connection->node->cluster, item->lock)->promises[connection->server->number];
+        lock = promises_lock(connection->node->cluster, item->lock);
+        promise = &lock->promises[connection->server->number];
+        released = &lock->released[connection->server->number][connection->node->number];
+        if (releases)
+            *released = item->term;
         if (grants)
             promises_grant(connection, item, promise);
-        else if (promise->holder == connection->node && item->term >= promise->term)
+        else if (promise->holder == connection->node && *released >= promise->term)
             promise->until = 0;
     }
 }
