@@ -62,7 +62,9 @@ start_test() { # LINE
 # The limit only ends a test that hangs. A test that computes may have to wait for all the others. With --full, the tests
 # of the tier "check" run many more rounds than their SECONDS stand for.
 time_limit() { # KIND SECONDS
-    if [ "$1" = computes ]; then echo $((3600 + 4 * $2)); else echo $((${HOLDFAST_FULL:+1400 +} 400 + 3 * $2)); fi
+    local base=400
+    [ -z "${HOLDFAST_FULL:-}" ] || base=1800
+    if [ "$1" = computes ]; then echo $((3600 + 4 * $2)); else echo $((base + 3 * $2)); fi
 }
 
 report_test() { # PID STATUS
