@@ -256,7 +256,8 @@ void lost_tell(struct node *node, struct sched_input *input)
 
     for (const xmlNode *at = NULL; (at = next_lost(node, at, &id)) != NULL;)
         if (input->n_lost < SCHED_LOST_MAX)
-            input->lost[input->n_lost++] = (struct sched_lost){id, node->now - lost_since(node, id)};
+            input->lost[input->n_lost++] =
+                (struct sched_lost){id, node->now - drain_counts_from(node, lost_since(node, id))};
 }
 
 void lost_planned(struct node *node, const struct sched_output *plan)

@@ -37,8 +37,18 @@ static bool is_missing_any(const struct node *node)
 /* The previous owner may have only just lost the lock, and may still be stopping its resources. */
 void drain_lock_gained(struct node *node)
 {
+    node->quorum->lock_gained_at = node->now;
     if (is_missing_any(node))
         wait_for_takeover(node, node->quorum->lock.drain_ms);
+}
+
+/* A machine that kept the lock after it was lost had no reason to stop anything until it lost the lock too.
+ * Of drain_reaction_ms(), only the time to notice and one lease have passed by then. */
+int64_t drain_counts_from(const struct node *node, int64_t lost_at)
+{
+    int64_t from = node->quorum->lock_gained_at - drain_notice_ms(node) - node->quorum->lock.lease_ms;
+
+    return node->quorum->lock_gained_at != 0 && from > lost_at ? from : lost_at;
 }
 
 void drain_machine_lost(struct node *node, uint32_t id)

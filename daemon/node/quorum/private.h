@@ -27,12 +27,13 @@ struct quorum {
     uint32_t decider; /* the other node that holds the lock, according to the guard; 0: none */
     bool holder_away; /* that node's machine is reachable, but its daemon is not a member */
 
-    bool was_quorate;    /* at the last quorum_note() */
-    bool was_blind;      /* at the last quorum_look() */
-    bool accepts_loss;   /* an operator ran accept-loss for the present members */
-    int64_t quorum_left; /* ms: since when quorum is lost or not yet agreed; 0: present, or never gained */
-    int64_t takeover_at; /* ms: a lost machine may still run its resources until then */
-    bool others_decided; /* see copies_others_decided() */
+    bool was_quorate;       /* at the last quorum_note() */
+    bool was_blind;         /* at the last quorum_look() */
+    bool accepts_loss;      /* an operator ran accept-loss for the present members */
+    int64_t quorum_left;    /* ms: since when quorum is lost or not yet agreed; 0: present, or never gained */
+    int64_t takeover_at;    /* ms: a lost machine may still run its resources until then */
+    int64_t lock_gained_at; /* ms: when this partition last got the lock; 0: never */
+    bool others_decided;    /* see copies_others_decided() */
 
     /* The local guard */
     bool guard_missing; /* it has no configuration */
