@@ -7,7 +7,7 @@ static const int64_t NEVER = INT64_MAX;
 
 enum {
     CONTENDER_ANNOUNCE_US = 100000, /* at most so often is a contender answered with an announcement */
-    CONTENDER_ANSWER_US = 100000,   /* and one that outranks this router with an advert */
+    CONTENDER_ANSWER_US = 100000,   /* the least time between answers to a higher contender */
     OWNER = 255,                    /* section 5.2.4 */
 };
 
