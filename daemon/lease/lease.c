@@ -25,6 +25,9 @@ enum { BUCKETS = 128 };   /* in which locks are found by name */
 /* The time for another owner to reconnect, and to learn that this node serves alone. */
 #define RIVAL_TIME (INT64_C(5000) * NS_PER_MS)
 
+/* The longest time that a tied bid waits for a sign of life from a server. */
+#define ROLL_CALL_MAX (INT64_C(250) * NS_PER_MS)
+
 enum bid { BID_NONE, BID_ASKED, BID_GRANTED, BID_DENIED };
 
 /* One lock as one server has it. */
@@ -68,6 +71,7 @@ struct lock {
     int64_t bid_until;  /* BIDDING: given back if not won by then, or asked for again */
     int64_t bid_end;    /* BIDDING: given back in any case */
     int64_t tie_end;    /* BIDDING: a tied bid waits until then for its rivals to yield; 0 if it is not tied */
+    int64_t called_at;  /* BIDDING: when it met a rival and called the silent servers; 0 if it has not */
     int64_t yield_end;  /* the node that won a tie has until then to complete its bid */
     int64_t deadline;   /* OWNING, CLOSING: what the gate was told */
     int64_t owned_since;
@@ -372,6 +376,11 @@ static uint64_t higher(uint64_t a, uint64_t b)
     return a > b ? a : b;
 }
 
+static int64_t earlier(int64_t a, int64_t b)
+{
+    return a < b ? a : b;
+}
+
 static bool can_grant(const struct server *server)
 {
     return server->welcomed && server->known && server->ready_at <= server->last_heard;
@@ -575,7 +584,7 @@ static void start_bid(const struct step *step, struct lock *lock)
     lock->bid_term = lock->top_asked = top_term(lease, lock) + 1;
     lock->bid_until = step->now + lease->config.lease_ms * NS_PER_MS / 2;
     lock->bid_end = step->now + BID_LEASES * lease->config.lease_ms * NS_PER_MS;
-    lock->tie_end = 0;
+    lock->tie_end = lock->called_at = 0;
     lock->state = LEASE_BIDDING;
     lock->drain_ms = lock->next_drain_ms;
     for (unsigned i = 0; i < lease->config.servers; i++) {
@@ -681,6 +690,30 @@ static unsigned held_by(const struct lease *lease, const struct lock *lock, cons
     return count;
 }
 
+/* A server that died with the previous owner still counts as responsive if that owner's locks were revoked
+ * early.  A bid that has met a rival therefore sends a heartbeat to the servers that have not answered.  One
+ * that only has a slow disk answers it immediately. */
+static void call_roll(const struct step *step, struct lock *lock)
+{
+    if (lock->called_at != 0)
+        return;
+    lock->called_at = step->now;
+    for (unsigned i = 0; i < step->lease->config.servers; i++)
+        if (lock->views[i].bid == BID_ASKED)
+            step->lease->servers[i].next_beat = step->now;
+}
+
+static int64_t roll_call_end(const struct lease *lease, const struct lock *lock)
+{
+    return lock->called_at == 0 ? NEVER : lock->called_at + earlier(lease->renew, ROLL_CALL_MAX);
+}
+
+static bool missed_roll_call(const struct step *step, const struct lock *lock, unsigned index)
+{
+    return lock->views[index].bid == BID_ASKED && step->now >= roll_call_end(step->lease, lock) &&
+           step->lease->servers[index].last_heard < lock->called_at;
+}
+
 static struct tally count_votes(const struct step *step, const struct lock *lock)
 {
     const struct lease *lease = step->lease;
@@ -689,7 +722,7 @@ static struct tally count_votes(const struct step *step, const struct lock *lock
     for (unsigned i = 0; i < lease->config.servers; i++) {
         const struct view *view = &lock->views[i];
 
-        if (!is_responsive(step, &lease->servers[i]))
+        if (!is_responsive(step, &lease->servers[i]) || missed_roll_call(step, lock, i))
             continue;
         tally.granted += view->bid == BID_GRANTED;
         tally.unanswered += view->bid == BID_ASKED;
@@ -755,7 +788,10 @@ static bool break_tie(const struct step *step, struct lock *lock)
     unsigned ours = tally.granted + tally.unanswered;
     bool overdue = step->now >= lock->bid_end || (lock->tie_end != 0 && step->now >= lock->tie_end);
 
-    if (ours >= lease->majority || tally.rivals + tally.freed == 0)
+    if (tally.rivals + tally.freed == 0)
+        return false;
+    call_roll(step, lock);
+    if (ours >= lease->majority)
         return false;
     if (tally.decided || ours + tally.freed + tally.rivals < lease->majority) {
         give_back(step, lock);
@@ -938,15 +974,12 @@ static void settle(const struct step *step, struct lock *lock)
     }
 }
 
-static int64_t earlier(int64_t a, int64_t b)
-{
-    return a < b ? a : b;
-}
-
 static int64_t lock_due(const struct step *step, const struct lock *lock)
 {
     if (lock->state == LEASE_IDLE)
         return NEVER;
+    if (lock->state == LEASE_BIDDING && step->now < roll_call_end(step->lease, lock))
+        return earlier(lock->bid_until, roll_call_end(step->lease, lock));
     if (lock->state == LEASE_BIDDING)
         return lock->bid_until;
     if (lock->abandon_at != 0)
@@ -1082,6 +1115,8 @@ static void take_item(const struct step *step, unsigned index, uint32_t seq, int
     view->held = item->op == FRAME_HELD;
     if (view->held)
         note_holder(step, view, item);
+    if (item->op == FRAME_OLD_TERM && view->bid == BID_ASKED && step->lease->config.node != NULL)
+        view->contested = true; /* a rival had the server, and has yielded already */
     own = lock->state == LEASE_OWNING || lock->state == LEASE_CLOSING || lock->state == LEASE_BIDDING;
     own = own || HF_MUTANT(MUTANT_REPLY_AFTER_RELEASE);
     switch ((enum frame_answer)item->op) {

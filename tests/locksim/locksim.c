@@ -167,9 +167,9 @@ static const char *const mutant_names[MUTANTS] = {
 };
 
 /* What shows once in thousands of runs is looked for from the seed on that found it last. */
-static const uint64_t rare_seeds[MUTANTS] = {[MUTANT_AMNESIA_GRANTS] = 17409,
+static const uint64_t rare_seeds[MUTANTS] = {[MUTANT_AMNESIA_GRANTS] = 22686,
                                              [MUTANT_RENEW_AFTER_FAILURE] = 7181,
-                                             [MUTANT_REVOKE_ANY_BOOT] = 2018,
+                                             [MUTANT_REVOKE_ANY_BOOT] = 11422,
                                              [MUTANT_ANY_SUM] = 3094,
                                              [MUTANT_RENEW_WHILE_WRITING] = 1760,
                                              [MUTANT_COPY_BLANK_COUNTS] = 604,

@@ -12,7 +12,13 @@
 #include "daemon/lease/lease.h"
 
 #define US INT64_C(1000)
-#define LEASE (300000 * US)
+#define MS (1000 * US)
+
+/* Fencing ends a lease early, which matters only if the lease is long. */
+#define SHORT_LEASE (300 * MS)
+#define LONG_LEASE (40000 * MS)
+#define FENCING_TIME (2000 * MS)
+#define TAKEOVER_AFTER_FENCING (1000 * MS)
 
 enum { NODES_MAX = 6, SERVERS_MAX = 5, PACKETS_MAX = 4096, LOCKS_MAX = 10, DISK = -1 };
 
@@ -24,6 +30,8 @@ struct scenario {
     int locks;
     uint32_t drain_ms;
     bool server_survives; /* only the owner's guard stops */
+    bool fenced;          /* the owner's locks are revoked while its server still seems to be alive */
+    bool slow_disks;      /* a write takes longer than a tied bid waits for a silent server */
     bool young;           /* the guards started less than a lease and their longest drain time ago */
     unsigned old_nodes;   /* a bit for each node that has no rule for ties, as in version 0.2.0 */
 };
@@ -40,7 +48,7 @@ struct packet {
 struct site {
     const struct scenario *scenario;
     uint64_t random;
-    int64_t now;
+    int64_t now, lease;
     struct lease *nodes[NODES_MAX];
     struct table *servers[SERVERS_MAX];
     int64_t delay[NODES_MAX][SERVERS_MAX], write_time[SERVERS_MAX];
@@ -188,14 +196,14 @@ static void start_node(struct site *site, int node)
                                                  "vip/e",   "vip/f", "vip/g", "vip/h", "vip/i"};
     const struct scenario *scenario = site->scenario;
     struct lease_config config = {.servers = (unsigned)scenario->servers,
-                                  .lease_ms = LEASE / 1000 / US,
+                                  .lease_ms = (uint32_t)(site->lease / MS),
                                   .drain_ms = scenario->drain_ms,
                                   .boot = {(uint8_t)node},
                                   .node = (scenario->old_nodes >> node & 1) != 0 ? NULL : node_names[node],
                                   .seed = (uint64_t)pick(site, INT64_MAX),
                                   .sum_from = LOCKS_MAX,
                                   .now = site->now,
-                                  .open_until = scenario->young ? site->now + 30 * LEASE : 1};
+                                  .open_until = scenario->young ? site->now + 30 * site->lease : 1};
 
     site->nodes[node] = lease_new(&config);
     for (int i = 0; i < scenario->servers; i++) {
@@ -214,16 +222,16 @@ static struct site *site_new(const struct scenario *scenario, uint64_t seed)
 
     site->scenario = scenario;
     site->random = seed;
-    site->now = LEASE;
+    site->now = site->lease = scenario->fenced ? LONG_LEASE : SHORT_LEASE;
     for (int i = 0; i < scenario->servers; i++) {
-        site->write_time[i] = (200 + pick(site, 3000)) * US;
+        site->write_time[i] = (200 + pick(site, 3000)) * US + (scenario->slow_disks ? site->lease / 3 : 0);
         site->servers[i] = table_new(&(struct table_config){
             .incarnation = frame_extended_incarnation((uint64_t)i << 32), .now = site->now});
         step_server(site, i, (struct table_event){.type = TABLE_TEACH, .fresh = true});
     }
     for (int i = 0; i < scenario->nodes; i++) {
         start_node(site, i);
-        run(site, LEASE + pick(site, LEASE));
+        run(site, site->lease + pick(site, site->lease));
     }
     return site;
 }
@@ -242,24 +250,34 @@ static int by_size(const void *a, const void *b)
     return (*(const double *)a > *(const double *)b) - (*(const double *)a < *(const double *)b);
 }
 
+static void fence_owner(struct site *site)
+{
+    static const uint8_t boot[FRAME_BOOT_BYTES] = {0};
+
+    run(site, FENCING_TIME);
+    step_node(site, 1, (struct lease_event){.type = LEASE_REVOKE, .node = node_names[0], .boot = boot});
+}
+
 /* Without old nodes, a takeover needs the tied bid and one more. */
 static bool replay(const struct scenario *scenario, size_t runs)
 {
     HF_CLEANUP(hf_freep) double *times = hf_calloc(runs, sizeof(double));
-    unsigned tied = 0, stuck = 0, allowed = scenario->old_nodes != 0 ? 4 : 2;
+    unsigned tied = 0, late = 0, allowed = scenario->old_nodes != 0 ? 4 : 2;
     uint64_t most = 0;
 
     for (size_t i = 0; i < runs; i++) {
         struct site *site = site_new(scenario, i);
-        int64_t off = site->now + scenario->drain_ms * 1000 * US;
+        int64_t off = site->now + scenario->drain_ms * MS;
         uint64_t token = site->top_token;
 
         lease_free(HF_STEAL(site->nodes[0]));
         if (!scenario->server_survives)
             table_free(HF_STEAL(site->servers[0]));
-        run(site, off - site->now + 40 * LEASE);
-        times[i] = (double)(site->now - off) / (double)LEASE;
-        stuck += site->owned < (unsigned)scenario->locks;
+        if (scenario->fenced)
+            fence_owner(site);
+        run(site, scenario->fenced ? TAKEOVER_AFTER_FENCING : off - site->now + 40 * site->lease);
+        times[i] = (double)(site->now - off) / (double)site->lease;
+        late += site->owned < (unsigned)scenario->locks;
         tied += site->top_token > token + 1;
         most = site->top_token - token > most ? site->top_token - token : most;
         site_free(site);
@@ -268,9 +286,10 @@ static bool replay(const struct scenario *scenario, size_t runs)
     printf("%-48s %3zu %% tied, at most %u terms; in leases: median %.2f, p99 %.2f, worst %.2f\n",
            scenario->name, 100 * tied / runs, (unsigned)most, times[runs / 2], times[runs * 99 / 100],
            times[runs - 1]);
-    if (tied > 0 && stuck == 0 && most <= allowed)
+    if (tied > 0 && late == 0 && most <= allowed)
         return true;
-    printf("FAILED: %u runs were tied, %u got no owner, and %u terms are allowed\n", tied, stuck, allowed);
+    printf("FAILED: %u runs were tied, %u got no owner in time, and %u terms are allowed\n", tied, late,
+           allowed);
     return false;
 }
 
@@ -282,9 +301,9 @@ static bool idle_cluster_is_quiet(int locks)
     struct site *site = site_new(&scenario, 1);
     bool quiet;
 
-    run(site, LEASE);
+    run(site, site->lease);
     memset(site->requests, 0, sizeof(site->requests));
-    run(site, LEASES * LEASE);
+    run(site, LEASES * site->lease);
     quiet = site->requests[0] == 4 * LEASES * SERVERS && site->requests[1] == 2 * LEASES * SERVERS;
     printf("%sidle with %d locks: in %d leases, the owner sent %u requests and a waiting node %u\n",
            quiet ? "" : "FAILED: ", locks, LEASES, site->requests[0], site->requests[1]);
@@ -303,6 +322,10 @@ int main(int argc, char **argv)
         {"2 bidders, 3 servers, soon after their start", 3, 3, 1, .young = true},
         {"the same, the first is old", 3, 3, 1, .young = true, .old_nodes = 1 << 1},
         {"the same, the second is old", 3, 3, 1, .young = true, .old_nodes = 1 << 2},
+        {"2 bidders, 3 servers, after fencing", 3, 3, 1, .fenced = true},
+        {"2 bidders, 5 servers with slow disks", 3, 5, 1, .slow_disks = true},
+        {"5 bidders, 3 servers, after fencing", 6, 3, 1, .fenced = true},
+        {"4 bidders, 5 servers, after fencing", 5, 5, 1, .fenced = true},
         {"5 bidders, 3 servers", 6, 3, 1, .drain_ms = 0},
         {"5 bidders, 3 servers that all survive", 6, 3, 1, .server_survives = true},
         {"2 bidders, 5 servers", 3, 5, 1, .drain_ms = 0},

@@ -31,13 +31,10 @@ done
 prepare
 # After a reset the node would have the VIP back within a second, and nobody might have seen it elsewhere.
 check "a power switch" device power stonith:fence_lab params pcmk_reboot_action=off
-# Only one node may succeed the owner. If two bid at once while the third lock server hangs, both wait for half a lease.
-bystander=$(xargs -n1 <<<"$nodes" | grep -vx -e "$owner" -e "$decider")
 check "a VIP" hf n1 --force --wait=60 configure load update - <<CRM
 primitive vip ocf:holdfast:VIP params ip=$vip/24
 clone vip-clone vip meta promotable=true
 location here vip-clone role=Promoted 100: $owner
-location not-there vip-clone role=Promoted -inf: $bystander
 CRM
 within 60 "it is on $owner" has_vip "$owner"
 within 60 "with backups" healthy
