@@ -31,7 +31,8 @@ struct pinger {
 /* The kernel fills in the checksum for IPv6. */
 static struct pinger pinger_for(const struct gate_address *address)
 {
-    const uint16_t id = (uint16_t)(getpid() & 0x3fff), checksum = (uint16_t) ~((ICMP_ECHO << 8) + id);
+    const uint16_t id = (uint16_t)(getpid() & 0x3fff);
+    const uint16_t checksum = (uint16_t)(0xffff - (ICMP_ECHO << 8) - id);
     struct pinger pinger = {.ipv4 = guard_address_is_ipv4(address),
                             .request = {ICMP_ECHO, 0, checksum >> 8, checksum & 0xff, id >> 8, id & 0xff}};
 

@@ -97,23 +97,23 @@ static int load(const struct gate *gate, enum gate_namespace_hook hook, struct b
  * the previous guard's program is still there. */
 static int create_link(const struct link *link, int program)
 {
-    int namespace = link->hook == GATE_HOOK_SOCKET ? open("/proc/self/ns/net", O_RDONLY | O_CLOEXEC) : 0;
+    int netns = link->hook == GATE_HOOK_SOCKET ? open("/proc/self/ns/net", O_RDONLY | O_CLOEXEC) : 0;
     struct link_request request = {.program = (uint32_t)program,
-                                   .target = (uint32_t) namespace,
+                                   .target = (uint32_t)netns,
                                    .type = (uint32_t)objects[link->hook].attach_type,
                                    .family = link->family,
                                    .netfilter_hook = link->netfilter_hook,
                                    .priority = link->priority};
     int fd = -EBUSY;
 
-    if (namespace < 0)
+    if (netns < 0)
         return -errno;
     for (int i = 0; i < PRIORITIES && fd == -EBUSY; i++, request.priority++) {
         fd = (int)syscall(__NR_bpf, BPF_LINK_CREATE, &request, sizeof(request));
         fd = fd < 0 ? -errno : fd;
     }
     if (link->hook == GATE_HOOK_SOCKET)
-        close(namespace);
+        close(netns);
     return fd;
 }
 

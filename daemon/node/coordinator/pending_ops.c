@@ -52,7 +52,8 @@ static void add_pending(const xmlNode *resource, const char *node, struct pendin
 
 static int by_address(const void *a, const void *b)
 {
-    uintptr_t x = (uintptr_t) * (const xmlNode *const *)a, y = (uintptr_t) * (const xmlNode *const *)b;
+    const xmlNode *const *left = a, *const *right = b;
+    uintptr_t x = (uintptr_t)*left, y = (uintptr_t)*right;
 
     return (x > y) - (x < y);
 }
