@@ -473,7 +473,7 @@ static void release_all(const struct step *step, struct lock *lock, enum release
         if (view->renewable || view->bid == BID_GRANTED)
             view->free_at = step->now;
         view->until = 0;
-        view->held = view->contested = false;
+        view->held = view->contested = view->kept = false;
         view->sum_seq = 0;
         view->renewable = false;
         view->bid = BID_NONE;
@@ -666,6 +666,14 @@ static bool kept_for_us(const struct lease *lease, const struct lock *lock)
     for (unsigned i = 0; i < lease->config.servers; i++)
         count += lease->servers[i].welcomed && lock->views[i].kept && lock->views[i].free_at != NEVER;
     return count >= lease->majority;
+}
+
+/* The pause after a handover lets the successor go first.  It ends when the lock is handed back. */
+static void end_pause_if_handed_back(const struct step *step, struct lock *lock)
+{
+    if (step->now >= lock->release_until || !kept_for_us(step->lease, lock))
+        return;
+    lock->not_before = lock->urgent_before = lock->release_until = step->now;
 }
 
 /* --- tied bids --- */
@@ -931,6 +939,7 @@ static void settle(const struct step *step, struct lock *lock)
     case LEASE_IDLE:
         break;
     case LEASE_WAITING:
+        end_pause_if_handed_back(step, lock);
         if (HF_MUTANT(MUTANT_REPLY_AFTER_RELEASE) && lock->token > 0 &&
             (until = majority_until(step->lease, lock, lock->token, false)) > step->now)
             become_owner(step, lock, lock->token, until);

@@ -409,26 +409,52 @@ static void what_still_drains_is_not_given_back(void **state)
     end(&w);
 }
 
+/* Two servers announce that the lock is free, and reserved for this node. */
+static void hand_to_us(struct world *w, uint64_t term)
+{
+    struct frame_item item = {.op = FRAME_FREE, .term = term, .lease_ms = L, .lock = "k", .node = "us"};
+
+    for (unsigned i = 0; i < 2; i++) {
+        struct frame_writer writer;
+
+        frame_begin(&writer, FRAME_REPLY, w->head[i].session, 0);
+        frame_add(&writer, &item);
+        step(w, (struct lease_event){
+                    .type = LEASE_FRAME, .server = i, .bytes = writer.bytes, .length = writer.length});
+    }
+}
+
 /* A planned handover: nobody else bids, so that no rank is waited for. */
 static void a_lock_that_is_kept_for_us_is_bid_for_at_once(void **state)
 {
     struct world w;
-    struct frame_item item = {.op = FRAME_FREE, .term = 4, .lease_ms = L, .lock = "k", .node = "us"};
 
     begin(&w, 0);
     step(&w, (struct lease_event){.type = LEASE_WANT, .lock = "k", .rank = 5});
     answer(&w, 0, FRAME_FREE, 4);
     answer(&w, 1, FRAME_FREE, 4);
     assert_int_not_equal(w.items[0][0].op, FRAME_ACQUIRE); /* others may bid before */
-    for (unsigned i = 0; i < 2; i++) {
-        struct frame_writer writer;
-
-        frame_begin(&writer, FRAME_REPLY, w.head[i].session, 0);
-        frame_add(&writer, &item);
-        step(&w, (struct lease_event){
-                     .type = LEASE_FRAME, .server = i, .bytes = writer.bytes, .length = writer.length});
-    }
+    hand_to_us(&w, 4);
     assert_int_equal(w.items[0][0].op, FRAME_ACQUIRE);
+    end(&w);
+}
+
+static void a_lock_that_is_handed_back_within_a_lease_is_bid_for_at_once(void **state)
+{
+    struct world w;
+
+    begin(&w, 0);
+    step(&w, (struct lease_event){.type = LEASE_WANT, .lock = "k"});
+    hand_to_us(&w, 4);
+    answer(&w, 0, FRAME_GRANTED, 5);
+    answer(&w, 1, FRAME_GRANTED, 5);
+    step(&w, (struct lease_event){.type = LEASE_HANDOVER, .lock = "k", .successor = "n2"});
+    step(&w, (struct lease_event){.type = LEASE_GATE_CLOSED, .lock = "k"});
+    tick(&w, 10 * MS);
+    assert_int_not_equal(w.items[0][0].op, FRAME_ACQUIRE); /* the first reservation no longer counts */
+    hand_to_us(&w, 6);
+    assert_int_equal(w.items[0][0].op, FRAME_ACQUIRE);
+    assert_int_equal(w.items[0][0].term, 7);
     end(&w);
 }
 
@@ -896,6 +922,7 @@ int main(void)
         cmocka_unit_test(a_bid_is_given_back_when_it_cannot_be_won),
         cmocka_unit_test(what_the_gate_covers_is_given_back_at_once),
         cmocka_unit_test(a_new_drain_holds_from_the_next_bid),
+        cmocka_unit_test(a_lock_that_is_handed_back_within_a_lease_is_bid_for_at_once),
         cmocka_unit_test(a_handover_closes_verifies_and_releases),
         cmocka_unit_test(a_handover_names_its_successor_though_it_is_unwanted_meanwhile),
         cmocka_unit_test(a_new_session_repeats_the_release_of_a_handover),

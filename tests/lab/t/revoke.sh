@@ -40,6 +40,17 @@ within 60 "it is on $owner" has_vip "$owner"
 within 60 "with backups" healthy
 [ "$failed" = 0 ] || finish
 
+story "a planned move there and back does not wait for the lease"
+began=$SECONDS
+check "the VIP moves away" hf n1 --wait=60 resource move vip "$decider"
+within 60 "it is on $decider" has_vip "$decider"
+check "it moves back" hf n1 --wait=60 resource move vip "$owner"
+within 60 "it is on $owner" has_vip "$owner"
+took=$((SECONDS - began))
+check "after $took s" test "$took" -lt 25
+check "the preference is removed" hf n1 --wait=60 resource clear vip
+within 60 "the other nodes are backups" healthy
+
 story "the machine hangs, and is switched off"
 began=$SECONDS
 lab stop "$owner" >/dev/null
