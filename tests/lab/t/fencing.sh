@@ -4,7 +4,7 @@
 . "$(dirname "$0")/../stories.sh"
 
 fenced() { hf "$1" fence history "$2" | grep -qE "$3"; } # ASKED NODE PATTERN
-booted() { on "$1" stat -c %Y /proc/1; }                 # when its init began
+booted() { on "$1" cat /proc/sys/kernel/random/boot_id; }
 booted_since() { [ "$(booted "$1" 2>/dev/null || echo "$2")" != "$2" ]; }
 started_on() { located n1 d1 "$1" || located n2 d1 "$1" || located n3 d1 "$1"; }
 coordinator() { hf "$1" cluster status | awk '/^Coordinator:/ { print $2 }'; }
