@@ -59,11 +59,20 @@ static bool delay_meter_was_paused(const struct delay_meter *meter, int64_t now)
     return meter->servers > 0 && now - meter->wake_at >= DELAY_PAUSE_MIN_MS * MS;
 }
 
+/* The lock servers are not to blame for a turn of the loop in which the guard was paused. */
+static int64_t delay_meter_waited(const struct delay_meter *meter, int64_t now)
+{
+    int64_t end = delay_meter_was_paused(meter, now) ? meter->awake_at : now;
+
+    return end > meter->waiting_since ? end - meter->waiting_since : 0;
+}
+
 void delay_meter_wake(struct delay_meter *meter, int64_t now)
 {
     if (delay_meter_was_paused(meter, now)) {
         delay_meter_count(meter, DELAY_PAUSE, now - meter->wake_at);
-        meter->waiting_since = 0; /* The lock servers are not to blame. */
+        if (meter->waiting_since != 0)
+            meter->waiting_since = now - delay_meter_waited(meter, now);
     }
     meter->awake_at = now;
     meter->wake_at = now;
@@ -88,13 +97,13 @@ void delay_meter_asked(struct delay_meter *meter, unsigned server, int64_t now)
 /* A wait that no advisable lease would cover is an outage, which status reports while it lasts. */
 void delay_meter_answered(struct delay_meter *meter, unsigned server, int64_t now)
 {
-    int64_t length = now - meter->waiting_since;
+    int64_t length = delay_meter_waited(meter, now);
 
     meter->awaited &= ~(1U << server);
     if (meter->waiting_since == 0 || !delay_meter_has_majority(meter))
         return;
     meter->waiting_since = 0;
-    if (!delay_meter_was_paused(meter, now) && length <= delay_allowed_ms(DELAY_ADVISED_LEASE_MAX_MS) * MS)
+    if (length > 0 && length <= delay_allowed_ms(DELAY_ADVISED_LEASE_MAX_MS) * MS)
         delay_meter_count(meter, DELAY_ROUND_TRIP, length);
 }
 

@@ -85,6 +85,20 @@ static void test_the_servers_are_not_blamed_for_a_pause(void **state)
     assert_measured(&meter, "pause 500 x1;");
 }
 
+static void test_a_short_pause_does_not_hide_a_long_wait(void **state)
+{
+    struct delay_meter meter = connected_meter();
+
+    ask_all(&meter, 1000);
+    delay_meter_answered(&meter, 0, 1001 * MS);
+    for (int64_t ms = 1100; ms <= 2000; ms += 100) {
+        delay_meter_wake(&meter, (ms == 1500 ? ms + 30 : ms) * MS);
+        delay_meter_sleep(&meter, 1000, (ms + 100) * MS);
+    }
+    delay_meter_answered(&meter, 1, 2030 * MS);
+    assert_measured(&meter, "pause 30 x1;round-trip 900 x1;");
+}
+
 static void test_long_delays_wait_for_holdfastd(void **state)
 {
     struct delay_meter meter = connected_meter();
@@ -185,6 +199,7 @@ int main(void)
         cmocka_unit_test(test_a_pause_is_a_late_wakeup),
         cmocka_unit_test(test_a_round_trip_ends_with_the_majority),
         cmocka_unit_test(test_the_servers_are_not_blamed_for_a_pause),
+        cmocka_unit_test(test_a_short_pause_does_not_hide_a_long_wait),
         cmocka_unit_test(test_long_delays_wait_for_holdfastd),
         cmocka_unit_test(test_frames_of_version_0_3_0),
         cmocka_unit_test(test_advice_from_the_fixture),

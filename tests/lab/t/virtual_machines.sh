@@ -28,8 +28,14 @@ story "delays are recorded"
 pause 1 n2
 within 20 "check reports a pause of n2, and a lease that covers it" advises 'n2 paused .* the lease of 1 s allows .*a lease of [0-9]+ s would'
 check "the hint is a command" advises 'hint: holdfast lease [0-9]+s$'
-pause 1.2 n2 arb
-within 20 "check reports that n1 waited for the lock servers" advises 'n1 waited for the lock servers'
+lab stop n2
+lab stop arb
+sleep 0.8
+on n1 chrt -r 10 sh -c 'guard=$(pidof holdfast-guard); kill -STOP $guard; sleep 0.15; kill -CONT $guard'
+sleep 0.8
+lab cont n2
+lab cont arb
+within 20 "check reports that n1 waited for the lock servers, although it paused briefly itself" advises 'n1 waited for the lock servers'
 within 20 "and that n2 paused again" advises 'n2 paused [0-9]+ times'
 lab off n2 >/dev/null
 check "n2 boots after a power cut" lab on n2
