@@ -1,6 +1,6 @@
 # configure.ac - what Holdfast needs to be built, and the choices a builder has.
 AC_PREREQ([2.69])
-AC_INIT([holdfast], [0.3.0], [], [holdfast])
+AC_INIT([holdfast], [0.4.0], [], [holdfast])
 AC_CONFIG_SRCDIR([lib/error.h])
 AC_CONFIG_AUX_DIR([build-aux])
 AM_INIT_AUTOMAKE([1.16 foreign subdir-objects -Wall -Wno-portability parallel-tests no-dist-gzip dist-xz])

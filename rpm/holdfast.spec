@@ -20,7 +20,7 @@
 %endif
 
 Name:           holdfast
-Version:        0.3.0
+Version:        0.4.0
 Release:        1%{?snapshot}%{?dist}
 Summary:        Quorum-aware high-availability cluster manager
 License:        GPL-2.0-or-later
