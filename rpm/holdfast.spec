@@ -68,10 +68,10 @@ Suggests:       conntrack-tools
 Suggests:       holdfast-doc
 
 %description
-Holdfast keeps an address, the load balancer behind it and the services behind
-that running on exactly one of two to thirty-two machines, and moves them when
-a machine fails. It uses corosync, Pacemaker's CIB format, OCF resource agents,
-fence agents and the language of the crm shell.
+Holdfast keeps virtual IP addresses, load balancers and other services running
+on two to thirty-two machines, and moves them when a machine fails. It uses
+corosync, Pacemaker's CIB format, OCF resource agents, fence agents and the
+language of the crm shell.
 
 This package is for the nodes of a cluster.
 
