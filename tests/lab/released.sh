@@ -2,7 +2,7 @@
 # released.sh - machines with the programs of a released version, and their upgrade; sourced after stories.sh.
 #
 # The released versions are built from git's history. HOLDFAST_RELEASED names a directory that keeps the builds between runs.
-declare -A released_commits=([0.1.0]=b45d7c9 [0.2.0]=c2fa8c4)
+declare -A released_commits=([0.1.0]=b45d7c9 [0.2.0]=c2fa8c4 [0.3.0]=5b51289)
 
 choose_released() { # VERSION: sets $released and $released_build; fails if the tree has no history with that version
     released=$1 released_build=${HOLDFAST_RELEASED:-$scratch/builds}/$1

@@ -2,12 +2,12 @@
 # upgrade.sh - a rolling upgrade from a released version.  No resource stops, and while the versions are mixed, each
 # daemon accepts the other version's commands.
 #
-#     upgrade.sh [0.1.0|0.2.0 [first|last]]      the old version (0.2.0), and when the arbiter is upgraded (last)
+#     upgrade.sh [0.1.0|0.2.0|0.3.0 [first|last]]      the old version (0.3.0), and when the arbiter is upgraded (last)
 . "$(dirname "$0")/../stories.sh"
 . "$top/tests/lab/released.sh"
 commands=/root/commands arbiter=${2:-last}
 
-choose_released "${1:-0.2.0}" || { skip "an upgrade" "the tree has no history with version $released"; finish; }
+choose_released "${1:-0.3.0}" || { skip "an upgrade" "the tree has no history with version $released"; finish; }
 
 old() { on "$1" $commands/released/holdfast "${@:2}"; }
 new() { on "$1" $commands/today/holdfast "${@:2}"; }
@@ -77,6 +77,12 @@ talk() { # COMMAND-LINE(old, new) NODE
     check "both have one configuration" same_configuration n1 n2
 }
 
+pushes() { # COMMAND-LINE(old, new) NODE OTHER
+    put "$2" /etc/shop.conf <<<"$1 on $2"
+    check "$1 on $2: a managed file is pushed" "$1" "$2" file add /etc/shop.conf
+    equal "and $3 has it" "$1 on $2" "$(on "$3" cat /etc/shop.conf)"
+}
+
 [ "$arbiter" = last ] || upgrade_arbiter
 story "one machine is upgraded"
 check "n2 is, in order" replaced n2
@@ -91,7 +97,11 @@ refute "who does not know the question does not complain" eval 'lab log n1 | gre
 within 60 "and in sync" online n2 n1 n2
 check "status shows both versions" shows_versions n2 n1="$released" n2="$(today)"
 check "and that of the coordinator" names_dc n1 "$released"
-check "managed files need all nodes upgraded" says 'upgrade all nodes' new n2 file add /etc/issue
+if [[ $released = 0.[12].0 ]]; then
+    check "managed files need all nodes upgraded" says 'upgrade all nodes' new n2 file add /etc/issue
+else
+    for say in old new; do pushes $say n1 n2; pushes $say n2 n1; done
+fi
 refute "with another program" [ "$(program n1)" = "$(program n2)" ]
 within 60 "what ran there does again" is_here n1:a n2:b
 for n in n1 n2; do for say in old new; do talk $say $n; done; done

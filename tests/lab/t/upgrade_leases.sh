@@ -1,15 +1,15 @@
 #!/bin/bash
 # upgrade_leases.sh - three machines of a released version are upgraded one after the other, while a client asks for a VIP
-# every millisecond, and two never answer. Version 0.1.0 relies on quorum, so leases begin with the last upgrade. Version 0.2.0
-# has them throughout.
+# every millisecond, and two never answer. Version 0.1.0 relies on quorum, so leases begin with the last upgrade. Later versions
+# have them throughout.
 #
-#     upgrade_leases.sh [0.1.0|0.2.0 [first|last]]      the old version (0.2.0), and when the coordinator is upgraded (last)
+#     upgrade_leases.sh [0.1.0|0.2.0|0.3.0 [first|last]]      the old version (0.3.0), and when the coordinator is upgraded (last)
 . "$(dirname "$0")/../stories.sh"
 . "$top/tests/lab/faults.sh"
 . "$top/tests/lab/three.sh"
 . "$top/tests/lab/released.sh"
 
-choose_released "${1:-0.2.0}" || { skip "an upgrade" "the tree has no history with version $released"; finish; }
+choose_released "${1:-0.3.0}" || { skip "an upgrade" "the tree has no history with version $released"; finish; }
 coordinator=${2:-last}
 
 right_is() { hf n1 status | grep -E "VRID [0-9]+, (right:|ownership by) $1"; } # WORD
@@ -47,7 +47,9 @@ put client /root/receivers.py <"$top/tests/lab/receivers.py"
 on client sh -c 'setsid python3 /root/receivers.py 10.77.0.250 /root/inbox </dev/null >/dev/null 2>&1 &'
 check "a webhook" hf "$one" configure alert hook webhook to http://10.77.0.250:8080/hook
 check "a resource that cannot run" hf "$one" configure load update - <<<$'primitive idle Dummy\nlocation nowhere idle rule -inf: defined #uname'
-within 60 "the upgraded node reports it, whichever node coordinates" on client grep "\"node\":\"$one\".*idle" /root/inbox/hook
+# The coordinator sends alerts. Versions before 0.3.0 cannot build these reports, so the upgraded node does it for them.
+if [[ $released = 0.[12].0 ]]; then sender=$one; else sender=$(hf "$one" --json status | jq -r .dc); fi
+within 60 "$sender reports it" on client grep "\"node\":\"$sender\".*idle" /root/inbox/hook
 [ "$released" = 0.1.0 ] || check "an old node reads the new event log" hf "$three" history story
 check "they are deleted" hf "$one" --force configure delete nowhere idle hook
 upgraded "$two"
