@@ -1,7 +1,9 @@
 #!/bin/bash
 # packages.sh - tests the Debian packages on systemd machines.  Nothing starts before the cluster is set up, an upgrade
-# from version 0.2.0 moves and stops nothing, and a purge restores the machine.  HOLDFAST_PACKAGES may name a directory
+# from a released version moves and stops nothing, and a purge restores the machine.  HOLDFAST_PACKAGES may name a directory
 # with prebuilt packages.
+#
+#     packages.sh [0.2.0|0.3.0]      the old version (0.3.0)
 . "$(dirname "$0")/../stories.sh"
 . "$top/tests/lab/released.sh"
 need dpkg-deb dpkg-buildpackage dh
@@ -44,7 +46,7 @@ all_new() { # NODE: every daemon runs, with a pid that differs from $scratch/NOD
 story "the packages"
 check "are made" debian_packages "$built"
 version=$(dpkg-deb -f "$(echo "$built"/holdfast_*.deb)" Version)
-if choose_released 0.2.0; then check "so are those of version 0.2.0" released_packages; else check "and could be older" older; fi
+if choose_released "${1:-0.3.0}"; then check "so are those of version $released" released_packages; else check "and could be older" older; fi
 [ "$failed" = 0 ] || finish
 
 story "three bare machines"
