@@ -8,8 +8,11 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "daemon/holdfastd/corosync_calls.h"
 #include "lib/alloc.h"
+#include "lib/clock.h"
 #include "lib/log.h"
+#include "lib/worker.h"
 
 #define GROUP_NAME "holdfast"
 #define MS_TO_NS(ms) ((uint64_t)(ms)*1000000)
@@ -20,6 +23,7 @@ enum {
     DISPATCH_MAX = 64, /* messages in one turn of the loop */
     LINKS_MAX = 8,
     DEFAULT_TOKEN_MS = 3000,
+    PROBE_HUNG_MS = 1000,
     QUORUM_WAIT_MS = 3000, /* libquorum silent for so long after a change: not quorate */
 };
 
@@ -41,14 +45,18 @@ struct corosync {
     qb_loop_t *loop;
     struct corosync_handlers on;
     bool connected;
+    bool alone; /* the daemon's last view is that of be_alone(), so its messages come straight back */
     uint32_t self;
+    struct corosync_settings settings;
+
+    struct hf_worker *prober; /* NULL until a connection has failed */
+    int64_t probe_began;      /* ms; 0: no probe is under way */
 
     cpg_handle_t cpg;
     quorum_handle_t quorum;
     cmap_handle_t cmap;
-    cmap_track_handle_t track;
     int cpg_fd, quorum_fd, cmap_fd;
-    qb_loop_timer_handle reconnect, send_retry, quorum_wait;
+    qb_loop_timer_handle reconnect, send_retry, quorum_wait, leave;
 
     struct queue held;    /* said by libcpg, not handed on yet */
     struct queue out;     /* to be sent */
@@ -58,12 +66,13 @@ struct corosync {
     bool quorate;         /* libquorum's last word */
     bool told_quorate;    /* what the daemon was told last */
     uint64_t told_ring;
+    uint32_t told_notice_ms;
     uint32_t heard[COROSYNC_NODES_MAX]; /* the machines of the ring */
     int n_heard;
     bool closing;
 };
 
-static void try_connect(void *data);
+static void try_connect(struct corosync *link);
 static void disconnect(struct corosync *link, const char *why);
 
 /* --- queues --- */
@@ -122,12 +131,29 @@ static bool settled(const struct corosync *link)
     return !link->connected || (!link->ring_changing && link->group_ring == link->quorum_ring);
 }
 
+static void cancel_timer(const struct corosync *link, qb_loop_timer_handle *timer)
+{
+    if (*timer != 0)
+        qb_loop_timer_del(link->loop, *timer);
+    *timer = 0;
+}
+
+/* What the daemon has sent so far was meant for another group. */
+static void set_alone(struct corosync *link, bool alone)
+{
+    link->alone = alone;
+    cancel_timer(link, &link->send_retry);
+    queue_clear(&link->out);
+}
+
 static void hand_on(struct corosync *link, const struct item *item)
 {
     if (item->members == NULL) {
         link->on.message(link->on.context, item->node, item->pid, item->bytes, item->length);
         return;
     }
+    if (link->alone && link->connected)
+        set_alone(link, false);
 
     struct corosync_view view = {
         .members = item->members,
@@ -142,6 +168,7 @@ static void hand_on(struct corosync *link, const struct item *item)
 
     link->told_quorate = view.quorate;
     link->told_ring = view.ring;
+    link->told_notice_ms = link->settings.notice_ms;
     link->on.view(link->on.context, &view);
 }
 
@@ -153,8 +180,10 @@ static void hand_on_held(struct corosync *link)
         hand_on(link, item);
         item_free(item);
     }
-    if (settled(link) && link->connected &&
-        (link->told_quorate != link->quorate || link->told_ring != link->quorum_ring)) {
+    if (settled(link) && link->connected && !link->alone &&
+        (link->told_quorate != link->quorate || link->told_ring != link->quorum_ring ||
+         link->told_notice_ms != link->settings.notice_ms)) {
+        link->told_notice_ms = link->settings.notice_ms;
         link->told_quorate = link->quorate;
         link->told_ring = link->quorum_ring;
         link->on.quorum(link->on.context, link->quorate, link->quorum_ring);
@@ -277,10 +306,7 @@ static void on_quorum(quorum_handle_t handle, uint32_t quorate, struct quorum_ri
 
     link->quorate = quorate != 0;
     link->quorum_ring = ring.seq;
-    if (link->quorum_wait != 0) {
-        qb_loop_timer_del(link->loop, link->quorum_wait);
-        link->quorum_wait = 0;
-    }
+    cancel_timer(link, &link->quorum_wait);
     hand_on_held(link);
 }
 
@@ -297,14 +323,10 @@ static int32_t quorum_ready(int32_t fd, int32_t events, void *data)
     return 0;
 }
 
-/* --- libcmap: the names of the nodes --- */
+/* --- libcmap: the names of the nodes, and settings --- */
 
-uint64_t corosync_cmap(const struct corosync *link)
-{
-    return link->cmap;
-}
-
-char *corosync_string(uint64_t cmap, const char *key)
+/* The caller frees the result.  NULL if it cannot be read. */
+static char *corosync_string(cmap_handle_t cmap, const char *key)
 {
     char *value = NULL;
 
@@ -348,38 +370,90 @@ static bool read_node(const struct corosync *link, int index, struct corosync_no
     return name != NULL || node->address[0] != '\0';
 }
 
+static uint32_t read_number(const struct corosync *link, const char *key, uint32_t missing)
+{
+    uint32_t value;
+
+    return cmap_get_uint32(link->cmap, key, &value) == CS_OK ? value : missing;
+}
+
+/* After corosync has died, every key seems to be missing. */
+static bool is_readable(const struct corosync *link)
+{
+    cs_error_t rc = cmap_get(link->cmap, "totem.version", NULL, NULL, NULL);
+
+    return rc == CS_OK || rc == CS_ERR_NOT_EXIST;
+}
+
+static bool read_settings(struct corosync *link)
+{
+    COROSYNC_LIMIT_CALLS();
+    HF_CLEANUP(hf_freep) char *model = corosync_string(link->cmap, "quorum.device.model");
+    uint32_t token = read_number(link, "runtime.config.totem.token", DEFAULT_TOKEN_MS);
+    struct corosync_settings settings = {
+        .notice_ms = token + read_number(link, "runtime.config.totem.consensus", token + token / 5),
+        .device_timeout_ms = read_number(link, "quorum.device.timeout", 0),
+    };
+
+    if (!is_readable(link))
+        return false;
+    snprintf(settings.device_model, sizeof(settings.device_model), "%s", model != NULL ? model : "");
+    link->settings = settings;
+    corosync_calls_set_limit(settings.notice_ms);
+    return true;
+}
+
 /* False if corosync died meanwhile: what seemed to be missing may be there, and nothing is handed on. */
 static bool read_nodes(struct corosync *link)
 {
-    HF_CLEANUP(hf_freep) char *cluster_name = corosync_string(link->cmap, "totem.cluster_name");
+    HF_CLEANUP(hf_freep) char *cluster_name = NULL;
     struct corosync_node nodes[COROSYNC_NODES_MAX];
     int count = 0;
-    cs_error_t rc;
 
-    for (int i = 0; i < COROSYNC_NODES_MAX; i++)
-        count += read_node(link, i, &nodes[count]);
-    rc = cmap_get(link->cmap, "totem.version", NULL, NULL, NULL);
-    if (rc != CS_OK && rc != CS_ERR_NOT_EXIST)
-        return false;
+    {
+        COROSYNC_LIMIT_CALLS();
+
+        cluster_name = corosync_string(link->cmap, "totem.cluster_name");
+        for (int i = 0; i < COROSYNC_NODES_MAX; i++)
+            count += read_node(link, i, &nodes[count]);
+        if (!is_readable(link))
+            return false;
+    }
     link->on.nodes(link->on.context, nodes, count, cluster_name != NULL ? cluster_name : "");
     return true;
 }
 
-uint32_t corosync_notice_ms(const struct corosync *link)
+const struct corosync_settings *corosync_settings(const struct corosync *link)
 {
-    uint32_t token = DEFAULT_TOKEN_MS, consensus = 0;
-
-    if (link->cmap == 0 || cmap_get_uint32(link->cmap, "runtime.config.totem.token", &token) != CS_OK)
-        token = DEFAULT_TOKEN_MS;
-    if (link->cmap == 0 || cmap_get_uint32(link->cmap, "runtime.config.totem.consensus", &consensus) != CS_OK)
-        consensus = token + token / 5;
-    return token + consensus;
+    return &link->settings;
 }
 
-static void on_cmap_change(cmap_handle_t handle, cmap_track_handle_t track, int32_t event, const char *key,
-                           struct cmap_notify_value new_value, struct cmap_notify_value old_value, void *data)
+uint32_t corosync_notice_ms(const struct corosync *link)
 {
-    read_nodes(data);
+    return link->settings.notice_ms;
+}
+
+static void on_nodes_change(cmap_handle_t handle, cmap_track_handle_t track, int32_t event, const char *key,
+                            struct cmap_notify_value new_value, struct cmap_notify_value old_value, void *data)
+{
+    if (read_settings(data) && read_nodes(data)) /* the token timeout grows with the number of nodes */
+        hand_on_held(data);
+}
+
+static void on_settings_change(cmap_handle_t handle, cmap_track_handle_t track, int32_t event, const char *key,
+                               struct cmap_notify_value new_value, struct cmap_notify_value old_value,
+                               void *data)
+{
+    if (read_settings(data))
+        hand_on_held(data); /* a reload can change the timeouts without forming a new ring */
+}
+
+static bool track_keys(struct corosync *link, const char *prefix, cmap_notify_fn_t notify)
+{
+    const int32_t changes = CMAP_TRACK_ADD | CMAP_TRACK_DELETE | CMAP_TRACK_MODIFY | CMAP_TRACK_PREFIX;
+    cmap_track_handle_t track;
+
+    return cmap_track_add(link->cmap, prefix, changes, notify, link, &track) == CS_OK;
 }
 
 static int32_t cmap_ready(int32_t fd, int32_t events, void *data)
@@ -407,17 +481,67 @@ static void be_alone(struct corosync *link)
     item->n_members = 1;
     link->quorate = false;
     link->quorum_ring = link->group_ring;
+    set_alone(link, true);
     hand_on(link, item);
     item_free(item);
 }
 
+/* Connecting to a hung corosync blocks, so a thread first waits until corosync answers. */
+struct probe {
+    struct hf_job head;
+    bool answered;
+};
+
+static void retry_later(struct corosync *link);
+
+static void probe_run(void *context, struct hf_job *job)
+{
+    struct probe *probe = (struct probe *)job;
+    cmap_handle_t handle;
+
+    probe->answered = cmap_initialize(&handle) == CS_OK;
+    if (probe->answered)
+        cmap_finalize(handle);
+}
+
+static void probe_done(void *context, struct hf_job *job)
+{
+    struct corosync *link = context;
+
+    link->probe_began = 0;
+    if (((const struct probe *)job)->answered)
+        try_connect(link);
+    else
+        retry_later(link);
+}
+
+static void probe_free(struct hf_job *job)
+{
+    free(job);
+}
+
+static void probe_start(void *data)
+{
+    static const struct hf_worker_hooks hooks = {.run = probe_run, .done = probe_done, .free = probe_free};
+    struct corosync *link = data;
+    struct probe *probe = hf_calloc(1, sizeof(*probe));
+
+    link->reconnect = 0;
+    link->probe_began = hf_boottime_ms();
+    if (link->prober == NULL)
+        link->prober = hf_worker_start(link->loop, QB_LOOP_LOW, &hooks, link);
+    hf_worker_add(link->prober, &probe->head);
+}
+
 static void retry_later(struct corosync *link)
 {
-    qb_loop_timer_add(link->loop, QB_LOOP_LOW, MS_TO_NS(RECONNECT_MS), link, try_connect, &link->reconnect);
+    qb_loop_timer_add(link->loop, QB_LOOP_LOW, MS_TO_NS(RECONNECT_MS), link, probe_start, &link->reconnect);
 }
 
 static void release(struct corosync *link)
 {
+    COROSYNC_LIMIT_CALLS();
+
     if (link->cpg_fd >= 0)
         qb_loop_poll_del(link->loop, link->cpg_fd);
     if (link->quorum_fd >= 0)
@@ -434,8 +558,6 @@ static void release(struct corosync *link)
     link->cpg = link->quorum = link->cmap = 0;
 }
 
-static void loop_back(void *data);
-
 static void disconnect(struct corosync *link, const char *why)
 {
     hf_error_log("corosync: %s: this node is alone and has no quorum until corosync is back", why);
@@ -443,19 +565,31 @@ static void disconnect(struct corosync *link, const char *why)
     link->connected = false;
     link->ring_changing = false;
     queue_clear(&link->held);
-    if (link->quorum_wait != 0)
-        qb_loop_timer_del(link->loop, link->quorum_wait);
-    if (link->send_retry != 0)
-        qb_loop_timer_del(link->loop, link->send_retry);
-    link->quorum_wait = link->send_retry = 0;
-    queue_clear(&link->out);
+    cancel_timer(link, &link->quorum_wait);
+    cancel_timer(link, &link->leave);
     be_alone(link);
     retry_later(link);
+}
+
+static void leave(void *data)
+{
+    struct corosync *link = data;
+
+    link->leave = 0;
+    corosync_calls_disconnect(); /* an orderly leave would wait for corosync's answer */
+    disconnect(link, "the group does not deliver messages");
+}
+
+void corosync_leave(struct corosync *link)
+{
+    if (link->connected && link->leave == 0)
+        qb_loop_timer_add(link->loop, QB_LOOP_HIGH, 0, link, leave, &link->leave);
 }
 
 /* Each step's error, or NULL if all three connections stand. */
 static const char *connect_all(struct corosync *link)
 {
+    COROSYNC_LIMIT_CALLS();
     cpg_model_v1_data_t model = {
         .model = CPG_MODEL_V1,
         .cpg_deliver_fn = on_deliver,
@@ -488,21 +622,17 @@ static const char *connect_all(struct corosync *link)
         return "descriptors";
     if (quorum_trackstart(link->quorum, CS_TRACK_CHANGES | CS_TRACK_CURRENT) != CS_OK)
         return "quorum tracking";
-    if (cmap_track_add(link->cmap, "nodelist.",
-                       CMAP_TRACK_ADD | CMAP_TRACK_DELETE | CMAP_TRACK_MODIFY | CMAP_TRACK_PREFIX,
-                       on_cmap_change, link, &link->track) != CS_OK)
+    if (!track_keys(link, "nodelist.", on_nodes_change) ||
+        !track_keys(link, "runtime.config.totem.", on_settings_change) ||
+        !track_keys(link, "quorum.device.", on_settings_change))
         return "cmap tracking";
     if (cpg_join(link->cpg, &group) != CS_OK)
         return "joining the group";
     return NULL;
 }
 
-static void try_connect(void *data)
+static void try_connect(struct corosync *link)
 {
-    struct corosync *link = data;
-
-    link->reconnect = 0;
-
     const char *failed = connect_all(link);
 
     if (failed != NULL) {
@@ -514,8 +644,7 @@ static void try_connect(void *data)
     hf_notice("corosync: connected, this is node %u", link->self);
     link->connected = true;
     link->ring_changing = true; /* until libcpg's first ring callback */
-    queue_clear(&link->out);
-    if (!read_nodes(link)) {
+    if (!read_settings(link) || !read_nodes(link)) {
         link->connected = false;
         release(link);
         retry_later(link);
@@ -543,6 +672,8 @@ struct corosync *corosync_open(qb_loop_t *loop, const struct corosync_handlers *
     link->loop = loop;
     link->on = *handlers;
     link->cpg_fd = link->quorum_fd = link->cmap_fd = -1;
+    link->settings.notice_ms = 2 * DEFAULT_TOKEN_MS + DEFAULT_TOKEN_MS / 5;
+    corosync_calls_set_limit(link->settings.notice_ms);
     queue_init(&link->held);
     queue_init(&link->out);
     qb_loop_timer_add(loop, QB_LOOP_HIGH, 0, link, start, &link->reconnect);
@@ -551,18 +682,21 @@ struct corosync *corosync_open(qb_loop_t *loop, const struct corosync_handlers *
 
 void corosync_close(struct corosync *link)
 {
+    COROSYNC_LIMIT_CALLS();
+
     if (link == NULL)
         return;
     link->closing = true;
+    if (link->probe_began != 0)
+        corosync_calls_disconnect();
+    hf_worker_stop(link->prober, false);
     release(link);
     queue_clear(&link->held);
     queue_clear(&link->out);
-    if (link->reconnect != 0)
-        qb_loop_timer_del(link->loop, link->reconnect);
-    if (link->send_retry != 0)
-        qb_loop_timer_del(link->loop, link->send_retry);
-    if (link->quorum_wait != 0)
-        qb_loop_timer_del(link->loop, link->quorum_wait);
+    cancel_timer(link, &link->reconnect);
+    cancel_timer(link, &link->send_retry);
+    cancel_timer(link, &link->quorum_wait);
+    cancel_timer(link, &link->leave);
     free(link);
 }
 
@@ -576,10 +710,17 @@ bool corosync_connected(const struct corosync *link)
     return link->connected;
 }
 
+bool corosync_is_hung(const struct corosync *link)
+{
+    if (link->connected)
+        return link->alone;
+    return link->probe_began != 0 && hf_boottime_ms() - link->probe_began >= PROBE_HUNG_MS;
+}
+
 const uint32_t *corosync_heard(const struct corosync *link, int *count)
 {
-    *count = link->connected ? link->n_heard : 1;
-    return link->connected ? link->heard : &link->self;
+    *count = link->alone ? 1 : link->n_heard;
+    return link->alone ? &link->self : link->heard;
 }
 
 /* --- sending --- */
@@ -590,7 +731,7 @@ static void loop_back(void *data)
     struct item *item;
 
     link->send_retry = 0;
-    while (!link->connected && (item = queue_take(&link->out)) != NULL) {
+    while (link->alone && (item = queue_take(&link->out)) != NULL) {
         link->on.message(link->on.context, link->self, (uint32_t)getpid(), item->bytes, item->length);
         item_free(item);
     }
@@ -598,6 +739,7 @@ static void loop_back(void *data)
 
 static void send_waiting(void *data)
 {
+    COROSYNC_LIMIT_CALLS(); /* sending blocks once a socket's buffer is full */
     struct corosync *link = data;
 
     link->send_retry = 0;
@@ -622,8 +764,8 @@ void corosync_send(struct corosync *link, const void *bytes, size_t length)
     queue_add(&link->out, message_item(0, 0, bytes, length));
     if (link->send_retry != 0)
         return;
-    if (link->connected)
-        send_waiting(link);
-    else
+    if (link->alone)
         qb_loop_timer_add(link->loop, QB_LOOP_HIGH, 0, link, loop_back, &link->send_retry);
+    else
+        send_waiting(link);
 }

@@ -6,7 +6,7 @@
  * libcpg says after a change of the ring until libquorum has spoken about the same ring, and hands both on
  * as one view.
  *
- * When corosync dies, the node is a group of its own, without quorum, whose messages
+ * When corosync dies or hangs, the node is a group of its own, without quorum, whose messages
  * come back to itself: the same policy (no-quorum-policy) then applies as in any lost partition, by the same
  * code.  The link tries to get back to corosync for as long as the daemon runs. */
 #ifndef HF_COROSYNC_H
@@ -42,11 +42,18 @@ struct corosync_node {
     char links[1024];  /* every ringN_addr, separated by spaces */
 };
 
+/* A copy of the settings in corosync's configuration, because asking a hung corosync would block. */
+struct corosync_settings {
+    uint32_t notice_ms;         /* see corosync_notice_ms() */
+    char device_model[32];      /* quorum.device.model, or "" */
+    uint32_t device_timeout_ms; /* quorum.device.timeout, or 0 */
+};
+
 /* All are called from the loop, never from inside corosync_send(). */
 struct corosync_handlers {
     void *context;
     void (*view)(void *context, const struct corosync_view *view);
-    /* Quorum changed without a change of members. */
+    /* Quorum or corosync_notice_ms() changed without a change of members. */
     void (*quorum)(void *context, bool quorate, uint64_t ring);
     void (*message)(void *context, uint32_t node, uint32_t pid, const void *bytes, size_t length);
     /* The configured nodes, at the start and whenever corosync's configuration changes. */
@@ -63,6 +70,10 @@ void corosync_close(struct corosync *link);
 uint32_t corosync_self(const struct corosync *link);
 /* Whether corosync is there. */
 bool corosync_connected(const struct corosync *link);
+/* Whether the node is alone although corosync runs, because corosync does not answer or forms no group. */
+bool corosync_is_hung(const struct corosync *link);
+/* Leaves the group without waiting for corosync, as if corosync had died. */
+void corosync_leave(struct corosync *link);
 /* The longest time that corosync takes to notice that a machine is lost, ms: its token and consensus
  * timeouts. */
 uint32_t corosync_notice_ms(const struct corosync *link);
@@ -70,9 +81,6 @@ uint32_t corosync_notice_ms(const struct corosync *link);
 void corosync_send(struct corosync *link, const void *bytes, size_t length);
 /* The machines that are heard, this one included; borrowed. */
 const uint32_t *corosync_heard(const struct corosync *link, int *count);
-/* Its cmap_handle_t, borrowed; 0 without corosync.  To open another costs milliseconds. */
-uint64_t corosync_cmap(const struct corosync *link);
-/* A string of corosync's configuration, by a cmap_handle_t; the caller's. NULL if it cannot be had. */
-char *corosync_string(uint64_t cmap, const char *key);
+const struct corosync_settings *corosync_settings(const struct corosync *link);
 
 #endif

@@ -148,6 +148,9 @@ static void perform(struct daemon *daemon, const struct node_effect *effect)
     case NODE_SEND:
         corosync_send(daemon->corosync, effect->bytes, effect->length);
         break;
+    case NODE_LEAVE_GROUP:
+        corosync_leave(daemon->corosync);
+        break;
     case NODE_STORE:
         disk_store(daemon->disk, effect->ticket, effect->snapshot, effect->bytes, effect->length);
         break;

@@ -4,6 +4,7 @@
 #include <corosync/cfg.h>
 #include <poll.h>
 
+#include "daemon/holdfastd/corosync_calls.h"
 #include "lib/alloc.h"
 #include "lib/log.h"
 
@@ -21,6 +22,7 @@ static struct shutdown_request *asked;
 
 static void on_shutdown(corosync_cfg_handle_t handle, corosync_cfg_shutdown_flags_t flags)
 {
+    COROSYNC_LIMIT_CALLS();
     bool refused = flags == COROSYNC_CFG_SHUTDOWN_FLAG_REQUEST && asked->busy(asked->context);
 
     if (refused)
@@ -63,6 +65,7 @@ struct shutdown_request *shutdown_request_open(qb_loop_t *loop, bool (*busy)(voi
 
 void shutdown_request_attach(struct shutdown_request *consent)
 {
+    COROSYNC_LIMIT_CALLS();
     const corosync_cfg_callbacks_t callbacks = {.corosync_cfg_shutdown_callback = on_shutdown};
 
     if (consent->attached || corosync_cfg_initialize(&consent->handle, &callbacks) != CS_OK)

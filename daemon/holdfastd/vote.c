@@ -1,12 +1,12 @@
 /* vote.c - see vote.h. */
 #include "daemon/holdfastd/vote.h"
 
-#include <corosync/cmap.h>
 #include <corosync/votequorum.h>
 #include <poll.h>
 #include <string.h>
 
 #include "daemon/holdfastd/corosync.h"
+#include "daemon/holdfastd/corosync_calls.h"
 #include "daemon/holdfastd/vote_deputy.h"
 #include "lib/alloc.h"
 #include "lib/clock.h"
@@ -51,6 +51,8 @@ static void later(struct vote *vote, uint64_t ms)
 
 static void disconnect(struct vote *vote)
 {
+    COROSYNC_LIMIT_CALLS();
+
     if (!vote->connected)
         return;
     qb_loop_poll_del(vote->loop, vote->fd);
@@ -62,8 +64,12 @@ static void disconnect(struct vote *vote)
 /* There is no such device any more, until it is registered again: corosync must not wait for its vote. */
 static void unregister(struct vote *vote)
 {
-    if (vote->connected)
-        votequorum_qdevice_unregister(vote->handle, MODEL);
+    if (!vote->connected)
+        return;
+
+    COROSYNC_LIMIT_CALLS();
+
+    votequorum_qdevice_unregister(vote->handle, MODEL);
     disconnect(vote);
 }
 
@@ -80,6 +86,7 @@ static void brief_deputy(const struct vote *vote)
 /* The vote counts for quorum.device.timeout, and is given again before. */
 static void say(struct vote *vote)
 {
+    COROSYNC_LIMIT_CALLS();
     cs_error_t result;
 
     if (!vote->connected || !vote->asked)
@@ -126,25 +133,18 @@ static int32_t on_ready(int32_t fd, int32_t events, void *data)
 /* Whether corosync.conf wants this; sets timeout_ms. */
 static bool is_wanted(struct vote *vote)
 {
-    cmap_handle_t cmap = corosync_cmap(vote->corosync);
-    char *model = NULL;
-    bool wanted;
+    const struct corosync_settings *settings = corosync_settings(vote->corosync);
 
-    if (cmap == 0)
-        return true; /* corosync does not run, or will say so itself */
-    model = corosync_string(cmap, "quorum.device.model");
-    wanted = model != NULL && strcmp(model, MODEL) == 0;
-    if (cmap_get_uint32(cmap, "quorum.device.timeout", &vote->timeout_ms) != CS_OK || vote->timeout_ms == 0)
-        vote->timeout_ms = TIMEOUT_MS;
-    free(model);
-    return wanted;
+    vote->timeout_ms = settings->device_timeout_ms != 0 ? settings->device_timeout_ms : TIMEOUT_MS;
+    return strcmp(settings->device_model, MODEL) == 0;
 }
 
 static void try_connect(struct vote *vote)
 {
+    COROSYNC_LIMIT_CALLS();
     votequorum_callbacks_t callbacks = {.votequorum_nodelist_notify_fn = on_nodes};
 
-    if (votequorum_initialize(&vote->handle, &callbacks) != CS_OK)
+    if (!corosync_connected(vote->corosync) || votequorum_initialize(&vote->handle, &callbacks) != CS_OK)
         return;
     if (votequorum_context_set(vote->handle, vote) != CS_OK ||
         votequorum_fd_get(vote->handle, &vote->fd) != CS_OK ||
@@ -175,7 +175,10 @@ static void on_timer(void *data)
         try_connect(vote);
     else
         say(vote);
-    later(vote, vote->connected ? vote->timeout_ms / POLLS_IN_TIMEOUT : wanted ? TRY_AGAIN_MS : LOOK_AGAIN_MS);
+    if (vote->connected)
+        later(vote, vote->timeout_ms / POLLS_IN_TIMEOUT);
+    else /* a corosync that is away may return with another configuration */
+        later(vote, wanted || !corosync_connected(vote->corosync) ? TRY_AGAIN_MS : LOOK_AGAIN_MS);
 }
 
 /* --- for the daemon --- */

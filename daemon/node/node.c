@@ -441,6 +441,8 @@ const struct node_effect *node_step(struct node *node, const struct node_event *
     node->wall = event->wall;
     node->utc_offset = event->utc_offset;
     dispatch(node, event);
+    if (event->type == NODE_VIEW || event->type == NODE_QUORUM || event->type == NODE_MESSAGE)
+        silence_broken(node);
     servers_settle(node);
     serve_alone_settle(node);
     copies_settle(node);
@@ -463,6 +465,7 @@ const struct node_effect *node_step(struct node *node, const struct node_event *
         measures_settled(&node->measures, node->is_dc, node_settled(node), node->now);
     if (node->now >= node->bundle_at)
         node_send_bundle(node);
+    silence_settle(node);
     *count = node->n_effects;
     return node->effects;
 }
@@ -482,6 +485,7 @@ int64_t node_deadline(const struct node *node)
                         copies_deadline(node),
                         servers_deadline(node),
                         serve_alone_deadline(node),
+                        silence_deadline(node),
                         discarded_deadline(node),
                         inquiries_deadline(node),
                         alerts_deadline(node),

@@ -250,6 +250,7 @@ struct node_event {
 
 enum node_effect_type {
     NODE_SEND,       /* bytes to the group */
+    NODE_LEAVE_GROUP, /* corosync is silent: continue as a group of one, and rejoin when it answers again */
     NODE_STORE,      /* make bytes durable: a snapshot, or records for the log; answer with NODE_STORED */
     NODE_COPY_OPEN,  /* learn what the lock servers keep of the configuration, and be the only one who writes
                         it, for the term in the low half of ticket; bytes are the keys that seal it, interval_ms is the

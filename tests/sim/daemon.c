@@ -230,6 +230,9 @@ static void daemon_perform(struct machine *machine, const struct node_effect *ef
     case NODE_SEND:
         daemon_send(machine, effect);
         break;
+    case NODE_LEAVE_GROUP:
+        world_leave_group(cluster->world, machine->number);
+        break;
     case NODE_STORE:
         world_write(cluster->world, machine->number, effect->ticket, effect->bytes, effect->length,
                     effect->snapshot);

@@ -148,6 +148,7 @@ static void faults_run_programs(struct machine *machine, const int64_t *has)
         machine->steps[vip].unsupervised |= has[FAULT_STOP_HOOKD] != 0;
     (has[FAULT_KILL_RUNNER] ? sim_runner_kill : sim_runner_start)(machine);
     world_corosync(world, machine->number, !has[FAULT_COROSYNC]);
+    world_hang_corosync(world, machine->number, has[FAULT_STOP_COROSYNC] != 0);
     if (has[FAULT_KILL_DAEMON]) {
         world_exit(world, machine->number);
         alarm_set(&machine->restart, SIM_NEVER);
@@ -175,7 +176,7 @@ void faults_apply(struct cluster *cluster, const struct plan *plan)
     cluster->fencing_broken = cluster->is_split = false;
     for (const struct fault *fault = plan->faults; fault < plan->faults + plan->count; fault++)
         cluster->is_split |=
-            fault->kind <= FAULT_COROSYNC && now >= fault->at && now <= fault->at + fault->lasts;
+            fault->kind <= FAULT_STOP_COROSYNC && now >= fault->at && now <= fault->at + fault->lasts;
     cluster->was_split |= cluster->is_split;
     for (const struct fault *fault = plan->faults; fault < plan->faults + plan->count; fault++) {
         if (now == fault->at && cluster->options.print)

@@ -18,6 +18,7 @@
     X(FAULT_ISOLATE, "isolate", "all cables of @ are cut")                                                   \
     X(FAULT_RING, "ring", "corosync alone does not get through to @")                                        \
     X(FAULT_COROSYNC, "corosync", "corosync is dead on @")                                                   \
+    X(FAULT_STOP_COROSYNC, "stop-corosync", "corosync hangs on @")                                           \
     X(FAULT_LAG_OUT, "lag-out", "what @ says of locks takes up to # ms")                                     \
     X(FAULT_LAG_IN, "lag-in", "what @ hears of locks takes up to # ms")                                      \
     X(FAULT_GARBLE, "garble", "frames of @ are lost, repeated, and up to # ms late")                         \

@@ -191,8 +191,8 @@ static void plot_exile(struct scene *scene)
 {
     static const enum fault_kind troubles[] = {FAULT_SLOW_AGENTS, FAULT_SLOW_AGENTS, FAULT_STOP_DAEMON,
                                                FAULT_BAD_STOPS, FAULT_MAINTENANCE};
-    static const enum fault_kind away[] = {FAULT_ISOLATE, FAULT_ISOLATE, FAULT_CUT, FAULT_RING,
-                                           FAULT_KILL_DAEMON};
+    static const enum fault_kind away[] = {FAULT_ISOLATE, FAULT_ISOLATE,     FAULT_CUT,
+                                           FAULT_RING,    FAULT_KILL_DAEMON, FAULT_STOP_COROSYNC};
 
     add(scene, troubles[between(scene->plotter, 0, HF_ARRAY_LENGTH(troubles) - 1)], scene->victim, 30000);
     later(scene, 0, 1000);
@@ -242,10 +242,11 @@ static void plot_blackout(struct scene *scene)
 static void plot_lasting(struct scene *scene)
 {
     static const enum fault_kind kinds[] = {
-        FAULT_CUT,         FAULT_MUTE,       FAULT_ISOLATE,     FAULT_POWER,       FAULT_KILL_SERVER,
-        FAULT_STOP_SERVER, FAULT_RING,       FAULT_COROSYNC,    FAULT_LINK,        FAULT_KILL_DAEMON,
-        FAULT_STOP_DAEMON, FAULT_KILL_GUARD, FAULT_STOP_GUARD,  FAULT_KILL_RUNNER, FAULT_BAD_STARTS,
-        FAULT_CRASH,       FAULT_STANDBY,    FAULT_MAINTENANCE, FAULT_LEAVE,       FAULT_BAN};
+        FAULT_CUT,          FAULT_MUTE,       FAULT_ISOLATE,     FAULT_POWER,       FAULT_KILL_SERVER,
+        FAULT_STOP_SERVER,  FAULT_RING,       FAULT_COROSYNC,    FAULT_LINK,        FAULT_KILL_DAEMON,
+        FAULT_STOP_DAEMON,  FAULT_KILL_GUARD, FAULT_STOP_GUARD,  FAULT_KILL_RUNNER, FAULT_BAD_STARTS,
+        FAULT_CRASH,        FAULT_STANDBY,    FAULT_MAINTENANCE, FAULT_LEAVE,       FAULT_BAN,
+        FAULT_STOP_COROSYNC};
     enum { ARBITER_KINDS = 6 }; /* the first ones */
     const int64_t machines[] = {scene->victim, scene->peer, scene->third};
 

@@ -19,7 +19,7 @@ enum {
 
 static const enum fault_kind survival_failures[] = {
     FAULT_POWER,       FAULT_ISOLATE,    FAULT_KILL_SERVER, /* any machine */
-    FAULT_KILL_DAEMON, FAULT_KILL_GUARD, FAULT_KILL_RUNNER, FAULT_COROSYNC};
+    FAULT_KILL_DAEMON, FAULT_KILL_GUARD, FAULT_KILL_RUNNER, FAULT_COROSYNC, FAULT_STOP_COROSYNC};
 enum { ARBITER_FAILURES = 3 };
 
 /* No node can know about these faults before it needs the broken part. */

@@ -11,6 +11,7 @@ enum {
     QUICK_LEAST_MS = 20, /* until a broken ring is noticed, where no token timeout is given */
     QUICK_MOST_MS = 300,
     BOOT_MS = 50,
+    REJOIN_MS = 500,
     PARTIAL_ROUNDS = 3, /* the lab saw 7 s with a token timeout of 1 s */
 };
 
@@ -43,6 +44,12 @@ static void queue_free(struct queue *queue)
 }
 
 /* --- delivery --- */
+
+/* A program that has left the group loops its messages back without corosync. */
+static bool totem_is_stuck(const struct host *host)
+{
+    return host->hung && !host->alone;
+}
 
 static void totem_enqueue(struct host *host, const struct item *model)
 {
@@ -84,7 +91,7 @@ static void totem_deliver(void *context)
     struct host *host = context;
     struct item item;
 
-    if (host->inbox.head == host->inbox.count)
+    if (host->inbox.head == host->inbox.count || totem_is_stuck(host))
         return;
     item = host->inbox.list[host->inbox.head++];
     if (host->inbox.head < host->inbox.count)
@@ -255,7 +262,7 @@ static world_set totem_heard_by(const struct host *host)
     world_set set = 1U << host->number;
 
     EACH_HOST (other, host->world, ~host->cut) {
-        if (other->corosync.runs && !other->alone && !host->alone)
+        if (other->corosync.runs && !other->alone && !host->alone && !other->hung && !host->hung)
             set |= 1U << other->number;
     }
     return set;
@@ -306,11 +313,11 @@ static void totem_review(struct world *world)
 
         if (ring->id == 0)
             continue;
-        ring->turns =
-            totem_in_ring(world, ring->id) == ring->machines && totem_all_hear(world, ring->machines);
+        ring->turns = !totem_is_stuck(host) && totem_in_ring(world, ring->id) == ring->machines &&
+                      totem_all_hear(world, ring->machines);
         if (ring->turns && !turned)
             totem_want_token(host);
-        if (ring->turns && totem_heard_by(host) == ring->machines)
+        if (totem_is_stuck(host) || (ring->turns && totem_heard_by(host) == ring->machines))
             alarm_set(&host->gather, SIM_NEVER);
         else if (ring->turns != turned || host->gather.at == SIM_NEVER)
             alarm_set(&host->gather, totem_gather_at(host));
@@ -328,6 +335,10 @@ static void totem_gather(void *context)
     bool boots_alone =
         host->ring.id == 0 && host->boots > 1 && world->token_ms != 0 && world_chance(world, 50);
 
+    if (totem_is_stuck(host)) { /* it hung before it formed its first ring */
+        alarm_set(&host->gather, totem_gather_at(host));
+        return;
+    }
     for (unsigned i = 0; i < world->n && !boots_alone; i++) {
         const struct host *other = &world->hosts[(first + i) % world->n];
         world_set more = other->ring.turns && !tears ? other->ring.machines : 1U << other->number;
@@ -342,11 +353,46 @@ static void totem_gather(void *context)
 
 /* --- inputs --- */
 
+static void totem_update_alone(struct host *host)
+{
+    if (host->alone == (host->dead || host->left))
+        return;
+    host->alone = !host->alone;
+    totem_form(host->world, 1U << host->number);
+    queue_free(&host->outbox);
+    totem_review(host->world);
+}
+
+/* Unlike the real corosync, this one also leaves the ring with its program. */
+static void totem_rejoin(void *context)
+{
+    struct host *host = context;
+
+    if (host->left && !host->alone) {
+        queue_free(&host->inbox);
+        if (host->process.runs)
+            alarm_set(&host->deliver, SIM_NEVER);
+    } else {
+        host->left = host->hung || host->held_until > host->world->events.now;
+    }
+    totem_update_alone(host);
+    if (host->left)
+        alarm_set(&host->rejoin, host->world->events.now + REJOIN_MS * SIM_MS);
+}
+
+void world_leave_group(struct world *world, unsigned node)
+{
+    world->hosts[node].left = true;
+    alarm_set(&world->hosts[node].rejoin, world->events.now);
+}
+
 void totem_boot(struct host *host)
 {
+    host->dead = host->hung = host->left = false;
     process_begin(&host->corosync, &host->world->events);
     alarm_init(&host->gather, &host->corosync, totem_gather, host);
     alarm_init(&host->send, &host->corosync, totem_send, host);
+    alarm_init(&host->rejoin, &host->corosync, totem_rejoin, host);
     alarm_set(&host->gather, world_within(host->world, 0, BOOT_MS));
 }
 
@@ -378,17 +424,29 @@ void world_corosync(struct world *world, unsigned node, bool runs)
 {
     struct host *host = &world->hosts[node];
 
-    if (!host->corosync.runs || host->alone == !runs)
+    if (!host->corosync.runs)
         return;
-    host->alone = !runs;
-    totem_form(world, 1U << node);
-    queue_free(&host->outbox);
+    host->dead = !runs;
+    if (host->alone || host->dead)
+        totem_update_alone(host);
+}
+
+void world_hang_corosync(struct world *world, unsigned node, bool hung)
+{
+    struct host *host = &world->hosts[node];
+
+    if (!host->corosync.runs || host->hung == hung)
+        return;
+    host->hung = hung;
+    if (!hung && host->process.runs)
+        alarm_set(&host->deliver, world->events.now);
     totem_review(world);
 }
 
 void world_hold_deliveries(struct world *world, unsigned node, int64_t ms)
 {
-    alarm_set(&world->hosts[node].deliver, world->events.now + ms * SIM_MS);
+    world->hosts[node].held_until = world->events.now + ms * SIM_MS;
+    alarm_set(&world->hosts[node].deliver, world->hosts[node].held_until);
 }
 
 void world_cables(struct world *world, const world_set *cut)

@@ -39,13 +39,16 @@ struct host {
     struct disk disk;
     /* corosync */
     struct process corosync; /* runs while the machine is on */
-    bool alone;              /* see world_corosync() */
+    bool dead, hung;         /* see world_corosync() and world_hang_corosync() */
+    int64_t held_until;      /* see world_hold_deliveries() */
+    bool left;               /* see world_leave_group() */
+    bool alone;              /* dead or left: the program is a group of one */
     world_set cut;           /* the machines that it cannot receive from */
     struct ring ring;
     cib_member listed; /* this machine's member in the group; 0: none */
     struct queue inbox, outbox;
     uint64_t delivered; /* position in the ring */
-    struct alarm gather, send;
+    struct alarm gather, send, rejoin;
     /* the program */
     struct process process;
     void *program;

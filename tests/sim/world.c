@@ -47,9 +47,17 @@ struct events *world_events(struct world *world)
     return &world->events;
 }
 
+static void world_announce_quorum(struct world *world)
+{
+    for (unsigned i = 0; i < world->n; i++)
+        if (world->hosts[i].process.runs && world->hosts[i].n_view > 0)
+            alarm_set(&world->hosts[i].quorum, world_within(world, 1, 20));
+}
+
 void world_token(struct world *world, int64_t ms)
 {
     world->token_ms = ms;
+    world_announce_quorum(world);
 }
 
 void world_views_in_steps(struct world *world, unsigned percent)
@@ -89,9 +97,7 @@ void world_move_witness(struct world *world, unsigned node)
         return;
     world->witness = node;
     world->term++;
-    for (unsigned i = 0; i < world->n; i++)
-        if (world->hosts[i].process.runs && world->hosts[i].n_view > 0)
-            alarm_set(&world->hosts[i].quorum, world_within(world, 1, 20));
+    world_announce_quorum(world);
 }
 
 /* --- programs --- */

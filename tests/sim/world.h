@@ -108,6 +108,8 @@ void world_cables(struct world *world, const world_set *cut);
 void world_hold_deliveries(struct world *world, unsigned node, int64_t ms);
 /* Corosync dies, and the program is a group of one as holdfastd makes it; or it is back. */
 void world_corosync(struct world *world, unsigned node, bool runs);
+/* SIGSTOP to corosync, or SIGCONT: the others lose the machine, and the program is told nothing. */
+void world_hang_corosync(struct world *world, unsigned node, bool hung);
 /* Corosync's token timeout, ms; without this a loss is noticed within 20 to 300 ms. */
 void world_token(struct world *world, int64_t ms);
 /* Runs for so many ms. */
@@ -133,6 +135,8 @@ struct process *world_place(struct world *world, unsigned node);
 int64_t world_notice_ms(const struct world *world);
 /* Sends to the group as this process. */
 void world_multicast(struct world *world, unsigned node, const void *bytes, size_t length);
+/* As corosync_leave(): the process is a group of one until its corosync delivers again. */
+void world_leave_group(struct world *world, unsigned node);
 /* Writes records, or a snapshot; WORLD_WRITTEN follows. */
 void world_write(struct world *world, unsigned node, uint64_t ticket, const void *bytes, size_t length,
                  bool snapshot);

@@ -276,7 +276,9 @@ static void observer_probe_daemons(struct observer *observer)
     const char *awaited = observer->awaited;
 
     daemon_probes_run(&observer->probes, &text);
-    if (!corosync_connected(observer->corosync))
+    if (corosync_is_hung(observer->corosync))
+        FACT_WRITE(&text, FACT_DAEMON, "corosync", "hung");
+    else if (!corosync_connected(observer->corosync))
         FACT_WRITE(&text, FACT_DAEMON, "corosync", "stopped");
     if (tickle_process_is_failing(observer->tickle))
         FACT_WRITE(&text, FACT_DAEMON, "holdfast-tickle", "failing");

@@ -7,7 +7,7 @@ enum { DECIDE_MS = 1000 }; /* time for a partition without quorum to begin stopp
  * the outcome long after the others. */
 enum { PARTIAL_ROUNDS = 3 };
 
-static int64_t drain_notice_ms(const struct node *node)
+int64_t drain_notice_ms(const struct node *node)
 {
     return node->notice_ms * (node->n_names > 2 ? PARTIAL_ROUNDS : 1);
 }

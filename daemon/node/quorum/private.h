@@ -15,6 +15,18 @@ struct lock_holder {
     uint64_t token;
 };
 
+/* The wait for corosync's next delivery (silence.c). */
+struct silence {
+    enum {
+        SILENCE_NO_GROUP, /* before the first view, and between leaving the group and the next view */
+        SILENCE_IDLE,     /* nothing was sent since the last delivery */
+        SILENCE_AWAITING, /* a message was sent */
+        SILENCE_OVERDUE,
+    } state;
+    int64_t since; /* ms: the last delivery */
+    int64_t due;   /* ms: the end of this state */
+};
+
 struct quorum {
     /* The lock `cluster' */
     struct node_lock lock; /* as the local guard sees it */
@@ -48,6 +60,7 @@ struct quorum {
         int64_t ends_at; /* ms; 0: it is still needed */
     } alone;
 
+    struct silence silence;
     struct copies *copies;
     struct discarded *discarded;
     struct servers *servers;
@@ -88,6 +101,8 @@ void discarded_free(struct discarded *discarded);
 
 /* --- drain.c --- */
 
+/* The longest time that corosync may take to report a membership change. */
+int64_t drain_notice_ms(const struct node *node);
 /* Starts the wait for the lock's previous holder. */
 void drain_lock_gained(struct node *node);
 

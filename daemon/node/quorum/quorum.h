@@ -135,6 +135,14 @@ uint32_t serve_alone_take_absent(struct node *node);
 void serve_alone_settle(struct node *node);
 int64_t serve_alone_deadline(const struct node *node);
 
+/* --- silence.c --- */
+
+/* Corosync has delivered a message or a membership. */
+void silence_broken(struct node *node);
+/* At the end of each step, after all other messages. */
+void silence_settle(struct node *node);
+int64_t silence_deadline(const struct node *node);
+
 /* --- vip_quorum.c --- */
 
 /* Tells the guard whether quorum entitles this node to own VIPs. */

@@ -1,0 +1,83 @@
+/* silence.c - notices that corosync has stopped delivering.
+ *
+ * A corosync that hangs, or that cannot form a ring, reports nothing.  Its last view says that this node has
+ * quorum, while the other nodes exclude it and take over its resources.  A node therefore leaves the group if
+ * it has sent a message and then receives nothing for longer than a membership change can take.  It continues
+ * as a group of one without quorum, as it does when corosync dies. */
+#include "daemon/node/quorum/private.h"
+
+enum {
+    IDLE_MIN_MS = 1250,   /* the members of a small group send a message every second anyway */
+    MARGIN_MIN_MS = 1000, /* for a busy machine */
+    SECOND_LOOK_MS = 100,
+};
+
+static int64_t silence_scaled(const struct node *node, int64_t least_ms)
+{
+    return node->notice_ms / 4 > least_ms ? node->notice_ms / 4 : least_ms;
+}
+
+/* A healthy node receives nothing for drain_notice_ms() when another one fails, so the limit must be longer.
+ * The excess fits into the time that the other nodes need to detect the hang, because only then do they start
+ * to count drain_reaction_ms(). */
+static int64_t silence_limit_ms(const struct node *node)
+{
+    return drain_notice_ms(node) + silence_scaled(node, MARGIN_MIN_MS);
+}
+
+void silence_broken(struct node *node)
+{
+    node->quorum->silence = (struct silence){
+        .state = SILENCE_IDLE, .since = node->now, .due = node->now + silence_scaled(node, IDLE_MIN_MS)};
+}
+
+static bool silence_step_sends(const struct node *node)
+{
+    for (size_t i = 0; i < node->n_effects; i++)
+        if (node->effects[i].type == NODE_SEND)
+            return true;
+    return false;
+}
+
+static void silence_leave(struct node *node)
+{
+    node_log(node, LOG_ERR, "corosync has delivered nothing for %" PRId64 " ms: leaving the group",
+             node->now - node->quorum->silence.since);
+    node_effect_add(node, NODE_LEAVE_GROUP);
+}
+
+void silence_settle(struct node *node)
+{
+    struct silence *silence = &node->quorum->silence;
+    bool is_due = silence->due <= node->now;
+
+    switch (silence->state) {
+    case SILENCE_NO_GROUP:
+        break;
+    case SILENCE_IDLE:
+        if (is_due)
+            quorum_say(node); /* Any message will do, and every version understands this one. */
+        if (is_due || silence_step_sends(node)) {
+            silence->state = SILENCE_AWAITING;
+            silence->due = node->now + silence_limit_ms(node);
+        }
+        break;
+    case SILENCE_AWAITING:
+        if (is_due) { /* If this daemon was paused, the message may be waiting in its socket. */
+            silence->state = SILENCE_OVERDUE;
+            silence->due = node->now + SECOND_LOOK_MS;
+        }
+        break;
+    case SILENCE_OVERDUE:
+        if (is_due) {
+            silence->state = SILENCE_NO_GROUP;
+            silence_leave(node);
+        }
+        break;
+    }
+}
+
+int64_t silence_deadline(const struct node *node)
+{
+    return node->quorum->silence.state == SILENCE_NO_GROUP ? INT64_MAX : node->quorum->silence.due;
+}
