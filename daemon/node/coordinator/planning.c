@@ -172,7 +172,7 @@ void planning_run(struct node *node)
         .executes = true,
         .under_way = true,
         .probes_first = true,
-        .frozen = quorum_is_blind(node),
+        .frozen = quorum_is_frozen(node),
         .steady = recovery_trying(controller->recovery),
     };
     struct sched_output *plan = NULL;

@@ -160,6 +160,12 @@ bool quorum_is_blind(const struct node *node)
     return all > 2 && node->n_members < machines && node->n_members * 2 <= all && !node->quorum->accepts_loss;
 }
 
+/* Without corosync's quorum, the other machines may be a majority that takes the resources over. */
+bool quorum_is_frozen(const struct node *node)
+{
+    return quorum_is_blind(node) && node->corosync_quorate;
+}
+
 struct hf_error *quorum_may_change(const struct node *node)
 {
     if (!cib_replica_in_sync(node->replica))

@@ -23,6 +23,8 @@ int64_t quorum_grace(const struct node *node);
 unsigned quorum_spare(const struct node *node);
 /* Whether most nodes' daemons are missing, so that these members may not know what was changed. */
 bool quorum_is_blind(const struct node *node);
+/* Whether a blind partition keeps its resources running instead of applying no-quorum-policy. */
+bool quorum_is_frozen(const struct node *node);
 /* Returns HF_NO_QUORUM if this node must refuse configuration changes, whatever corosync says. */
 struct hf_error *quorum_may_change(const struct node *node);
 void quorum_guard_missing(struct node *node, bool missing);
