@@ -14,7 +14,8 @@
 #define NODE_RETRY_TROUBLE "retry-"
 /* The name of the problem of a node that serves alone. */
 #define NODE_ALONE_TROUBLE "alone"
-/* An attribute of <node_state>: the watchdog resets the machine after this many ms without quorum. */
+/* An attribute of <node_state>: the watchdog resets the machine after this many ms without quorum.  0 means
+ * that the node has a watchdog, which is not armed for its resources. */
 #define NODE_WATCHDOG "watchdog-ms"
 /* An attribute of <node_state>: the node understands standby orders for gated resources. */
 #define NODE_STANDS_BY "stands-by"

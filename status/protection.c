@@ -11,7 +11,8 @@
 static unsigned configured_means(const struct status_model *model, const struct fence_config *config,
                                  const struct status_node *node, const xmlNode *state)
 {
-    unsigned watchdog = hf_xml_get(state, NODE_WATCHDOG) != NULL ? PROTECTED_BY_WATCHDOG : 0;
+    unsigned watchdog =
+        strcmp(hf_xml_get_or(state, NODE_WATCHDOG, "0"), "0") != 0 ? PROTECTED_BY_WATCHDOG : 0;
 
     if (!model->fencing_enabled)
         return strcmp(model->no_quorum_policy, "ignore") != 0 ? watchdog : 0;

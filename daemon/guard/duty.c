@@ -64,12 +64,14 @@ static void duty_enter(struct guard *guard, enum guard_watchdog_mode mode, const
     update_tell(guard, NULL, GUARD_WATCHDOG, state, sizeof(*state));
 }
 
-/* Feeds at the regular interval, or immediately after a pause.  The next check is no later than until. */
+/* Feeds at the regular interval, or immediately after a pause or when the need has changed.  The next check
+ * is no later than until. */
 static void duty_feed(struct guard *guard, int64_t until)
 {
     int64_t due = guard->fed_at + guard->device.timeout_ms * MS / FEEDS_IN_TIMEOUT;
-    bool in_pace =
-        guard->watchdog.mode == GUARD_WATCHDOG_FED || guard->watchdog.mode == GUARD_WATCHDOG_MISSING;
+    bool in_pace = guard->watchdog.mode == GUARD_WATCHDOG_MISSING ||
+                   (guard->watchdog.mode == GUARD_WATCHDOG_FED &&
+                    guard_watchdog_is_on_duty(&guard->watchdog) == duty_is_needed(guard));
 
     if (in_pace && guard->now <= due)
         guard->feed_at = earlier(due + 1, until);
@@ -90,6 +92,8 @@ void duty_mind(struct guard *guard)
             duty_feed(guard, duty_heartbeat_due(guard));
         else if (device->running)
             duty_enter(guard, GUARD_WATCHDOG_STARVED, why);
+        else if (guard->watchdog.mode == GUARD_WATCHDOG_OFF)
+            duty_enter(guard, GUARD_WATCHDOG_IDLE, "");
     } else if (!device->running) {
         duty_enter(guard, GUARD_WATCHDOG_IDLE, "");
     } else if (device->can_stop) {

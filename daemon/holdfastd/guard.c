@@ -39,12 +39,15 @@ struct guard_side {
     bool own_right; /* the file has servers, or wants none */
     bool expected; /* there is a guard, or is to be */
     bool configured; /* it has its file */
-    uint32_t lease_ms, drain_ms, watchdog_ms; /* the last: until a reset, with limit_ms */
+    uint32_t lease_ms, drain_ms;
     uint32_t longest_lease_ms;                /* that another node may be using while the lease changes */
     bool drains;                              /* guard.conf says how long */
     uint32_t limit_ms;     /* 0: there are no locks, and no heartbeat */
     struct node_duty duty; /* the last that was said */
     struct guard_alive said;
+    bool has_watchdog;              /* guard.conf names one */
+    struct guard_watchdog watchdog; /* of the last NODE_WATCHDOG_NEWS event, */
+    bool watchdog_current;          /* and whether the guard was attached then */
     enum node_alone alone; /* of the last NODE_LOCK event */
     char *facts; /* of the last NODE_FACTS event */
     uint32_t notice_ms; /* corosync's, or 0 until it is known */
@@ -71,8 +74,7 @@ static void tell_cluster_lock(struct guard_side *side)
                              .is_new = side->is_new,
                              .lease_ms = side->lease_ms,
                              .drain_ms = side->drain_ms,
-                             .drains = side->drains,
-                             .watchdog_ms = side->watchdog_ms};
+                             .drains = side->drains};
     struct node_event event = {.type = NODE_LOCK};
 
     if (!side->locks)
@@ -87,6 +89,50 @@ static void tell_cluster_lock(struct guard_side *side)
     lock.alone = side->alone = alone_state(side);
     event.lock = &lock;
     side->step(side->context, &event);
+}
+
+static void step_watchdog(struct guard_side *side, const struct node_watchdog *news)
+{
+    side->step(side->context, &(struct node_event){.type = NODE_WATCHDOG_NEWS, .watchdog = news});
+}
+
+static bool is_same_watchdog(const struct guard_watchdog *one, const struct guard_watchdog *other)
+{
+    return one->mode == other->mode && one->timeout_ms == other->timeout_ms &&
+           strcmp(one->reason, other->reason) == 0;
+}
+
+/* A watchdog keeps its state when the guard dies, so the guard's last report stays in force. */
+static void tell_watchdog(struct guard_side *side)
+{
+    const struct guard_status *status = guard_client_status(side->client);
+    const struct guard_watchdog *last = &side->watchdog;
+    struct node_watchdog news = {.is_current = status->attached, .fault = last->reason};
+
+    if (!side->locks || (status->attached == side->watchdog_current &&
+                         (!status->attached || is_same_watchdog(last, &status->watchdog))))
+        return;
+    side->watchdog_current = status->attached;
+    if (status->attached)
+        side->watchdog = status->watchdog;
+    news.reset_ms = side->limit_ms + last->timeout_ms;
+    switch (last->mode) {
+    case GUARD_WATCHDOG_OFF:
+        news.state = NODE_WATCHDOG_NONE;
+        break;
+    case GUARD_WATCHDOG_MISSING:
+        news.state = NODE_WATCHDOG_MISSING;
+        break;
+    case GUARD_WATCHDOG_IDLE:
+        news.state = NODE_WATCHDOG_IDLE;
+        break;
+    case GUARD_WATCHDOG_FED:
+    case GUARD_WATCHDOG_STARVED:
+        news.state = NODE_WATCHDOG_ARMED;
+        news.is_on_duty = guard_watchdog_is_on_duty(last);
+        break;
+    }
+    step_watchdog(side, &news);
 }
 
 static int64_t last_ready_ms(const struct guard_status *status)
@@ -246,6 +292,7 @@ static void on_attached(void *context, bool same)
     if (side->silence != 0)
         qb_loop_timer_del(side->loop, side->silence);
     side->silence = 0;
+    tell_watchdog(side);
     tell_cluster_lock(side);
     tell_own_locks(side);
     tell_vips(side);
@@ -257,6 +304,7 @@ static void tell_absence(void *data)
     struct guard_side *side = data;
 
     side->absence = 0;
+    tell_watchdog(side);
     tell_vips(side);
 }
 
@@ -282,6 +330,7 @@ static void on_changed(void *context)
 {
     struct guard_side *side = context;
 
+    tell_watchdog(side);
     if (follow_lease(side) || side->alone != alone_state(side))
         tell_cluster_lock(side);
     tell_own_locks(side);
@@ -503,7 +552,7 @@ static void read_config(struct guard_side *side)
     side->drain_ms = config.drain_ms;
     side->drains = config.drains;
     side->limit_ms = heartbeat_limit(&config);
-    side->watchdog_ms = config.watchdog == NULL ? 0 : side->limit_ms + config.watchdog_ms;
+    side->has_watchdog = config.watchdog != NULL;
     free(side->node);
     free(side->cluster);
     side->node = config.node == NULL ? NULL : hf_strdup(config.node);
@@ -545,6 +594,8 @@ void guard_side_start(struct guard_side *side)
     event.vips.expected = side->expected;
     event.vips.missing = !side->configured;
     side->step(side->context, &event);
+    if (side->locks && side->has_watchdog)
+        step_watchdog(side, &(struct node_watchdog){.state = NODE_WATCHDOG_UNKNOWN});
     if (side->locks)
         qb_loop_timer_add(side->loop, QB_LOOP_MED, 0, side, await_answer, &side->silence);
     if (side->limit_ms != 0)

@@ -12,9 +12,9 @@
 
 struct guard_side;
 
-/* config: the guard's file, which need not be there.  step gets NODE_LOCK, NODE_OWN_LOCKS and NODE_VIPS
- * events from guard_side_start() on: the first at once, so that nobody takes a node with lock servers for one
- * without. */
+/* config: the guard's file, which need not be there.  step gets NODE_LOCK, NODE_OWN_LOCKS, NODE_VIPS and
+ * NODE_WATCHDOG_NEWS events from guard_side_start() on: the first at once, so that nobody takes a node with lock
+ * servers for one without. */
 struct guard_side *guard_side_open(qb_loop_t *loop, const char *config,
                                    void (*step)(void *context, struct node_event *event), void *context);
 /* extended gets what was left of a lease each time it was extended, ms. */

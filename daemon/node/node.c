@@ -104,6 +104,21 @@ static void take_view(struct node *node, const struct node_event *event)
     request_ask_again(node);
 }
 
+static void take_quorum(struct node *node, const struct node_event *event)
+{
+    bool was_frozen = quorum_is_frozen(node);
+
+    take_machines(node, event);
+    vip_quorum(node);
+    controller_machines(node);
+    quorum_view(node);
+    if (quorum_own_lock(node)->configured)
+        quorum_say(node);
+    quorum_changed(node);
+    if (was_frozen != quorum_is_frozen(node))
+        controller_want(node, "the reachable machines changed");
+}
+
 /* What a coordinator sent while it was cut off is delivered in the next view, however much later, before that
  * has a coordinator.  This one decides anew, but would not repeat a notification. */
 static void take_action(struct node *node, cib_member sender, const struct operation *action)
@@ -357,13 +372,7 @@ static void dispatch(struct node *node, const struct node_event *event)
         take_view(node, event);
         break;
     case NODE_QUORUM:
-        take_machines(node, event);
-        vip_quorum(node);
-        controller_machines(node);
-        quorum_view(node);
-        if (quorum_own_lock(node)->configured)
-            quorum_say(node);
-        quorum_changed(node);
+        take_quorum(node, event);
         break;
     case NODE_NAMES:
         take_names(node, event);
@@ -396,6 +405,9 @@ static void dispatch(struct node *node, const struct node_event *event)
         copies_servers(node, event->own_locks.servers_at);
         quorum_locks(node, event->own_locks.list, event->own_locks.count);
         leases_locks(node, event->own_locks.list, event->own_locks.count);
+        break;
+    case NODE_WATCHDOG_NEWS:
+        watchdog_news(node, event->watchdog);
         break;
     case NODE_VIPS:
         quorum_guard_missing(node, event->vips.missing);
@@ -453,6 +465,7 @@ const struct node_effect *node_step(struct node *node, const struct node_event *
     vip_quorum_settle(node);
     vip_run(node);
     standby_settle(node);
+    watchdog_settle(node);
     fencing_settle(node);
     fence_tests_settle(node);
     if (executor_is_published(node))

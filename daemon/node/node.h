@@ -79,6 +79,7 @@ enum node_input {
     NODE_RESULT,         /* an agent's operation ended */
     NODE_LOCK,           /* what the guard says of the lock `cluster` changed */
     NODE_OWN_LOCKS,      /* what it says of all locks that it was told to get, and of who else has `cluster' */
+    NODE_WATCHDOG_NEWS,  /* what it says of the watchdog changed */
     NODE_VIPS,           /* what the guard says of VIPs changed, or the guard was reached or lost */
     NODE_FENCED,         /* a fence agent ended */
     NODE_PLANNED,        /* a NODE_PLAN effect was carried out */
@@ -114,7 +115,21 @@ struct node_lock {
      * have it.  Nothing is decided for so long. */
     uint32_t drain_ms;
     bool drains;          /* guard.conf says so; else each resource is waited for by itself (lost_machines.c) */
-    uint32_t watchdog_ms; /* after which this machine is reset if it does not stop what it has to; 0: never */
+};
+
+/* The watchdog, as the guard of this node reported it last. */
+struct node_watchdog {
+    enum {
+        NODE_WATCHDOG_NONE,
+        NODE_WATCHDOG_UNKNOWN, /* guard.conf names one, but the guard has not reported yet */
+        NODE_WATCHDOG_IDLE,
+        NODE_WATCHDOG_MISSING, /* the guard could not arm it */
+        NODE_WATCHDOG_ARMED,
+    } state;
+    bool is_current;   /* the guard is connected */
+    bool is_on_duty;   /* it is armed because a daemon needed it, and not only because it cannot be stopped */
+    uint32_t reset_ms; /* the time until the reset if this node does not stop its resources */
+    const char *fault; /* why it is missing */
 };
 
 /* The lock of a resource with requires=lease, as the guard of this node sees it; or, for its holder, `cluster'. */
@@ -230,6 +245,7 @@ struct node_event {
         const struct node_servers *servers;
         const struct node_fence_result *fenced;
         const struct node_lock *lock;
+        const struct node_watchdog *watchdog;
         struct planner_result *planned; /* what it has is taken */
         struct {
             const struct node_own_lock *list;

@@ -218,6 +218,13 @@ struct guard_watchdog {
     char reason[GUARD_TEXT_MAX + 1];
 };
 
+/* Whether holdfastd needs the watchdog.  The guard gives a reason only if it feeds one that is not needed. */
+static inline bool guard_watchdog_is_on_duty(const struct guard_watchdog *watchdog)
+{
+    return watchdog->mode == GUARD_WATCHDOG_STARVED ||
+           (watchdog->mode == GUARD_WATCHDOG_FED && watchdog->reason[0] == '\0');
+}
+
 struct guard_time {
     char lock[GUARD_NAME_MAX + 1];
     int64_t until;

@@ -94,7 +94,7 @@ node_violations() (
 
 story "the node's directories"
 equal "each uses only those below it" "" "$(node_violations base quorum local coordinator alert .)"
-for found in 'local/leases.c calls quorum_now' 'local/private.h includes quorum/quorum.h'; do
+for found in 'local/watchdog.c calls quorum_now' 'local/private.h includes quorum/quorum.h'; do
     check "in another order, the check sees that $found" grep -qxF "$found" <(node_violations base local quorum coordinator alert .)
 done
 

@@ -528,12 +528,7 @@ static void describe_self(struct node *node, xmlNode *state)
     hf_xml_set(state, "join", "member");
     hf_xml_set(state, "expected", "member");
     hf_xml_set(state, NODE_STANDS_BY, "true");
-    if (quorum_own_lock(node)->watchdog_ms > 0) {
-        char text[12];
-
-        snprintf(text, sizeof(text), "%" PRIu32, quorum_own_lock(node)->watchdog_ms);
-        hf_xml_set(state, NODE_WATCHDOG, text);
-    }
+    watchdog_describe(node, state);
 }
 
 static int by_call(const void *one, const void *other)

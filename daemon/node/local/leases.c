@@ -56,7 +56,6 @@ struct leases {
     size_t n_locks;
     bool known;       /* the guard has spoken, or what it owned has run out since */
     bool surveyed;    /* the runner's history was seen */
-    bool was_quorate; /* since this daemon began */
 };
 
 static struct tenant *find(const struct node *node, const char *resource)
@@ -530,9 +529,6 @@ static void dismiss(struct node *node, struct own_lock *lock)
 
 void leases_settle(struct node *node)
 {
-    uint32_t term;
-
-    node->local->leases->was_quorate |= quorum_now(node, &term) == CIB_QUORUM_YES;
     for (struct tenant *tenant = node->local->leases->leased; tenant != NULL; tenant = tenant->next_leased)
         settle_tenant(node, tenant);
     for (size_t i = 0; i < node->local->leases->n_locks; i++)
@@ -581,26 +577,32 @@ int64_t leases_deadline(const struct node *node)
 
 /* --- what must not outlive a lock --- */
 
-struct node_duty node_duty(const struct node *node)
+bool leases_are_surveyed(const struct node *node)
+{
+    return node->local->leases->surveyed;
+}
+
+bool leases_any_active(const struct node *node, bool with_clones)
+{
+    return (with_clones ? node->local->leases->n_ungated : node->local->leases->n_bound) > 0;
+}
+
+bool leases_any_waiting(const struct node *node)
+{
+    for (const struct tenant *tenant = node->local->leases->leased; tenant != NULL; tenant = tenant->next_leased)
+        if (tenant->waiting != NULL)
+            return true;
+    return false;
+}
+
+bool leases_any_overdue(const struct node *node)
 {
     const struct leases *leases = node->local->leases;
-    struct node_duty duty = {.known = leases->surveyed};
-    uint32_t term;
-    bool late = quorum_now(node, &term) != CIB_QUORUM_YES && quorum_grace(node) == INT64_MAX;
-    bool self_fencing = quorum_own_lock(node)->watchdog_ms > 0 && selffence_is_relied_on(node);
 
-    if (selffence_is_ordered(node))
-        return (struct node_duty){.known = true, .needed = true, .late = true};
-    if (!leases->surveyed || !(leases->was_quorate || self_fencing) || !quorum_own_lock(node)->configured ||
-        node->excused)
-        return duty;
     for (const struct tenant *tenant = leases->leased; tenant != NULL; tenant = tenant->next_leased)
-        late = late || (tenant->last.leased && tenant->using && leases->known && !owns(node, tenant));
-    duty.needed = leases->n_bound > 0 && !node_fencing_enabled(node) && !node->cached.ignores_quorum;
-    if (self_fencing)
-        duty.needed = leases->n_ungated > 0;
-    duty.late = duty.needed && late;
-    return duty;
+        if (tenant->last.leased && tenant->using && leases->known && !owns(node, tenant))
+            return true;
+    return false;
 }
 
 /* --- life --- */

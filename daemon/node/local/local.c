@@ -8,6 +8,7 @@ void local_init(struct node *node, const struct node_config *config)
     started_load(node, config->kept, config->n_kept);
     node->local->leases = leases_new();
     node->local->hidden = hidden_attr_new();
+    node->local->watchdog = watchdog_claim_new();
     node->local->witness = witness_new();
     node->local->standby = standby_new();
     node->local->observations = observations_new();
@@ -23,6 +24,7 @@ void local_free(struct node *node)
     observations_free(node->local->observations);
     vip_free(node);
     hidden_attr_free(node->local->hidden);
+    free(node->local->watchdog);
     witness_free(node->local->witness);
     standby_free(node->local->standby);
     vip_placement_free(node);

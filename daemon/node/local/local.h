@@ -120,6 +120,13 @@ void vip_applied(struct node *node, bool configuration);
 void vip_run(struct node *node);
 int64_t vip_deadline(const struct node *node);
 
+/* --- watchdog.c --- */
+
+/* Handles NODE_WATCHDOG_NEWS. */
+void watchdog_news(struct node *node, const struct node_watchdog *news);
+/* Publishes a changed claim at the end of each step. */
+void watchdog_settle(struct node *node);
+
 /* --- witness.c --- */
 
 void witness_view(struct node *node, bool shrunk);

@@ -47,6 +47,7 @@ struct local {
     struct vips *vips;
     struct placements *placements;
     struct hidden_attrs *hidden;
+    struct watchdog_claim *watchdog;
     struct witness *witness;
     struct standby *standby;
     struct observations *observations;
@@ -131,6 +132,15 @@ bool leases_token(const struct node *node, const char *resource, uint64_t *token
 void leases_reserve(struct node *node, const struct operation *action, bool reserved);
 /* Whether the start or promotion that needs the resource's lock has succeeded here. */
 bool leases_is_serving(const struct node *node, const char *resource);
+/* Whether the runner's history has been seen, so that the functions below can answer. */
+bool leases_are_surveyed(const struct node *node);
+/* Whether a resource other than a VIP or a fence device may be active.  Clones that may run on all nodes
+ * count only if with_clones is true. */
+bool leases_any_active(const struct node *node, bool with_clones);
+/* Whether a start or promotion waits for its lock. */
+bool leases_any_waiting(const struct node *node);
+/* Whether a resource is still active after the loss of its own lock. */
+bool leases_any_overdue(const struct node *node);
 struct leases *leases_new(void);
 void leases_free(struct leases *leases);
 
@@ -174,6 +184,8 @@ bool started_result(struct node *node, const struct operation_result *result);
 /* Whether the call is one of many running probes of resources that were not started here.  Recording these as
  * pending would double the traffic, so audit.c records only the slow ones. */
 bool started_probes_in_bulk(const struct node *node, uint64_t call_id);
+/* Whether the test is true for the start of any recorded resource. */
+bool started_any_such(const struct node *node, bool (*test)(const struct node *node, struct operation start));
 /* Whether a resource that is no longer configured may still run here. */
 bool started_has_orphans(const struct node *node);
 /* Probes the started resources that are neither configured nor in the runner's history. */
@@ -221,8 +233,19 @@ int64_t vip_placement_deadline(const struct node *node);
 void vip_placement_init(struct node *node);
 void vip_placement_free(struct node *node);
 
+/* --- watchdog.c --- */
+
+struct watchdog_claim *watchdog_claim_new(void);
+/* Adds the claim to a <node_state> that is about to be published. */
+void watchdog_describe(struct node *node, xmlNode *state);
+/* Whether a start may begin: the watchdog is armed or known to be missing, and the CIB says so. */
+bool watchdog_is_ready(const struct node *node);
+/* Whether the action must wait for watchdog_is_ready(). */
+bool watchdog_delays(const struct node *node, const struct operation *action);
+
 /* --- witness.c --- */
 
+bool witness_holds_any(const struct node *node);
 bool witness_holds(const struct node *node, const char *resource);
 /* True if the action must not begin yet: executor_begin() gets it later, or the coordinator a refusal. */
 bool witness_take(struct node *node, const struct operation *action);

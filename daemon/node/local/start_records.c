@@ -525,6 +525,14 @@ bool started_any(const struct node *node)
     return false;
 }
 
+bool started_any_such(const struct node *node, bool (*test)(const struct node *node, struct operation start))
+{
+    for (const struct started *started = node->local->started; started != NULL; started = started->next)
+        if (test(node, started->start))
+            return true;
+    return false;
+}
+
 bool started_has_orphans(const struct node *node)
 {
     for (const struct started *started = node->local->started; started != NULL; started = started->next)

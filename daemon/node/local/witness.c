@@ -5,9 +5,14 @@
  * is therefore first recorded as pending.  Its agent runs once enough members have confirmed the record that
  * every majority includes one of them.
  *
+ * A node with a watchdog asks only after the guard has armed it, so the answers also confirm the node's claim
+ * to a watchdog (watchdog.c).  This applies with fencing by watchdog too.
+ *
  * Messages are totally ordered, so an answer confirms all earlier questions from any member.  Each member has
  * at most one question and one answer in flight, however many resources start. */
 #include "daemon/node/local/private.h"
+
+enum { WATCHDOG_LIMIT_MS = 5000 }; /* allows for a restart of the guard */
 
 struct question_id {
     uint32_t asker;
@@ -27,6 +32,7 @@ struct witness {
     size_t n_confirmed, confirmed_capacity;
     int64_t overdue_at; /* ms; 0: not counting */
     bool overdue;
+    int64_t armed_by; /* ms: the held actions fail then; 0: they do not wait for the watchdog */
 
     struct question_id owed; /* the last question of another member; asker 0: it is answered */
     bool answering;
@@ -49,6 +55,15 @@ static void witness_refuse(struct node *node, const struct operation *action)
                   "the other nodes may not know of it");
 }
 
+static void witness_clear(struct witness *witness)
+{
+    for (size_t i = 0; i < witness->n_held; i++)
+        operation_clear(&witness->held[i]);
+    witness->n_held = witness->n_recorded = 0;
+    witness->armed_by = 0;
+    witness_close_question(witness);
+}
+
 /* Republishes this node's state without the pending records, which makes the coordinator plan again. */
 static void witness_drop(struct node *node)
 {
@@ -56,23 +71,38 @@ static void witness_drop(struct node *node)
 
     if (witness->n_held == 0)
         return;
-    for (size_t i = 0; i < witness->n_held; i++) {
+    for (size_t i = 0; i < witness->n_held; i++)
         witness_refuse(node, &witness->held[i]);
-        operation_clear(&witness->held[i]);
-    }
-    witness->n_held = witness->n_recorded = 0;
-    witness_close_question(witness);
+    witness_clear(witness);
     executor_publish_again(node);
+}
+
+/* The failure makes the coordinator choose another node. */
+static void witness_fail(struct node *node)
+{
+    struct witness *witness = node->local->witness;
+
+    for (size_t i = 0; i < witness->n_held; i++)
+        executor_fail(node, &witness->held[i],
+                      "it was not run, because holdfast-guard did not arm the watchdog");
+    witness_clear(witness);
 }
 
 static bool witness_is_needed(const struct node *node, struct operation action)
 {
     if (action.no_record || strcmp(action.class, "stonith") == 0 ||
-        vip_is(action.class, action.provider, action.type))
+        vip_is(action.class, action.provider, action.type) || cib_replica_first_release(node->replica))
         return false;
+    if (watchdog_delays(node, &action))
+        return true;
     leases_classify(&action);
     return !action.everywhere && strcmp(action.task, action.promotable ? "promote" : "start") == 0 &&
-           !node_fencing_enabled(node) && !cib_replica_first_release(node->replica);
+           !node_fencing_enabled(node);
+}
+
+bool witness_holds_any(const struct node *node)
+{
+    return node->local->witness->n_held > 0;
 }
 
 bool witness_holds(const struct node *node, const char *resource)
@@ -195,6 +225,17 @@ static void witness_release(struct node *node)
     witness_close_question(witness);
 }
 
+static void witness_await_watchdog(struct node *node)
+{
+    struct witness *witness = node->local->witness;
+
+    witness_close_question(witness);
+    if (witness->armed_by == 0)
+        witness->armed_by = node->now + WATCHDOG_LIMIT_MS;
+    if (witness->armed_by <= node->now)
+        witness_fail(node);
+}
+
 static void witness_advance(struct node *node)
 {
     struct witness *witness = node->local->witness;
@@ -206,6 +247,11 @@ static void witness_advance(struct node *node)
     if (!executor->attached || !executor->published || !executor->known ||
         (witness->n_recorded < witness->n_held && cib_replica_spoke(node->replica)))
         witness_drop(node);
+    if (witness->n_held > 0 && !watchdog_is_ready(node)) {
+        witness_await_watchdog(node);
+        return;
+    }
+    witness->armed_by = 0;
     if (witness_is_confirmed(node))
         witness_release(node);
     if (witness->n_asked == 0 && witness->n_recorded > 0) {
@@ -235,7 +281,11 @@ void witness_settle(struct node *node)
 
 int64_t witness_deadline(const struct node *node)
 {
-    return node->local->witness->overdue_at == 0 ? INT64_MAX : node->local->witness->overdue_at;
+    const struct witness *witness = node->local->witness;
+
+    if (witness->armed_by != 0)
+        return witness->armed_by;
+    return witness->overdue_at == 0 ? INT64_MAX : witness->overdue_at;
 }
 
 struct witness *witness_new(void)
@@ -245,8 +295,7 @@ struct witness *witness_new(void)
 
 void witness_free(struct witness *witness)
 {
-    for (size_t i = 0; i < witness->n_held; i++)
-        operation_clear(&witness->held[i]);
+    witness_clear(witness);
     free(witness->held);
     free(witness->since);
     free(witness->confirmed);
