@@ -111,12 +111,14 @@ static struct failover without_fencing(const struct failover_context *context,
     const char *standby = find_standby(context, resource, node);
     int64_t stop;
 
-    if (timing->drains)
-        return (struct failover){.wait = FAILOVER_DRAIN,
-                                 .ms = status_timing_takeover(timing, report->model->n_nodes, 0)};
     if (standby != NULL)
         return (struct failover){.wait = FAILOVER_LEASE, .ms = timing->lease, .standby = standby};
     stop = sched_forecast_stop_ms(report->plan, resource);
+    if (stop == SCHED_NO_END && timing->watchdog == 0)
+        return (struct failover){.wait = FAILOVER_OPERATOR};
+    if (timing->drains)
+        return (struct failover){.wait = FAILOVER_DRAIN,
+                                 .ms = status_timing_takeover(timing, report->model->n_nodes, 0)};
     if (stop == SCHED_NO_WAIT && resource->is_gated && timing->lease > timing->detection)
         return (struct failover){.wait = FAILOVER_LEASE, .ms = timing->lease};
     if (stop == SCHED_NO_WAIT)

@@ -120,6 +120,21 @@ static const struct resource *held_longest(const struct resource *rsc)
     return longest;
 }
 
+/* Describes the lost node that holds a resource without a time limit. */
+static const char *why_it_stays(const struct resource *held)
+{
+    static const char *const obstacles[] = {
+        [STOP_FROZEN] = "is unreachable and keeps its resources because of no-quorum-policy=freeze",
+        [STOP_UNMANAGED] = "became unreachable while a resource there was unmanaged",
+        [STOP_MAINTENANCE] = "became unreachable during maintenance",
+        [STOP_BLOCKED] = "became unreachable while a failed resource there was blocked",
+    };
+
+    if (held->held_by->maintenance)
+        return "is in maintenance and unreachable";
+    return obstacles[sc_recorded_stop(held->held_by, held)->time.obstacle];
+}
+
 bool sc_held_words(struct run *run, const struct resource *rsc, struct sched_reason *reason)
 {
     const struct resource *held = held_longest(rsc);
@@ -149,11 +164,11 @@ bool sc_held_words(struct run *run, const struct resource *rsc, struct sched_rea
         reason->remedy = hf_arena_printf(run->arena, "ssh root@%s systemctl start holdfastd", where);
         return true;
     }
-    if (held->held_by->maintenance) {
+    if (held->held_ms == SCHED_NO_END) {
         reason->cause = hf_arena_printf(run->arena,
-                                        "%s may run on %s, which is in maintenance and unreachable; the "
+                                        "%s may run on %s, which %s; the "
                                         "takeover waits until the node is back or confirmed to be down",
-                                        what, where);
+                                        what, where, why_it_stays(held));
     } else {
         reason->kind = SCHED_CAUSE_TAKEOVER;
         reason->cause =

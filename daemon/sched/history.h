@@ -62,6 +62,8 @@ struct history_place {
  * is how long it has to be stable, in ms, and a blank and the value that it then gets, or nothing if it goes. */
 #define HISTORY_PRIVATE "holdfast-private-"
 #define HISTORY_DAMPENED "holdfast-dampened-"
+/* Beside HISTORY_LOST: how long the node may take to stop each resource (loss_record.c). */
+#define HISTORY_LOST_STOPS HISTORY_PRIVATE "#lost-stops"
 /* The gated resources that the node would take over without waiting for corosync, separated by spaces. */
 #define HISTORY_STANDBY HISTORY_PRIVATE "#standby-for"
 

@@ -336,10 +336,23 @@ const char *sc_rc_text(int rc);
 void sc_unpack_lost(struct run *run, struct node *node);
 /* What may run there still counts as running there, and is left alone. */
 void sc_hold_lost(struct run *run);
-/* How long a lost node would be given to stop an instance that is active there, in ms; -1 if no wait applies. */
+/* How long a lost node would be given to stop an instance that is active there, in ms, or SCHED_NO_WAIT or
+ * SCHED_NO_END. */
 int64_t sc_takeover_stop_ms(struct run *run, const struct node *node, struct resource *rsc);
 /* Treats an online node as if it had just become unreachable. */
 void sc_rehearse_loss(struct node *node);
+
+/* --- loss_record.c --- */
+void sc_unpack_loss_record(struct run *run, struct node *node);
+/* The resource's entry in the record of a lost node, or NULL. */
+struct recorded_stop *sc_recorded_stop(const struct node *node, const struct resource *rsc);
+void sc_put_recorded_stop(struct hf_buf *record, const struct resource *rsc, struct stop_time time);
+
+/* --- stop_time.c --- */
+struct stop_time sc_stop_time(struct run *run, const struct node *node, struct resource *rsc);
+struct stop_time sc_longer_stop(struct stop_time a, struct stop_time b);
+/* Whether the resource runs according to this history, or may; a failed operation leaves that open. */
+bool sc_may_be_running(const struct history *history, bool *promoted);
 /* The history of rsc on the node, or NULL. */
 const struct history *sc_instance_history(struct run *run, const struct node *node, const struct resource *rsc);
 /* The last operation that is neither recurring nor a notification, or NULL.  history may be NULL. */

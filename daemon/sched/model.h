@@ -113,6 +113,22 @@ struct name_slot {
     void *value;
 };
 
+/* Why a node without quorum leaves a resource running.  Of several, the last in this list is reported. */
+enum stop_obstacle { STOP_UNHINDERED, STOP_FROZEN, STOP_UNMANAGED, STOP_MAINTENANCE, STOP_BLOCKED };
+
+/* How a node without quorum stops a resource and those that must stop before it (stop_time.c). */
+struct stop_time {
+    int64_t ms;
+    enum stop_obstacle obstacle;
+};
+
+/* An entry in the record of a lost node (loss_record.c). */
+struct recorded_stop {
+    struct recorded_stop *next;
+    struct stop_time time;
+    bool is_considered; /* this run has found an exclusive resource with that id */
+};
+
 /* An open hash of names; grows by doubling. */
 struct names {
     struct name_slot *slots;
@@ -238,6 +254,9 @@ struct node {
         bool unknown;                /* what ran there: anything may */
         bool heard;                  /* its machine is, after all, but has no daemon to stop anything */
         bool joining;                /* it has a daemon, which has not reported what runs there */
+        struct recorded_stop *record; /* a list; NULL if none was stored */
+        struct names recorded;        /* its entries by resource */
+        enum sched_hold hold;
     } lost;
     const xmlNode *state;       /* its node_state in status */
     struct histories histories; /* what that says of resources */
@@ -608,9 +627,9 @@ struct resource {
     bool params_have_rules, params_checked;
     bool blocks_known, blocks; /* an operation has on-fail=block */
     const struct node *held_by; /* may still run there, until it must have stopped (takeover.c) */
-    int64_t held_ms;            /* for so long */
-    const struct node *ends_on; /* while that is found out: what ends_ms is about */
-    int64_t ends_ms;
+    int64_t held_ms;            /* for so long, or SCHED_NO_END */
+    const struct node *stops_on; /* the node for which stop_time was computed */
+    struct stop_time stop_time;
     const struct node *forecast_on; /* the node for which forecast_ms was computed (forecast.c) */
     int64_t forecast_ms;
     struct {

@@ -16,6 +16,7 @@
 #include "lib/error.h"
 
 enum { SCHED_LOST_MAX = 32 };
+#define SCHED_NO_END INT64_MAX /* a wait for a lost node that only its return or an operator ends */
 
 /* A machine that is not heard, and for how long, by a clock that nobody sets. */
 struct sched_lost {
@@ -39,6 +40,7 @@ struct sched_input {
     bool show_scores;      /* record scores and reasons (costs time and memory) */
     struct sched_lost lost[SCHED_LOST_MAX]; /* of others only the CIB says since when */
     int n_lost;
+    bool records_losses;        /* with status_only: the output is for sched_record_loss() */
     const char *rehearsed_loss; /* decide as if this node had just become unreachable; or NULL */
 };
 
@@ -210,12 +212,24 @@ const struct sched_failcount *sched_failcounts(struct sched_output *output, cons
 /* What the present plan cannot start, or would not, for old failures alone; failures that a person has to look
  * at (on-fail=block or stop, a failed stop) and those with a failure-timeout are not among them. */
 const struct sched_barred *sched_barred(struct sched_output *output, int *count);
+/* If several apply to a node, the last one counts. */
 enum sched_hold {
     SCHED_HOLD_NONE,
+    SCHED_HOLD_DELETED, /* only resources that were deleted would be held */
+    SCHED_HOLD_LEFT,    /* until the node is back, because it does not stop the resource */
     SCHED_HOLD_AWAITED, /* until it must have stopped there */
-    SCHED_HOLD_LEFT,    /* until the node is back: it is in maintenance, or has no daemon */
 };
 
+struct sched_loss {
+    const char *node;
+    bool unknown;  /* any resource may be running there */
+    bool was_down; /* it was last known to run nothing, so nothing is held without a time limit */
+    bool drains;   /* the coordinator waits for guard.conf's `drain' instead of the stop timeouts */
+};
+
+/* Returns the value of HISTORY_LOST_STOPS for a lost node, or NULL if it holds nothing.  The caller frees it.
+ * The output needs records_losses, and a status that still shows the node as it was before the loss. */
+char *sched_record_loss(struct sched_output *output, const struct sched_loss *loss);
 /* Whether something is not started elsewhere because it may still run on node, which is lost. */
 enum sched_hold sched_holds(const struct sched_output *output, const char *node);
 /* Epoch seconds at which to run again even if nothing happens (rules, failure-timeout), 0 for none. */

@@ -1,13 +1,15 @@
 /* takeover.c - delays the takeover of a lost machine's resources when there is no fencing.
  *
- * The machine may only be cut off.  It needs time to notice that and to stop its resources.  Until then, each
- * resource counts as running there, and no other node starts it.  The stop time is the sum of the stop
- * timeouts of the resource and of those that must stop before it.  A watchdog's reset time limits it.
+ * The machine may only be cut off.  It needs time to notice that and to stop its resources (stop_time.c).
+ * Until then, each resource counts as running there, and no other node starts it.  If the node will not stop
+ * the resource, the wait has no end.  A watchdog's reset time limits both.  This is a precaution: the node
+ * has promised nothing.
  *
  * There is no wait for resources that may run on several nodes, or for VIPs and gated resources, which the
  * kernel blocks when the lease ends.  A node in maintenance or without its daemon stops nothing, so it keeps
  * its resources. */
 #include "daemon/sched/constraints.h"
+#include "daemon/sched/forecast.h"
 #include "daemon/sched/history.h"
 
 /* --- the machine --- */
@@ -41,6 +43,7 @@ void sc_unpack_lost(struct run *run, struct node *node)
     node->lost.heard = strstr(end, HISTORY_LOST_HEARD) != NULL;
     node->lost.joining = strstr(end, HISTORY_LOST_JOINING) != NULL;
     node->lost.for_ms = lost_for(run, node, since);
+    sc_unpack_loss_record(run, node);
 }
 
 void sc_rehearse_loss(struct node *node)
@@ -49,135 +52,6 @@ void sc_rehearse_loss(struct node *node)
     node->base.score = -SC_INFINITY;
     node->lost.is = true;
     node->lost.notice_ms = 1; /* any wait has only just begun */
-}
-
-/* --- what its history says --- */
-
-const struct past_op *sc_last_change(const struct history *history)
-{
-    const struct past_op *last = NULL;
-
-    for (int i = 0; history != NULL && i < history->n; i++)
-        if (history->ops[i].interval_ms == 0 && !sc_eq(sc_op_says(&history->ops[i], OP_TASK), "notify"))
-            last = &history->ops[i];
-    return last;
-}
-
-/* Whether an instance may be promoted after this operation.  The history keeps only the last stop, so one
- * that failed or is pending may have followed a demotion that failed too. */
-static bool leaves_promoted(const char *task, int64_t rc)
-{
-    if (sc_eq(task, "demote") || sc_eq(task, "stop"))
-        return rc != OCF_OK;
-    if (sc_eq(task, "monitor"))
-        return rc != OCF_OK && rc != OCF_NOT_RUNNING && rc != OCF_NOT_INSTALLED;
-    return sc_eq(task, "promote") || rc == OCF_PROMOTED;
-}
-
-/* Whether the resource runs there, or may; a failed operation leaves that open. */
-static bool is_running(const struct history *history, bool *promoted)
-{
-    const struct past_op *last = sc_last_change(history);
-    const char *task;
-    int64_t rc = -1;
-
-    if (last == NULL)
-        return false;
-    task = sc_op_says(last, OP_TASK);
-    if (!sc_eq(sc_op_says(last, OP_STATUS), "-1"))
-        sc_long(sc_op_says(last, OP_RC), &rc);
-    *promoted = leaves_promoted(task, rc);
-    if (sc_eq(task, "stop") || sc_eq(task, "migrate_to"))
-        return rc != OCF_OK;
-    return rc != OCF_NOT_RUNNING && (!sc_eq(task, "monitor") || rc != OCF_NOT_INSTALLED);
-}
-
-/* A clone instance may be recorded under its primitive's id. */
-const struct history *sc_instance_history(struct run *run, const struct node *node,
-                                          const struct resource *rsc)
-{
-    const struct histories *all = sc_histories(run, node);
-    const xmlNode *entry = sc_history_of(run, node, rsc->id);
-
-    if (entry == NULL)
-        entry = sc_history_of(run, node, rsc->xml_id);
-    for (int i = 0; entry != NULL && i < all->n; i++)
-        if (all->at[i].entry == entry)
-            return &all->at[i];
-    return NULL;
-}
-
-static bool may_run(struct run *run, const struct node *node, const struct resource *rsc, bool *promoted)
-{
-    const struct history *history = sc_instance_history(run, node, rsc);
-    bool runs;
-
-    *promoted = node->lost.unknown;
-    runs = node->lost.unknown || (history != NULL && is_running(history, promoted));
-    *promoted = *promoted && (sc_top(rsc)->flags & RSC_PROMOTABLE);
-    return runs;
-}
-
-/* --- how long it takes --- */
-
-static int64_t timeout_of(struct run *run, struct resource *rsc, enum task task)
-{
-    int64_t ms = 0;
-
-    sc_long(sc_attr(&sc_op_config(run, rsc, task, sc_task_name(task), 0)->meta, "timeout"), &ms);
-    return ms;
-}
-
-/* A stop waits for the start or promotion that is under way. */
-static int64_t busy_for(struct run *run, const struct node *node, struct resource *rsc)
-{
-    const struct past_op *last = sc_last_change(sc_instance_history(run, node, rsc));
-
-    if (last == NULL || !sc_eq(sc_op_says(last, OP_STATUS), "-1"))
-        return 0;
-    if (sc_eq(sc_op_says(last, OP_TASK), "start"))
-        return timeout_of(run, rsc, TASK_START);
-    return sc_eq(sc_op_says(last, OP_TASK), "promote") ? timeout_of(run, rsc, TASK_PROMOTE) : 0;
-}
-
-static bool is_end(enum task task)
-{
-    return task == TASK_STOP || task == TASK_DEMOTE;
-}
-
-static int64_t later(int64_t a, int64_t b)
-{
-    return a > b ? a : b;
-}
-
-/* The time in ms to stop rsc on the node, including the resources that must stop before it. */
-static int64_t ends_after(struct run *run, const struct node *node, struct resource *rsc)
-{
-    const struct resource *group =
-        rsc->parent != NULL && rsc->parent->kind == KIND_GROUP ? rsc->parent : NULL;
-    int64_t before = 0;
-    bool promoted = false;
-
-    if (rsc->ends_on == node)
-        return rsc->ends_ms;
-    rsc->ends_on = node;
-    rsc->ends_ms = 0; /* breaks cycles in the orderings */
-    for (const struct resource *at = rsc; at != NULL; at = at->parent)
-        for (int i = 0; i < at->orderings.n; i++) {
-            const struct ordering *order = &run->orderings.at[at->orderings.at[i]];
-            if (order->first_rsc != NULL && is_end(order->then_task) && is_end(order->first_task))
-                before = later(before, ends_after(run, node, order->first_rsc));
-        }
-    for (int i = 0; group != NULL && i + 1 < group->children.n; i++)
-        if (group->children.at[i] == rsc)
-            before = later(before, ends_after(run, node, group->children.at[i + 1]));
-    for (int i = 0; i < rsc->children.n; i++)
-        before = later(before, ends_after(run, node, rsc->children.at[i]));
-    if (rsc->kind == KIND_PRIMITIVE && may_run(run, node, rsc, &promoted))
-        before = later(before, busy_for(run, node, rsc)) + timeout_of(run, rsc, TASK_STOP) +
-                 (promoted ? timeout_of(run, rsc, TASK_DEMOTE) : 0);
-    rsc->ends_ms = before;
-    return before;
 }
 
 /* --- each resource --- */
@@ -195,90 +69,137 @@ static bool is_exclusive(const struct resource *rsc, bool promoted)
     return !sc_is_anonymous_clone(sc_top(rsc)) || promoted;
 }
 
-static bool is_promoted_elsewhere(const struct resource *rsc)
+/* A failed or pending probe also makes a resource count as active, but shows nothing. */
+static bool is_known_to_run(struct run *run, const struct node *node, const struct resource *rsc)
 {
-    const struct resource *top = sc_top(rsc);
+    const struct past_op *last = sc_last_change(sc_instance_history(run, node, rsc));
+    int64_t rc = -1;
 
-    for (int i = 0; i < top->children.n; i++)
-        if (top->children.at[i]->active.n > 0 && top->children.at[i]->orig_role == ROLE_PROMOTED)
+    if (last == NULL || sc_eq(sc_op_says(last, OP_TASK), "stop"))
+        return false;
+    if (!sc_eq(sc_op_says(last, OP_TASK), "monitor"))
+        return true;
+    if (sc_eq(sc_op_says(last, OP_STATUS), "0"))
+        sc_long(sc_op_says(last, OP_RC), &rc);
+    return rc == OCF_OK || rc == OCF_PROMOTED;
+}
+
+static bool runs_elsewhere(struct run *run, const struct node *node, const struct resource *rsc)
+{
+    for (int i = 0; i < rsc->active.n; i++)
+        if (rsc->active.at[i] != node && rsc->active.at[i]->online &&
+            is_known_to_run(run, rsc->active.at[i], rsc))
             return true;
     return false;
 }
 
-/* Keeps rsc on the node for ms, or until the node returns if ms is 0. */
-static void hold(struct run *run, struct node *node, struct resource *rsc, bool promoted, int64_t ms)
+/* An instance of the same clone that is promoted on another node, or is held there as promoted; or NULL. */
+static const struct resource *promoted_elsewhere(const struct node *node, const struct resource *rsc)
 {
-    rsc->held_by = node;
-    rsc->held_ms = ms;
-    rsc->flags = (rsc->flags | RSC_BLOCKED) & ~(unsigned)RSC_MANAGED;
-    rsc->orig_role = promoted ? ROLE_PROMOTED : ROLE_STARTED;
-    sc_add_running(run, rsc, node, false);
-    if (ms > 0)
-        sc_recheck(run, run->now + sc_seconds(ms + 999));
+    const struct resource *top = sc_top(rsc);
+
+    for (int i = 0; i < top->children.n; i++) {
+        const struct resource *instance = top->children.at[i];
+
+        if (instance->orig_role == ROLE_PROMOTED && instance->active.n > 0 && instance->active.at[0] != node)
+            return instance;
+    }
+    return NULL;
 }
 
-/* promoted says that the resource may be promoted there, if it is promotable. */
-static void look_at(struct run *run, struct node *node, struct resource *rsc, bool promoted)
+/* Whether an online node has what the lost one may have had, so that there is no takeover to delay. */
+static bool is_taken_over(struct run *run, const struct node *node, const struct resource *rsc, bool promoted)
 {
-    int64_t needed;
+    const struct resource *rival = promoted ? promoted_elsewhere(node, rsc) : NULL;
 
-    if (rsc == NULL)
-        return;
-    promoted = promoted && (sc_top(rsc)->flags & RSC_PROMOTABLE);
-    if (!is_exclusive(rsc, promoted) || rsc->active.n > 0 || (promoted && is_promoted_elsewhere(rsc)))
-        return;
-    if (node->maintenance || node->lost.heard) {
-        hold(run, node, rsc, promoted, 0); /* nobody stops anything there */
-        return;
-    }
-    if (!node->lost.unknown && sc_gate_on(run, node, rsc) == STATUS_GATE_VERIFIED)
-        return; /* the successor waits for the lock instead */
-    needed = ends_after(run, node, rsc);
-    if (node->lost.limit_ms > 0 && node->lost.limit_ms < needed)
-        needed = node->lost.limit_ms;
-    needed += node->lost.notice_ms;
-    if (node->lost.for_ms < needed)
-        hold(run, node, rsc, promoted, needed - node->lost.for_ms);
+    return runs_elsewhere(run, node, rsc) || (rival != NULL && rival->held_by == NULL);
+}
+
+/* The successor of such a resource waits for the lock instead. */
+static bool is_silenced(struct run *run, const struct node *node, const struct resource *rsc)
+{
+    return !node->lost.unknown && sc_gate_on(run, node, rsc) == STATUS_GATE_VERIFIED;
 }
 
 int64_t sc_takeover_stop_ms(struct run *run, const struct node *node, struct resource *rsc)
 {
-    if (!is_exclusive(rsc, rsc->orig_role == ROLE_PROMOTED) ||
-        sc_gate_on(run, node, rsc) == STATUS_GATE_VERIFIED)
-        return -1;
-    return ends_after(run, node, rsc);
+    struct stop_time time;
+
+    if (!is_exclusive(rsc, rsc->orig_role == ROLE_PROMOTED) || is_silenced(run, node, rsc))
+        return SCHED_NO_WAIT;
+    time = sc_stop_time(run, node, rsc);
+    return time.obstacle != STOP_UNHINDERED ? SCHED_NO_END : time.ms;
+}
+
+/* --- the resources that may run on a node --- */
+
+struct visit {
+    struct run *run;
+    struct node *node;
+    /* promoted says that the resource is promotable, and may be promoted there. */
+    void (*each)(const struct visit *visit, struct resource *rsc, bool promoted);
+    const struct sched_loss *loss; /* these two are for record() */
+    struct hf_buf *record;
+};
+
+static void visit_one(const struct visit *visit, struct resource *rsc, bool promoted)
+{
+    if (rsc != NULL)
+        visit->each(visit, rsc, promoted && (sc_top(rsc)->flags & RSC_PROMOTABLE));
+}
+
+/* If the node is still online, its instances of anonymous clones have been chosen already. */
+static struct resource *resource_of(const struct visit *visit, const char *id)
+{
+    const struct resources *running = &visit->node->running;
+    struct resource *rsc = sc_rsc_find(visit->run, id);
+
+    if (visit->node->online && (rsc == NULL || sc_is_anonymous_clone(sc_top(rsc))))
+        for (int i = 0; i < running->n; i++)
+            if (sc_eq(running->at[i]->id, id) || sc_eq(running->at[i]->history_id, id))
+                return running->at[i];
+    return sc_history_resource(visit->run, visit->node, id);
 }
 
 /* The node's history is unknown, so any configured resource may be running there. */
-static void look_at_all(struct run *run, struct node *node, const struct resources *list)
+static void visit_configured(const struct visit *visit, const struct resources *list)
 {
     for (int i = 0; i < list->n; i++) {
         struct resource *rsc = list->at[i];
 
-        if (rsc->kind == KIND_CLONE && !(rsc->flags & RSC_UNIQUE) && rsc->children.n > 0) {
-            look_at(run, node, sc_history_resource(run, node, rsc->children.at[0]->xml_id), true);
-        } else if (rsc->kind == KIND_PRIMITIVE && !sc_is_disabled(rsc)) {
-            look_at(run, node, rsc, false);
-        } else if (rsc->kind != KIND_BUNDLE) {
-            look_at_all(run, node, &rsc->children);
-        }
+        if (rsc->kind == KIND_CLONE && !(rsc->flags & RSC_UNIQUE) && rsc->children.n > 0)
+            visit_one(visit, resource_of(visit, rsc->children.at[0]->xml_id), true);
+        else if (rsc->kind == KIND_PRIMITIVE && !sc_is_disabled(rsc))
+            visit_one(visit, rsc, false);
+        else if (rsc->kind != KIND_BUNDLE)
+            visit_configured(visit, &rsc->children);
     }
 }
 
-static void look_at_history(struct run *run, struct node *node)
+static void visit_history(const struct visit *visit)
 {
-    const struct histories *all = sc_histories(run, node);
+    const struct histories *all = sc_histories(visit->run, visit->node);
     bool promoted = false;
 
     for (int i = 0; i < all->n; i++)
-        if (all->at[i].id != NULL && is_running(&all->at[i], &promoted))
-            look_at(run, node, sc_history_resource(run, node, all->at[i].id), promoted);
+        if (all->at[i].id != NULL && sc_may_be_running(&all->at[i], &promoted))
+            visit_one(visit, resource_of(visit, all->at[i].id), promoted);
+}
+
+static void visit_lost(const struct visit *visit)
+{
+    if (!visit->run->orders_known)
+        sc_unpack_orders(visit->run);
+    if (visit->node->lost.unknown)
+        visit_configured(visit, &visit->run->resources);
+    else
+        visit_history(visit);
 }
 
 /* A node that is left alone also keeps the resources whose probes are pending there. */
-static void look_at_probes(struct run *run, struct node *node)
+static void visit_probes(const struct visit *visit)
 {
-    const struct histories *all = sc_histories(run, node);
+    const struct histories *all = sc_histories(visit->run, visit->node);
 
     for (int i = 0; i < all->n; i++) {
         const struct past_op *last = sc_last_change(&all->at[i]);
@@ -286,34 +207,126 @@ static void look_at_probes(struct run *run, struct node *node)
         if (all->at[i].id == NULL || last == NULL || !sc_eq(sc_op_says(last, OP_TASK), "monitor") ||
             !sc_eq(sc_op_says(last, OP_STATUS), "-1"))
             continue;
-        look_at(run, node, sc_history_resource(run, node, all->at[i].id), true);
+        visit_one(visit, sc_history_resource(visit->run, visit->node, all->at[i].id), true);
     }
+}
+
+/* --- recording a loss --- */
+
+static void record(const struct visit *visit, struct resource *rsc, bool promoted)
+{
+    const struct recorded_stop *earlier = sc_recorded_stop(visit->node, rsc);
+    struct stop_time time;
+
+    if (!is_exclusive(rsc, promoted) || is_taken_over(visit->run, visit->node, rsc, promoted) ||
+        is_silenced(visit->run, visit->node, rsc))
+        return;
+    time = sc_stop_time(visit->run, visit->node, rsc);
+    if (visit->loss->drains)
+        time.ms = 0;
+    if (visit->loss->was_down)
+        time.obstacle = STOP_UNHINDERED;
+    sc_put_recorded_stop(visit->record, rsc, earlier != NULL ? sc_longer_stop(earlier->time, time) : time);
+}
+
+char *sched_record_loss(struct sched_output *output, const struct sched_loss *loss)
+{
+    struct node *node = sc_node_find(&output->run, loss->node);
+    struct hf_buf text = {0};
+
+    if (node == NULL)
+        return NULL;
+    node->lost.is = true;
+    node->lost.unknown = loss->unknown;
+    visit_lost(&(struct visit){&output->run, node, record, loss, &text});
+    return text.length > 0 ? hf_buf_take(&text) : NULL;
+}
+
+/* --- holding --- */
+
+/* How much longer the takeover must wait, in ms: 0 if the wait is over, or SCHED_NO_END. */
+static int64_t time_left(struct run *run, const struct node *node, struct stop_time time)
+{
+    const struct lost *lost = &node->lost;
+    int64_t needed = time.obstacle != STOP_UNHINDERED ? SCHED_NO_END : time.ms, left;
+
+    if (lost->limit_ms > 0 && lost->limit_ms < needed)
+        needed = lost->limit_ms;
+    if (needed == SCHED_NO_END)
+        return SCHED_NO_END;
+    left = lost->notice_ms + needed - lost->for_ms;
+    if (left <= 0)
+        return 0;
+    sc_recheck(run, run->now + sc_seconds(left + 999));
+    return left;
+}
+
+static void keep_on(struct run *run, struct node *node, struct resource *rsc, bool promoted, int64_t ms)
+{
+    enum sched_hold hold = ms == SCHED_NO_END ? SCHED_HOLD_LEFT : SCHED_HOLD_AWAITED;
+
+    if (node->lost.hold < hold)
+        node->lost.hold = hold;
+    /* With several lost nodes, the resource is shown on the first one that still holds it. */
+    if (rsc->held_by != NULL || (promoted && promoted_elsewhere(node, rsc) != NULL))
+        return;
+    rsc->held_by = node;
+    rsc->held_ms = ms;
+    rsc->flags = (rsc->flags | RSC_BLOCKED) & ~(unsigned)RSC_MANAGED;
+    rsc->orig_role = promoted ? ROLE_PROMOTED : ROLE_STARTED;
+    sc_add_running(run, rsc, node, false);
+}
+
+/* The time is computed here only if there is no record, for example under a coordinator of version 0.3.0. */
+static void hold(const struct visit *visit, struct resource *rsc, bool promoted)
+{
+    struct run *run = visit->run;
+    struct node *node = visit->node;
+    struct recorded_stop *recorded = sc_recorded_stop(node, rsc);
+    int64_t left = 0;
+
+    if (!is_exclusive(rsc, promoted))
+        return;
+    if (recorded != NULL)
+        recorded->is_considered = true;
+    if (is_taken_over(run, node, rsc, promoted))
+        return;
+    if (node->maintenance || node->lost.heard)
+        left = SCHED_NO_END; /* nobody stops anything there */
+    else if (recorded != NULL)
+        left = time_left(run, node, recorded->time);
+    else if (!is_silenced(run, node, rsc))
+        left = time_left(run, node, (struct stop_time){.ms = sc_stop_time(run, node, rsc).ms});
+    if (left > 0)
+        keep_on(run, node, rsc, promoted, left);
+}
+
+/* A resource that was deleted may be created again while the node still runs it. */
+static void remember_deleted(struct run *run, struct node *node)
+{
+    for (const struct recorded_stop *entry = node->lost.record; entry != NULL; entry = entry->next)
+        if (!entry->is_considered && time_left(run, node, entry->time) > 0 &&
+            node->lost.hold == SCHED_HOLD_NONE)
+            node->lost.hold = SCHED_HOLD_DELETED;
 }
 
 void sc_hold_lost(struct run *run)
 {
-    for (int i = 0; i < run->nodes.n; i++) {
-        struct node *node = run->nodes.at[i];
+    for (int i = 0; i < run->nodes.n && !run->input->records_losses; i++) {
+        const struct visit visit = {.run = run, .node = run->nodes.at[i], .each = hold};
 
-        if (node->maintenance && sc_attr(&node->attrs, HISTORY_LEFT_ALONE) != NULL)
-            look_at_probes(run, node);
-        if (!node->lost.is)
+        if (visit.node->maintenance && sc_attr(&visit.node->attrs, HISTORY_LEFT_ALONE) != NULL)
+            visit_probes(&visit);
+        if (!visit.node->lost.is)
             continue;
-        if (!run->orders_known)
-            sc_unpack_orders(run);
-        if (node->lost.unknown)
-            look_at_all(run, node, &run->resources);
-        else
-            look_at_history(run, node);
+        visit_lost(&visit);
+        remember_deleted(run, visit.node);
     }
 }
 
 enum sched_hold sched_holds(const struct sched_output *output, const char *node)
 {
-    const struct run *run = &output->run;
-    const struct node *lost = sc_node_find(run, node);
+    const struct node *lost = sc_node_find(&output->run, node);
 
-    if (lost == NULL || !lost->lost.is || lost->running.n == 0)
-        return SCHED_HOLD_NONE;
-    return lost->maintenance || lost->lost.heard ? SCHED_HOLD_LEFT : SCHED_HOLD_AWAITED;
+    return lost != NULL && lost->lost.is ? lost->lost.hold : SCHED_HOLD_NONE;
 }

@@ -6,6 +6,7 @@
 
 #include <stdlib.h>
 
+#include "daemon/sched/history.h"
 #include "proto/attributes.h"
 
 /* When the node became a member: -1 unknown, 0 it is not, else a time. */
@@ -188,6 +189,12 @@ static struct node *node_of_state(struct run *run, const xmlNode *state)
     return node != NULL ? node : sc_node_find(run, hf_xml_get(state, "uname"));
 }
 
+/* A node that is left alone is in maintenance only until its machine is lost. */
+static bool is_maintenance_ending(const struct run *run, const struct node *node)
+{
+    return run->input->records_losses && sc_attr(&node->attrs, HISTORY_LEFT_ALONE) != NULL;
+}
+
 static void unpack_state(struct run *run, const xmlNode *state)
 {
     struct node *node = node_of_state(run, state);
@@ -204,7 +211,7 @@ static void unpack_state(struct run *run, const xmlNode *state)
     sc_node_attrs(run, node, hf_xml_child(state, "transient_attributes"), true);
     if (sc_true(sc_attr(&node->attrs, "standby")))
         node->standby = true;
-    if (sc_true(sc_attr(&node->attrs, "maintenance")))
+    if (sc_true(sc_attr(&node->attrs, "maintenance")) && !is_maintenance_ending(run, node))
         node->maintenance = true;
     node->unclean = false;
     node->seen = true;

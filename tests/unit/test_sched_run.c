@@ -860,6 +860,43 @@ static void members_that_may_not_know_all_start_nothing(void **state)
     }
 }
 
+/* web ran on n2, which was lost a minute ago and needed 10 s to notice.  stops is in the stored format. */
+static enum sched_hold hold_after_a_minute(const char *stops)
+{
+    xmlDoc *cib = cluster(dummy, "");
+    xmlNode *root = xmlDocGetRootElement(cib);
+    struct sched_output *output;
+    enum sched_hold hold;
+
+    happened(cib, "monitor", "n1", "1", 7);
+    happened(cib, "start", "n2", "2", 0);
+    hf_xml_set(history_node_state(root, "2", "n2", false), "in_ccm", "false");
+    history_attribute(root, "2", "n2", "machine-lost", "1699999940 10000 0");
+    history_attribute(root, "2", "n2", "holdfast-private-#lost-stops", stops);
+    output = run(cib);
+    hold = sched_holds(output, "n2");
+    assert_int_equal(find(output, "web_start_0", "n1") != NULL, hold <= SCHED_HOLD_DELETED);
+    sched_output_free(output);
+    xmlFreeDoc(cib);
+    return hold;
+}
+
+static void the_record_of_a_lost_node_decides_the_wait(void **state)
+{
+    (void)state;
+
+    assert_int_equal(hold_after_a_minute(NULL), SCHED_HOLD_NONE);
+    assert_int_equal(hold_after_a_minute("web=50000"), SCHED_HOLD_NONE);
+    assert_int_equal(hold_after_a_minute("db:1=20000 web=51000"), SCHED_HOLD_AWAITED);
+    assert_int_equal(hold_after_a_minute("web=20000 old=51000"), SCHED_HOLD_DELETED);
+    assert_int_equal(hold_after_a_minute("web=20000,freeze"), SCHED_HOLD_LEFT);
+    assert_int_equal(hold_after_a_minute("web=20000,unmanaged"), SCHED_HOLD_LEFT);
+    assert_int_equal(hold_after_a_minute("web=20000,maintenance"), SCHED_HOLD_LEFT);
+    assert_int_equal(hold_after_a_minute("web=20000,blocked"), SCHED_HOLD_LEFT);
+    assert_int_equal(hold_after_a_minute("a-later-word web=0,a-later-obstacle"), SCHED_HOLD_LEFT);
+    assert_int_equal(hold_after_a_minute("web=soon"), SCHED_HOLD_AWAITED);
+}
+
 static void a_new_name_waits_for_the_old_one(void **state)
 {
     xmlDoc *cib = cluster(dummy, "");
@@ -938,6 +975,7 @@ int main(void)
         cmocka_unit_test(deleted_ones_that_stop_are_waited_for),
         cmocka_unit_test(the_last_failure_of_an_operation_is_told),
         cmocka_unit_test(members_that_may_not_know_all_start_nothing),
+        cmocka_unit_test(the_record_of_a_lost_node_decides_the_wait),
         cmocka_unit_test(a_new_name_waits_for_the_old_one),
         cmocka_unit_test(what_was_deleted_stops_without_a_fence_device),
     };

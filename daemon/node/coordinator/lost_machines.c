@@ -86,21 +86,46 @@ static void put_mark(struct node *node, uint32_t number, const xmlNode *state, c
                      struct hf_buf *update)
 {
     HF_CLEANUP(hf_freep) char *text = NULL;
+    bool drains = quorum_own_lock(node)->drains && *words == '\0'; /* drain_is_awaited() covers the time */
     int64_t watchdog_ms = 0;
     char id[12];
 
     hf_parse_int64(hf_xml_get(state, NODE_WATCHDOG), &watchdog_ms);
     text = hf_asprintf("%" PRId64 " %" PRId64 " %" PRId64 "%s",
-                       node->wall - (node->now - lost_since(node, number)) / 1000, drain_reaction_ms(node),
-                       watchdog_ms, words);
+                       node->wall - (node->now - lost_since(node, number)) / 1000,
+                       drains ? 0 : drain_reaction_ms(node), watchdog_ms, words);
     cib_status_set_attribute(update, node_id_text(number, id), HISTORY_LOST, text);
     lost_find(node, number)->marked = words;
 }
 
+static void record_later(struct node *node, uint32_t number, struct sched_loss loss)
+{
+    lost_find(node, number)->is_unrecorded = true;
+    lost_find(node, number)->loss = loss;
+}
+
 void lost_mark(struct node *node, uint32_t number, const xmlNode *state, struct hf_buf *update)
 {
-    if (is_waited_for(node) && !node_left_cleanly(node, number))
-        put_mark(node, number, state, "", update);
+    if (node_fencing_enabled(node) || node_left_cleanly(node, number))
+        return;
+    put_mark(node, number, state, "", update);
+    record_later(node, number, (struct sched_loss){.drains = quorum_own_lock(node)->drains});
+}
+
+/* Whether a node may run resources, although the status says nothing about it. */
+static bool may_run_unnoticed(struct node *node, uint32_t id)
+{
+    if (id == node->self)
+        return started_any(node);
+    /* With two nodes, only the other one can have held the lock. */
+    return peers_has(node, id) || (copies_others_decided(node) && node->n_names == 2);
+}
+
+static void mark_unknown(struct node *node, uint32_t number, const xmlNode *state, struct hf_buf *update)
+{
+    put_mark(node, number, state, " " HISTORY_LOST_UNKNOWN, update);
+    record_later(node, number,
+                 (struct sched_loss){.unknown = true, .was_down = !may_run_unnoticed(node, number)});
 }
 
 /* The other partition has held the lock in the meantime.  An earlier record that the machine had stopped,
@@ -111,7 +136,7 @@ static void mark_anew(struct node *node, uint32_t number, const xmlNode *state, 
         return;
     cib_status_set_node(update, hf_xml_get(state, "id"), "expected", "member");
     if (is_waited_for(node))
-        put_mark(node, number, state, " " HISTORY_LOST_UNKNOWN, update);
+        mark_unknown(node, number, state, update);
 }
 
 static bool is_marked(const xmlNode *state, const char *word)
@@ -125,15 +150,6 @@ static bool is_marked(const xmlNode *state, const char *word)
 bool lost_is_unattended(const xmlNode *state)
 {
     return is_marked(state, HISTORY_LOST_HEARD);
-}
-
-/* Whether a node may run resources, although the status says nothing about it. */
-static bool may_run_unnoticed(struct node *node, uint32_t id)
-{
-    if (id == node->self)
-        return started_any(node);
-    /* With two nodes, only the other one can have held the lock. */
-    return peers_has(node, id) || (copies_others_decided(node) && node->n_names == 2);
 }
 
 /* Whether the node has been in another partition that held the lock, so that its state is out of date. */
@@ -217,7 +233,7 @@ void lost_mark_unknown(struct node *node, struct hf_buf *update)
         }
         if (lost_is_unattended(state)) {
             lost_note(node, number);
-            put_mark(node, number, state, " " HISTORY_LOST_UNKNOWN, update);
+            mark_unknown(node, number, state, update);
         }
         if (state != NULL && copies_others_decided(node))
             mark_anew(node, number, state, update);
@@ -227,9 +243,54 @@ void lost_mark_unknown(struct node *node, struct hf_buf *update)
         cib_status_set_node(update, id, "in_ccm", "false");
         cib_status_set_node(update, id, "crmd", "offline");
         cib_status_set_node(update, id, "join", "down");
-        put_mark(node, number, NULL, " " HISTORY_LOST_UNKNOWN, update);
+        mark_unknown(node, number, NULL, update);
     }
     copies_clear_others_decided(node);
+}
+
+/* A node whose resources are unknown may run anything that the members do not, so they must report first. */
+static bool is_record_due(const struct node *node, const struct lost_machine *lost)
+{
+    return lost->is_unrecorded &&
+           (!lost->loss.unknown || (cib_replica_quorate(node->replica) && members_published(node)));
+}
+
+/* Returns NULL if the scheduler refuses the CIB, which the next plan reports. */
+static struct sched_output *unpack_for_records(const struct node *node)
+{
+    const struct sched_input input = {.now = node->wall,
+                                      .utc_offset = node->utc_offset,
+                                      .executes = true,
+                                      .status_only = true,
+                                      .records_losses = true};
+    struct sched_output *output = NULL;
+
+    hf_error_free(sched_run(node_cib(node)->doc, &input, &output));
+    return output;
+}
+
+/* The scheduler runs here and now, because the next change to the CIB may be one that the lost node has
+ * missed. It only unpacks the CIB. */
+void lost_record(struct node *node, struct hf_buf *update)
+{
+    struct sched_output *output = NULL;
+
+    for (size_t i = 0; i < node->coordinator->n_lost; i++) {
+        struct lost_machine *lost = &node->coordinator->lost[i];
+        HF_CLEANUP(hf_freep) char *text = NULL;
+        char id[12];
+
+        if (!is_record_due(node, lost))
+            continue;
+        lost->is_unrecorded = false;
+        lost->loss.node = node_name(node, lost->id);
+        if (output == NULL)
+            output = unpack_for_records(node);
+        text = output != NULL ? sched_record_loss(output, &lost->loss) : NULL;
+        if (text != NULL)
+            cib_status_set_attribute(update, node_id_text(lost->id, id), HISTORY_LOST_STOPS, text);
+    }
+    sched_output_free(output);
 }
 
 /* Iterates over the lost nodes that may still run resources.  Pass NULL as state to get the first. */

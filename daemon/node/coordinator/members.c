@@ -233,6 +233,7 @@ void members_mark_lost(struct node *node)
         }
     }
     lost_mark_unknown(node, &update);
+    lost_record(node, &update);
     if (update.length == 0 && cib_replica_quorate(node->replica))
         confirm_absent(node, &update);
     node->controller->marking = update.length > 0;

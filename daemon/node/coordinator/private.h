@@ -49,8 +49,10 @@ struct absences {
 /* An unreachable machine. */
 struct lost_machine {
     uint32_t id;
-    int64_t since;      /* ms */
-    const char *marked; /* the words of this node's mark, until it ends the wait; or NULL */
+    int64_t since;          /* ms */
+    const char *marked;     /* the words of this node's mark, until it ends the wait; or NULL */
+    bool is_unrecorded;     /* this node has marked it, and has yet to record its stop times */
+    struct sched_loss loss; /* for that record */
 };
 
 /* The state that every member keeps, whether or not it coordinates. */
@@ -248,13 +250,14 @@ void lost_note(struct node *node, uint32_t id);
 void lost_forget(struct node *node, uint32_t id);
 /* Appends to update the removal of a node's transient attributes. */
 void lost_drop_attributes(struct node *node, const char *id, struct hf_buf *update);
-/* Records in the CIB that the node may still run resources, unless fencing or guard.conf's `drain' covers
- * that. */
+/* Records in the CIB that the node may still run resources, unless fencing covers that. */
 void lost_mark(struct node *node, uint32_t id, const xmlNode *state, struct hf_buf *update);
 /* Whether the node's machine is reachable, but no member knows what it runs. */
 bool lost_is_unattended(const xmlNode *state);
 /* Does the same for configured nodes that no member knows about, because all daemons have restarted. */
 void lost_mark_unknown(struct node *node, struct hf_buf *update);
+/* Appends the stop times of the nodes that were marked.  Call before the marks are applied. */
+void lost_record(struct node *node, struct hf_buf *update);
 /* Tells the scheduler how long each node has been lost. */
 void lost_tell(struct node *node, struct sched_input *input);
 /* Records in the CIB which lost nodes can no longer be running anything. */

@@ -667,6 +667,8 @@ static void put_state(struct node *node, struct operation_result *entries, size_
         standby_publish_again(node->local->standby);
     if (cib_transient(state, HISTORY_LOST) != NULL)
         cib_status_set_attribute(update, id, HISTORY_LOST, NULL);
+    if (cib_transient(state, HISTORY_LOST_STOPS) != NULL)
+        cib_status_set_attribute(update, id, HISTORY_LOST_STOPS, NULL);
     xmlFreeDoc(scratch);
 }
 

@@ -1,0 +1,162 @@
+/* stop_time.c - predicts what a node without quorum does with its resources: which of them it may be running,
+ * how long it may take to stop each one, and whether it will stop it at all.
+ *
+ * The time is the sum of the stop timeouts of the resource and of those that must stop before it.  takeover.c
+ * delays the takeover accordingly. */
+#include "daemon/sched/constraints.h"
+#include "daemon/sched/history.h"
+
+/* --- what its history says --- */
+
+const struct past_op *sc_last_change(const struct history *history)
+{
+    const struct past_op *last = NULL;
+
+    for (int i = 0; history != NULL && i < history->n; i++)
+        if (history->ops[i].interval_ms == 0 && !sc_eq(sc_op_says(&history->ops[i], OP_TASK), "notify"))
+            last = &history->ops[i];
+    return last;
+}
+
+/* Whether an instance may be promoted after this operation.  The history keeps only the last stop, so one
+ * that failed or is pending may have followed a demotion that failed too. */
+static bool leaves_promoted(const char *task, int64_t rc)
+{
+    if (sc_eq(task, "demote") || sc_eq(task, "stop"))
+        return rc != OCF_OK;
+    if (sc_eq(task, "monitor"))
+        return rc != OCF_OK && rc != OCF_NOT_RUNNING && rc != OCF_NOT_INSTALLED;
+    return sc_eq(task, "promote") || rc == OCF_PROMOTED;
+}
+
+bool sc_may_be_running(const struct history *history, bool *promoted)
+{
+    const struct past_op *last = sc_last_change(history);
+    const char *task;
+    int64_t rc = -1;
+
+    if (last == NULL)
+        return false;
+    task = sc_op_says(last, OP_TASK);
+    if (!sc_eq(sc_op_says(last, OP_STATUS), "-1"))
+        sc_long(sc_op_says(last, OP_RC), &rc);
+    *promoted = leaves_promoted(task, rc);
+    if (sc_eq(task, "stop") || sc_eq(task, "migrate_to"))
+        return rc != OCF_OK;
+    return rc != OCF_NOT_RUNNING && (!sc_eq(task, "monitor") || rc != OCF_NOT_INSTALLED);
+}
+
+/* A clone instance may be recorded under its primitive's id. */
+const struct history *sc_instance_history(struct run *run, const struct node *node,
+                                          const struct resource *rsc)
+{
+    const struct histories *all = sc_histories(run, node);
+    const xmlNode *entry = sc_history_of(run, node, rsc->id);
+
+    if (entry == NULL)
+        entry = sc_history_of(run, node, rsc->xml_id);
+    for (int i = 0; entry != NULL && i < all->n; i++)
+        if (all->at[i].entry == entry)
+            return &all->at[i];
+    return NULL;
+}
+
+static bool may_run(struct run *run, const struct node *node, const struct resource *rsc, bool *promoted)
+{
+    const struct history *history = sc_instance_history(run, node, rsc);
+    bool runs;
+
+    *promoted = node->lost.unknown;
+    runs = node->lost.unknown || (history != NULL && sc_may_be_running(history, promoted));
+    *promoted = *promoted && (sc_top(rsc)->flags & RSC_PROMOTABLE);
+    return runs;
+}
+
+/* --- how long it takes --- */
+
+static int64_t timeout_of(struct run *run, struct resource *rsc, enum task task)
+{
+    int64_t ms = 0;
+
+    sc_long(sc_attr(&sc_op_config(run, rsc, task, sc_task_name(task), 0)->meta, "timeout"), &ms);
+    return ms;
+}
+
+/* A stop waits for the start or promotion that is under way. */
+static int64_t busy_for(struct run *run, const struct node *node, struct resource *rsc)
+{
+    const struct past_op *last = sc_last_change(sc_instance_history(run, node, rsc));
+
+    if (last == NULL || !sc_eq(sc_op_says(last, OP_STATUS), "-1"))
+        return 0;
+    if (sc_eq(sc_op_says(last, OP_TASK), "start"))
+        return timeout_of(run, rsc, TASK_START);
+    return sc_eq(sc_op_says(last, OP_TASK), "promote") ? timeout_of(run, rsc, TASK_PROMOTE) : 0;
+}
+
+static bool is_end(enum task task)
+{
+    return task == TASK_STOP || task == TASK_DEMOTE;
+}
+
+struct stop_time sc_longer_stop(struct stop_time a, struct stop_time b)
+{
+    return (struct stop_time){.ms = a.ms > b.ms ? a.ms : b.ms,
+                              .obstacle = a.obstacle > b.obstacle ? a.obstacle : b.obstacle};
+}
+
+/* A node stops a resource with requires=lease when it loses the lock, whatever the scheduler says. */
+static enum stop_obstacle obstacle_of(const struct run *run, const struct node *node,
+                                      const struct resource *rsc)
+{
+    if ((rsc->flags & RSC_BLOCKED) && rsc->held_by == NULL)
+        return STOP_BLOCKED;
+    if (sc_ieq(sc_attr(&rsc->meta, "requires"), "lease"))
+        return STOP_UNHINDERED;
+    if (node->maintenance || run->maintenance_mode || (rsc->flags & RSC_MAINTENANCE))
+        return STOP_MAINTENANCE;
+    if (!(rsc->flags & RSC_MANAGED) && rsc->held_by == NULL)
+        return STOP_UNMANAGED;
+    return run->no_quorum_policy == QUORUM_FREEZE ? STOP_FROZEN : STOP_UNHINDERED;
+}
+
+/* The resources that must stop before rsc: those that are ordered so, the next in its group, and its members.
+ */
+static struct stop_time stop_time_before(struct run *run, const struct node *node, const struct resource *rsc)
+{
+    const struct resource *group =
+        rsc->parent != NULL && rsc->parent->kind == KIND_GROUP ? rsc->parent : NULL;
+    struct stop_time time = {0};
+
+    for (const struct resource *at = rsc; at != NULL; at = at->parent)
+        for (int i = 0; i < at->orderings.n; i++) {
+            const struct ordering *order = &run->orderings.at[at->orderings.at[i]];
+            if (order->first_rsc != NULL && is_end(order->then_task) && is_end(order->first_task))
+                time = sc_longer_stop(time, sc_stop_time(run, node, order->first_rsc));
+        }
+    for (int i = 0; group != NULL && i + 1 < group->children.n; i++)
+        if (group->children.at[i] == rsc)
+            time = sc_longer_stop(time, sc_stop_time(run, node, group->children.at[i + 1]));
+    for (int i = 0; i < rsc->children.n; i++)
+        time = sc_longer_stop(time, sc_stop_time(run, node, rsc->children.at[i]));
+    return time;
+}
+
+struct stop_time sc_stop_time(struct run *run, const struct node *node, struct resource *rsc)
+{
+    struct stop_time time;
+    bool promoted = false;
+
+    if (rsc->stops_on == node)
+        return rsc->stop_time;
+    rsc->stops_on = node;
+    rsc->stop_time = (struct stop_time){0}; /* breaks cycles in the orderings */
+    time = stop_time_before(run, node, rsc);
+    if (rsc->kind == KIND_PRIMITIVE && may_run(run, node, rsc, &promoted)) {
+        time =
+            sc_longer_stop(time, (struct stop_time){busy_for(run, node, rsc), obstacle_of(run, node, rsc)});
+        time.ms += timeout_of(run, rsc, TASK_STOP) + (promoted ? timeout_of(run, rsc, TASK_DEMOTE) : 0);
+    }
+    rsc->stop_time = time;
+    return time;
+}
