@@ -413,6 +413,7 @@ static void on_nodes(void *context, const struct corosync_node *nodes, int count
     event.names.names = names;
     event.names.count = count;
     event.names.cluster = cluster;
+    event.names.notice_ms = corosync_notice_ms(daemon->corosync);
     shutdown_request_attach(daemon->consent);
     step(daemon, &event);
     observer_set_nodes(daemon->observer, nodes, count);

@@ -35,6 +35,10 @@ static void take_names(struct node *node, const struct node_event *event)
     node->n_names = (size_t)event->names.count;
     free(node->cluster);
     node->cluster = hf_strdup(event->names.cluster);
+    if (node->n_members == 0) { /* the first view is awaited like any other delivery */
+        node->notice_ms = event->names.notice_ms;
+        silence_broken(node);
+    }
     controller_names(node);
     executor_publish(node);
 }

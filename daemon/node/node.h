@@ -198,6 +198,7 @@ struct node_event {
             const struct node_name *names;
             int count;
             const char *cluster;
+            uint32_t notice_ms; /* as in view */
         } names;
         struct {
             uint32_t from, pid;

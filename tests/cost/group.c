@@ -200,7 +200,7 @@ static void start_member(struct group *group, size_t index)
     snprintf(config.uuid, sizeof(config.uuid), "00000000-0000-0000-0000-%012zu", index);
     member->node = node_new(&config, &saved);
     member->planner = planner_new();
-    step(group, member, (struct node_event){.type = NODE_NAMES, .names = {names, GROUP_NODES, "cost"}});
+    step(group, member, (struct node_event){.type = NODE_NAMES, .names = {names, GROUP_NODES, "cost", 3000}});
     step(group, member, (struct node_event){.type = NODE_RUNNER_THERE});
 }
 

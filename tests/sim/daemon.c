@@ -40,6 +40,7 @@ struct daemon {
     cib_member members[WORLD_NODES];
     size_t n_members;
     struct world_event ring;        /* the last view, without its members */
+    uint32_t notice_ms;             /* as the node was told last */
     uint64_t judged;                /* the generation that the ledger saw last */
     struct operation_result result; /* of the last start or stop */
     unsigned spins;
@@ -557,7 +558,7 @@ static void daemon_tell_ring(struct machine *machine, struct node_event event)
         if (world_has(ring->heard, i))
             heard[event.view.machines++] = i + 1;
     event.view.heard = heard;
-    event.view.notice_ms = (uint32_t)world_notice_ms(machine->cluster->world);
+    event.view.notice_ms = machine->daemon->notice_ms = (uint32_t)world_notice_ms(machine->cluster->world);
     event.view.quorate = daemon_is_quorate(machine->cluster, ring);
     event.view.ring = ring->sequence;
     daemon_step(machine, &event);
@@ -619,7 +620,8 @@ static void daemon_event(void *process, const struct world_event *event)
     } else if (event->type != WORLD_QUORUM) {
         daemon_step(machine, &(struct node_event){.type = NODE_STORED,
                                                   .stored = {event->ticket, event->low, failure}});
-    } else if (event->term != machine->daemon->ring.term) { /* the witness has moved */
+    } else if (event->term != machine->daemon->ring.term || /* the witness has moved */
+               machine->daemon->notice_ms != world_notice_ms(machine->cluster->world)) {
         machine->daemon->ring.term = event->term;
         daemon_tell_ring(machine, (struct node_event){.type = NODE_QUORUM});
     }
@@ -657,6 +659,7 @@ static void daemon_tell_names(struct machine *machine)
 {
     const struct cluster *cluster = machine->cluster;
     int count = (int)cluster->options.nodes;
+    uint32_t notice_ms = (uint32_t)world_notice_ms(cluster->world);
     struct node_name names[WORLD_NODES];
     struct corosync_node nodes[WORLD_NODES];
 
@@ -666,8 +669,9 @@ static void daemon_tell_names(struct machine *machine)
         guard_copy(nodes[i].name, sizeof(nodes[i].name), names[i].name);
         guard_copy(nodes[i].address, sizeof(nodes[i].address), names[i].name);
     }
-    daemon_step(machine, &(struct node_event){.type = NODE_NAMES, .names = {names, count, SIM_CLUSTER_NAME}});
-    lock_setup_nodes(machine->daemon->arrange, nodes, count, (uint32_t)world_notice_ms(cluster->world));
+    daemon_step(machine, &(struct node_event){.type = NODE_NAMES,
+                                              .names = {names, count, SIM_CLUSTER_NAME, notice_ms}});
+    lock_setup_nodes(machine->daemon->arrange, nodes, count, notice_ms);
 }
 
 static void *daemon_start(void *context, struct world *world, unsigned number, cib_member self)

@@ -18,7 +18,7 @@ struct lock_holder {
 /* The wait for corosync's next delivery (silence.c). */
 struct silence {
     enum {
-        SILENCE_NO_GROUP, /* before the first view, and between leaving the group and the next view */
+        SILENCE_NO_GROUP, /* between leaving the group and the next view */
         SILENCE_IDLE,     /* nothing was sent since the last delivery */
         SILENCE_AWAITING, /* a message was sent */
         SILENCE_OVERDUE,
