@@ -22,6 +22,7 @@ prerm-remove)
     ;;
 postrm-purge)
     if [ "$other" = not-installed ]; then
+        rm -f /run/holdfast-joining.lock
         rm -rf /run/holdfast-arbiter /etc/holdfast /etc/systemd/system/*.wants/holdfast-arbiterd.service
         rm -rf /var/lib/holdfast-arbiter || true # a mount point is only emptied
         if getent passwd holdfast-arbiter >/dev/null && command -v userdel >/dev/null; then
