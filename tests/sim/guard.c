@@ -244,14 +244,19 @@ static void guard_send(struct machine *machine, const struct guard_update *updat
         tcp_send(&connection->to_server, update->link.bytes, update->link.length);
 }
 
-static void guard_set_watchdog(struct machine *machine, bool running)
+static const char *guard_set_watchdog(struct machine *machine, bool running)
 {
     struct guard_device *watchdog = &machine->guard->watchdog;
 
+    if (machine->lacks_watchdog && !watchdog->running)
+        return "cannot open the simulated watchdog";
+    if (watchdog->timeout_ms < machine->least_watchdog_ms)
+        watchdog->timeout_ms = machine->least_watchdog_ms;
     if (running || watchdog->running)
         alarm_set(&machine->watchdog,
                   running ? machine->cluster->events->now + watchdog->timeout_ms * SIM_MS : SIM_NEVER);
     watchdog->running = running;
+    return NULL;
 }
 
 /* Returns the reason for a failure, or NULL. */
@@ -274,8 +279,7 @@ static const char *guard_perform(struct machine *machine, const struct guard_upd
         break;
     case GUARD_DO_FEED:
     case GUARD_DO_DISARM:
-        guard_set_watchdog(machine, update->action == GUARD_DO_FEED);
-        break;
+        return guard_set_watchdog(machine, update->action == GUARD_DO_FEED);
     case GUARD_DO_SERVICE_GATE:
         sim_gate_set_lease(machine, update->service.lock, update->service.until, update->service.token);
         break;

@@ -85,10 +85,12 @@ struct machine {
     char *arranged; /* the lock servers that the nodes have arranged; NULL: none */
     bool has_key;   /* its lock server lets the nodes in */
 
-    bool no_carrier;    /* on eth1, the second interface for VIPs */
-    bool link_down;     /* the interface of its VIPs */
-    bool first_release; /* its guard knows nothing of arranged servers */
-    bool served_alone;  /* it was allowed to own locks without a majority */
+    bool lacks_watchdog;        /* the device in guard.conf cannot be opened */
+    uint32_t least_watchdog_ms; /* the shortest timeout that its driver accepts */
+    bool no_carrier;            /* on eth1, the second interface for VIPs */
+    bool link_down;             /* the interface of its VIPs */
+    bool first_release;         /* its guard knows nothing of arranged servers */
+    bool served_alone;          /* it was allowed to own locks without a majority */
     unsigned shots;
     int64_t halted_at;
     int64_t stuck_until; /* until then, a gate may be shut because the kernel refused to open it */

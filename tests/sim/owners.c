@@ -5,6 +5,8 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "daemon/cib/query.h"
+#include "lib/xml.h"
 #include "tests/locksim/gate.h"
 #include "tests/sim/judge.h"
 
@@ -51,6 +53,20 @@ static bool owners_is_gated(const struct service *service)
     return service->gate.installed && !service->gate.leaks;
 }
 
+/* The other nodes rely on this claim.  A gated resource is exempt, because its takeover cannot wait. */
+static void owners_check_watchdog(struct machine *machine, const struct operation *operation)
+{
+    const xmlNode *cib = cluster_cib(machine->cluster, machine->number);
+    int64_t claimed_ms = 0;
+
+    if (cib != NULL)
+        hf_parse_int64(hf_xml_get(cib_node_state(cib, machine->name), NODE_WATCHDOG), &claimed_ms);
+    if (claimed_ms > 0 && machine->watchdog.at == SIM_NEVER &&
+        !service_find(machine, operation->resource)->gate.installed)
+        judge_fail(machine->cluster, "a claimed watchdog is armed", "%s begins to %s %s without it",
+                   machine->name, operation->task, operation->resource);
+}
+
 void owners_claim(struct machine *machine, const struct operation *operation, enum service_state claim)
 {
     struct cluster *cluster = machine->cluster;
@@ -59,6 +75,7 @@ void owners_claim(struct machine *machine, const struct operation *operation, en
         return;
     if (strcmp(agent_param(operation, "CRM_meta_requires"), "lease") == 0)
         owners_check_token(machine, operation);
+    owners_check_watchdog(machine, operation);
     for (const struct machine *other = cluster->machines; other < cluster->machines + cluster->options.nodes;
          other++) {
         const struct service *service = service_find(other, operation->resource);

@@ -1,0 +1,59 @@
+#!/bin/bash
+# corosync_hangs.sh [--vote] - corosync hangs on the node that runs a resource. The node stops the resource before the other
+# node starts it, and rejoins when corosync continues. With --vote, holdfastd also waits in a call to corosync.
+# shellcheck disable=SC2317 # the functions are called by check and within
+# shellcheck source=tests/lab/stories.sh
+. "$(dirname "$0")/../stories.sh"
+# shellcheck source=tests/lab/marker.sh
+. "$top/tests/lab/marker.sh"
+
+signal_corosync() { on "$2" pkill "-$1" -x corosync; } # SIGNAL NODE
+daemon_of() { on "$1" pgrep -ox holdfastd; }
+changes() { wc -l <"$share/marker.log"; }
+
+hang_on_owner() { # NODE
+    local hung=$1 healthy daemon
+    healthy=$(other "$1") daemon=$(daemon_of "$1")
+    check "the resource prefers $hung" prefer "$hung" "$hung"
+    within 20 "it runs there" marked "$hung"
+    check "corosync hangs there" signal_corosync STOP "$hung"
+    within 30 "the node stops the resource" unmarked "$hung"
+    within 10 "its status names the cause" says_any "$hung" "corosync is not responding on $hung"
+    within 60 "the other node starts it" marked "$healthy"
+    check "never both" never_two
+    check "corosync continues" signal_corosync CONT "$hung"
+    within 60 "they are one cluster" whole
+    within 20 "the resource returns" marked "$hung"
+    check "never both" never_two
+    equal "holdfastd was not restarted" "$daemon" "$(daemon_of "$hung")"
+}
+
+marker_up --lease 2000 --token 2000 "$@"
+check "its stop is given 5 s" hf n1 --wait=60 configure load update - \
+    <<<'primitive m ocf:lab:marker op monitor interval=1s timeout=10s op stop timeout=5s'
+within 30 "the arbiter has a copy" arbiter_has_copy
+
+story "corosync pauses for less than its token timeout"
+check "the resource prefers n1" prefer n1 n1
+before=$(changes)
+check "corosync pauses" on n1 sh -c 'pkill -STOP -x corosync; sleep 1; pkill -CONT -x corosync'
+within 30 "they are one cluster" whole
+equal "nothing was stopped or started" "$before" "$(changes)"
+
+story "corosync hangs on the node without the lock"
+hang_on_owner "$(other "$(holder)")"
+
+story "corosync hangs on the holder of the lock"
+hang_on_owner "$(holder)"
+
+story "holdfastd is stopped and started while corosync hangs"
+node=$(other "$(holder)")
+check "corosync hangs" signal_corosync STOP "$node"
+within 30 "holdfastd notices" says_any "$node" "corosync is not responding on $node"
+on "$node" pkill -TERM -x holdfastd
+within 30 "holdfastd ends" exits 1 on "$node" pgrep -x holdfastd
+check "it is started again" lab start "$node" holdfastd
+check "corosync continues" signal_corosync CONT "$node"
+within 60 "they are one cluster" whole
+check "never both" never_two
+finish

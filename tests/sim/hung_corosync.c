@@ -1,0 +1,131 @@
+/* hung_corosync.c - a node whose corosync delivers nothing stops its resources before the others take over.
+ */
+#include "tests/sim/one_resource.h"
+
+#include "tests/sim/machine.h"
+
+enum { SEEDS = 4, SLOW_STOP_MS = 19000 };
+
+#define UNFENCED STORY_BEGIN("false") R("20s") "</change>"
+
+/* Corosync hangs on r's node, which holds the lock `cluster' in every other run. */
+static void hang_on_owner(struct report *report, struct cluster_options options, int64_t stop_ms)
+{
+    for (options.seed = 1; options.seed <= SEEDS; options.seed++) {
+        struct cluster *cluster = one_resource_cluster(report, options);
+        unsigned owner = (cluster_decider(cluster) + options.seed % 2) % cluster->options.nodes;
+
+        one_resource_place(report, cluster, owner);
+        cluster_slow(cluster, owner, "r", "stop", stop_ms);
+        world_hang_corosync(cluster->world, owner, true);
+        one_resource_expect(report, cluster, owner == N1 ? N2 : N1);
+        cluster_slow(cluster, owner, "r", "stop", 0);
+        world_hang_corosync(cluster->world, owner, false);
+        cluster_power_on(cluster, owner);
+        one_resource_expect(report, cluster, owner);
+        cluster_free(cluster);
+    }
+}
+
+static void the_owner_stops_in_time(struct report *report)
+{
+    hang_on_owner(report, (struct cluster_options){.configuration = UNFENCED}, SLOW_STOP_MS);
+}
+
+static void the_owner_of_three_stops_in_time(struct report *report)
+{
+    hang_on_owner(report, (struct cluster_options){.nodes = 3, .configuration = UNFENCED}, SLOW_STOP_MS);
+}
+
+static void its_watchdog_ends_a_slow_stop(struct report *report)
+{
+    hang_on_owner(report,
+                  (struct cluster_options){.configuration = STORY_BEGIN("false") R("60s") "</change>",
+                                           .watchdog_ms = WATCHDOG_MS},
+                  50000);
+}
+
+static void fencing_by_watchdog_is_true(struct report *report)
+{
+    hang_on_owner(report,
+                  (struct cluster_options){.configuration = WATCHDOG_FENCING R("60s") "</change>",
+                                           .watchdog_ms = WATCHDOG_MS},
+                  50000);
+}
+
+/* The healthy node may fence only after the other has released the lock. */
+static void a_fence_device_can_be_used(struct report *report)
+{
+    hang_on_owner(
+        report,
+        (struct cluster_options){.configuration = STORY_BEGIN("true") STORY_FENCING R("20s") "</change>"},
+        SLOW_STOP_MS);
+}
+
+/* A single member has no reason to send anything, and would not notice. */
+static void a_node_without_other_members_notices(struct report *report)
+{
+    struct cluster *cluster =
+        one_resource_cluster(report, (struct cluster_options){.configuration = UNFENCED});
+
+    cluster_power_off(cluster, N2);
+    one_resource_expect(report, cluster, N1);
+    world_hang_corosync(cluster->world, N1, true);
+    cluster_power_on(cluster, N2);
+    one_resource_expect(report, cluster, N2);
+    cluster_free(cluster);
+}
+
+static void expect_no_stop(struct report *report, struct cluster *cluster, unsigned stops)
+{
+    one_resource_expect(report, cluster, N1);
+    expect(report, cluster_count(cluster, "stop") == stops, "nothing was stopped");
+    expect(report, cluster_resets(cluster) == 0, "no machine was reset");
+    cluster_free(cluster);
+}
+
+static void a_pause_within_the_token_timeout_stops_nothing(struct report *report)
+{
+    struct cluster *cluster = one_resource_cluster(
+        report, (struct cluster_options){.configuration = UNFENCED, .watchdog_ms = WATCHDOG_MS});
+    unsigned stops;
+
+    one_resource_place(report, cluster, N1);
+    stops = cluster_count(cluster, "stop");
+    world_hang_corosync(cluster->world, N1, true);
+    cluster_elapse(cluster, TOKEN_MS - 1);
+    world_hang_corosync(cluster->world, N1, false);
+    expect_no_stop(report, cluster, stops);
+}
+
+/* The survivor receives nothing until the new membership is formed. */
+static void a_survivor_allows_for_a_reloaded_token_timeout(struct report *report)
+{
+    struct cluster *cluster =
+        one_resource_cluster(report, (struct cluster_options){.configuration = UNFENCED});
+    unsigned stops;
+
+    one_resource_place(report, cluster, N1);
+    stops = cluster_count(cluster, "stop");
+    world_token(cluster->world, 20000);
+    cluster_elapse(cluster, 1000);
+    cluster_power_off(cluster, N2);
+    expect_no_stop(report, cluster, stops);
+}
+
+static const struct story stories[] = {
+    STORY(the_owner_stops_in_time),
+    STORY(the_owner_of_three_stops_in_time),
+    STORY(its_watchdog_ends_a_slow_stop),
+    STORY(fencing_by_watchdog_is_true),
+    STORY(a_fence_device_can_be_used),
+    STORY(a_node_without_other_members_notices),
+    STORY(a_pause_within_the_token_timeout_stops_nothing),
+    STORY(a_survivor_allows_for_a_reloaded_token_timeout),
+    {NULL, NULL},
+};
+
+int main(int argc, char **argv)
+{
+    return story_main(stories, argc, argv);
+}
