@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "lib/xml.h"
+#include "status/failover.h"
 #include "status/find/finders.h"
 
 static void find_failed_attempt(const struct status_report *report, const xmlNode *event,
@@ -30,9 +31,45 @@ static void find_unused_device(const struct status_report *report, struct findin
                                "holdfast configure property stonith-enabled=true");
 }
 
+/* Unmanaged and blocked resources have findings of their own. */
+static void find_frozen_among(const struct status_report *report, const struct failover_context *failovers,
+                              const struct status_resource *resources, int count, struct findings *findings)
+{
+    for (const struct status_resource *resource = resources; resource < resources + count; resource++) {
+        const struct status_node *node = resource->agent != NULL && resource->n_nodes == 1
+                                             ? status_report_node(report, resource->nodes[0])
+                                             : NULL;
+
+        find_frozen_among(report, failovers, resource->children, resource->n_children, findings);
+        if (node == NULL || !node->online || node->maintenance || !resource->managed || resource->blocked ||
+            findings_find(findings, FINDING_NO_FAILOVER, node->name, node->name) != NULL ||
+            failover_estimate(failovers, resource, node).wait != FAILOVER_OPERATOR)
+            continue;
+        finding_set_remedy(
+            findings_add(
+                findings, FINDING_NO_FAILOVER, SEVERITY_DEGRADED, node->name, node->name,
+                "%s would not fail over from %s, because no-quorum-policy=freeze needs fencing or a watchdog",
+                resource->id, node->name),
+            "holdfast configure property no-quorum-policy=stop  # or configure fencing or a watchdog");
+    }
+}
+
+static void find_frozen(const struct status_report *report, struct findings *findings)
+{
+    const struct status_model *model = report->model;
+    struct failover_context *failovers;
+
+    if (model->fencing_enabled || !model->have_quorum || strcmp(model->no_quorum_policy, "freeze") != 0)
+        return;
+    failovers = failover_context_new(report);
+    find_frozen_among(report, failovers, model->resources, model->n_resources, findings);
+    failover_context_free(failovers);
+}
+
 void find_fencing_problems(const struct status_report *report, struct findings *findings)
 {
     find_unused_device(report, findings);
+    find_frozen(report, findings);
     if (report->n_services > 0 && sched_lacks_fence_device(report->plan))
         finding_set_remedy(
             findings_add(findings, FINDING_NO_FENCE_DEVICE, SEVERITY_DEGRADED, "", NULL,
