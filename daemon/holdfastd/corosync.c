@@ -49,8 +49,9 @@ struct corosync {
     uint32_t self;
     struct corosync_settings settings;
 
-    struct hf_worker *prober; /* NULL until a connection has failed */
-    int64_t probe_began;      /* ms; 0: no probe is under way */
+    struct hf_worker *prober; /* NULL until the first probe */
+    unsigned n_probes;        /* under way */
+    int64_t probe_began;      /* ms: since when one has been */
 
     cpg_handle_t cpg;
     quorum_handle_t quorum;
@@ -486,10 +487,11 @@ static void be_alone(struct corosync *link)
     item_free(item);
 }
 
-/* Connecting to a hung corosync blocks, so a thread first waits until corosync answers. */
+/* Connecting to a hung corosync blocks, so a thread tries it first. */
 struct probe {
     struct hf_job head;
-    bool answered;
+    bool is_ping; /* otherwise it precedes a new connection */
+    bool accepted;
 };
 
 static void retry_later(struct corosync *link);
@@ -499,17 +501,20 @@ static void probe_run(void *context, struct hf_job *job)
     struct probe *probe = (struct probe *)job;
     cmap_handle_t handle;
 
-    probe->answered = cmap_initialize(&handle) == CS_OK;
-    if (probe->answered)
+    probe->accepted = cmap_initialize(&handle) == CS_OK;
+    if (probe->accepted)
         cmap_finalize(handle);
 }
 
 static void probe_done(void *context, struct hf_job *job)
 {
     struct corosync *link = context;
+    const struct probe *probe = (const struct probe *)job;
 
-    link->probe_began = 0;
-    if (((const struct probe *)job)->answered)
+    link->n_probes--;
+    if (probe->is_ping)
+        link->on.pinged(link->on.context); /* a refusal is an answer too */
+    else if (probe->accepted)
         try_connect(link);
     else
         retry_later(link);
@@ -520,22 +525,35 @@ static void probe_free(struct hf_job *job)
     free(job);
 }
 
-static void probe_start(void *data)
+static void probe_start(struct corosync *link, bool is_ping)
 {
     static const struct hf_worker_hooks hooks = {.run = probe_run, .done = probe_done, .free = probe_free};
-    struct corosync *link = data;
     struct probe *probe = hf_calloc(1, sizeof(*probe));
 
-    link->reconnect = 0;
-    link->probe_began = hf_boottime_ms();
+    if (link->n_probes++ == 0)
+        link->probe_began = hf_boottime_ms();
     if (link->prober == NULL)
-        link->prober = hf_worker_start(link->loop, QB_LOOP_LOW, &hooks, link);
+        link->prober = hf_worker_start(link->loop, QB_LOOP_HIGH, &hooks, link);
+    probe->is_ping = is_ping;
     hf_worker_add(link->prober, &probe->head);
+}
+
+void corosync_ping(struct corosync *link)
+{
+    probe_start(link, true);
+}
+
+static void retry(void *data)
+{
+    struct corosync *link = data;
+
+    link->reconnect = 0;
+    probe_start(link, false);
 }
 
 static void retry_later(struct corosync *link)
 {
-    qb_loop_timer_add(link->loop, QB_LOOP_LOW, MS_TO_NS(RECONNECT_MS), link, probe_start, &link->reconnect);
+    qb_loop_timer_add(link->loop, QB_LOOP_LOW, MS_TO_NS(RECONNECT_MS), link, retry, &link->reconnect);
 }
 
 static void release(struct corosync *link)
@@ -687,7 +705,7 @@ void corosync_close(struct corosync *link)
     if (link == NULL)
         return;
     link->closing = true;
-    if (link->probe_began != 0)
+    if (link->n_probes > 0)
         corosync_calls_disconnect();
     hf_worker_stop(link->prober, false);
     release(link);
@@ -712,9 +730,9 @@ bool corosync_connected(const struct corosync *link)
 
 bool corosync_is_hung(const struct corosync *link)
 {
-    if (link->connected)
-        return link->alone;
-    return link->probe_began != 0 && hf_boottime_ms() - link->probe_began >= PROBE_HUNG_MS;
+    if (link->connected && link->alone)
+        return true;
+    return link->n_probes > 0 && hf_boottime_ms() - link->probe_began >= PROBE_HUNG_MS;
 }
 
 const uint32_t *corosync_heard(const struct corosync *link, int *count)

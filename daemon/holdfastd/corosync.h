@@ -58,6 +58,8 @@ struct corosync_handlers {
     void (*message)(void *context, uint32_t node, uint32_t pid, const void *bytes, size_t length);
     /* The configured nodes, at the start and whenever corosync's configuration changes. */
     void (*nodes)(void *context, const struct corosync_node *nodes, int count, const char *cluster_name);
+    /* Corosync has answered corosync_ping(). */
+    void (*pinged)(void *context);
 };
 
 struct corosync;
@@ -70,8 +72,10 @@ void corosync_close(struct corosync *link);
 uint32_t corosync_self(const struct corosync *link);
 /* Whether corosync is there. */
 bool corosync_connected(const struct corosync *link);
-/* Whether the node is alone although corosync runs, because corosync does not answer or forms no group. */
+/* Whether corosync runs, but does not answer or forms no group. */
 bool corosync_is_hung(const struct corosync *link);
+/* Asks corosync for a sign of life, which does not depend on the ring. */
+void corosync_ping(struct corosync *link);
 /* Leaves the group without waiting for corosync, as if corosync had died. */
 void corosync_leave(struct corosync *link);
 /* The longest time that corosync takes to notice that a machine is lost, ms: its token and consensus

@@ -148,6 +148,9 @@ static void perform(struct daemon *daemon, const struct node_effect *effect)
     case NODE_SEND:
         corosync_send(daemon->corosync, effect->bytes, effect->length);
         break;
+    case NODE_PING:
+        corosync_ping(daemon->corosync);
+        break;
     case NODE_LEAVE_GROUP:
         corosync_leave(daemon->corosync);
         break;
@@ -463,6 +466,11 @@ static void on_quorum(void *context, bool quorate, uint64_t ring)
     step(context, &event);
 }
 
+static void on_pinged(void *context)
+{
+    step(context, &(struct node_event){.type = NODE_PINGED});
+}
+
 static void on_message(void *context, uint32_t from, uint32_t pid, const void *bytes, size_t length)
 {
     struct node_event event = {.type = NODE_MESSAGE};
@@ -767,7 +775,8 @@ static struct hf_error *open_store(struct daemon *daemon)
 static struct hf_error *start(struct daemon *daemon)
 {
     struct corosync_handlers handlers = {
-        .context = daemon, .view = on_view, .quorum = on_quorum, .message = on_message, .nodes = on_nodes};
+        .context = daemon, .view = on_view, .quorum = on_quorum, .message = on_message, .nodes = on_nodes,
+        .pinged = on_pinged};
     qb_loop_signal_handle handle;
     struct hf_error *error;
 

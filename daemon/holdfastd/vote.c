@@ -195,7 +195,7 @@ struct vote *vote_open(qb_loop_t *loop, const struct corosync *corosync,
 
 bool vote_is_cast(const struct vote *vote)
 {
-    return vote != NULL && vote->connected;
+    return vote != NULL && vote->connected && corosync_connected(vote->corosync);
 }
 
 void vote_refresh(struct vote *vote)

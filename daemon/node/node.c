@@ -378,6 +378,9 @@ static void dispatch(struct node *node, const struct node_event *event)
     case NODE_QUORUM:
         take_quorum(node, event);
         break;
+    case NODE_PINGED:
+        silence_pinged(node);
+        break;
     case NODE_NAMES:
         take_names(node, event);
         break;

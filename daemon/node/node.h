@@ -69,6 +69,7 @@ struct node_name {
 enum node_input {
     NODE_VIEW,           /* members changed */
     NODE_QUORUM,         /* quorum changed, members did not */
+    NODE_PINGED,         /* the local corosync has answered a NODE_PING effect */
     NODE_NAMES,          /* the configured nodes and their names */
     NODE_MESSAGE,        /* a message of the group was delivered */
     NODE_REQUEST,        /* a client of the control socket asks */
@@ -267,6 +268,7 @@ struct node_event {
 
 enum node_effect_type {
     NODE_SEND,       /* bytes to the group */
+    NODE_PING,       /* find out whether the local corosync responds at all; if so, answer with NODE_PINGED */
     NODE_LEAVE_GROUP, /* corosync is silent: continue as a group of one, and rejoin when it answers again */
     NODE_STORE,      /* make bytes durable: a snapshot, or records for the log; answer with NODE_STORED */
     NODE_COPY_OPEN,  /* learn what the lock servers keep of the configuration, and be the only one who writes

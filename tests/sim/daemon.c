@@ -182,6 +182,11 @@ static void daemon_report(void *context, const void *bytes, size_t length)
                                               .findings = report == NULL ? NULL : &report->findings});
 }
 
+static void daemon_pinged(void *context, const void *bytes, size_t length)
+{
+    daemon_step(context, &(struct node_event){.type = NODE_PINGED});
+}
+
 static void daemon_told(void *context, const void *bytes, size_t length)
 {
     const struct node_effect *effect = bytes;
@@ -230,6 +235,10 @@ static void daemon_perform(struct machine *machine, const struct node_effect *ef
     switch (effect->type) {
     case NODE_SEND:
         daemon_send(machine, effect);
+        break;
+    case NODE_PING:
+        if (!world_corosync_hangs(cluster->world, machine->number))
+            process_post(daemon->process, SIM_MS, daemon_pinged, machine, NULL, 0);
         break;
     case NODE_LEAVE_GROUP:
         world_leave_group(cluster->world, machine->number);

@@ -98,6 +98,43 @@ static void a_pause_within_the_token_timeout_stops_nothing(struct report *report
     expect_no_stop(report, cluster, stops);
 }
 
+/* The lock passes to the healthy node before that node has formed its new ring. */
+static void the_healthy_node_keeps_its_quorum(struct report *report)
+{
+    for (uint64_t seed = 1; seed <= SEEDS; seed++) {
+        struct cluster *cluster = one_resource_cluster(
+            report,
+            (struct cluster_options){.seed = seed, .configuration = UNFENCED, .watchdog_ms = WATCHDOG_MS});
+        unsigned hung = cluster_decider(cluster), healthy = 1 - hung, stops;
+
+        one_resource_place(report, cluster, healthy);
+        cluster_slow(cluster, healthy, "r", "stop", SLOW_STOP_MS);
+        stops = cluster_count(cluster, "stop");
+        world_hang_corosync(cluster->world, hung, true);
+        one_resource_expect(report, cluster, healthy);
+        expect(report, cluster_count(cluster, "stop") == stops, "nothing was stopped");
+        expect(report, cluster_resets(cluster) == 0, "no machine was reset");
+        cluster_free(cluster);
+    }
+}
+
+static void a_slow_stop_does_not_hold_up_the_vip(struct report *report)
+{
+    static const char *const vips[] = {"vip", NULL};
+    struct cluster *cluster = one_resource_cluster(
+        report, (struct cluster_options){.configuration = STORY_BEGIN("false") STORY_VIP R("60s") "</change>",
+                                         .vips = vips});
+    unsigned hung = cluster_decider(cluster);
+
+    one_resource_place(report, cluster, hung);
+    cluster_slow(cluster, hung, "r", "stop", 50000);
+    world_hang_corosync(cluster->world, hung, true);
+    cluster_elapse(cluster, 12000);
+    expect(report, cluster_where(cluster, "vip") == (int)(1 - hung), "the healthy node serves the VIP");
+    one_resource_expect(report, cluster, 1 - hung);
+    cluster_free(cluster);
+}
+
 /* The survivor receives nothing until the new membership is formed. */
 static void a_survivor_allows_for_a_reloaded_token_timeout(struct report *report)
 {
@@ -121,6 +158,8 @@ static const struct story stories[] = {
     STORY(a_fence_device_can_be_used),
     STORY(a_node_without_other_members_notices),
     STORY(a_pause_within_the_token_timeout_stops_nothing),
+    STORY(the_healthy_node_keeps_its_quorum),
+    STORY(a_slow_stop_does_not_hold_up_the_vip),
     STORY(a_survivor_allows_for_a_reloaded_token_timeout),
     {NULL, NULL},
 };

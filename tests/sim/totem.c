@@ -373,7 +373,7 @@ static void totem_rejoin(void *context)
         if (host->process.runs)
             alarm_set(&host->deliver, SIM_NEVER);
     } else {
-        host->left = host->hung || host->held_until > host->world->events.now;
+        host->left = world_corosync_hangs(host->world, host->number);
     }
     totem_update_alone(host);
     if (host->left)
@@ -441,6 +441,11 @@ void world_hang_corosync(struct world *world, unsigned node, bool hung)
     if (!hung && host->process.runs)
         alarm_set(&host->deliver, world->events.now);
     totem_review(world);
+}
+
+bool world_corosync_hangs(const struct world *world, unsigned node)
+{
+    return world->hosts[node].hung || world->hosts[node].held_until > world->events.now;
 }
 
 void world_hold_deliveries(struct world *world, unsigned node, int64_t ms)

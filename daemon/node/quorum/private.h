@@ -25,6 +25,8 @@ struct silence {
     } state;
     int64_t since; /* ms: the last delivery */
     int64_t due;   /* ms: the end of this state */
+    enum { PING_NONE, PING_PLANNED, PING_SENT, PING_UNANSWERED } ping;
+    int64_t ping_due; /* ms: the end of PING_PLANNED or PING_SENT */
 };
 
 struct quorum {
@@ -83,6 +85,11 @@ void copies_quorum(const struct node *node, struct cib_event *event);
 void copies_reset(struct node *node);
 /* Whether the lock servers have this node's configuration, or are unable to store any. */
 bool copies_are_stored(const struct node *node, uint32_t term);
+
+/* --- silence.c --- */
+
+/* Whether the local corosync hangs, so that this node has no use for the lock `cluster'. */
+bool silence_is_hang(const struct node *node);
 
 /* --- serve_alone.c --- */
 

@@ -3,13 +3,19 @@
  * A corosync that hangs, or that cannot form a ring, reports nothing.  Its last view says that this node has
  * quorum, while the other nodes exclude it and take over its resources.  A node therefore leaves the group if
  * it has sent a message and then receives nothing for longer than a membership change can take.  It continues
- * as a group of one without quorum, as it does when corosync dies. */
+ * as a group of one without quorum, as it does when corosync dies.
+ *
+ * That is too late for the lock `cluster'.  The other nodes form their new ring earlier, and would stop
+ * everything for lack of the lock.  During a silence, the node therefore also pings its corosync.  One that
+ * is forming a ring answers at once.  Otherwise the node leaves the lock to the others, which by itself stops
+ * no resource. */
 #include "daemon/node/quorum/private.h"
 
 enum {
     IDLE_MIN_MS = 1250,   /* the members of a small group send a message every second anyway */
     MARGIN_MIN_MS = 1000, /* for a busy machine */
     SECOND_LOOK_MS = 100,
+    PING_AFTER_MS = 500,
 };
 
 static int64_t silence_scaled(const struct node *node, int64_t least_ms)
@@ -25,10 +31,49 @@ static int64_t silence_limit_ms(const struct node *node)
     return drain_notice_ms(node) + silence_scaled(node, MARGIN_MIN_MS);
 }
 
+bool silence_is_hang(const struct node *node)
+{
+    return node->quorum->silence.ping == PING_UNANSWERED && node->quorum->lock.alone == NODE_NOT_ALONE;
+}
+
+void silence_pinged(struct node *node)
+{
+    bool was_hang = silence_is_hang(node);
+
+    node->quorum->silence.ping = PING_NONE;
+    if (was_hang)
+        quorum_view(node);
+}
+
 void silence_broken(struct node *node)
 {
-    node->quorum->silence = (struct silence){
-        .state = SILENCE_IDLE, .since = node->now, .due = node->now + silence_scaled(node, IDLE_MIN_MS)};
+    struct silence *silence = &node->quorum->silence;
+
+    silence->state = SILENCE_IDLE;
+    silence->since = node->now;
+    silence->due = node->now + silence_scaled(node, IDLE_MIN_MS);
+    silence_pinged(node);
+}
+
+static bool silence_is_pinging(const struct silence *silence)
+{
+    return silence->ping == PING_PLANNED || silence->ping == PING_SENT;
+}
+
+static void silence_ping(struct node *node)
+{
+    struct silence *silence = &node->quorum->silence;
+
+    if (silence->ping == PING_PLANNED) {
+        silence->ping = PING_SENT;
+        silence->ping_due = node->now + silence_scaled(node, MARGIN_MIN_MS);
+        node_effect_add(node, NODE_PING);
+        return;
+    }
+    silence->ping = PING_UNANSWERED;
+    if (silence_is_hang(node) && node->quorum->lock.owned)
+        node_log(node, LOG_WARNING, "giving up the lock 'cluster': corosync does not respond");
+    quorum_view(node);
 }
 
 static bool silence_step_sends(const struct node *node)
@@ -51,6 +96,8 @@ void silence_settle(struct node *node)
     struct silence *silence = &node->quorum->silence;
     bool is_due = silence->due <= node->now;
 
+    if (silence_is_pinging(silence) && silence->ping_due <= node->now)
+        silence_ping(node);
     switch (silence->state) {
     case SILENCE_NO_GROUP:
         break;
@@ -60,6 +107,8 @@ void silence_settle(struct node *node)
         if (is_due || silence_step_sends(node)) {
             silence->state = SILENCE_AWAITING;
             silence->due = node->now + silence_limit_ms(node);
+            silence->ping = node->quorum->lock_wanted ? PING_PLANNED : PING_NONE;
+            silence->ping_due = node->now + PING_AFTER_MS;
         }
         break;
     case SILENCE_AWAITING:
@@ -79,5 +128,9 @@ void silence_settle(struct node *node)
 
 int64_t silence_deadline(const struct node *node)
 {
-    return node->quorum->silence.state == SILENCE_NO_GROUP ? INT64_MAX : node->quorum->silence.due;
+    const struct silence *silence = &node->quorum->silence;
+
+    if (silence->state == SILENCE_NO_GROUP)
+        return INT64_MAX;
+    return silence_is_pinging(silence) && silence->ping_due < silence->due ? silence->ping_due : silence->due;
 }

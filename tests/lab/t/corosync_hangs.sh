@@ -46,6 +46,20 @@ hang_on_owner "$(other "$(holder)")"
 story "corosync hangs on the holder of the lock"
 hang_on_owner "$(holder)"
 
+story "corosync hangs on the holder, and the resource runs on the other node"
+if [ "${1:-}" != --vote ]; then # With a quorum device, holdfastd may be waiting in a call, and notices the hang later.
+    hung=$(holder)
+    healthy=$(other "$hung")
+    check "the resource prefers $healthy" prefer "$hung" "$healthy"
+    before=$(changes)
+    check "corosync hangs" signal_corosync STOP "$hung"
+    within 30 "the healthy node has the lock" holds "$healthy"
+    within 30 "and is the only member" online "$healthy" "$healthy"
+    check "corosync continues" signal_corosync CONT "$hung"
+    within 60 "they are one cluster" whole
+    equal "nothing was stopped or started" "$before" "$(changes)"
+fi
+
 story "holdfastd is stopped and started while corosync hangs"
 node=$(other "$(holder)")
 check "corosync hangs" signal_corosync STOP "$node"
