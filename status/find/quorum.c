@@ -29,6 +29,20 @@ static void find_no_quorum(const struct status_report *report, struct findings *
         "start the missing nodes or lock servers, or repair the network to them; " REMEDY_SERVE_ALONE);
 }
 
+/* Without its own corosync, a node reaches nobody, however well the network and the other nodes are. */
+static void blame_local_corosync(const struct status_report *report, struct findings *findings)
+{
+    const char *self = report->input.local_node;
+    const struct finding *corosync =
+        self == NULL ? NULL : findings_find(findings, FINDING_DAEMON_NOT_RUNNING, "corosync", self);
+    struct finding *quorum = &findings->item[findings->count - 1];
+
+    if (corosync == NULL)
+        return;
+    finding_append(quorum, " (%s)", corosync->message);
+    finding_set_remedy(quorum, "%s", corosync->remedy);
+}
+
 /* The CIB still has the last quorum that the members agreed on. */
 static void add_stalled_group(struct findings *findings)
 {
@@ -58,6 +72,7 @@ void find_quorum_problems(const struct status_report *report, struct findings *f
     }
     if (!report->model->have_quorum) {
         find_no_quorum(report, findings);
+        blame_local_corosync(report, findings);
     } else if (hf_xml_get(report->input.node, "stalled") != NULL) {
         add_stalled_group(findings);
     } else if (members == 1) {

@@ -18,7 +18,7 @@ hang_on_owner() { # NODE
     within 20 "it runs there" marked "$hung"
     check "corosync hangs there" signal_corosync STOP "$hung"
     within 30 "the node stops the resource" unmarked "$hung"
-    within 10 "its status names the cause" says_any "$hung" "corosync is not responding on $hung"
+    within 10 "its status names the cause" says_any "$hung" "no quorum.*\(corosync is not responding on $hung\)"
     within 60 "the other node starts it" marked "$healthy"
     check "never both" never_two
     check "corosync continues" signal_corosync CONT "$hung"
