@@ -17,6 +17,8 @@
 /* An attribute of <node_state>: the watchdog resets the machine after this many ms without quorum.  0 means
  * that the node has a watchdog, which is not armed for its resources. */
 #define NODE_WATCHDOG "watchdog-ms"
+/* An attribute of <node_state>: the token and consensus timeouts of the node's running corosync, in ms. */
+#define NODE_NOTICE "notice-ms"
 /* An attribute of <node_state>: the node understands standby orders for gated resources. */
 #define NODE_STANDS_BY "stands-by"
 

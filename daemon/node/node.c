@@ -60,6 +60,8 @@ static uint64_t view_name(const struct node_event *event)
 
 static void take_machines(struct node *node, const struct node_event *event)
 {
+    if (node->notice_ms != event->view.notice_ms && executor_is_published(node))
+        executor_publish_again(node);
     node->notice_ms = event->view.notice_ms;
     free(node->heard);
     node->heard = hf_memdup(event->view.heard, (size_t)event->view.machines * sizeof(*node->heard));

@@ -558,6 +558,11 @@ static bool daemon_is_quorate(const struct cluster *cluster, const struct world_
            votes + world_has(ring->heard, world_witness(cluster->world)) > cluster->options.nodes;
 }
 
+static uint32_t daemon_notice_ms(const struct machine *machine)
+{
+    return machine->notice_ms != 0 ? machine->notice_ms : (uint32_t)world_notice_ms(machine->cluster->world);
+}
+
 static void daemon_tell_ring(struct machine *machine, struct node_event event)
 {
     const struct world_event *ring = &machine->daemon->ring;
@@ -567,7 +572,7 @@ static void daemon_tell_ring(struct machine *machine, struct node_event event)
         if (world_has(ring->heard, i))
             heard[event.view.machines++] = i + 1;
     event.view.heard = heard;
-    event.view.notice_ms = machine->daemon->notice_ms = (uint32_t)world_notice_ms(machine->cluster->world);
+    event.view.notice_ms = machine->daemon->notice_ms = daemon_notice_ms(machine);
     event.view.quorate = daemon_is_quorate(machine->cluster, ring);
     event.view.ring = ring->sequence;
     daemon_step(machine, &event);
@@ -630,7 +635,7 @@ static void daemon_event(void *process, const struct world_event *event)
         daemon_step(machine, &(struct node_event){.type = NODE_STORED,
                                                   .stored = {event->ticket, event->low, failure}});
     } else if (event->term != machine->daemon->ring.term || /* the witness has moved */
-               machine->daemon->notice_ms != world_notice_ms(machine->cluster->world)) {
+               machine->daemon->notice_ms != daemon_notice_ms(machine)) {
         machine->daemon->ring.term = event->term;
         daemon_tell_ring(machine, (struct node_event){.type = NODE_QUORUM});
     }
@@ -668,7 +673,7 @@ static void daemon_tell_names(struct machine *machine)
 {
     const struct cluster *cluster = machine->cluster;
     int count = (int)cluster->options.nodes;
-    uint32_t notice_ms = (uint32_t)world_notice_ms(cluster->world);
+    uint32_t notice_ms = daemon_notice_ms(machine);
     struct node_name names[WORLD_NODES];
     struct corosync_node nodes[WORLD_NODES];
 

@@ -150,6 +150,25 @@ static void a_survivor_allows_for_a_reloaded_token_timeout(struct report *report
     expect_no_stop(report, cluster, stops);
 }
 
+static void the_wait_allows_for_the_longer_timeouts_of_the_hung_node(struct report *report)
+{
+    static const char *const configurations[] = {UNFENCED, WATCHDOG_FENCING R("20s") "</change>"};
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(configurations); i++) {
+        struct cluster *cluster = one_resource_cluster(
+            report, (struct cluster_options){.configuration = configurations[i], .watchdog_ms = WATCHDOG_MS});
+
+        one_resource_place(report, cluster, N2);
+        cluster->machines[N2].notice_ms = 44000;
+        world_token(cluster->world, TOKEN_MS); /* a reload */
+        expect_settled(report, cluster);
+        cluster_slow(cluster, N2, "r", "stop", SLOW_STOP_MS);
+        world_hang_corosync(cluster->world, N2, true);
+        one_resource_expect(report, cluster, N1);
+        cluster_free(cluster);
+    }
+}
+
 static const struct story stories[] = {
     STORY(the_owner_stops_in_time),
     STORY(the_owner_of_three_stops_in_time),
@@ -161,6 +180,7 @@ static const struct story stories[] = {
     STORY(the_healthy_node_keeps_its_quorum),
     STORY(a_slow_stop_does_not_hold_up_the_vip),
     STORY(a_survivor_allows_for_a_reloaded_token_timeout),
+    STORY(the_wait_allows_for_the_longer_timeouts_of_the_hung_node),
     {NULL, NULL},
 };
 

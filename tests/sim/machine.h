@@ -85,6 +85,7 @@ struct machine {
     char *arranged; /* the lock servers that the nodes have arranged; NULL: none */
     bool has_key;   /* its lock server lets the nodes in */
 
+    uint32_t notice_ms;         /* what its corosync reports, if that differs from the others; or 0 */
     bool lacks_watchdog;        /* the device in guard.conf cannot be opened */
     uint32_t least_watchdog_ms; /* the shortest timeout that its driver accepts */
     bool no_carrier;            /* on eth1, the second interface for VIPs */

@@ -51,7 +51,8 @@ void lost_answer_query(struct node *node, uint64_t client)
         hf_buf_puts(&text, "<lost name=\"");
         hf_buf_xml(&text, node_name(node, id));
         if (!node_is_heard(node, id))
-            hf_buf_printf(&text, "\" notices-in-ms=\"%" PRId64, since + drain_reaction_ms(node) - node->now);
+            hf_buf_printf(&text, "\" notices-in-ms=\"%" PRId64,
+                          since + drain_reaction_ms(node, id) - node->now);
         hf_buf_puts(&text, "\"/>");
     }
     node_reply(node, client, NULL, NULL, hf_buf_text(&text));
@@ -93,7 +94,7 @@ static void put_mark(struct node *node, uint32_t number, const xmlNode *state, c
     hf_parse_int64(hf_xml_get(state, NODE_WATCHDOG), &watchdog_ms);
     text = hf_asprintf("%" PRId64 " %" PRId64 " %" PRId64 "%s",
                        node->wall - (node->now - lost_since(node, number)) / 1000,
-                       drains ? 0 : drain_reaction_ms(node), watchdog_ms, words);
+                       drains ? 0 : drain_reaction_ms(node, number), watchdog_ms, words);
     cib_status_set_attribute(update, node_id_text(number, id), HISTORY_LOST, text);
     lost_find(node, number)->marked = words;
 }

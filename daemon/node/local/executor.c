@@ -528,6 +528,7 @@ static void describe_self(struct node *node, xmlNode *state)
     hf_xml_set(state, "join", "member");
     hf_xml_set(state, "expected", "member");
     hf_xml_set(state, NODE_STANDS_BY, "true");
+    hf_xml_setf(state, NODE_NOTICE, "%" PRId64, node->notice_ms);
     watchdog_describe(node, state);
 }
 

@@ -7,14 +7,34 @@ enum { DECIDE_MS = 1000 }; /* time for a partition without quorum to begin stopp
  * the outcome long after the others. */
 enum { PARTIAL_ROUNDS = 3 };
 
-int64_t drain_notice_ms(const struct node *node)
+static int64_t drain_rounds(const struct node *node)
 {
-    return node->notice_ms * (node->n_names > 2 ? PARTIAL_ROUNDS : 1);
+    return node->n_names > 2 ? PARTIAL_ROUNDS : 1;
 }
 
-int64_t drain_reaction_ms(const struct node *node)
+int64_t drain_notice_ms(const struct node *node)
 {
-    return drain_notice_ms(node) + 2 * (int64_t)node->quorum->lock.lease_ms + DECIDE_MS;
+    return node->notice_ms * drain_rounds(node);
+}
+
+/* The other machine's timeouts may be longer, for example halfway through a change.  It then takes longer to
+ * notice a partition, and its margins for a silent corosync add up to half of the difference (silence.c). */
+static int64_t drain_lag_ms(const struct node *node, uint32_t number)
+{
+    char id[12];
+    const xmlNode *state =
+        cib_document_node_state(cib_replica_document(node->replica), node_id_text(number, id));
+    int64_t notice_ms = 0, longer_by;
+
+    hf_parse_int64(hf_xml_get(state, NODE_NOTICE), &notice_ms);
+    longer_by = notice_ms > node->notice_ms && notice_ms <= UINT32_MAX ? notice_ms - node->notice_ms : 0;
+    return longer_by * drain_rounds(node) + longer_by / 2;
+}
+
+int64_t drain_reaction_ms(const struct node *node, uint32_t id)
+{
+    return drain_notice_ms(node) + drain_lag_ms(node, id) + 2 * (int64_t)node->quorum->lock.lease_ms +
+           DECIDE_MS;
 }
 
 /* Without fencing, only waiting ensures that an unreachable machine has stopped.  By then it has noticed the

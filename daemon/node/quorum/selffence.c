@@ -31,7 +31,7 @@ int64_t selffence_reset_ms(const struct node *node, uint32_t target)
     if (hf_xml_child(state, "lrm") == NULL && hf_xml_get(state, NODE_WATCHDOG) == NULL)
         state = selffence_state_of(node, node->self);
     hf_parse_int64(hf_xml_get(state, NODE_WATCHDOG), &watchdog_ms);
-    return watchdog_ms > 0 ? drain_reaction_ms(node) + watchdog_ms : -1;
+    return watchdog_ms > 0 ? drain_reaction_ms(node, target) + watchdog_ms : -1;
 }
 
 void selffence_ordered(struct node *node, uint32_t by)
