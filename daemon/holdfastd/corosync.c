@@ -9,10 +9,9 @@
 #include <unistd.h>
 
 #include "daemon/holdfastd/corosync_calls.h"
+#include "daemon/holdfastd/corosync_probe.h"
 #include "lib/alloc.h"
-#include "lib/clock.h"
 #include "lib/log.h"
-#include "lib/worker.h"
 
 #define GROUP_NAME "holdfast"
 #define MS_TO_NS(ms) ((uint64_t)(ms)*1000000)
@@ -23,7 +22,6 @@ enum {
     DISPATCH_MAX = 64, /* messages in one turn of the loop */
     LINKS_MAX = 8,
     DEFAULT_TOKEN_MS = 3000,
-    PROBE_HUNG_MS = 1000,
     QUORUM_WAIT_MS = 3000, /* libquorum silent for so long after a change: not quorate */
 };
 
@@ -48,10 +46,7 @@ struct corosync {
     bool alone; /* the daemon's last view is that of be_alone(), so its messages come straight back */
     uint32_t self;
     struct corosync_settings settings;
-
-    struct hf_worker *prober; /* NULL until the first probe */
-    unsigned n_probes;        /* under way */
-    int64_t probe_began;      /* ms: since when one has been */
+    struct corosync_prober *prober;
 
     cpg_handle_t cpg;
     quorum_handle_t quorum;
@@ -487,60 +482,14 @@ static void be_alone(struct corosync *link)
     item_free(item);
 }
 
-/* Connecting to a hung corosync blocks, so a thread tries it first. */
-struct probe {
-    struct hf_job head;
-    bool is_ping; /* otherwise it precedes a new connection */
-    bool accepted;
-};
-
 static void retry_later(struct corosync *link);
 
-static void probe_run(void *context, struct hf_job *job)
+static void on_probed(void *context, bool accepted)
 {
-    struct probe *probe = (struct probe *)job;
-    cmap_handle_t handle;
-
-    probe->accepted = cmap_initialize(&handle) == CS_OK;
-    if (probe->accepted)
-        cmap_finalize(handle);
-}
-
-static void probe_done(void *context, struct hf_job *job)
-{
-    struct corosync *link = context;
-    const struct probe *probe = (const struct probe *)job;
-
-    link->n_probes--;
-    if (probe->is_ping)
-        link->on.pinged(link->on.context); /* a refusal is an answer too */
-    else if (probe->accepted)
-        try_connect(link);
+    if (accepted)
+        try_connect(context);
     else
-        retry_later(link);
-}
-
-static void probe_free(struct hf_job *job)
-{
-    free(job);
-}
-
-static void probe_start(struct corosync *link, bool is_ping)
-{
-    static const struct hf_worker_hooks hooks = {.run = probe_run, .done = probe_done, .free = probe_free};
-    struct probe *probe = hf_calloc(1, sizeof(*probe));
-
-    if (link->n_probes++ == 0)
-        link->probe_began = hf_boottime_ms();
-    if (link->prober == NULL)
-        link->prober = hf_worker_start(link->loop, QB_LOOP_HIGH, &hooks, link);
-    probe->is_ping = is_ping;
-    hf_worker_add(link->prober, &probe->head);
-}
-
-void corosync_ping(struct corosync *link)
-{
-    probe_start(link, true);
+        retry_later(context);
 }
 
 static void retry(void *data)
@@ -548,7 +497,7 @@ static void retry(void *data)
     struct corosync *link = data;
 
     link->reconnect = 0;
-    probe_start(link, false);
+    corosync_probe(link->prober, on_probed);
 }
 
 static void retry_later(struct corosync *link)
@@ -689,6 +638,7 @@ struct corosync *corosync_open(qb_loop_t *loop, const struct corosync_handlers *
 
     link->loop = loop;
     link->on = *handlers;
+    link->prober = corosync_prober_new(loop, link);
     link->cpg_fd = link->quorum_fd = link->cmap_fd = -1;
     link->settings.notice_ms = 2 * DEFAULT_TOKEN_MS + DEFAULT_TOKEN_MS / 5;
     corosync_calls_set_limit(link->settings.notice_ms);
@@ -700,14 +650,10 @@ struct corosync *corosync_open(qb_loop_t *loop, const struct corosync_handlers *
 
 void corosync_close(struct corosync *link)
 {
-    COROSYNC_LIMIT_CALLS();
-
     if (link == NULL)
         return;
     link->closing = true;
-    if (link->n_probes > 0)
-        corosync_calls_disconnect();
-    hf_worker_stop(link->prober, false);
+    corosync_prober_free(link->prober);
     release(link);
     queue_clear(&link->held);
     queue_clear(&link->out);
@@ -730,9 +676,20 @@ bool corosync_connected(const struct corosync *link)
 
 bool corosync_is_hung(const struct corosync *link)
 {
-    if (link->connected && link->alone)
-        return true;
-    return link->n_probes > 0 && hf_boottime_ms() - link->probe_began >= PROBE_HUNG_MS;
+    return (link->connected && link->alone) || corosync_prober_is_stuck(link->prober);
+}
+
+/* A refusal is an answer too. */
+static void on_pinged(void *context, bool accepted)
+{
+    const struct corosync *link = context;
+
+    link->on.pinged(link->on.context);
+}
+
+void corosync_ping(struct corosync *link)
+{
+    corosync_probe(link->prober, on_pinged);
 }
 
 const uint32_t *corosync_heard(const struct corosync *link, int *count)

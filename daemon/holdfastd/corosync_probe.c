@@ -1,0 +1,85 @@
+/* corosync_probe.c - see corosync_probe.h. */
+#include "daemon/holdfastd/corosync_probe.h"
+
+#include <corosync/cmap.h>
+
+#include "daemon/holdfastd/corosync_calls.h"
+#include "lib/alloc.h"
+#include "lib/clock.h"
+#include "lib/worker.h"
+
+enum { STUCK_MS = 1000 };
+
+struct corosync_prober {
+    qb_loop_t *loop;
+    void *context;
+    struct hf_worker *worker; /* NULL until the first probe */
+    unsigned n_waiting;
+    int64_t waiting_since; /* ms */
+};
+
+struct probe {
+    struct hf_job head;
+    corosync_probe_handler *done;
+    bool accepted;
+};
+
+static void probe_run(void *context, struct hf_job *job)
+{
+    struct probe *probe = (struct probe *)job;
+    cmap_handle_t handle;
+
+    probe->accepted = cmap_initialize(&handle) == CS_OK;
+    if (probe->accepted)
+        cmap_finalize(handle);
+}
+
+static void probe_done(void *context, struct hf_job *job)
+{
+    struct corosync_prober *prober = context;
+    const struct probe *probe = (const struct probe *)job;
+
+    prober->n_waiting--;
+    probe->done(prober->context, probe->accepted);
+}
+
+static void probe_free(struct hf_job *job)
+{
+    free(job);
+}
+
+void corosync_probe(struct corosync_prober *prober, corosync_probe_handler *done)
+{
+    static const struct hf_worker_hooks hooks = {.run = probe_run, .done = probe_done, .free = probe_free};
+    struct probe *probe = hf_calloc(1, sizeof(*probe));
+
+    if (prober->n_waiting++ == 0)
+        prober->waiting_since = hf_boottime_ms();
+    if (prober->worker == NULL)
+        prober->worker = hf_worker_start(prober->loop, QB_LOOP_HIGH, &hooks, prober);
+    probe->done = done;
+    hf_worker_add(prober->worker, &probe->head);
+}
+
+bool corosync_prober_is_stuck(const struct corosync_prober *prober)
+{
+    return prober->n_waiting > 0 && hf_boottime_ms() - prober->waiting_since >= STUCK_MS;
+}
+
+struct corosync_prober *corosync_prober_new(qb_loop_t *loop, void *context)
+{
+    struct corosync_prober *prober = hf_calloc(1, sizeof(*prober));
+
+    *prober = (struct corosync_prober){.loop = loop, .context = context};
+    return prober;
+}
+
+void corosync_prober_free(struct corosync_prober *prober)
+{
+    COROSYNC_LIMIT_CALLS(); /* the thread may connect just after the shutdown */
+
+    if (prober->n_waiting > 0)
+        corosync_calls_disconnect();
+    hf_worker_stop(prober->worker, false);
+    free(prober);
+}
