@@ -102,6 +102,27 @@ static void a_new_coordinator_keeps_to_the_record(struct report *report)
     expect_takeover(report, cluster);
 }
 
+/* The wait for "quick" ends first, and its start is still running when the wait for r ends. */
+static void a_slow_start_does_not_prolong_another_wait(struct report *report)
+{
+    static const char quick[] =
+        "<change><create into='resources'><primitive id='quick' class='ocf' provider='heartbeat' "
+        "type='Dummy'>"
+        "<operations><op id='quick-start' name='start' interval='0' timeout='90s'/>"
+        "<op id='quick-stop' name='stop' interval='0' timeout='2s'/></operations></primitive></create>"
+        "<create into='constraints'><rsc_location id='quick-on' rsc='quick' node='n2' score='100'/>"
+        "</create></change>";
+    struct cluster *cluster = make(report, UNFENCED(R("20s")));
+
+    change(report, cluster, quick);
+    cluster_slow(cluster, N1, "quick", "start", 80000);
+    cluster_power_off(cluster, N2);
+    cluster_elapse(cluster, 40000);
+    expect(report, cluster_where(cluster, "r") == N1, "r has started");
+    expect(report, cluster_where(cluster, "quick") == -1, "the other resource is still starting");
+    expect_takeover(report, cluster);
+}
+
 /* --- resources that the lost node does not stop --- */
 
 /* r stays on n2 until an operator has switched n2 off and confirmed that. */
@@ -277,6 +298,7 @@ static const struct story stories[] = {
     STORY(a_resource_that_is_created_again_still_waits),
     STORY(a_failed_probe_on_the_survivor_proves_nothing),
     STORY(a_new_coordinator_keeps_to_the_record),
+    STORY(a_slow_start_does_not_prolong_another_wait),
     STORY(a_frozen_node_keeps_its_resources),
     STORY(drain_does_not_end_a_freeze),
     STORY(a_watchdog_ends_a_freeze),

@@ -124,6 +124,12 @@ static void end_lock(struct node *node)
     node_send(node, &(struct node_message){.kind = NODE_MESSAGE_DRAINED});
 }
 
+/* Other rechecks wait for the end of the transition, but a takeover must not wait for an unrelated agent. */
+static bool is_recheck_planned(const struct controller *controller)
+{
+    return controller->recheck_at != 0 && (controller->walk == NULL || controller->awaits_takeover);
+}
+
 void controller_run(struct node *node)
 {
     struct controller *controller = node->controller;
@@ -144,7 +150,7 @@ void controller_run(struct node *node)
     members_mark_lost(node);
     members_watch_joining(node);
     node_list_write(node);
-    if (controller->recheck_at != 0 && controller->walk == NULL &&
+    if (is_recheck_planned(controller) &&
         (controller->recheck_at <= node->wall || controller->recheck_by <= node->now)) {
         controller->recheck_at = 0;
         controller_want(node, "a scheduled recheck is due");
@@ -200,7 +206,7 @@ int64_t controller_deadline(const struct node *node)
         deadline = recovery_deadline(controller->recovery);
     if (!controller->nodes_written)
         deadline = controller_earliest(deadline, controller->nodes_retry, node->now);
-    if (controller->recheck_at != 0 && controller->walk == NULL) {
+    if (is_recheck_planned(controller)) {
         int64_t recheck = node->now + (controller->recheck_at - node->wall) * 1000;
 
         if (controller->recheck_by < recheck)

@@ -19,6 +19,7 @@ void planning_drop(struct controller *controller)
     controller->plan = NULL;
     free(HF_STEAL(controller->handed));
     controller->stale_since = 0;
+    controller->awaits_takeover = false;
     controller->acted = controller->progressed = controller->gave_up = controller->drained = false;
     pending_ops_forget(controller);
 }
@@ -127,6 +128,7 @@ static void adopt(struct node *node, struct sched_output *plan, struct hf_error 
              controller->why == NULL ? "the previous transition was aborted" : controller->why);
     note_failures(node);
     lost_planned(node, controller->plan);
+    controller->awaits_takeover = lost_awaited(node);
     vip_distribute(node, controller->plan);
     succession_planned(node);
     controller->walk = transition_new(sched_graph(controller->plan));
