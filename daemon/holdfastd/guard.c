@@ -175,13 +175,34 @@ static int by_name(const void *a, const void *b)
     return strcmp(a, b);
 }
 
-static bool taken_by_another(const struct guard_lock *sorted, size_t count, const struct vip_state *vip)
+/* The sync groups whose master has been heard.  It counts for all members, since some networks carry no adverts. */
+struct heard_groups {
+    char (*names)[GUARD_NAME_MAX + 1]; /* sorted */
+    size_t count;
+};
+
+static struct heard_groups list_heard_groups(const struct guard_status *status)
+{
+    struct heard_groups heard = {.names = hf_calloc(status->vip_count + 1, sizeof(*heard.names))};
+
+    for (size_t i = 0; i < status->vip_count; i++)
+        if (status->vips[i].master_heard && status->vips[i].lock[0] != '\0')
+            memcpy(heard.names[heard.count++], status->vips[i].lock, sizeof(*heard.names));
+    qsort(heard.names, heard.count, sizeof(*heard.names), by_name);
+    return heard;
+}
+
+static bool taken_by_another(const struct guard_lock *sorted, size_t count, const struct heard_groups *heard,
+                             const struct vip_state *vip)
 {
     const struct guard_lock *lock = bsearch(vip->lock, sorted, count, sizeof(*sorted), by_name);
 
     if (vip->state == VRRP_MASTER)
         return false;
-    return lock != NULL ? lock->holder[0] != '\0' : vip->master_heard;
+    if (lock != NULL)
+        return lock->holder[0] != '\0';
+    return vip->master_heard ||
+           bsearch(vip->lock, heard->names, heard->count, sizeof(*heard->names), by_name) != NULL;
 }
 
 static bool is_preparing(const struct guard_status *status, const struct vip_state *vip)
@@ -234,6 +255,7 @@ static void tell_vips(struct guard_side *side)
     const struct guard_status *status = guard_client_status(side->client);
     HF_CLEANUP(hf_freep) struct vip_state *list = hf_calloc(status->vip_count, sizeof(*list));
     HF_CLEANUP(hf_freep) struct guard_lock *locks = hf_calloc(status->lock_count + 1, sizeof(*locks));
+    struct heard_groups heard = list_heard_groups(status);
     struct node_event event = {.type = NODE_VIPS};
 
     for (size_t i = 0; i < status->lock_count; i++)
@@ -242,8 +264,10 @@ static void tell_vips(struct guard_side *side)
     for (size_t i = 0; i < status->vip_count; i++) {
         list[i] = status->vips[i];
         /* A prepare step may outlast the promote action, which is then no failure of the resource. */
-        list[i].taken = taken_by_another(locks, status->lock_count, &list[i]) || is_preparing(status, &list[i]);
+        list[i].taken =
+            taken_by_another(locks, status->lock_count, &heard, &list[i]) || is_preparing(status, &list[i]);
     }
+    free(heard.names);
     event.vips.expected = true;
     event.vips.attached = status->attached;
     event.vips.notice_ms = status->right.notice_ms;
