@@ -98,8 +98,8 @@ static struct failover with_fencing(const struct status_report *report,
         return (struct failover){.wait = FAILOVER_FENCING, .ms = timing->detection};
     if ((means & PROTECTED_BY_WATCHDOG) != 0)
         return (struct failover){.wait = FAILOVER_WATCHDOG,
-                                 .ms = timing->detection +
-                                       longer(timing->watchdog, report->protection.watchdog_timeout_ms)};
+                                 .ms = longer(timing->detection + report->protection.watchdog_timeout_ms,
+                                              status_timing_reset(timing, report->model->n_nodes))};
     return (struct failover){.wait = FAILOVER_OPERATOR};
 }
 

@@ -33,14 +33,24 @@ struct status_timing status_timing_read(const xmlNode *state)
     return timing;
 }
 
+static int64_t status_timing_reaction(const struct status_timing *timing, int n_nodes)
+{
+    return timing->detection + timing->detection * (n_nodes > 2 ? PARTITION_ROUNDS : 1) + 2 * timing->lease +
+           DECISION_MS;
+}
+
+int64_t status_timing_reset(const struct status_timing *timing, int n_nodes)
+{
+    return status_timing_reaction(timing, n_nodes) + timing->watchdog;
+}
+
 int64_t status_timing_takeover(const struct status_timing *timing, int n_nodes, int64_t stop_ms)
 {
     if (timing->drains)
         return timing->detection + timing->lease + timing->drain;
     if (timing->watchdog > 0 && timing->watchdog < stop_ms)
         stop_ms = timing->watchdog;
-    return timing->detection + timing->detection * (n_nodes > 2 ? PARTITION_ROUNDS : 1) + 2 * timing->lease +
-           DECISION_MS + stop_ms;
+    return status_timing_reaction(timing, n_nodes) + stop_ms;
 }
 
 char *status_timing_text(int64_t ms)

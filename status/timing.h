@@ -22,6 +22,8 @@ struct status_timing status_timing_read(const xmlNode *state);
 /* The time from the loss of the node until a resource may start elsewhere in a cluster without fencing, if
  * the node needs stop_ms to stop the resource.  See "The stop timeout" in doc/timeouts.md. */
 int64_t status_timing_takeover(const struct status_timing *timing, int n_nodes, int64_t stop_ms);
+/* The time from the loss of the node until its watchdog must have reset it. */
+int64_t status_timing_reset(const struct status_timing *timing, int n_nodes);
 /* Formats an estimate, such as "0.3 s" or "35 s".  The caller frees the result. */
 char *status_timing_text(int64_t ms);
 

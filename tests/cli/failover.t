@@ -76,6 +76,11 @@ Expected Failover Time (until the start on another node):
   * 2.2 s (detection by corosync): [ cache ]
   * 18 s (watchdog): [ web api new late db ip mail ]
   * no automatic failover: [ kept ]
+$ holdfast configure property stonith-watchdog-timeout=12s >/dev/null 2>&1; times
+Expected Failover Time (until the start on another node):
+  * 2.2 s (detection by corosync): [ cache ]
+  * 16 s (watchdog): [ web api new late db ip mail ]
+  * no automatic failover: [ kept ]
 $ holdfast --force configure primitive pdu stonith:fence_apc pcmk_host_list=n1 >/dev/null 2>&1; times
 Expected Failover Time (until the start on another node):
   * 2.2 s (detection by corosync): [ cache ]
