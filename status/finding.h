@@ -131,6 +131,9 @@ enum verdict { VERDICT_HEALTHY, VERDICT_DEGRADED, VERDICT_DOWN };
     "if the missing machines are destroyed, run 'holdfast cluster serve-alone' (split-brain if they still "  \
     "run)"
 
+/* A restart would wait for the stop of a hung corosync to time out. */
+#define REMEDY_HUNG_COROSYNC "systemctl kill -s KILL corosync; holdfast cluster start"
+
 struct finding {
     enum finding_code code;
     enum finding_severity severity;

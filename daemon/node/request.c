@@ -115,6 +115,8 @@ static void query_node(struct node *node, uint64_t client)
         hf_buf_puts(&text, " alone=\"true\"");
     if (alerts_group_is_stalled(node))
         hf_buf_puts(&text, " stalled=\"true\"");
+    if (silence_is_unanswered(node))
+        hf_buf_puts(&text, " corosync-hung=\"true\"");
     hf_buf_puts(&text, " cluster=\"");
     hf_buf_xml(&text, node->cluster == NULL ? "" : node->cluster);
     hf_buf_puts(&text, "\" version=\"" HF_VERSION "\">");

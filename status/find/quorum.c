@@ -29,6 +29,17 @@ static void find_no_quorum(const struct status_report *report, struct findings *
         "start the missing nodes or lock servers, or repair the network to them; " REMEDY_SERVE_ALONE);
 }
 
+/* The node cannot publish this while its corosync hangs, so only its own reply says it. */
+static void find_hung_corosync(const struct status_report *report, struct findings *findings)
+{
+    const char *self = hf_xml_get(report->input.node, "name");
+
+    if (self != NULL && hf_xml_get(report->input.node, "corosync-hung") != NULL)
+        finding_set_remedy(findings_add(findings, FINDING_DAEMON_NOT_RUNNING, SEVERITY_DEGRADED, "corosync",
+                                        self, "corosync is not responding on %s", self),
+                           REMEDY_HUNG_COROSYNC);
+}
+
 /* Without its own corosync, a node reaches nobody, however well the network and the other nodes are. */
 static void blame_local_corosync(const struct status_report *report, struct findings *findings)
 {
@@ -70,6 +81,7 @@ void find_quorum_problems(const struct status_report *report, struct findings *f
         members += node->type == STATUS_NODE_CLUSTER;
         online += node->type == STATUS_NODE_CLUSTER && (node->online || node->pending);
     }
+    find_hung_corosync(report, findings);
     if (!report->model->have_quorum) {
         find_no_quorum(report, findings);
         blame_local_corosync(report, findings);

@@ -13,8 +13,8 @@ static void find_stopped(const struct observed *observed, const struct machine *
 
         if (restarted_in_vain)
             finding_set_remedy(finding, "journalctl -u holdfastd");
-        else if (hung && strcmp(daemon, "corosync") == 0) /* a restart would wait for its stop to time out */
-            finding_set_remedy(finding, "systemctl kill -s KILL corosync; holdfast cluster start");
+        else if (hung && strcmp(daemon, "corosync") == 0)
+            finding_set_remedy(finding, REMEDY_HUNG_COROSYNC);
         else
             finding_set_remedy(finding, "systemctl %s %s", hung ? "restart" : "start", daemon);
     }

@@ -76,6 +76,19 @@ static void a_node_without_other_members_notices(struct report *report)
     cluster_free(cluster);
 }
 
+static void its_status_says_so_before_it_leaves(struct report *report)
+{
+    struct cluster *cluster =
+        one_resource_cluster(report, (struct cluster_options){.nodes = 3, .configuration = UNFENCED});
+
+    world_hang_corosync(cluster->world, N2, true);
+    cluster_elapse(cluster, 5000);
+    expect(report, one_resource_status_says(cluster, N2, "corosync is not responding on n2"),
+           "n2 reports it");
+    expect(report, !one_resource_status_says(cluster, N1, "corosync is not responding"), "n1 does not");
+    cluster_free(cluster);
+}
+
 static void expect_no_stop(struct report *report, struct cluster *cluster, unsigned stops)
 {
     one_resource_expect(report, cluster, N1);
@@ -176,6 +189,7 @@ static const struct story stories[] = {
     STORY(fencing_by_watchdog_is_true),
     STORY(a_fence_device_can_be_used),
     STORY(a_node_without_other_members_notices),
+    STORY(its_status_says_so_before_it_leaves),
     STORY(a_pause_within_the_token_timeout_stops_nothing),
     STORY(the_healthy_node_keeps_its_quorum),
     STORY(a_slow_stop_does_not_hold_up_the_vip),

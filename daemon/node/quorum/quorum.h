@@ -142,6 +142,8 @@ int64_t serve_alone_deadline(const struct node *node);
 /* Corosync has delivered a message or a membership. */
 void silence_broken(struct node *node);
 void silence_pinged(struct node *node);
+/* Whether the local corosync has failed to answer a ping, while this node still has its last view. */
+bool silence_is_unanswered(const struct node *node);
 /* At the end of each step, after all other messages. */
 void silence_settle(struct node *node);
 int64_t silence_deadline(const struct node *node);

@@ -31,9 +31,14 @@ static int64_t silence_limit_ms(const struct node *node)
     return drain_notice_ms(node) + silence_scaled(node, MARGIN_MIN_MS);
 }
 
+bool silence_is_unanswered(const struct node *node)
+{
+    return node->quorum->silence.ping == PING_UNANSWERED;
+}
+
 bool silence_is_hang(const struct node *node)
 {
-    return node->quorum->silence.ping == PING_UNANSWERED && node->quorum->lock.alone == NODE_NOT_ALONE;
+    return silence_is_unanswered(node) && node->quorum->lock.alone == NODE_NOT_ALONE;
 }
 
 void silence_pinged(struct node *node)
@@ -107,7 +112,7 @@ void silence_settle(struct node *node)
         if (is_due || silence_step_sends(node)) {
             silence->state = SILENCE_AWAITING;
             silence->due = node->now + silence_limit_ms(node);
-            silence->ping = node->quorum->lock_wanted ? PING_PLANNED : PING_NONE;
+            silence->ping = PING_PLANNED;
             silence->ping_due = node->now + PING_AFTER_MS;
         }
         break;
