@@ -110,6 +110,8 @@ struct node {
 /* --- cib_access.c --- */
 
 const xmlNode *node_cib(const struct node *node);
+/* The <node_state> of the node with this id, or NULL. */
+const xmlNode *node_cib_state(const struct node *node, uint32_t id);
 /* A cluster option's value; borrowed. */
 const char *node_property(const struct node *node, const char *name, const char *missing);
 bool node_fencing_enabled(const struct node *node);

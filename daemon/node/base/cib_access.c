@@ -15,6 +15,13 @@ const xmlNode *node_cib(const struct node *node)
     return cib_document_root(cib_replica_document(node->replica));
 }
 
+const xmlNode *node_cib_state(const struct node *node, uint32_t id)
+{
+    char text[12];
+
+    return cib_document_node_state(cib_replica_document(node->replica), node_id_text(id, text));
+}
+
 const char *node_property(const struct node *node, const char *name, const char *missing)
 {
     const xmlNode *options =

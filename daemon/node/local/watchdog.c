@@ -161,14 +161,10 @@ bool watchdog_is_ready(const struct node *node)
 {
     const struct node_watchdog *reported = &node->local->watchdog->reported;
     int64_t in_cib = NO_WATCHDOG;
-    char id[12];
 
     if (!watchdog_is_expected(node))
         return true;
-    hf_parse_int64(
-        hf_xml_get(cib_document_node_state(cib_replica_document(node->replica), node_id_text(node->self, id)),
-                   NODE_WATCHDOG),
-        &in_cib);
+    hf_parse_int64(hf_xml_get(node_cib_state(node, node->self), NODE_WATCHDOG), &in_cib);
     return reported->is_current && in_cib == watchdog_claimed_ms(node) &&
            (reported->state == NODE_WATCHDOG_ARMED || reported->state == NODE_WATCHDOG_MISSING);
 }

@@ -19,14 +19,11 @@ int64_t drain_notice_ms(const struct node *node)
 
 /* The other machine's timeouts may be longer, for example halfway through a change.  It then takes longer to
  * notice a partition, and its margins for a silent corosync add up to half of the difference (silence.c). */
-static int64_t drain_lag_ms(const struct node *node, uint32_t number)
+static int64_t drain_lag_ms(const struct node *node, uint32_t id)
 {
-    char id[12];
-    const xmlNode *state =
-        cib_document_node_state(cib_replica_document(node->replica), node_id_text(number, id));
     int64_t notice_ms = 0, longer_by;
 
-    hf_parse_int64(hf_xml_get(state, NODE_NOTICE), &notice_ms);
+    hf_parse_int64(hf_xml_get(node_cib_state(node, id), NODE_NOTICE), &notice_ms);
     longer_by = notice_ms > node->notice_ms && notice_ms <= UINT32_MAX ? notice_ms - node->notice_ms : 0;
     return longer_by * drain_rounds(node) + longer_by / 2;
 }

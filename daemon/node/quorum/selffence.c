@@ -14,22 +14,15 @@ bool selffence_is_relied_on(const struct node *node)
     return fence_parse_time(timeout, &ms) && ms > 0 && node_fencing_enabled(node);
 }
 
-static const xmlNode *selffence_state_of(const struct node *node, uint32_t number)
-{
-    char id[12];
-
-    return cib_document_node_state(cib_replica_document(node->replica), node_id_text(number, id));
-}
-
 /* A node publishes its watchdog together with its history.  One that has published nothing since the cluster
  * started is taken to be equipped like this one. */
 int64_t selffence_reset_ms(const struct node *node, uint32_t target)
 {
-    const xmlNode *state = selffence_state_of(node, target);
+    const xmlNode *state = node_cib_state(node, target);
     int64_t watchdog_ms = 0;
 
     if (hf_xml_child(state, "lrm") == NULL && hf_xml_get(state, NODE_WATCHDOG) == NULL)
-        state = selffence_state_of(node, node->self);
+        state = node_cib_state(node, node->self);
     hf_parse_int64(hf_xml_get(state, NODE_WATCHDOG), &watchdog_ms);
     return watchdog_ms > 0 ? drain_reaction_ms(node, target) + watchdog_ms : -1;
 }
