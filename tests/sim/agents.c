@@ -9,6 +9,8 @@
 #define AGENT_MOST (30 * SIM_MS)
 #define AGENT_AGAIN (50 * SIM_MS) /* holdfast-vip tries to reach its guard */
 
+enum { SLOW_MOST_MS = 25000 }; /* replaces the very long timeout of monitors as the measure of a slow probe */
+
 /* --- services --- */
 
 struct service *service_find(const struct machine *machine, const char *id)
@@ -83,6 +85,29 @@ const char *agent_param(const struct operation *operation, const char *name)
     return "";
 }
 
+enum agent_work agent_work(const struct operation *operation)
+{
+    static const struct {
+        const char *task;
+        enum agent_work work;
+    } works[] = {{"start", WORK_START},        {"promote", WORK_START},       {"stop", WORK_STOP},
+                 {"demote", WORK_STOP},        {"monitor", WORK_PROBE},       {"reload-agent", WORK_RELOAD},
+                 {"notify", WORK_NOTIFY},      {"migrate_to", WORK_MIGRATE},  {"migrate_from", WORK_MIGRATE}};
+
+    if (operation->interval_ms > 0 || strcmp(operation->type, "VIP") == 0)
+        return WORK_OTHER;
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(works); i++)
+        if (is(operation, works[i].task))
+            return works[i].work;
+    return WORK_OTHER;
+}
+
+/* As with ocf:pacemaker:Dummy, migrate_to ends the service on the source, and migrate_from resumes it. */
+static bool is_start(const struct operation *operation)
+{
+    return is(operation, "start") || is(operation, "migrate_from");
+}
+
 /* An agent finds its service by its parameter: of what was started with another one it sees nothing, stops
  * nothing, and leaves it behind when it starts. */
 static bool is_blind(const struct service *service, const struct operation *operation)
@@ -135,9 +160,9 @@ static int act(struct machine *machine, struct service *service, const struct op
 {
     if (is(operation, "monitor"))
         return monitor(machine, service, operation);
-    if (is(operation, "start"))
+    if (is_start(operation))
         return start(machine, service, operation);
-    if (is(operation, "stop"))
+    if (is(operation, "stop") || is(operation, "migrate_to"))
         return stop(machine, service, operation);
     if (!is(operation, "promote") && !is(operation, "demote"))
         return RUNNER_OCF_OK;
@@ -164,7 +189,7 @@ void agent_exit(struct machine *machine, uint64_t run, int rc)
         machine->hindered_at = SIM_NEVER;
     } else if (is(operation, "stop") && service->state == SERVICE_STOPPED) {
         free(HF_STEAL(service->runs_with));
-    } else if (is(operation, "start") && rc == RUNNER_OCF_OK) {
+    } else if (is_start(operation) && rc == RUNNER_OCF_OK) {
         free(service->runs_with);
         service->runs_with = hf_strdup(agent_param(operation, SIM_PARAMETER));
     }
@@ -211,8 +236,10 @@ void agent_begin(struct machine *machine, uint64_t run, const struct operation *
     }
     if (service->slow != NULL && is(operation, service->slow))
         time += service->slow_ms * SIM_MS;
-    if (strcmp(operation->type, "VIP") != 0 && (is(operation, "start") || is(operation, "promote"))) {
-        service->claim = is(operation, "start") ? SERVICE_STARTED : SERVICE_PROMOTED;
+    time += (operation->timeout_ms < SLOW_MOST_MS ? operation->timeout_ms : SLOW_MOST_MS) * SIM_MS *
+            machine->ailments.slow_percent[agent_work(operation)] / 100;
+    if (strcmp(operation->type, "VIP") != 0 && (is_start(operation) || is(operation, "promote"))) {
+        service->claim = is_start(operation) ? SERVICE_STARTED : SERVICE_PROMOTED;
         owners_claim(machine, operation, service->claim);
         owners_gated(machine, service);
     }

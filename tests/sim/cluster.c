@@ -337,6 +337,9 @@ struct cluster *cluster_new(const struct cluster_options *options)
 
         *machine = (struct machine){
             .cluster = cluster, .number = i, .name = "arbiter", .first_release = options->first_release};
+        machine->lease_ms = cluster->options.lease_ms;
+        machine->lacks_watchdog = options->no_watchdog == i + 1;
+        machine->least_watchdog_ms = options->slow_watchdog.node == i + 1 ? options->slow_watchdog.ms : 0;
         if (i < options->nodes)
             snprintf(machine->name, sizeof(machine->name), "n%u", i + 1);
     }

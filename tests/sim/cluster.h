@@ -32,6 +32,11 @@ struct cluster_options {
     bool majority;      /* corosync needs most machines; else any with locks, or half with the witness */
     uint32_t lease_ms, drain_ms; /* of guard.conf; 0: 300 ms, and none */
     uint32_t watchdog_ms;        /* 0: there is none */
+    unsigned no_watchdog;        /* the node, from 1, on which it cannot be opened; 0: none */
+    struct {
+        unsigned node; /* from 1; 0: none */
+        uint32_t ms;
+    } slow_watchdog;             /* a driver that accepts no shorter timeout */
     int64_t token_ms;            /* see world_token() */
     int64_t plan_ms;             /* how long each run of the scheduler takes; 0: as it happens */
     bool print;                  /* what the machines log */

@@ -456,6 +456,8 @@ static void daemon_observe(void *context)
     alarm_set(&daemon->observe, machine->cluster->events->now + OBSERVE_MS * SIM_MS);
     if (machine->guard != NULL && machine->guard_process.stopped)
         FACT_WRITE(&text, FACT_DAEMON, "holdfast-guard", "hung");
+    if (machine->runner_process.stopped)
+        FACT_WRITE(&text, FACT_DAEMON, "holdfast-runner", "hung");
     if (daemon->ring.alone)
         FACT_WRITE(&text, FACT_DAEMON, "corosync", "stopped");
     if (daemon->facts != NULL && strcmp(daemon->facts, hf_buf_text(&text)) == 0)

@@ -28,14 +28,6 @@ int64_t faults_next(const struct plan *plan, int64_t now)
 
 /* --- one-time faults --- */
 
-char *faults_request(const struct fault *fault, bool begins)
-{
-    if (fault->kind != FAULT_STANDBY && fault->kind != FAULT_MAINTENANCE && fault->kind != FAULT_BAN)
-        return NULL;
-    return hf_asprintf("<attribute node='n%" PRId64 "' name='%s' value='%s' lifetime='forever'/>", fault->on,
-                       fault_name(fault->kind), begins ? "on" : "off");
-}
-
 /* The lock protocol tolerates only one lost disk at a time. */
 static void faults_lose_disk(struct machine *machine)
 {
@@ -45,13 +37,12 @@ static void faults_lose_disk(struct machine *machine)
     sim_server_lose_disk(machine);
 }
 
-static void faults_strike(struct cluster *cluster, const struct fault *fault, bool begins)
+static void faults_strike(struct cluster *cluster, const struct plan *plan, const struct fault *fault,
+                          bool begins)
 {
     struct machine *machine = &cluster->machines[fault->on - 1];
-    HF_CLEANUP(hf_freep) char *request = faults_request(fault, begins);
 
-    if (request != NULL)
-        daemon_request(&cluster->machines[fault->other - 1], ++cluster->requests, request);
+    operator_act(cluster, plan, fault, begins);
     if (fault->kind == FAULT_MAINTENANCE && !begins)
         machine->abandoned = machine->daemon == NULL || !daemon_knows_all(machine) || cluster->is_split;
     if (!begins)
@@ -65,9 +56,23 @@ static void faults_strike(struct cluster *cluster, const struct fault *fault, bo
     else if (fault->kind == FAULT_CRASH)
         for (const struct service *service = machine->services; service != NULL; service = service->next)
             cluster_break(cluster, machine->number, service->id);
+    else if (fault->kind == FAULT_SICKEN)
+        for (struct service *service = machine->services; service != NULL; service = service->next)
+            service->sick |= service->state != SERVICE_STOPPED;
 }
 
 /* --- lasting faults --- */
+
+static void faults_cut_cables(struct cluster *cluster, const struct fault *fault)
+{
+    cluster->cables[fault->on - 1][fault->other - 1].cut |=
+        fault->kind == FAULT_CUT || fault->kind == FAULT_MUTE;
+    cluster->cables[fault->other - 1][fault->on - 1].cut |= fault->kind == FAULT_CUT;
+    for (unsigned from = 0; fault->kind == FAULT_SPLIT && from < cluster->n_machines; from++)
+        for (unsigned to = 0; to < cluster->n_machines; to++)
+            cluster->cables[from][to].cut |=
+                world_has((world_set)fault->size, from) != world_has((world_set)fault->size, to);
+}
 
 /* Corosync treats a one-way link as dead. */
 static void faults_lay_cables(struct cluster *cluster, fault_sizes *has)
@@ -116,6 +121,9 @@ static void faults_ail(struct machine *machine, const int64_t *has)
                   .step_ms = has[FAULT_SLOW_STEPS],
                   .api_ms = has[FAULT_API_LAG]},
     };
+    for (enum agent_work work = WORK_START; work < WORK_OTHER; work++)
+        machine->ailments.slow_percent[work] = has[FAULT_SLOW_STARTS + work];
+    machine->lacks_watchdog = has[FAULT_NO_WATCHDOG] || cluster->options.no_watchdog == machine->number + 1;
     if (machine->clock.ppm != has[FAULT_DRIFT])
         machine_drift(machine, has[FAULT_DRIFT]);
     machine->clock.wall_step = has[FAULT_SET_CLOCK];
@@ -126,7 +134,7 @@ static void faults_power(struct machine *machine, bool off)
 {
     if (off) {
         machine_halt(machine);
-        machine->halted_at = 0;
+        machine->halted_at = machine->confirmed_at;
     } else if (!machine->kernel.runs && machine->cluster->events->now >= machine->halted_at + BOOT_TIME) {
         cluster_power_on(machine->cluster, machine->number);
     }
@@ -147,6 +155,7 @@ static void faults_run_programs(struct machine *machine, const int64_t *has)
     for (unsigned vip = 0; vip < SIM_VIPS; vip++)
         machine->steps[vip].unsupervised |= has[FAULT_STOP_HOOKD] != 0;
     (has[FAULT_KILL_RUNNER] ? sim_runner_kill : sim_runner_start)(machine);
+    process_stop(&machine->runner_process, has[FAULT_STOP_RUNNER] != 0);
     world_corosync(world, machine->number, !has[FAULT_COROSYNC]);
     world_hang_corosync(world, machine->number, has[FAULT_STOP_COROSYNC] != 0);
     if (has[FAULT_KILL_DAEMON]) {
@@ -163,7 +172,7 @@ static void faults_note_hindrance(struct machine *machine, const int64_t *has)
 {
     if (machine->hindered_at != SIM_NEVER &&
         (has[FAULT_KILL_DAEMON] || has[FAULT_STOP_DAEMON] || has[FAULT_KILL_RUNNER] ||
-         has[FAULT_SLOW_AGENTS] >= PLAN_TIMEOUT_MS))
+         has[FAULT_STOP_RUNNER] || has[FAULT_SLOW_AGENTS] >= PLAN_TIMEOUT_MS))
         machine->hindered_at = machine->cluster->events->now;
 }
 
@@ -175,20 +184,18 @@ void faults_apply(struct cluster *cluster, const struct plan *plan)
     memset(cluster->cables, 0, sizeof(cluster->cables));
     cluster->fencing_broken = cluster->is_split = false;
     for (const struct fault *fault = plan->faults; fault < plan->faults + plan->count; fault++)
-        cluster->is_split |=
-            fault->kind <= FAULT_STOP_COROSYNC && now >= fault->at && now <= fault->at + fault->lasts;
+        cluster->is_split |= (fault->kind <= FAULT_STOP_COROSYNC || fault->kind == FAULT_SPLIT) &&
+                             now >= fault->at && now <= fault->at + fault->lasts;
     cluster->was_split |= cluster->is_split;
     for (const struct fault *fault = plan->faults; fault < plan->faults + plan->count; fault++) {
         if (now == fault->at && cluster->options.print)
             plan_print_fault(plan, fault, stdout);
         if (now == fault->at || now == fault->at + fault->lasts)
-            faults_strike(cluster, fault, now == fault->at);
+            faults_strike(cluster, plan, fault, now == fault->at);
         if (!fault_is_active(fault, now))
             continue;
         has[fault->on - 1][fault->kind] = fault->size != 0 ? fault->size : 1;
-        cluster->cables[fault->on - 1][fault->other - 1].cut |=
-            fault->kind == FAULT_CUT || fault->kind == FAULT_MUTE;
-        cluster->cables[fault->other - 1][fault->on - 1].cut |= fault->kind == FAULT_CUT;
+        faults_cut_cables(cluster, fault);
     }
     faults_lay_cables(cluster, has);
     for (struct machine *machine = cluster->machines; machine < cluster->machines + cluster->n_machines;

@@ -13,6 +13,7 @@
 #define OWNER UINT64_MAX /* holdfastd's client id; an agent's is made of its runner's life and its run */
 
 #define HOOKD (UINT64_MAX - 1)
+#define COMMAND (UINT64_MAX - 2)
 #define ROUND (250 * SIM_MS)
 
 enum { GUARD_PID = 3 };
@@ -33,6 +34,7 @@ struct sim_guard {
     struct guard_device watchdog;
     uint8_t boot[ORDERS_BOOT_BYTES];
     bool greeted;      /* by holdfastd */
+    bool obeyed;       /* the last order of the command line */
     int64_t round_due; /* for holdfast-hookd */
     struct vip_state vips[SIM_VIPS];
 };
@@ -171,6 +173,8 @@ static void guard_reply(struct machine *machine, uint64_t client, const struct g
         guard_say(machine, frame);
     else if (client == HOOKD)
         sim_hookd_tell(machine, frame);
+    else if (client == COMMAND)
+        machine->guard->obeyed = frame->type == GUARD_ANSWER && frame->answer.done;
     else if (client >> 32 == machine->runner_process.life && frame->type == GUARD_ANSWER)
         vip_agent_answered(machine, (uint32_t)client, frame->answer.done);
 }
@@ -218,6 +222,15 @@ void sim_guard_order(struct machine *machine, uint64_t run, const struct guard_f
     guard_event(machine, (struct guard_event){.type = GUARD_ON_ORDER,
                                               .client = (uint64_t)machine->runner_process.life << 32 | run,
                                               .frame = order});
+}
+
+bool sim_guard_command(struct machine *machine, const struct guard_frame *order)
+{
+    if (machine->guard == NULL || machine->guard_process.stopped)
+        return false;
+    machine->guard->obeyed = false;
+    guard_event(machine, (struct guard_event){.type = GUARD_ON_ORDER, .client = COMMAND, .frame = order});
+    return machine->guard->obeyed;
 }
 
 const struct vip_state *sim_guard_vip(const struct machine *machine, const char *id)
@@ -392,7 +405,7 @@ static struct guard *guard_make_core(const struct machine *machine)
     const struct cluster_options *options = &machine->cluster->options;
     struct guard_settings settings = {
         .lease = {.servers = machine->guard->servers,
-                  .lease_ms = options->lease_ms,
+                  .lease_ms = machine->lease_ms,
                   .drain_ms = options->drain_ms,
                   .node = machine->name,
                   .seed = (uint64_t)machine_random(machine, INT64_MAX),

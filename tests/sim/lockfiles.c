@@ -17,7 +17,7 @@ unsigned sim_lock_servers(const struct machine *machine)
     return machine->cluster->options.locks || machine->arranged != NULL ? machine->cluster->n_servers : 0;
 }
 
-/* --- guard.conf, which always exists and never changes --- */
+/* --- guard.conf, which always exists --- */
 
 SIM_WRAP(int, access, const char *path, int mode)
 {
@@ -37,7 +37,7 @@ SIM_WRAP(struct hf_error *, guard_config_read, const char *path, struct guard_co
     HF_CLEANUP(hf_buf_free) struct hf_buf text = {0};
 
     hf_buf_printf(&text, "[guard]\ncluster = " SIM_CLUSTER_NAME "\nnode = %s\nlease = %ums\n", machine->name,
-                  options->lease_ms);
+                  machine->lease_ms);
     for (unsigned i = 0; i < sim_lock_servers(machine); i++)
         hf_buf_printf(&text, "%sserver = 192.0.2.%u\n", i == 0 ? "key = /lock.key\n" : "", i + 1);
     if (!options->locks && !options->arranges)

@@ -20,6 +20,18 @@ enum {
     SIM_DRIFT_PPM = 50000, /* the clock drift that the lock protocol tolerates, in either direction */
 };
 
+/* Kinds of operation, in the order of the faults from FAULT_SLOW_STARTS on. */
+enum agent_work {
+    WORK_START, /* or promote */
+    WORK_STOP,  /* or demote */
+    WORK_PROBE,
+    WORK_RELOAD,
+    WORK_NOTIFY,
+    WORK_MIGRATE,
+    WORK_OTHER, /* recurring monitors, meta-data, and everything of a VIP */
+    WORKS
+};
+
 /* The temporary faults of a machine.  All zero means healthy. */
 struct ailments {
     int64_t server_disk_ms; /* maximum duration of a write by its lock server */
@@ -30,6 +42,7 @@ struct ailments {
     unsigned start_percent, stop_percent; /* failure rates */
     unsigned lie_percent;                 /* rate of false results from starts and recurring monitors */
     int64_t agent_ms;                     /* maximum extra duration of any operation */
+    int64_t slow_percent[WORKS];          /* extra duration, as a share of the operation's timeout */
     struct step_ailments steps;
 };
 
@@ -81,6 +94,7 @@ struct machine {
     struct node_kept *kept;
     size_t n_kept, kept_capacity;
     struct hf_buf given_up, records;
+    uint32_t lease_ms; /* of guard.conf */
     char *copy_keys;
     char *arranged; /* the lock servers that the nodes have arranged; NULL: none */
     bool has_key;   /* its lock server lets the nodes in */
@@ -94,9 +108,10 @@ struct machine {
     bool served_alone;          /* it was allowed to own locks without a majority */
     unsigned shots;
     int64_t halted_at;
-    int64_t stuck_until; /* until then, a gate may be shut because the kernel refused to open it */
-    bool abandoned;      /* its maintenance was ended while it was unreachable */
-    int64_t hindered_at; /* when it was last unable to stop what it runs; 0: never */
+    int64_t confirmed_at; /* when an operator last said that it is off */
+    int64_t stuck_until;  /* until then, a gate may be shut because the kernel refused to open it */
+    bool abandoned;       /* its maintenance was ended while it was unreachable */
+    int64_t hindered_at;  /* when it was last unable to stop what it runs; 0: never */
 };
 
 struct cluster {
@@ -113,6 +128,7 @@ struct cluster {
     struct cluster_steps steps[SIM_VIPS];
     struct process provider;
     uint64_t step_runs;
+    uint32_t next_lease_ms; /* of the `holdfast lease' that is running; 0: none */
     struct promises *promises;
     struct written *ledger;
     size_t n_written, ledger_capacity;
@@ -227,12 +243,19 @@ void sim_guard_kill(struct machine *machine);
 void sim_guard_sighup(struct machine *machine);
 /* Sends an agent's order to the guard.  The agent exits when the answer arrives. */
 void sim_guard_order(struct machine *machine, uint64_t run, const struct guard_frame *order);
+/* Gives the guard an order of the command line.  Returns false unless the guard carries it out. */
+bool sim_guard_command(struct machine *machine, const struct guard_frame *order);
 /* Returns the guard's state of a VIP, or NULL if it does not know the VIP. */
 const struct vip_state *sim_guard_vip(const struct machine *machine, const char *id);
 bool sim_guard_has_servers(const struct machine *machine);
 
 /* How many lock servers the machine's files name. */
 unsigned sim_lock_servers(const struct machine *machine);
+
+/* --- lease_change.c: `holdfast lease' --- */
+
+/* Does nothing while an earlier change is running. */
+void sim_lease_change(struct cluster *cluster, uint32_t lease_ms);
 
 /* --- runner.c: holdfast-runner; agents.c and vip_agent.c: what it runs --- */
 
@@ -272,6 +295,7 @@ struct service *service_get(struct machine *machine, const char *id);
 void services_free(struct machine *machine);
 /* "" if it has none. */
 const char *agent_param(const struct operation *operation, const char *name);
+enum agent_work agent_work(const struct operation *operation);
 void agent_begin(struct machine *machine, uint64_t run, const struct operation *operation);
 void agent_exit(struct machine *machine, uint64_t run, int rc);
 

@@ -4,97 +4,9 @@
  * wrong in a cluster that is always down.  Faults come alone or in plots, which are related faults at random
  * intervals.  Most are aimed at a node that owns something. */
 #include "tests/sim/machine.h"
-#include "tests/sim/run.h"
+#include "tests/sim/scene.h"
 
-/* A plot that is being drawn. */
-struct scene {
-    struct plotter *plotter;
-    struct plan *plan;
-    int64_t at;
-    int64_t victim, peer; /* two nodes */
-    int64_t third;        /* a machine that is neither */
-};
-
-static int64_t between(struct plotter *plotter, int64_t least, int64_t most)
-{
-    return least + (int64_t)sim_random(&plotter->random, (uint64_t)(most - least + 1));
-}
-
-static bool one_in(struct plotter *plotter, int64_t count)
-{
-    return between(plotter, 1, count) == 1;
-}
-
-/* Picks one of the set bits at random. */
-static unsigned one_of(struct plotter *plotter, uint64_t bits)
-{
-    for (int64_t skip = between(plotter, 1, __builtin_popcountll(bits)); skip > 1; skip--)
-        bits &= bits - 1;
-    return (unsigned)__builtin_ctzll(bits);
-}
-
-/* A time that is of the order of a lease, of corosync's timeouts, or of the coordinator's. */
-static int64_t a_while(struct scene *scene)
-{
-    const int64_t scales[] = {scene->plan->lease_ms / 2, 3 * scene->plan->lease_ms, 4 * scene->plan->token_ms,
-                              25000};
-
-    return between(scene->plotter, 1, scales[between(scene->plotter, 0, 3)]);
-}
-
-static int64_t size_of(struct scene *scene, enum fault_kind kind)
-{
-    switch (kind) {
-    case FAULT_LAG_OUT:
-    case FAULT_LAG_IN:
-    case FAULT_GARBLE:
-        return between(scene->plotter, 1, 3 * scene->plan->lease_ms);
-    case FAULT_SLOW_DISK:
-        return between(scene->plotter, 1, one_in(scene->plotter, 3) ? 4000 : scene->plan->lease_ms);
-    case FAULT_DRIFT:
-        return one_in(scene->plotter, 2) ? SIM_DRIFT_PPM : -SIM_DRIFT_PPM;
-    case FAULT_SET_CLOCK:
-        return between(scene->plotter, -3600, 3600);
-    case FAULT_SLOW_AGENTS:
-        return one_in(scene->plotter, 5) ? 2 * PLAN_TIMEOUT_MS
-                                         : between(scene->plotter, 500, PLAN_TIMEOUT_MS * 9 / 10);
-    case FAULT_SLOW_STEPS:
-        return between(scene->plotter, 100, 4000);
-    case FAULT_API_LAG:
-        return between(scene->plotter, 500, 10000);
-    case FAULT_BAD_PREPARES:
-    case FAULT_BAD_STARTS:
-    case FAULT_BAD_STOPS:
-    case FAULT_LIES:
-        return between(scene->plotter, 30, 100);
-    default:
-        return 0;
-    }
-}
-
-/* Inserts a fault, keeping the plan sorted by time. */
-static void add(struct scene *scene, enum fault_kind kind, int64_t on, int64_t lasts)
-{
-    struct plan *plan = scene->plan;
-    struct fault fault = {
-        scene->at, lasts, kind, on, on == scene->victim ? scene->peer : scene->victim, size_of(scene, kind)};
-    size_t place = plan->count;
-
-    if (plan->count == PLAN_FAULTS_MAX || fault.at >= PLAN_END_MS)
-        return;
-    if (kind == FAULT_WRITE || kind == FAULT_CRASH || kind == FAULT_LOST_DISK)
-        fault.lasts = 0;
-    if (fault.at + fault.lasts > PLAN_END_MS)
-        fault.lasts = PLAN_END_MS - fault.at;
-    for (plan->count++; place > 0 && plan->faults[place - 1].at > fault.at; place--)
-        plan->faults[place] = plan->faults[place - 1];
-    plan->faults[place] = fault;
-}
-
-static void later(struct scene *scene, int64_t least, int64_t most)
-{
-    scene->at += between(scene->plotter, least, most);
-}
+enum { PLAIN_EVERY = 5 }; /* seeds; these keep the default settings, and have no plots about takeovers */
 
 /* --- plots --- */
 
@@ -106,9 +18,10 @@ static void plot_single(struct scene *scene)
                     (kind >= FAULT_KILL_SERVER && kind <= FAULT_LOST_DISK);
 
     if (one_in(scene->plotter, 2))
-        add(scene, FAULT_WRITE, between(scene->plotter, 1, scene->plan->nodes), 0);
+        scene_add(scene, FAULT_WRITE, between(scene->plotter, 1, scene->plan->nodes), 0);
     later(scene, 0, 5);
-    add(scene, kind, anywhere && one_in(scene->plotter, 3) ? scene->third : scene->victim, a_while(scene));
+    scene_add(scene, kind, anywhere && one_in(scene->plotter, 3) ? scene->third : scene->victim,
+              a_while(scene));
 }
 
 /* One node is away while another changes something; then the other way round, and a third has a fault. */
@@ -117,17 +30,17 @@ static void plot_turns(struct scene *scene)
     static const enum fault_kind away[] = {FAULT_ISOLATE, FAULT_ISOLATE, FAULT_POWER, FAULT_KILL_DAEMON};
     int64_t turn = 3 * scene->plan->token_ms + between(scene->plotter, 1000, 5000), begin = scene->at;
 
-    add(scene, away[between(scene->plotter, 0, 3)], scene->victim, turn);
+    scene_add(scene, away[between(scene->plotter, 0, 3)], scene->victim, turn);
     later(scene, turn - 1000, turn);
-    add(scene, FAULT_WRITE, scene->peer, 0);
+    scene_add(scene, FAULT_WRITE, scene->peer, 0);
     scene->at = begin + turn;
-    add(scene, away[between(scene->plotter, 0, 3)], scene->peer, turn);
-    add(scene, FAULT_WRITE, scene->peer, 0);
+    scene_add(scene, away[between(scene->plotter, 0, 3)], scene->peer, turn);
+    scene_add(scene, FAULT_WRITE, scene->peer, 0);
     if (one_in(scene->plotter, 2))
-        add(scene, scene->third > scene->plan->nodes ? FAULT_LOST_DISK : FAULT_KILL_DAEMON, scene->third,
-            turn);
+        scene_add(scene, scene->third > scene->plan->nodes ? FAULT_LOST_DISK : FAULT_KILL_DAEMON,
+                  scene->third, turn);
     later(scene, turn - 1000, turn);
-    add(scene, FAULT_WRITE, scene->victim, 0);
+    scene_add(scene, FAULT_WRITE, scene->victim, 0);
 }
 
 /* Something happens while agents are at work. */
@@ -137,11 +50,11 @@ static void plot_busy(struct scene *scene)
                                             FAULT_KILL_RUNNER};
     enum fault_kind blow = blows[between(scene->plotter, 0, HF_ARRAY_LENGTH(blows) - 1)];
 
-    add(scene, FAULT_SLOW_AGENTS, scene->victim, 15000);
-    add(scene, one_in(scene->plotter, 2) ? FAULT_CRASH : FAULT_STANDBY, scene->victim, 10000);
+    scene_add(scene, FAULT_SLOW_AGENTS, scene->victim, 15000);
+    scene_add(scene, one_in(scene->plotter, 2) ? FAULT_CRASH : FAULT_STANDBY, scene->victim, 10000);
     later(scene, 0, one_in(scene->plotter, 2) ? 1000 : 8000);
-    add(scene, blow, blow == FAULT_POWER ? scene->peer : scene->victim,
-        scene->plan->lease_ms + a_while(scene));
+    scene_add(scene, blow, blow == FAULT_POWER ? scene->peer : scene->victim,
+              scene->plan->lease_ms + a_while(scene));
 }
 
 /* The owner's requests are delayed, so that others bid.  A server has disk problems and then dies. */
@@ -149,19 +62,19 @@ static void plot_contest(struct scene *scene)
 {
     int64_t lease = scene->plan->lease_ms;
 
-    add(scene, one_in(scene->plotter, 2) ? FAULT_LAG_OUT : FAULT_GARBLE, scene->victim, 6 * lease);
-    add(scene, one_in(scene->plotter, 2) ? FAULT_SLOW_DISK : FAULT_FULL_DISK, scene->third, 6 * lease);
+    scene_add(scene, one_in(scene->plotter, 2) ? FAULT_LAG_OUT : FAULT_GARBLE, scene->victim, 6 * lease);
+    scene_add(scene, one_in(scene->plotter, 2) ? FAULT_SLOW_DISK : FAULT_FULL_DISK, scene->third, 6 * lease);
     later(scene, lease, 3 * lease);
-    add(scene, one_in(scene->plotter, 4) ? FAULT_LOST_DISK : FAULT_KILL_SERVER, scene->third,
-        between(scene->plotter, 1, 50));
+    scene_add(scene, one_in(scene->plotter, 4) ? FAULT_LOST_DISK : FAULT_KILL_SERVER, scene->third,
+              between(scene->plotter, 1, 50));
 }
 
 /* Leases are lost again while the cluster is still recovering from the previous loss. */
 static void plot_flutter(struct scene *scene)
 {
-    add(scene, FAULT_SLOW_AGENTS, scene->victim, 20000);
+    scene_add(scene, FAULT_SLOW_AGENTS, scene->victim, 20000);
     for (int64_t times = between(scene->plotter, 2, 3); times > 0; times--) {
-        add(scene, FAULT_STOP_GUARD, scene->victim, scene->plan->lease_ms * 3 / 2);
+        scene_add(scene, FAULT_STOP_GUARD, scene->victim, scene->plan->lease_ms * 3 / 2);
         later(scene, 2 * scene->plan->lease_ms, 6000);
     }
 }
@@ -169,21 +82,21 @@ static void plot_flutter(struct scene *scene)
 /* Machines that corosync counts have no daemon. */
 static void plot_few(struct scene *scene)
 {
-    add(scene, FAULT_KILL_DAEMON, scene->victim, between(scene->plotter, 5000, 30000));
+    scene_add(scene, FAULT_KILL_DAEMON, scene->victim, between(scene->plotter, 5000, 30000));
     if (one_in(scene->plotter, 2))
-        add(scene, one_in(scene->plotter, 2) ? FAULT_KILL_DAEMON : FAULT_ISOLATE, scene->third, 10000);
+        scene_add(scene, one_in(scene->plotter, 2) ? FAULT_KILL_DAEMON : FAULT_ISOLATE, scene->third, 10000);
     later(scene, 0, 10000);
-    add(scene, FAULT_WRITE, scene->peer, 0);
+    scene_add(scene, FAULT_WRITE, scene->peer, 0);
 }
 
 /* A node's programs are upgraded while its services run. */
 static void plot_upgrade(struct scene *scene)
 {
-    add(scene, FAULT_MAINTENANCE, scene->victim, 30000);
+    scene_add(scene, FAULT_MAINTENANCE, scene->victim, 30000);
     later(scene, 100, 2000);
-    add(scene, FAULT_LEAVE, scene->victim, 25000);
+    scene_add(scene, FAULT_LEAVE, scene->victim, 25000);
     later(scene, 1000, 2000);
-    add(scene, FAULT_COROSYNC, scene->victim, 22000);
+    scene_add(scene, FAULT_COROSYNC, scene->victim, 22000);
 }
 
 /* A node is away for longer than the others wait for it, and has a fault of its own. */
@@ -194,10 +107,11 @@ static void plot_exile(struct scene *scene)
     static const enum fault_kind away[] = {FAULT_ISOLATE, FAULT_ISOLATE,     FAULT_CUT,
                                            FAULT_RING,    FAULT_KILL_DAEMON, FAULT_STOP_COROSYNC};
 
-    add(scene, troubles[between(scene->plotter, 0, HF_ARRAY_LENGTH(troubles) - 1)], scene->victim, 30000);
+    scene_add(scene, troubles[between(scene->plotter, 0, HF_ARRAY_LENGTH(troubles) - 1)], scene->victim,
+              30000);
     later(scene, 0, 1000);
-    add(scene, away[between(scene->plotter, 0, HF_ARRAY_LENGTH(away) - 1)], scene->victim,
-        between(scene->plotter, 12000, 30000));
+    scene_add(scene, away[between(scene->plotter, 0, HF_ARRAY_LENGTH(away) - 1)], scene->victim,
+              between(scene->plotter, 12000, 30000));
     later(scene, 0, 15000);
 }
 
@@ -207,10 +121,10 @@ static void plot_handover(struct scene *scene)
     static const enum fault_kind troubles[] = {FAULT_STUCK_GATES, FAULT_STUCK_GATES, FAULT_LAG_IN,
                                                FAULT_GARBLE};
 
-    add(scene, troubles[between(scene->plotter, 0, HF_ARRAY_LENGTH(troubles) - 1)], scene->victim,
-        3 * scene->plan->lease_ms);
+    scene_add(scene, troubles[between(scene->plotter, 0, HF_ARRAY_LENGTH(troubles) - 1)], scene->victim,
+              3 * scene->plan->lease_ms);
     later(scene, 0, scene->plan->lease_ms / 2);
-    add(scene, one_in(scene->plotter, 2) ? FAULT_STANDBY : FAULT_LINK, scene->victim, a_while(scene));
+    scene_add(scene, one_in(scene->plotter, 2) ? FAULT_STANDBY : FAULT_LINK, scene->victim, a_while(scene));
 }
 
 /* A node misses a change; of the two that have it, one loses its disk and the other then its power. */
@@ -218,24 +132,24 @@ static void plot_amnesia(struct scene *scene)
 {
     int64_t turn = 3 * scene->plan->token_ms + 2000, pause = between(scene->plotter, 1000, 6000);
 
-    add(scene, FAULT_POWER, scene->victim, turn);
-    add(scene, FAULT_KILL_DAEMON, scene->victim, turn + pause);
+    scene_add(scene, FAULT_POWER, scene->victim, turn);
+    scene_add(scene, FAULT_KILL_DAEMON, scene->victim, turn + pause);
     scene->at += turn - 200;
-    add(scene, FAULT_WRITE, scene->peer, 0);
+    scene_add(scene, FAULT_WRITE, scene->peer, 0);
     later(scene, 0, 200);
-    add(scene, FAULT_KILL_DAEMON, scene->peer, pause + turn);
-    add(scene, FAULT_LOST_DISK, scene->third, 0);
+    scene_add(scene, FAULT_KILL_DAEMON, scene->peer, pause + turn);
+    scene_add(scene, FAULT_LOST_DISK, scene->third, 0);
     scene->at += pause;
-    add(scene, FAULT_POWER, scene->peer, turn);
+    scene_add(scene, FAULT_POWER, scene->peer, turn);
     later(scene, 0, turn);
 }
 
 static void plot_blackout(struct scene *scene)
 {
-    add(scene, FAULT_WRITE, scene->victim, 0);
+    scene_add(scene, FAULT_WRITE, scene->victim, 0);
     later(scene, 0, 8);
     for (int64_t node = 1; node <= scene->plan->nodes; node++)
-        add(scene, FAULT_POWER, node, a_while(scene));
+        scene_add(scene, FAULT_POWER, node, a_while(scene));
 }
 
 /* Up to three faults last until the end, so that the nodes' verdicts can be checked (verdicts.h). */
@@ -253,8 +167,8 @@ static void plot_lasting(struct scene *scene)
     for (int64_t count = between(scene->plotter, 1, 3); count > 0; count--) {
         int64_t kind = between(scene->plotter, 0, HF_ARRAY_LENGTH(kinds) - 1);
 
-        add(scene, kinds[kind], machines[between(scene->plotter, 0, kind < ARBITER_KINDS ? 2 : 1)],
-            PLAN_END_MS);
+        scene_add(scene, kinds[kind], machines[between(scene->plotter, 0, kind < ARBITER_KINDS ? 2 : 1)],
+                  PLAN_END_MS);
         later(scene, 0, 8000);
     }
 }
@@ -262,9 +176,9 @@ static void plot_lasting(struct scene *scene)
 /* A hypervisor pauses a machine.  Its gated resources keep running, which is the worst case. */
 static void pause_machine(struct scene *scene, int64_t node, int64_t lasts)
 {
-    add(scene, FAULT_STOP_GUARD, node, lasts);
-    add(scene, FAULT_STOP_DAEMON, node, lasts);
-    add(scene, FAULT_ISOLATE, node, lasts);
+    scene_add(scene, FAULT_STOP_GUARD, node, lasts);
+    scene_add(scene, FAULT_STOP_DAEMON, node, lasts);
+    scene_add(scene, FAULT_ISOLATE, node, lasts);
 }
 
 /* The owner of a gated resource pauses.  Its successor may fail next, so that the owner wins the lock again.
@@ -274,22 +188,22 @@ static void plot_gate(struct scene *scene)
     int64_t lasts = scene->plan->lease_ms + a_while(scene);
 
     if (one_in(scene->plotter, 5)) {
-        add(scene, FAULT_LEAK, scene->victim, 5000);
-        add(scene, FAULT_CRASH, scene->victim, 0);
+        scene_add(scene, FAULT_LEAK, scene->victim, 5000);
+        scene_add(scene, FAULT_CRASH, scene->victim, 0);
         later(scene, 0, 10000);
-        add(scene, FAULT_SLOW_AGENTS, scene->victim, lasts);
-        add(scene, FAULT_ISOLATE, scene->victim, lasts);
+        scene_add(scene, FAULT_SLOW_AGENTS, scene->victim, lasts);
+        scene_add(scene, FAULT_ISOLATE, scene->victim, lasts);
         return;
     }
     pause_machine(scene, scene->victim, lasts);
     if (one_in(scene->plotter, 2))
         return;
-    add(scene, FAULT_STOP_DAEMON, scene->victim, lasts + a_while(scene));
+    scene_add(scene, FAULT_STOP_DAEMON, scene->victim, lasts + a_while(scene));
     later(scene, 0, lasts);
     if (one_in(scene->plotter, 2))
         pause_machine(scene, scene->peer, a_while(scene));
     else
-        add(scene, FAULT_POWER, scene->peer, a_while(scene));
+        scene_add(scene, FAULT_POWER, scene->peer, a_while(scene));
 }
 
 /* Steps have problems while the VIP changes its owner, perhaps several times. */
@@ -299,12 +213,13 @@ static void plot_steps(struct scene *scene)
                                             FAULT_ISOLATE,    FAULT_STANDBY,    FAULT_CUT};
 
     for (int64_t count = between(scene->plotter, 1, 3); count > 0; count--)
-        add(scene, between(scene->plotter, FAULT_KILL_HOOKD, FAULT_API_LAG),
-            one_in(scene->plotter, 2) ? scene->victim : scene->peer, between(scene->plotter, 1000, 15000));
+        scene_add(scene, between(scene->plotter, FAULT_KILL_HOOKD, FAULT_API_LAG),
+                  one_in(scene->plotter, 2) ? scene->victim : scene->peer,
+                  between(scene->plotter, 1000, 15000));
     for (int64_t count = between(scene->plotter, 1, 4); count > 0; count--) {
-        add(scene, blows[between(scene->plotter, 0, HF_ARRAY_LENGTH(blows) - 1)],
-            count % 2 == 1 ? scene->victim : scene->peer,
-            between(scene->plotter, 1, 3 * scene->plan->lease_ms));
+        scene_add(scene, blows[between(scene->plotter, 0, HF_ARRAY_LENGTH(blows) - 1)],
+                  count % 2 == 1 ? scene->victim : scene->peer,
+                  between(scene->plotter, 1, 3 * scene->plan->lease_ms));
         later(scene, 0, 2000);
     }
 }
@@ -314,12 +229,12 @@ static void plot_slow_result(struct scene *scene)
 {
     int64_t lease = scene->plan->lease_ms;
 
-    add(scene, FAULT_SLOW_STEPS, scene->victim, 15000);
+    scene_add(scene, FAULT_SLOW_STEPS, scene->victim, 15000);
     for (int64_t node = 1; node <= scene->plan->nodes; node++)
         if (node != scene->victim)
-            add(scene, FAULT_KILL_GUARD, node, 15000);
+            scene_add(scene, FAULT_KILL_GUARD, node, 15000);
     for (int64_t times = between(scene->plotter, 2, 5); times > 0; times--) {
-        add(scene, FAULT_STOP_GUARD, scene->victim, lease);
+        scene_add(scene, FAULT_STOP_GUARD, scene->victim, lease);
         later(scene, lease, lease + 3000);
     }
 }
@@ -362,14 +277,16 @@ int64_t plots_draw(struct plotter *plotter, struct plan *plan, const struct clus
         plot_lasting(&scene);
         return INT64_MAX;
     }
-    if (plan->load[LOAD_STEPS] && one_in(plotter, 2))
+    if (plotter->takeover_percent > 0 && between(plotter, 1, 100) <= plotter->takeover_percent)
+        takeover_plots_draw(&scene, cluster);
+    else if (plan->load[LOAD_STEPS] && one_in(plotter, 2))
         (one_in(plotter, 4) ? plot_slow_result : plot_steps)(&scene);
     else if (has_gates(plan) && one_in(plotter, 3))
         plot_gate(&scene);
     else
         plots[one_in(plotter, 3) ? 0 : one_of(plotter, plotter->plots)](&scene);
     if (plan->load[LOAD_VIP_PAIR] && one_in(plotter, 2))
-        add(&scene, FAULT_CARRIER, between(plotter, 1, plan->nodes), a_while(&scene));
+        scene_add(&scene, FAULT_CARRIER, between(plotter, 1, plan->nodes), a_while(&scene));
     return --plotter->draws == 0 ? INT64_MAX : scene.at + between(plotter, 1, plotter->pause_ms);
 }
 
@@ -397,7 +314,7 @@ static void add_steps(struct plan *plan)
     plan->load[LOAD_VIP_PAIR] |= one_in(&plotter, 4);
 }
 
-struct plotter plots_begin(int64_t seed, struct plan *plan)
+struct plotter plots_begin(int64_t seed, bool wide, struct plan *plan)
 {
     static const int64_t sizes[] = {2, 2, 2, 2, 2, 2, 2, 2, 2, 3, 3, 3, 3, 3, 3, 3, 4, 5, 6, 7};
     static const int64_t leases[] = {100, 300, 300, 300, 1000, 1000, 1000, 1000, 1000, 1000};
@@ -429,5 +346,9 @@ struct plotter plots_begin(int64_t seed, struct plan *plan)
     plan->all_trials = plotter.lasting && plan->nodes <= 3;
     add_gates(plotter, plan);
     add_steps(plan);
+    if (wide && seed % PLAIN_EVERY != 0) {
+        settings_draw(&plotter, plan);
+        takeover_plots_begin(&plotter);
+    }
     return plotter;
 }

@@ -11,10 +11,12 @@
 enum { REPLAY_EVERY = 20, SKIP_MOST = 100000 }; /* seeds */
 
 static const char usage_text[] =
-    "usage: random [--seed N] [--runs N] [--only WORDS] [--first] [--no-shrink] [--print] [STORY...]\n"
+    "usage: random [--seed N] [--runs N] [--only WORDS] [--wide] [--first] [--no-shrink] [--print] "
+    "[STORY...]\n"
     "  --seed N     begin with this seed [1, or the story's]\n"
     "  --runs N     so many seeds [1]\n"
     "  --only WORDS only the seeds of such clusters, as a story's first line has it: 'nodes=2 vip=1'\n"
+    "  --wide       also draw options, operation settings, operators' actions and more kinds of fault\n"
     "  --first      end with the first run that fails\n"
     "  --no-shrink  name a failing seed, and do not tell its story\n"
     "  --print      the logs of all machines\n"
@@ -23,7 +25,7 @@ static const char usage_text[] =
 struct campaign {
     int64_t seed, runs; /* seed 0: not given */
     const char *only;
-    bool first, no_shrink, print;
+    bool wide, first, no_shrink, print;
     uint64_t passed, failed, replayed, faults, acknowledged;
     struct verdict_counts checked;
     int64_t slowest_ms;
@@ -67,7 +69,7 @@ static bool random_is_wanted(const struct campaign *campaign, int64_t seed)
 {
     struct plan plan;
 
-    plots_begin(seed, &plan);
+    plots_begin(seed, campaign->wide, &plan);
     return plan_is(&plan, campaign->only);
 }
 
@@ -80,7 +82,7 @@ static struct hf_error *random_seeds(struct campaign *campaign)
         for (int skipped = 0; !random_is_wanted(campaign, seed); skipped++, seed++)
             if (skipped == SKIP_MOST)
                 return hf_error_new(HF_USAGE, "--only: no cluster has '%s'", campaign->only);
-        random_judge(campaign, &plan, run_seed(seed, &plan, campaign->print));
+        random_judge(campaign, &plan, run_seed(seed, campaign->wide, &plan, campaign->print));
     }
     return NULL;
 }
@@ -129,6 +131,7 @@ int main(int argc, char **argv)
         {.name = "seed", .text = &seed},
         {.name = "runs", .text = &runs},
         {.name = "only", .text = &campaign.only},
+        {.name = "wide", .flag = &campaign.wide},
         {.name = "first", .flag = &campaign.first},
         {.name = "no-shrink", .flag = &campaign.no_shrink},
         {.name = "print", .flag = &campaign.print},

@@ -12,8 +12,22 @@ enum {
     WELL_WITHIN_MS = 90000,
     WELL_FOR_MS = 2000,
     WATCHDOG_MS = 2000,
-    OPERATOR_MS = 20000, /* time after the faults until an operator handles a failed stop */
+    SLOW_WATCHDOG_MS = 15000,
+    DRAIN_SPARE_MS = 2000, /* includes a longer lease */
 };
+
+/* The drain time replaces the survivors' whole estimate.  No chain of stops has more than two links. */
+static int64_t run_drain_ms(const struct plan *plan)
+{
+    int64_t stop_ms = plan_timeout_ms(plan, SETTING_STOP_TIMEOUT),
+            app_ms = plan_timeout_ms(plan, SETTING_APP_TIMEOUT);
+    int64_t notice_ms = plan->token_ms * 11 / 5 * (plan->nodes > 2 ? 3 : 1);
+
+    if (plan->setting[SETTING_DRAIN] == 0)
+        return 0;
+    return notice_ms + plan_timeout_ms(plan, SETTING_START_TIMEOUT) + stop_ms +
+           (app_ms > stop_ms ? app_ms : stop_ms) + plan->lease_ms + DRAIN_SPARE_MS;
+}
 
 static struct cluster *run_set_up(const struct plan *plan, bool print)
 {
@@ -32,7 +46,10 @@ static struct cluster *run_set_up(const struct plan *plan, bool print)
         .arranges = plan->right == RIGHT_ARRANGED,
         .majority = plan->nodes > 2,
         .lease_ms = (uint32_t)plan->lease_ms,
-        .watchdog_ms = plan->protection == PROTECTION_WATCHDOG ? WATCHDOG_MS : 0,
+        .drain_ms = (uint32_t)run_drain_ms(plan),
+        .watchdog_ms = plan_has_watchdog(plan) ? WATCHDOG_MS : 0,
+        .no_watchdog = (unsigned)plan->setting[SETTING_NO_WATCHDOG],
+        .slow_watchdog = {(unsigned)plan->setting[SETTING_SLOW_WATCHDOG], SLOW_WATCHDOG_MS},
         .token_ms = plan->token_ms,
         .print = print,
     });
@@ -82,7 +99,7 @@ static const char *run_ailment(const struct cluster *cluster, const struct plan 
         if (!run_agree(daemon_node(machine), daemon_node(cluster->machines)))
             return "digests are equal again";
     }
-    *what = load_missing(cluster, plan);
+    *what = served_missing(cluster, plan);
     if (*what != NULL)
         return "everything runs again, once";
     *what = sim_provider_misrouted(cluster);
@@ -92,30 +109,14 @@ static const char *run_ailment(const struct cluster *cluster, const struct plan 
     return cluster_is_settled(cluster) ? NULL : "the cluster comes to rest";
 }
 
-/* Ends each standby, ban and maintenance as an operator would.  Returns the index of the first fault for
- * which that was not acknowledged. */
-static size_t run_take_back(struct cluster *cluster, const struct plan *plan, size_t from)
-{
-    for (; from < plan->count; from++) {
-        HF_CLEANUP(hf_freep) char *request = faults_request(&plan->faults[from], false);
-
-        if (request != NULL && cluster_request(cluster, 0, request, LOOK_MS) != HF_OK)
-            break;
-    }
-    return from;
-}
-
 static int64_t run_recovery(struct cluster *cluster, const struct plan *plan)
 {
     const char *rule = NULL, *what = "";
     int64_t ill_at = 0, since = 0;
-    size_t taken_back = 0;
+    struct repairs repairs = {0};
 
     while (cluster->rule == NULL && since < ill_at + WELL_FOR_MS) {
-        taken_back = run_take_back(cluster, plan, taken_back);
-        if (since >= OPERATOR_MS && cluster->failed_stops > 0 &&
-            cluster_request(cluster, 0, "<cleanup/>", LOOK_MS) == HF_OK)
-            cluster->failed_stops = 0;
+        operator_repair(cluster, plan, &repairs);
         cluster_elapse(cluster, LOOK_MS);
         faults_apply(cluster, plan);
         since = world_now(cluster->world) - PLAN_END_MS;
@@ -152,9 +153,9 @@ static struct outcome run(struct plan *plan, struct plotter *plotter, bool print
     return outcome;
 }
 
-struct outcome run_seed(int64_t seed, struct plan *plan, bool print)
+struct outcome run_seed(int64_t seed, bool wide, struct plan *plan, bool print)
 {
-    struct plotter plotter = plots_begin(seed, plan);
+    struct plotter plotter = plots_begin(seed, wide, plan);
 
     return run(plan, &plotter, print);
 }

@@ -1,4 +1,4 @@
-/* shrink.c - finds the fewest faults that still break the same rule.
+/* shrink.c - finds the fewest faults, resources and settings that still break the same rule.
  *
  * Removing a fault changes all later random delays, so a race may end differently even if that fault was
  * irrelevant.  Each smaller plan is therefore tried with several seeds. */
@@ -52,11 +52,24 @@ static bool shrink_load(struct plan *plan, struct outcome *outcome)
     return shrunk;
 }
 
+static bool shrink_settings(struct plan *plan, struct outcome *outcome)
+{
+    bool shrunk = false;
+
+    for (size_t setting = 0; setting < SETTINGS; setting++) {
+        struct plan smaller = *plan;
+
+        smaller.setting[setting] = 0;
+        shrunk |= plan->setting[setting] != 0 && shrink_try(plan, &smaller, SEEDS, outcome);
+    }
+    return shrunk;
+}
+
 struct outcome shrink(struct plan *plan, struct outcome outcome)
 {
     for (size_t stretch = plan->count / 2; stretch > 1; stretch /= 2)
         shrink_faults(plan, stretch, &outcome);
-    while (shrink_load(plan, &outcome) || shrink_faults(plan, 1, &outcome))
+    while (shrink_load(plan, &outcome) || shrink_settings(plan, &outcome) || shrink_faults(plan, 1, &outcome))
         continue;
     return outcome;
 }

@@ -58,7 +58,7 @@ static bool survival_run(struct cluster *cluster, struct plan *plan)
             failure->lasts = 0;
         faults_apply(cluster, plan);
         cluster_elapse(cluster, LOOK_MS);
-        served_ms = load_unserved(cluster, plan) == NULL ? served_ms + LOOK_MS : 0;
+        served_ms = served_outage(cluster, plan) == NULL ? served_ms + LOOK_MS : 0;
     }
     return false;
 }

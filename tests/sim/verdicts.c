@@ -38,7 +38,8 @@ static bool verdicts_is_erratic(const struct fault *fault)
 {
     return fault->kind == FAULT_LAG_IN || fault->kind == FAULT_LAG_OUT || fault->kind == FAULT_GARBLE ||
            fault->kind == FAULT_LIES || fault->kind == FAULT_SLOW_AGENTS || fault->kind == FAULT_SLOW_DISK ||
-           fault_is_of_steps(fault);
+           fault_is_of_steps(fault) ||
+           (fault->kind >= FAULT_SLOW_STARTS && fault->kind <= FAULT_SLOW_MIGRATION);
 }
 
 static int64_t verdicts_stable_ms(struct verdict_judge *judge, const struct cluster *cluster,
@@ -78,7 +79,7 @@ static bool verdicts_is_unobserved(const struct machine *machine, const struct p
     for (size_t i = 0; i < plan->count; i++)
         faults += plan->faults[i].at <= world_now(machine->cluster->world);
     return faults > 1 && (node == NULL || !node->online || node->maintenance || !verdicts_answers(machine) ||
-                          machine->runner == NULL);
+                          machine->runner == NULL || machine->runner_process.stopped);
 }
 
 static bool verdicts_is_assumed_on(const struct status_report *report, const char *id, const char *node)
@@ -147,7 +148,7 @@ static void verdicts_fail(struct machine *machine, const struct status_report *r
 static const char *verdicts_broken_rule(const struct cluster *cluster, const struct plan *plan,
                                         const struct status_report *report)
 {
-    const char *unserved = load_unserved(cluster, plan);
+    const char *unserved = served_outage(cluster, plan);
 
     if (unserved == NULL)
         return report->verdict == VERDICT_DOWN && report->model->have_quorum &&
@@ -165,7 +166,7 @@ static const char *verdicts_broken_rule(const struct cluster *cluster, const str
 static bool verdicts_is_informed(const struct cluster *cluster, const struct plan *plan,
                                  const struct status_report *report)
 {
-    const char *unserved = load_unserved(cluster, plan);
+    const char *unserved = served_outage(cluster, plan);
 
     return unserved == NULL || !verdicts_outage_is_hidden(cluster, plan, report, unserved);
 }
@@ -184,7 +185,7 @@ static bool verdicts_compare(struct verdict_judge *judge, struct cluster *cluste
         report = daemon_status(machine, &reply);
         rule = verdicts_broken_rule(cluster, plan, report);
         if (rule != NULL && judge->suspicious)
-            verdicts_fail(machine, report, rule, load_unserved(cluster, plan));
+            verdicts_fail(machine, report, rule, served_outage(cluster, plan));
         if (rule != NULL)
             return false;
         if (verdicts_is_informed(cluster, plan, report))
@@ -212,7 +213,7 @@ static void verdicts_check_alert(struct verdict_judge *judge, struct cluster *cl
 
 void verdicts_look(struct verdict_judge *judge, struct cluster *cluster, const struct plan *plan)
 {
-    const char *unserved = load_unserved(cluster, plan), *says[VERDICT_DOWN + 1] = {0};
+    const char *unserved = served_outage(cluster, plan), *says[VERDICT_DOWN + 1] = {0};
     int64_t stable_ms = verdicts_stable_ms(judge, cluster, plan);
     bool first = judge->next_ms == STABLE_MS;
 
