@@ -4,6 +4,8 @@
  * owners under any cluster manager, and is left out. */
 #include <string.h>
 
+#include "fence/device.h"
+#include "lib/xml.h"
 #include "tests/sim/judge.h"
 
 #define AGENT_MOST (30 * SIM_MS)
@@ -186,7 +188,6 @@ void agent_exit(struct machine *machine, uint64_t run, int rc)
         service->claim = service->state;
     if (is(operation, "stop") && rc != RUNNER_OCF_OK) {
         machine->cluster->failed_stops++;
-        machine->hindered_at = SIM_NEVER;
     } else if (is(operation, "stop") && service->state == SERVICE_STOPPED) {
         free(HF_STEAL(service->runs_with));
     } else if (is_start(operation) && rc == RUNNER_OCF_OK) {
@@ -194,6 +195,7 @@ void agent_exit(struct machine *machine, uint64_t run, int rc)
         service->runs_with = hf_strdup(agent_param(operation, SIM_PARAMETER));
     }
     rc = sim_gate_after(machine, service, operation, rc, &reason);
+    excuses_agent_ends(machine, service, !operation_accepts(operation, rc));
     sim_runner_exit(machine, run, rc, reason);
 }
 
@@ -224,20 +226,38 @@ static void finish(void *context, const void *bytes, size_t length)
         process_post(&machine->runner_process, AGENT_AGAIN, finish, machine, bytes, length);
 }
 
+/* A node that has lost a lock gives the stop far more time than the configuration does.  The configured
+ * timeout is still the measure of how long the service needs. */
+static int64_t agent_allowed_ms(const struct machine *machine, const struct operation *operation)
+{
+    HF_CLEANUP(hf_freep) char *id = NULL;
+    const struct cib_document *cib;
+    const char *text;
+    int64_t ms;
+
+    if (agent_work(operation) != WORK_STOP || operation->timeout_ms < SLOW_MOST_MS || machine->daemon == NULL)
+        return operation->timeout_ms < SLOW_MOST_MS ? operation->timeout_ms : SLOW_MOST_MS;
+    cib = cib_replica_document(node_replica(daemon_node(machine)));
+    id = hf_asprintf("%s-stop", operation->resource);
+    text = hf_xml_get_or(cib_document_find(cib, id), "timeout", hf_xml_get(cib_document_find(cib, "defaults-timeout"), "value"));
+    return text != NULL && fence_parse_time(text, &ms) ? ms : SLOW_MOST_MS;
+}
+
 void agent_begin(struct machine *machine, uint64_t run, const struct operation *operation)
 {
     struct service *service = service_get(machine, operation->resource);
     int64_t time = SIM_MS + machine_random(machine, AGENT_MOST + machine->ailments.agent_ms * SIM_MS);
+    int64_t allowed = agent_allowed_ms(machine, operation) * SIM_MS;
     const struct refusal refusal = {run, sim_gate_before(machine, service, operation)};
 
     if (refusal.reason != NULL) {
         process_post(&machine->runner_process, SIM_MS, refuse, machine, &refusal, sizeof(refusal));
         return;
     }
+    excuses_agent_begins(machine, service, agent_work(operation), allowed);
     if (service->slow != NULL && is(operation, service->slow))
         time += service->slow_ms * SIM_MS;
-    time += (operation->timeout_ms < SLOW_MOST_MS ? operation->timeout_ms : SLOW_MOST_MS) * SIM_MS *
-            machine->ailments.slow_percent[agent_work(operation)] / 100;
+    time += allowed * machine->ailments.slow_percent[agent_work(operation)] / 100;
     if (strcmp(operation->type, "VIP") != 0 && (is_start(operation) || is(operation, "promote"))) {
         service->claim = is_start(operation) ? SERVICE_STARTED : SERVICE_PROMOTED;
         owners_claim(machine, operation, service->claim);

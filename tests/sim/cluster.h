@@ -6,6 +6,7 @@
 #ifndef SIM_CLUSTER_H
 #define SIM_CLUSTER_H
 
+#include "tests/sim/excuses.h"
 #include "tests/sim/world.h"
 
 struct cluster;
@@ -15,13 +16,21 @@ struct cluster;
 /* The parameter by which an agent finds its service. */
 #define SIM_PARAMETER "colour"
 
+/* `first' stops after `then'. */
+struct cluster_order {
+    const char *first, *then;
+};
+
 struct cluster_options {
     unsigned nodes;
     uint64_t seed;
     const char *configuration;    /* text of a <change> that is made once the cluster is up; or NULL */
     const char *const *resources; /* ids that may be active on one machine only, NULL at the end */
     bool always;                  /* ... which is judged at every moment */
-    bool unprotected;             /* ... but for a machine that is cut off and unable to stop them */
+    bool unfenced;                /* ... within the limits of excuses.h, which need the next three: */
+    enum excuse unexcused;        /* a limit that is not tolerated */
+    const struct cluster_order *orders; /* with NULLs at the end */
+    const char *scarce_clone;     /* the resource whose clone-max is below the number of nodes */
     const char *const *vips;      /* ids of VIPs, NULL at the end; or NULL: none */
     bool vips_may_overlap;        /* where quorum is the right to them */
     bool locks;         /* guard.conf names the nodes as lock servers, and an arbiter if they are even */

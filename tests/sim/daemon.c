@@ -277,6 +277,7 @@ static void daemon_perform(struct machine *machine, const struct node_effect *ef
         hf_error_free(runner_client_cancel(daemon->runner, effect->call));
         break;
     case NODE_FORGET:
+        excuses_forget(machine, effect->resource);
         hf_error_free(runner_client_forget(daemon->runner, effect->resource));
         break;
     case NODE_HURRY:

@@ -43,8 +43,6 @@ static void faults_strike(struct cluster *cluster, const struct plan *plan, cons
     struct machine *machine = &cluster->machines[fault->on - 1];
 
     operator_act(cluster, plan, fault, begins);
-    if (fault->kind == FAULT_MAINTENANCE && !begins)
-        machine->abandoned = machine->daemon == NULL || !daemon_knows_all(machine) || cluster->is_split;
     if (!begins)
         return;
     if (fault->kind == FAULT_WRITE)
@@ -167,26 +165,17 @@ static void faults_run_programs(struct machine *machine, const int64_t *has)
     process_stop(world_place(world, machine->number), has[FAULT_STOP_DAEMON] != 0);
 }
 
-/* A machine whose programs are dead, or whose agents overrun their timeouts, stops nothing in time. */
-static void faults_note_hindrance(struct machine *machine, const int64_t *has)
-{
-    if (machine->hindered_at != SIM_NEVER &&
-        (has[FAULT_KILL_DAEMON] || has[FAULT_STOP_DAEMON] || has[FAULT_KILL_RUNNER] ||
-         has[FAULT_STOP_RUNNER] || has[FAULT_SLOW_AGENTS] >= PLAN_TIMEOUT_MS))
-        machine->hindered_at = machine->cluster->events->now;
-}
-
 void faults_apply(struct cluster *cluster, const struct plan *plan)
 {
     int64_t now = world_now(cluster->world);
     fault_sizes has[SIM_MACHINES] = {{0}};
 
+    excuses_look(cluster);
     memset(cluster->cables, 0, sizeof(cluster->cables));
     cluster->fencing_broken = cluster->is_split = false;
     for (const struct fault *fault = plan->faults; fault < plan->faults + plan->count; fault++)
         cluster->is_split |= (fault->kind <= FAULT_STOP_COROSYNC || fault->kind == FAULT_SPLIT) &&
                              now >= fault->at && now <= fault->at + fault->lasts;
-    cluster->was_split |= cluster->is_split;
     for (const struct fault *fault = plan->faults; fault < plan->faults + plan->count; fault++) {
         if (now == fault->at && cluster->options.print)
             plan_print_fault(plan, fault, stdout);
@@ -204,6 +193,6 @@ void faults_apply(struct cluster *cluster, const struct plan *plan)
         faults_power(machine, has[machine->number][FAULT_POWER] != 0);
         if (machine->kernel.runs)
             faults_run_programs(machine, has[machine->number]);
-        faults_note_hindrance(machine, has[machine->number]);
     }
+    excuses_look(cluster);
 }

@@ -8,6 +8,8 @@
 
 const char *const load_exclusive[] = {"plain", "leased", "gated", "first", "second", "app", "solo", NULL};
 const char *const load_vips[] = {"vip", "inner", "outer", NULL};
+const struct cluster_order load_orders[] = {
+    {"first", "second"}, {"plain", "app"}, {"leased", "app"}, {NULL, NULL}};
 
 static void load_pair(struct hf_buf *xml, const char *set, const char *id, const char *name,
                       const char *value)

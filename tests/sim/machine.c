@@ -110,8 +110,6 @@ void machine_halt(struct machine *machine)
         machine->steps[i] = (struct machine_steps){0};
     }
     machine->restart.at = SIM_NEVER;
-    machine->hindered_at = 0;
-    machine->abandoned = false;
 }
 
 void machine_free(struct machine *machine)

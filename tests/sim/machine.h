@@ -110,8 +110,7 @@ struct machine {
     int64_t halted_at;
     int64_t confirmed_at; /* when an operator last said that it is off */
     int64_t stuck_until;  /* until then, a gate may be shut because the kernel refused to open it */
-    bool abandoned;       /* its maintenance was ended while it was unreachable */
-    int64_t hindered_at;  /* when it was last unable to stop what it runs; 0: never */
+    struct machine_evidence evidence;
 };
 
 struct cluster {
@@ -138,7 +137,9 @@ struct cluster {
     unsigned transitions, exits, resets, failed_stops;
     bool fencing_broken;
     struct sim_switch power;
-    bool is_split, was_split; /* corosync has had a fault */
+    bool is_split;     /* corosync has a fault */
+    int64_t edited_at; /* when an operator last changed a setting that affects stops */
+    unsigned excused[EXCUSES];
     char *last_shot;
     int64_t last_shot_at;
     uint64_t requests; /* counts cluster_request() calls; the last reply follows */
@@ -287,6 +288,7 @@ struct service {
     char *slow; /* this operation takes slow_ms longer; NULL: none */
     int64_t slow_ms;
     struct service_gate gate;
+    struct service_evidence evidence;
 };
 
 /* NULL if no agent was ever run for it. */

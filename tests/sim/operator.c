@@ -63,6 +63,8 @@ void operator_act(struct cluster *cluster, const struct plan *plan, const struct
     struct machine *desk = &cluster->machines[(fault_is_edit(fault) ? fault->on : fault->other) - 1];
     HF_CLEANUP(hf_freep) char *request = operator_request(desk, plan, fault, begins);
 
+    if (fault_is_edit(fault) || fault->kind == FAULT_MAINTENANCE || fault->kind == FAULT_BOOT_MAINTENANCE)
+        cluster->edited_at = cluster->events->now;
     if (request != NULL)
         daemon_request(desk, ++cluster->requests, request);
     else if (fault->kind == FAULT_CONFIRM && begins)

@@ -10,8 +10,6 @@
 #include "tests/locksim/gate.h"
 #include "tests/sim/judge.h"
 
-#define HINDRANCE_LASTS (30000 * SIM_MS) /* time for a recovered machine to stop its resources */
-
 /* --- resources --- */
 
 static bool owners_is_exclusive(const struct cluster *cluster, const char *resource, enum service_state claim)
@@ -20,20 +18,6 @@ static bool owners_is_exclusive(const struct cluster *cluster, const char *resou
         if (strcmp(*id, resource) == 0)
             return true;
     return claim == SERVICE_PROMOTED;
-}
-
-/* Without a fence device or a watchdog, safety depends on a partitioned machine stopping its own resources. A
- * machine that cannot do so is excused, unless the others can still reach it.  A daemon that leaves in
- * maintenance disarms the watchdog. */
-static bool owners_is_excused(const struct machine *machine)
-{
-    bool disarmed = machine->cluster->options.watchdog_ms > 0 && machine->watchdog.at == SIM_NEVER;
-
-    if ((machine->cluster->options.unprotected || disarmed) && machine->abandoned)
-        return true;
-    return machine->cluster->options.unprotected && machine->cluster->was_split &&
-           machine->hindered_at != 0 &&
-           machine->hindered_at > machine->cluster->events->now - HINDRANCE_LASTS;
 }
 
 static void owners_check_token(struct machine *machine, const struct operation *operation)
@@ -76,12 +60,12 @@ void owners_claim(struct machine *machine, const struct operation *operation, en
     if (strcmp(agent_param(operation, "CRM_meta_requires"), "lease") == 0)
         owners_check_token(machine, operation);
     owners_check_watchdog(machine, operation);
-    for (const struct machine *other = cluster->machines; other < cluster->machines + cluster->options.nodes;
+    for (struct machine *other = cluster->machines; other < cluster->machines + cluster->options.nodes;
          other++) {
         const struct service *service = service_find(other, operation->resource);
 
         if (other != machine && service != NULL && service->claim >= claim && !owners_is_gated(service) &&
-            !owners_is_excused(other) && !owners_is_excused(machine))
+            !excuses_apply(other, service, machine, claim == SERVICE_PROMOTED))
             judge_fail(cluster, "no start before stop or fence", "%s begins to %s %s, which %s has still",
                        machine->name, operation->task, operation->resource, other->name);
     }

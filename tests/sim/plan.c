@@ -6,6 +6,7 @@
 
 #include "lib/ini.h"
 #include "lib/xml.h"
+#include "tests/sim/excuses.h"
 
 enum { STORY_MOST = 64 * 1024, NODES_MOST = 7 };
 
@@ -68,6 +69,7 @@ static const struct field plan_fields[] = {
     {"migrate", offsetof(struct plan, setting[SETTING_MIGRATE]), NULL},
     {"reload", offsetof(struct plan, setting[SETTING_RELOAD]), NULL},
     {"all-trials", offsetof(struct plan, all_trials), NULL},
+    {"unexcused", offsetof(struct plan, unexcused), excuse_names},
     {NULL, 0, NULL},
 };
 

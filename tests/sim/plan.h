@@ -161,6 +161,7 @@ struct plan {
     int64_t nodes, right, protection, lease_ms, token_ms;
     int64_t load[LOADS], setting[SETTINGS];
     int64_t all_trials; /* 1: a healthy cluster is tested with every failure instead of a random one */
+    int64_t unexcused;  /* an enum excuse that the judge does not accept */
     struct fault faults[PLAN_FAULTS_MAX];
     size_t count;
 };

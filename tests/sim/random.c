@@ -1,5 +1,6 @@
 /* random.c - random runs of whole clusters from the command line; doc/simulation.md. */
 #include <inttypes.h>
+#include <string.h>
 #include <sys/times.h>
 #include <unistd.h>
 
@@ -11,12 +12,14 @@
 enum { REPLAY_EVERY = 20, SKIP_MOST = 100000 }; /* seeds */
 
 static const char usage_text[] =
-    "usage: random [--seed N] [--runs N] [--only WORDS] [--wide] [--first] [--no-shrink] [--print] "
-    "[STORY...]\n"
+    "usage: random [--seed N] [--runs N] [--only WORDS] [--wide] [--unexcused NAME]\n"
+    "              [--first] [--no-shrink] [--print] [STORY...]\n"
     "  --seed N     begin with this seed [1, or the story's]\n"
     "  --runs N     so many seeds [1]\n"
     "  --only WORDS only the seeds of such clusters, as a story's first line has it: 'nodes=2 vip=1'\n"
     "  --wide       also draw options, operation settings, operators' actions and more kinds of fault\n"
+    "  --unexcused NAME\n"
+    "               a run fails if it needs this excuse of the judge\n"
     "  --first      end with the first run that fails\n"
     "  --no-shrink  name a failing seed, and do not tell its story\n"
     "  --print      the logs of all machines\n"
@@ -25,8 +28,10 @@ static const char usage_text[] =
 struct campaign {
     int64_t seed, runs; /* seed 0: not given */
     const char *only;
+    enum excuse unexcused;
     bool wide, first, no_shrink, print;
     uint64_t passed, failed, replayed, faults, acknowledged;
+    uint64_t excused[EXCUSES]; /* runs */
     struct verdict_counts checked;
     int64_t slowest_ms;
 };
@@ -45,6 +50,8 @@ static void random_judge(struct campaign *campaign, struct plan *plan, struct ou
     }
     for (size_t i = 0; i < HF_ARRAY_LENGTH(outcome.checked.verdicts); i++)
         campaign->checked.verdicts[i] += outcome.checked.verdicts[i];
+    for (size_t i = 0; i < EXCUSES; i++)
+        campaign->excused[i] += outcome.excused[i] > 0;
     campaign->checked.alerts += outcome.checked.alerts;
     campaign->checked.trials += outcome.checked.trials;
     campaign->faults += plan->count;
@@ -76,13 +83,16 @@ static bool random_is_wanted(const struct campaign *campaign, int64_t seed)
 static struct hf_error *random_seeds(struct campaign *campaign)
 {
     int64_t seed = campaign->seed != 0 ? campaign->seed : 1;
+    struct plotter plotter;
     struct plan plan;
 
     for (int64_t i = 0; random_goes_on(campaign, i); i++, seed++) {
         for (int skipped = 0; !random_is_wanted(campaign, seed); skipped++, seed++)
             if (skipped == SKIP_MOST)
                 return hf_error_new(HF_USAGE, "--only: no cluster has '%s'", campaign->only);
-        random_judge(campaign, &plan, run_seed(seed, campaign->wide, &plan, campaign->print));
+        plotter = plots_begin(seed, campaign->wide, &plan);
+        plan.unexcused = campaign->unexcused;
+        random_judge(campaign, &plan, run_drawn(&plan, plotter, campaign->print));
     }
     return NULL;
 }
@@ -97,6 +107,8 @@ static struct hf_error *random_story(struct campaign *campaign, const char *path
         struct plan plan = story;
 
         plan.seed = (campaign->seed != 0 ? campaign->seed : story.seed) + i;
+        if (campaign->unexcused != EXCUSE_NONE)
+            plan.unexcused = campaign->unexcused;
         random_judge(campaign, &plan, run_plan(&plan, campaign->print));
     }
     return error;
@@ -112,7 +124,10 @@ static void random_report(const struct campaign *campaign)
     times(&used);
     ms = (double)(used.tms_utime + used.tms_stime + used.tms_cutime + used.tms_cstime) * 1000 /
          (double)sysconf(_SC_CLK_TCK);
-    printf("verdicts checked: %u healthy, %u degraded, %u down; %u alerts, %u trial failures\n",
+    fputs("runs with an excuse:", stdout);
+    for (size_t i = EXCUSE_NONE + 1; i < EXCUSES; i++)
+        printf(" %s=%" PRIu64, excuse_names[i], campaign->excused[i]);
+    printf("\nverdicts checked: %u healthy, %u degraded, %u down; %u alerts, %u trial failures\n",
            checked->verdicts[VERDICT_HEALTHY], checked->verdicts[VERDICT_DEGRADED],
            checked->verdicts[VERDICT_DOWN], checked->alerts, checked->trials);
     printf("%" PRIu64 " faults, %" PRIu64
@@ -126,11 +141,12 @@ static void random_report(const struct campaign *campaign)
 int main(int argc, char **argv)
 {
     struct campaign campaign = {.only = ""};
-    const char *seed = "0", *runs = "1";
+    const char *seed = "0", *runs = "1", *unexcused = excuse_names[EXCUSE_NONE];
     const struct hf_option known[] = {
         {.name = "seed", .text = &seed},
         {.name = "runs", .text = &runs},
         {.name = "only", .text = &campaign.only},
+        {.name = "unexcused", .text = &unexcused},
         {.name = "wide", .flag = &campaign.wide},
         {.name = "first", .flag = &campaign.first},
         {.name = "no-shrink", .flag = &campaign.no_shrink},
@@ -147,8 +163,12 @@ int main(int argc, char **argv)
     if (status >= 0)
         return status;
     hf_xml_init();
+    while (campaign.unexcused < EXCUSES && strcmp(excuse_names[campaign.unexcused], unexcused) != 0)
+        campaign.unexcused++;
     if (!hf_parse_int64(seed, &campaign.seed) || !hf_parse_int64(runs, &campaign.runs) || campaign.runs < 1)
         error = hf_error_new(HF_USAGE, "--seed and --runs: expected numbers from 1 on");
+    else if (campaign.unexcused == EXCUSES)
+        error = hf_error_new(HF_USAGE, "--unexcused: there is no excuse '%s'", unexcused);
     else if (optind == argc)
         error = random_seeds(&campaign);
     for (int i = optind; error == NULL && i < argc; i++)

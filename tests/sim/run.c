@@ -40,7 +40,10 @@ static struct cluster *run_set_up(const struct plan *plan, bool print)
         .resources = load_exclusive,
         .vips = load_vips,
         .always = true,
-        .unprotected = plan->protection == PROTECTION_NONE,
+        .unfenced = !plan_has_fencing(plan),
+        .unexcused = (enum excuse)plan->unexcused,
+        .orders = load_orders,
+        .scarce_clone = "solo",
         .vips_may_overlap = plan->right == RIGHT_QUORUM,
         .locks = plan->right == RIGHT_SERVERS,
         .arranges = plan->right == RIGHT_ARRANGED,
@@ -140,6 +143,7 @@ static struct outcome run(struct plan *plan, struct plotter *plotter, bool print
     outcome.checked = judge.counts;
     outcome.well_after_ms = run_recovery(cluster, plan);
     outcome.rule = cluster->rule;
+    memcpy(outcome.excused, cluster->excused, sizeof(outcome.excused));
     outcome.trace = world_trace(cluster->world);
     outcome.acknowledged = ledger_acknowledged(cluster);
     snprintf(outcome.text, sizeof(outcome.text), "%.*s", (int)strcspn(cluster_wrong(cluster), "\n"),
@@ -153,10 +157,8 @@ static struct outcome run(struct plan *plan, struct plotter *plotter, bool print
     return outcome;
 }
 
-struct outcome run_seed(int64_t seed, bool wide, struct plan *plan, bool print)
+struct outcome run_drawn(struct plan *plan, struct plotter plotter, bool print)
 {
-    struct plotter plotter = plots_begin(seed, wide, plan);
-
     return run(plan, &plotter, print);
 }
 

@@ -16,18 +16,10 @@ struct outcome {
     const char *rule; /* that was broken; NULL: none */
     char text[512];
     struct cib_digest trace; /* of all bytes that were sent or stored, and when */
-    unsigned acknowledged;
+    unsigned acknowledged, excused[EXCUSES];
     struct verdict_counts checked;
     int64_t well_after_ms; /* recovery time after the end of the faults */
 };
-
-/* run.c: run_seed() draws faults as it goes, aims them at the current owners, and records them in plan.
- * run_plan() replays such a plan exactly. */
-struct outcome run_seed(int64_t seed, bool wide, struct plan *plan, bool print);
-struct outcome run_plan(struct plan *plan, bool print);
-
-/* shrink.c: removes faults from a failing plan until each remaining one is needed for the failure. */
-struct outcome shrink(struct plan *plan, struct outcome outcome);
 
 /* plots.c: draws the kind of cluster, the faults that begin next, and the time of the next draw. */
 struct plotter {
@@ -42,6 +34,14 @@ struct plotter {
 };
 struct plotter plots_begin(int64_t seed, bool wide, struct plan *plan);
 int64_t plots_draw(struct plotter *plotter, struct plan *plan, const struct cluster *cluster);
+
+/* run.c: run_drawn() draws faults as it goes, aims them at the current owners, and records them in plan.
+ * run_plan() replays such a plan exactly. */
+struct outcome run_drawn(struct plan *plan, struct plotter plotter, bool print);
+struct outcome run_plan(struct plan *plan, bool print);
+
+/* shrink.c: removes faults from a failing plan until each remaining one is needed for the failure. */
+struct outcome shrink(struct plan *plan, struct outcome outcome);
 
 /* faults.c: applies the faults that are active now, and returns the time of the next change or INT64_MAX. */
 void faults_apply(struct cluster *cluster, const struct plan *plan);
@@ -62,6 +62,7 @@ char *load_configuration(const struct plan *plan);
 /* Returns the <change> that replaces the configuration in cib, and has the edits that are active now. */
 char *load_edited(const struct plan *plan, const xmlNode *cib, int64_t now);
 extern const char *const load_exclusive[], *const load_vips[];
+extern const struct cluster_order load_orders[];
 
 /* served.c: names a resource that is not running as configured, or returns NULL. */
 const char *served_missing(const struct cluster *cluster, const struct plan *plan);

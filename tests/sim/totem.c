@@ -289,6 +289,14 @@ static bool totem_is_partial(const struct host *host)
     return false;
 }
 
+bool world_share_ring(const struct world *world, unsigned one, unsigned other)
+{
+    const struct host *a = &world->hosts[one], *b = &world->hosts[other];
+
+    return a->ring.id != 0 && a->ring.id == b->ring.id && a->ring.turns && !a->alone && !b->alone &&
+           !a->hung && !b->hung;
+}
+
 int64_t world_notice_ms(const struct world *world)
 {
     return world->token_ms == 0 ? QUICK_MOST_MS : world->token_ms * 11 / 5; /* token and consensus */

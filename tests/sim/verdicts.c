@@ -42,12 +42,25 @@ static bool verdicts_is_erratic(const struct fault *fault)
            (fault->kind >= FAULT_SLOW_STARTS && fault->kind <= FAULT_SLOW_MIGRATION);
 }
 
+/* A slow operation may outlast the fault that made it slow. */
+static bool verdicts_is_busy(const struct cluster *cluster)
+{
+    for (const struct machine *machine = cluster->machines;
+         machine < cluster->machines + cluster->options.nodes; machine++)
+        for (const struct service *service = machine->services; service != NULL; service = service->next)
+            if (service->evidence.busy_since != 0 && machine->runner != NULL &&
+                !machine->runner_process.stopped)
+                return true;
+    return false;
+}
+
 static int64_t verdicts_stable_ms(struct verdict_judge *judge, const struct cluster *cluster,
                                   const struct plan *plan)
 {
     int64_t now = world_now(cluster->world);
     uint64_t state = verdicts_state(cluster);
-    bool changed = state != judge->state || faults_next(plan, judge->changed_at) <= now;
+    bool changed =
+        state != judge->state || faults_next(plan, judge->changed_at) <= now || verdicts_is_busy(cluster);
 
     for (size_t i = 0; i < plan->count; i++)
         changed |= fault_is_active(&plan->faults[i], now) && verdicts_is_erratic(&plan->faults[i]);
@@ -211,6 +224,16 @@ static void verdicts_check_alert(struct verdict_judge *judge, struct cluster *cl
                    unserved);
 }
 
+/* The judge cannot tell whether a service that is not running is missed.  A deletion may have been refused,
+ * or never taken back, and on-fail=ignore tells the cluster to regard a failed service as running. */
+static bool verdicts_are_void(const struct plan *plan, int64_t now)
+{
+    for (size_t i = 0; i < plan->count; i++)
+        if (plan->faults[i].kind == FAULT_DELETE && plan->faults[i].at <= now)
+            return true;
+    return plan->setting[SETTING_ON_FAIL] == ON_FAIL_IGNORE;
+}
+
 void verdicts_look(struct verdict_judge *judge, struct cluster *cluster, const struct plan *plan)
 {
     const char *unserved = served_outage(cluster, plan), *says[VERDICT_DOWN + 1] = {0};
@@ -219,7 +242,8 @@ void verdicts_look(struct verdict_judge *judge, struct cluster *cluster, const s
 
     if (unserved == NULL)
         verdicts_skip_alerts(judge, &cluster->alerted);
-    if (stable_ms < judge->next_ms || cluster->rule != NULL)
+    if (stable_ms < judge->next_ms || cluster->rule != NULL ||
+        verdicts_are_void(plan, world_now(cluster->world)))
         return;
     /* A timer may just have begun a transition, so a wrong verdict counts only if it lasts. */
     judge->suspicious = !verdicts_compare(judge, cluster, plan, says);

@@ -148,6 +148,8 @@ struct hf_error *world_disk_load(struct world *world, unsigned node, struct cib_
 bool world_is_on(const struct world *world, unsigned node);
 /* Whether its corosync is stopped, or holds its deliveries. */
 bool world_corosync_hangs(const struct world *world, unsigned node);
+/* Whether corosync carries messages between the two machines, which may be the same one. */
+bool world_share_ring(const struct world *world, unsigned one, unsigned other);
 /* The process, or NULL. */
 void *world_process(const struct world *world, unsigned node);
 /* Whether so many of these nodes may decide together. */
