@@ -4,18 +4,16 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <linux/watchdog.h>
-#include <stdio.h>
 #include <string.h>
 #include <sys/ioctl.h>
-#include <sys/stat.h>
-#include <sys/sysmacros.h>
 #include <unistd.h>
 
 #include "lib/clock.h"
 #include "lib/log.h"
+#include "proto/guard/watchdog_sysfs.h"
 
 struct watchdog {
-    char *path, *record;
+    char *path, *record, *mark;
     int64_t reset_at; /* CLOCK_BOOTTIME, ms: when the last feeding runs out */
     bool starved;
     bool has_timeout;    /* the device is set to timeout_ms */
@@ -36,35 +34,26 @@ struct watchdog *watchdog_new(const char *path, uint32_t timeout_ms)
     return watchdog;
 }
 
-/* The first character of what sysfs says about a device; '?' if it says nothing. */
-static char read_sysfs(const char *device, const char *attribute)
+void watchdog_use_mark(struct watchdog *watchdog, const char *orders)
 {
-    enum { MISC_MAJOR = 10, WATCHDOG_MINOR = 130 };
-    char path[128], answer = '?';
-    struct stat info;
-    int file;
+    watchdog->mark = hf_asprintf("%s" WATCHDOG_MARK_SUFFIX, orders);
+}
 
-    if (stat(device, &info) != 0 || !S_ISCHR(info.st_mode))
-        return answer;
-    if (major(info.st_rdev) == MISC_MAJOR && minor(info.st_rdev) == WATCHDOG_MINOR)
-        snprintf(path, sizeof(path), "/sys/class/watchdog/watchdog0/%s", attribute);
-    else
-        snprintf(path, sizeof(path), "/sys/dev/char/%u:%u/%s", major(info.st_rdev), minor(info.st_rdev),
-                 attribute);
-    file = open(path, O_RDONLY | O_CLOEXEC);
+static void write_mark(const struct watchdog *watchdog)
+{
+    int file = open(watchdog->mark, O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
+
     if (file < 0)
-        return answer;
-    if (read(file, &answer, 1) != 1)
-        answer = '?';
-    close(file);
-    return answer;
+        hf_warn("cannot write %s: %s", watchdog->mark, strerror(errno));
+    else
+        close(file);
 }
 
 /* Opening starts the device. */
 static struct hf_error *start(struct watchdog *watchdog)
 {
     struct watchdog_info info;
-    char nowayout = read_sysfs(watchdog->path, "nowayout");
+    char nowayout = watchdog_sysfs_initial(watchdog->path, "nowayout");
 
     watchdog->fd = open(watchdog->path, O_WRONLY | O_CLOEXEC | O_NONBLOCK);
     if (watchdog->fd < 0)
@@ -73,6 +62,8 @@ static struct hf_error *start(struct watchdog *watchdog)
     watchdog->can_stop = !watchdog->is_device || nowayout == '0';
     watchdog->stops_on_close = watchdog->is_device && (info.options & WDIOF_MAGICCLOSE) == 0 && nowayout != '1';
     watchdog->has_timeout = false;
+    if (watchdog->is_device && nowayout == '?' && watchdog->mark != NULL)
+        write_mark(watchdog);
     return NULL;
 }
 
@@ -185,6 +176,7 @@ void watchdog_free(struct watchdog *watchdog)
         shorten_timeout(watchdog);
     if (watchdog->fd >= 0)
         close(watchdog->fd);
+    free(watchdog->mark);
     free(watchdog->record);
     free(watchdog->path);
     free(watchdog);
@@ -214,7 +206,7 @@ bool watchdog_take_over(struct watchdog *watchdog, const char *record, bool need
         return true;
     }
     unlink(record);
-    if (read_sysfs(watchdog->path, "state") == 'a')
+    if (watchdog_may_be_armed(watchdog->path, watchdog->mark))
         hf_error_free(watchdog_feed(watchdog));
     return false;
 }

@@ -12,6 +12,9 @@ struct watchdog;
 /* path: the device, NULL for none. timeout_ms: what it is set to (whole seconds, rounded up).  Nothing is
  * opened yet.  Never NULL. */
 struct watchdog *watchdog_new(const char *path, uint32_t timeout_ms);
+/* Keeps a mark beside the file of orders, for a device whose state sysfs does not show.  The mark tells the
+ * next guard that the device may be armed. */
+void watchdog_use_mark(struct watchdog *watchdog, const char *orders);
 /* Feeds the device, first opening and thereby arming it.  HF_FAILED if it is missing, or would not outlive
  * the guard; the next call retries. */
 struct hf_error *watchdog_feed(struct watchdog *watchdog) HF_MUST_CHECK;
