@@ -281,6 +281,7 @@ static void tell_vips(struct guard_side *side)
 static void beat(struct guard_side *side);
 static void on_beat(void *data);
 static void read_config(struct guard_side *side);
+static void follow_watchdog(struct guard_side *side);
 
 /* The nodes have become lock servers since this daemon began. */
 static void take_new_servers(struct guard_side *side)
@@ -312,6 +313,7 @@ static void on_attached(void *context, bool same)
     hf_info("guard: attached");
     if (!side->locks && guard_client_status(side->client)->server_count > 0)
         take_new_servers(side);
+    follow_watchdog(side);
     follow_lease(side);
     if (side->silence != 0)
         qb_loop_timer_del(side->loop, side->silence);
@@ -554,6 +556,23 @@ static uint32_t heartbeat_limit(const struct guard_config *config)
             "ms longer, or a resource may run on two nodes",
             config->drain_ms, config->watchdog_ms, least);
     return limit < least ? least : limit > LIMIT_MAX_MS ? LIMIT_MAX_MS : limit;
+}
+
+/* `holdfast watchdog' restarts only the guard, but the limit depends on the watchdog. */
+static void follow_watchdog(struct guard_side *side)
+{
+    HF_CLEANUP(guard_config_free) struct guard_config config;
+    HF_CLEANUP(hf_error_freep) struct hf_error *error = NULL;
+    uint32_t limit_ms;
+
+    guard_config_init(&config);
+    error = guard_config_read(side->path, &config);
+    limit_ms = error == NULL && side->limit_ms != 0 ? heartbeat_limit(&config) : 0;
+    if (limit_ms == 0 || limit_ms == side->limit_ms)
+        return;
+    side->limit_ms = limit_ms;
+    qb_loop_timer_del(side->loop, side->beat);
+    on_beat(side);
 }
 
 /* --- life --- */
