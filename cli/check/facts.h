@@ -43,8 +43,9 @@ void survey_file(struct survey *survey, const char *path, const xmlNode *primiti
 /* Describes several files in one fact, under the name of their directory. */
 void survey_file_set(struct survey *survey, const char *directory, char *const *paths, size_t count,
                      const xmlNode *primitive);
-/* Describes a file by the part of its content that matters, which must not be secret. */
-void survey_file_text(struct survey *survey, const char *path, const char *text);
+/* Describes a file by the part of its content that matters, which must not be secret.  shared is the part of
+ * that text which must be equal on all nodes. */
+void survey_file_text(struct survey *survey, const char *path, const char *text, const char *shared);
 /* Reports the managed files that differ from their current version. */
 void survey_managed_files(struct survey *survey);
 /* Stores the digest of a regular file's content. Returns 0 or an errno value. */

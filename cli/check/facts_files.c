@@ -18,6 +18,7 @@
 enum { PUBLISHED_DIGITS = 16, KEY_ID_DIGITS = 8 };
 
 struct content {
+    char shared[HF_SHA256_TEXT]; /* the digest of the part that must be equal on all nodes, or "" */
     char digest[HF_SHA256_TEXT];
     int64_t size, modified;
     bool guessable; /* it may contain a secret, and no long random key */
@@ -79,9 +80,15 @@ static void content_write(struct survey *survey, const char *path, struct conten
     } else if (survey->published) {
         keyed_digest(key, "", KEY_ID_DIGITS, method);
         keyed_digest(key, content->digest, PUBLISHED_DIGITS, content->digest);
+        if (content->shared[0] != '\0')
+            keyed_digest(key, content->shared, PUBLISHED_DIGITS, content->shared);
     }
-    SURVEY_FACT(survey, FACT_FILE, path, content->digest, FACT_NUMBER(content->modified),
-                hf_xml_get_or(primitive, "id", ""), method);
+    if (content->shared[0] != '\0')
+        SURVEY_FACT(survey, FACT_FILE, path, content->digest, FACT_NUMBER(content->modified), "", method,
+                    content->shared);
+    else
+        SURVEY_FACT(survey, FACT_FILE, path, content->digest, FACT_NUMBER(content->modified),
+                    hf_xml_get_or(primitive, "id", ""), method);
 }
 
 static bool may_differ(const struct survey *survey, const char *path, const xmlNode *primitive)
@@ -147,12 +154,13 @@ void survey_managed_files(struct survey *survey)
     }
 }
 
-void survey_file_text(struct survey *survey, const char *path, const char *text)
+void survey_file_text(struct survey *survey, const char *path, const char *text, const char *shared)
 {
     struct content content = {0};
 
     if (content_read(path, &content) != 0)
         return;
     hf_sha256_text(text, strlen(text), content.digest);
+    hf_sha256_text(shared, strlen(shared), content.shared);
     content_write(survey, path, &content, NULL);
 }

@@ -20,26 +20,37 @@
 
 enum { GUARD_MS = 2000, CONFIG_MAX = 65536, LINKS = 8 };
 
-/* Collects guard.conf without the parts that may differ between nodes: the node name, comments and
- * whitespace. */
+/* guard.conf without the node's name, comments and whitespace. */
+struct guard_text {
+    struct hf_buf all;    /* Released versions compare this. */
+    struct hf_buf shared; /* This also omits the watchdog, which depends on the machine. */
+};
+
 static struct hf_error *keep_line(void *context, const struct hf_ini_line *line)
 {
-    if (line->name != NULL && strcmp(line->name, "node") != 0)
-        hf_buf_printf(context, "%s=%s\n", line->name, line->value);
+    struct guard_text *text = context;
+
+    if (line->name == NULL || strcmp(line->name, "node") == 0)
+        return NULL;
+    hf_buf_printf(&text->all, "%s=%s\n", line->name, line->value);
+    if (strcmp(line->name, "watchdog") != 0 && strcmp(line->name, "watchdog-timeout") != 0)
+        hf_buf_printf(&text->shared, "%s=%s\n", line->name, line->value);
     return NULL;
 }
 
 static void add_guard_file(struct survey *survey)
 {
     HF_CLEANUP(hf_freep) char *text = NULL;
-    HF_CLEANUP(hf_buf_free) struct hf_buf same = {0};
+    struct guard_text kept = {0};
     struct hf_error *error = hf_ini_read(GUARD_CONFIG, CONFIG_MAX, &text);
 
     if (error == NULL)
-        error = hf_ini_parse(text, GUARD_CONFIG, "", keep_line, &same);
+        error = hf_ini_parse(text, GUARD_CONFIG, "", keep_line, &kept);
     if (error == NULL)
-        survey_file_text(survey, GUARD_CONFIG, hf_buf_text(&same));
+        survey_file_text(survey, GUARD_CONFIG, hf_buf_text(&kept.all), hf_buf_text(&kept.shared));
     hf_error_free(error);
+    hf_buf_free(&kept.all);
+    hf_buf_free(&kept.shared);
 }
 
 /* Returns the name of the node that has this address in corosync.conf, or NULL. The caller frees it. */
@@ -151,6 +162,8 @@ static void add_status(struct survey *survey, const struct guard_config *config)
     bool has = error == NULL ? status.watchdog.mode != GUARD_WATCHDOG_OFF &&
                                    status.watchdog.mode != GUARD_WATCHDOG_MISSING
                              : config->watchdog != NULL;
+    /* An idle guard does not try its device. */
+    bool is_missing = config->watchdog != NULL && access(config->watchdog, F_OK) != 0;
     glob_t found = {0};
 
     /* holdfastd publishes these itself, but `check' also works without it. */
@@ -160,7 +173,7 @@ static void add_status(struct survey *survey, const struct guard_config *config)
         if (config->server_count > 0)
             add_delays(survey, status.lease.lease_ms != 0 ? status.lease.lease_ms : config->lease_ms);
     }
-    SURVEY_FACT(survey, FACT_WATCHDOG, has ? "yes" : "no");
+    SURVEY_FACT(survey, FACT_WATCHDOG, has && !is_missing ? "yes" : "no");
     SURVEY_FACT(survey, FACT_WATCHDOG_DEVICE, glob("/dev/watchdog*", 0, NULL, &found) == 0 ? "yes" : "no");
     globfree(&found);
     hf_error_free(error);

@@ -3,7 +3,7 @@
 #include "status/observed/private.h"
 
 /* The fields of FACT_FILE. */
-enum { PATH, DIGEST, MODIFIED, RESOURCE, METHOD };
+enum { PATH, DIGEST, MODIFIED, RESOURCE, METHOD, SHARED_DIGEST };
 
 /* One machine's copy of a file. fact is NULL if the machine does not list the file. */
 struct copy {
@@ -14,6 +14,16 @@ struct copy {
 static bool copy_exists(const struct copy *copy)
 {
     return copy->fact != NULL && !fact_is(copy->fact, DIGEST, "-");
+}
+
+/* A released version does not report a separate digest for the part that all nodes share. */
+static bool copy_equals(const struct copy *copy, const struct copy *other)
+{
+    size_t field = fact_is(copy->fact, SHARED_DIGEST, "") || fact_is(other->fact, SHARED_DIGEST, "")
+                       ? DIGEST
+                       : SHARED_DIGEST;
+
+    return fact_is(copy->fact, field, other->fact->field[field]);
 }
 
 /* The version that most nodes have is assumed to be correct. In a tie, the newer one is. */
@@ -28,7 +38,7 @@ static const struct copy *best_copy(const struct copy *copies, size_t count)
         if (!copy_exists(copy))
             continue;
         for (size_t i = 0; i < count; i++)
-            votes += copy_exists(&copies[i]) && fact_is(copies[i].fact, DIGEST, copy->fact->field[DIGEST]);
+            votes += copy_exists(&copies[i]) && copy_equals(&copies[i], copy);
         if (best == NULL || votes > most ||
             (votes == most && fact_number(copy->fact, MODIFIED) > fact_number(best->fact, MODIFIED))) {
             most = votes;
@@ -82,8 +92,7 @@ static void compare_copy(const struct observed *observed, const struct copy *cop
         finding = findings_add(observed->findings, FINDING_FILE_MISSING, SEVERITY_DEGRADED, path, node,
                                "%s is missing%s on %s, but %s has it", path,
                                copy->fact == NULL ? " or unused" : "", node, source);
-    else if (fact_is(copy->fact, METHOD, best->fact->field[METHOD]) &&
-             !fact_is(copy->fact, DIGEST, best->fact->field[DIGEST]))
+    else if (fact_is(copy->fact, METHOD, best->fact->field[METHOD]) && !copy_equals(copy, best))
         finding = findings_add(observed->findings, FINDING_FILE_DIFFERS, SEVERITY_DEGRADED, path, node,
                                "%s on %s differs from the copy on %s", path, node, source);
     if (finding != NULL)
