@@ -61,6 +61,7 @@ Requires:       procps-ng
 %endif
 Requires:       psmisc
 Requires(post): systemd
+Recommends:     kmod
 Recommends:     resource-agents
 Recommends:     socat
 Suggests:       (bird or frr)

@@ -32,7 +32,7 @@ static struct hf_error *arbiter_join(int count, char **words)
         error = hf_error_new(HF_REFUSED, "this token is for a node, but this build of Holdfast is for an "
                                          "arbiter only (--enable-arbiter-only)");
     if (error == NULL)
-        error = join_cluster(&token);
+        error = join_cluster(&token, NULL);
     token_free(&token);
     return error;
 }

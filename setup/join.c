@@ -139,7 +139,8 @@ static struct hf_error *hear_any(struct channel *channel)
     return error;
 }
 
-static struct hf_error *become_node(struct channel *channel, const struct channel_word *plan)
+static struct hf_error *become_node(struct channel *channel, const struct channel_word *plan,
+                                    join_adapter *adapt, char **note)
 {
     HF_CLEANUP(hf_freep) char *had = machine_conf();
     bool afresh = had == NULL || !plan_agrees(had, channel_get(plan, "corosync-conf")), cleared = false;
@@ -165,6 +166,8 @@ static struct hf_error *become_node(struct channel *channel, const struct channe
             error = old_files_move_state();
             cleared = error == NULL;
         }
+        if (error == NULL && adapt != NULL)
+            *note = adapt();
         if (error == NULL)
             error = machine_start_node(afresh);
         if (error == NULL)
@@ -289,8 +292,10 @@ static struct hf_error *await_nodes(struct channel *channel, const struct channe
     return error;
 }
 
-static struct hf_error *converse(struct channel *channel, const struct setup_token *token, const char *name)
+static struct hf_error *converse(struct channel *channel, const struct setup_token *token, const char *name,
+                                 join_adapter *adapt)
 {
+    HF_CLEANUP(hf_freep) char *note = NULL;
     struct channel_word plan = {0};
     struct hf_error *error = hello(channel, token->role, name);
     struct arbiter_result arbiter = {0};
@@ -305,7 +310,8 @@ static struct hf_error *converse(struct channel *channel, const struct setup_tok
     error = token_check_role(*channel_get(&plan, "corosync-conf") != '\0' ? SETUP_NODE : SETUP_ARBITER,
                              setup_role_name(token->role));
     if (error == NULL)
-        error = token->role == SETUP_ARBITER ? become_arbiter(&plan, &arbiter) : become_node(channel, &plan);
+        error = token->role == SETUP_ARBITER ? become_arbiter(&plan, &arbiter)
+                                             : become_node(channel, &plan, adapt, &note);
     if (error == NULL)
         error = channel_tell(channel, "there", "yes");
     else
@@ -325,6 +331,8 @@ static struct hf_error *converse(struct channel *channel, const struct setup_tok
         printf("This machine is an arbiter of the cluster %s.\n", channel_get(&plan, "cluster"));
     else if (error == NULL)
         printf("%s is a node of the cluster %s.\n", name, channel_get(&plan, "cluster"));
+    if (error == NULL && note != NULL)
+        puts(note);
     if (error == NULL && arbiter.identity[0] != '\0')
         printf("That name is already in use here, so 'holdfast arbiter status' lists this cluster as %s.\n",
                arbiter.identity);
@@ -355,7 +363,7 @@ static bool report_earlier_join(const struct setup_token *token)
     return cluster != NULL;
 }
 
-struct hf_error *join_cluster(const struct setup_token *token)
+struct hf_error *join_cluster(const struct setup_token *token, join_adapter *adapt)
 {
     char name[FRAME_NAME_MAX + 1];
     HF_CLEANUP(dial_end) struct dial dial = {0};
@@ -369,5 +377,5 @@ struct hf_error *join_cluster(const struct setup_token *token)
     if (report_earlier_join(token))
         return NULL;
     error = dial_begin(token, name, &dial);
-    return error != NULL ? error : converse(dial.channel, token, name);
+    return error != NULL ? error : converse(dial.channel, token, name, adapt);
 }

@@ -10,8 +10,12 @@
 
 #define JOIN_KEYS HF_SYSCONFDIR "/holdfast/" /* the directory of the keys that guard.conf names */
 
-/* Joins with a token, saying on standard output what was done. */
-struct hf_error *join_cluster(const struct setup_token *token) HF_MUST_CHECK;
+/* Adapts a new node's files to its machine before the daemons start.  Returns a note for the user or NULL.
+ * The caller frees the result. */
+typedef char *join_adapter(void);
+
+/* Joins with a token, saying on standard output what was done.  adapt may be NULL. */
+struct hf_error *join_cluster(const struct setup_token *token, join_adapter *adapt) HF_MUST_CHECK;
 /* Serves join requests while any token is unused and unexpired. */
 struct hf_error *join_listen(void) HF_MUST_CHECK;
 

@@ -16,6 +16,7 @@
 #include "setup/members.h"
 #include "setup/servers.h"
 #include "setup/succession.h"
+#include "setup/watchdog.h"
 
 #define PROGRAM HF_LIBEXECDIR "/holdfast-join"
 
@@ -45,6 +46,7 @@ static void put_files_aside(void)
     HF_CLEANUP(hf_freep) char *conf = machine_conf(), *key = corosync_key_file(conf == NULL ? "" : conf);
 
     old_files_move(GUARD_CONF);
+    old_files_move(WATCHDOG_SOFTDOG_FILE);
     old_files_move(ARBITER_KEY);
     old_files_move(key);
     old_files_move(COROSYNC_CONF);

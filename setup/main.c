@@ -16,6 +16,7 @@
 #include "setup/rekey.h"
 #include "setup/servers.h"
 #include "setup/token_input.h"
+#include "setup/watchdog.h"
 
 #define NAME "holdfast-join"
 
@@ -23,7 +24,8 @@ static const char usage_text[] =
     "usage: holdfast-join TOKEN | -\n"
     "       holdfast-join --listen | --forget NODE | --follow CHANGE\n"
     "       holdfast-join --take | --taken | --blank | --servers | --arbiter | --address |\n"
-    "                     --corosync-key | --lock-key | --leave | --arbiter-paths | --lease\n"
+    "                     --corosync-key | --lock-key | --leave | --arbiter-paths | --lease |\n"
+    "                     --watchdog | --watchdog-state\n"
     "  -l, --listen   accept joining machines while an unused token exists\n"
     "      --forget   remove a node from the cluster once it has stopped\n"
     "      --follow   change a node's address once it has stopped\n"
@@ -40,6 +42,9 @@ static const char usage_text[] =
     "                 install a new key\n"
     "      --lease    carry out one step of a change of the lease\n"
     "      --leave    arrange for a node to be removed once it has stopped\n"
+    "      --watchdog turn the watchdog on or off\n"
+    "      --watchdog-state\n"
+    "                 report the state of the watchdog\n"
     "  -V, --version\n"
     "Example: holdfast-join arbiter@192.0.2.1/m2fzd-90tqv-rr4xk-c8a1h\n";
 
@@ -50,7 +55,7 @@ static int join_with(char *word)
 
     memset(word, '*', strlen(word)); /* ps shows the arguments to every user. */
     if (error == NULL)
-        error = join_cluster(&token);
+        error = join_cluster(&token, watchdog_adapt);
     token_free(&token);
     return hf_program_fail(NAME, error);
 }
@@ -67,7 +72,7 @@ int main(int argc, char **argv)
 {
     bool listens = false, takes = false, looks = false, leaves = false, blanks = false, serves = false,
          arbiter = false, address = false, corosync_key = false, lock_key = false, paths = false,
-         lease = false;
+         lease = false, watchdog = false, watchdog_state = false;
     const char *gone = NULL, *change = NULL;
     const struct hf_option known[] = {{.name = "listen", .letter = 'l', .flag = &listens},
                                       {.name = "take", .flag = &takes},
@@ -81,6 +86,8 @@ int main(int argc, char **argv)
                                       {.name = "lock-key", .flag = &lock_key},
                                       {.name = "follow", .text = &change},
                                       {.name = "lease", .flag = &lease},
+                                      {.name = "watchdog", .flag = &watchdog},
+                                      {.name = "watchdog-state", .flag = &watchdog_state},
                                       {.name = "leave", .flag = &leaves},
                                       {.name = "forget", .text = &gone}};
     const struct hf_program program = {.name = NAME,
@@ -99,6 +106,10 @@ int main(int argc, char **argv)
         hf_log_close();
         return code;
     }
+    if (watchdog)
+        return watchdog_answer_order();
+    if (watchdog_state)
+        return watchdog_answer_state();
     if (leaves)
         return answer(leave_take());
     if (lease)

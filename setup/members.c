@@ -127,6 +127,19 @@ char *members_question(void)
     return hf_buf_take(&text);
 }
 
+struct hf_error *members_own_name(char **name)
+{
+    HF_CLEANUP(hf_control_closep) struct hf_control *control = NULL;
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;
+    struct hf_error *error = hf_control_connect(&control);
+
+    if (error == NULL)
+        error = hf_control_call(control, "<query what=\"node\"/>", ASK_MS, &reply);
+    if (error == NULL)
+        *name = hf_strdup(hf_xml_get_or(hf_xml_child(xmlDocGetRootElement(reply), "node"), "name", ""));
+    return error;
+}
+
 void members_answer(const struct hf_error *error)
 {
     HF_CLEANUP(hf_freep) char *reason = hf_hints_inline(hf_error_text(error), '\n');

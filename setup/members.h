@@ -30,6 +30,8 @@ bool members_hear(const char *node);
  * and the second checks that corosync has loaded its nodes. */
 struct hf_error *members_take(void) HF_MUST_CHECK;
 struct hf_error *members_taken(void) HF_MUST_CHECK;
+/* Asks holdfastd for this node's name in the cluster. The caller frees *name. */
+struct hf_error *members_own_name(char **name) HF_MUST_CHECK;
 /* Reads the request from standard input. The caller frees the result. */
 char *members_question(void);
 /* Prints MEMBERS_DONE or the error. */

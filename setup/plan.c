@@ -441,7 +441,7 @@ char *plan_guard_set(const char *text, const char *option, const char *value)
         length += line[length] == '\n';
         if (!sets(line, option))
             hf_buf_add(&result, line, length);
-        if (is_set || strncmp(line + strspn(line, " \t"), "[guard]", strlen("[guard]")) != 0)
+        if (is_set || value == NULL || strncmp(line + strspn(line, " \t"), "[guard]", strlen("[guard]")) != 0)
             continue;
         hf_buf_printf(&result, "%s%s = %s\n", line[length - 1] == '\n' ? "" : "\n", option, value);
         is_set = true;

@@ -68,7 +68,8 @@ bool plan_agrees(const char *conf, const char *other);
 /* Returns a node's guard.conf. arbiter may be NULL or "". A lease_ms of 0 selects the default. The caller
  * frees the result. */
 char *plan_guard(const char *cluster, const char *node, const char *arbiter, unsigned lease_ms);
-/* Returns the text of a guard.conf with one option changed. The caller frees the result. */
+/* Returns the text of a guard.conf with one option changed, or removed if value is NULL. The caller frees the
+ * result. */
 char *plan_guard_set(const char *text, const char *option, const char *value);
 
 #endif

@@ -23,7 +23,8 @@ const struct command_area *const *command_areas(size_t *count)
         &area_main,    &area_configure, &area_resource, &area_node,       &area_cluster,
         &area_fence,   &area_ra,        &area_arbiter,  &area_lock_key,   &area_cib,
         &area_history, &area_corosync,  &area_site,     &area_maintenance,
-        &area_ipvs,    &area_haproxy,   &area_web,      &area_alert,      &area_file};
+        &area_ipvs,    &area_haproxy,   &area_web,      &area_alert,      &area_file,
+        &area_watchdog};
 
     *count = HF_ARRAY_LENGTH(areas);
     return areas;

@@ -60,7 +60,7 @@ struct command_area {
 
 extern const struct command_area area_main, area_configure, area_resource, area_node, area_cluster, area_ra,
     area_fence, area_arbiter, area_lock_key, area_cib, area_history, area_corosync, area_site, area_alert,
-    area_maintenance, area_ipvs, area_haproxy, area_web, area_file;
+    area_maintenance, area_ipvs, area_haproxy, area_web, area_file, area_watchdog;
 
 /* HF_REFUSED if this build lacks a feature that the flags (COMMAND_WEB, COMMAND_IPVS) ask for. */
 struct hf_error *command_check_features(unsigned flags) HF_MUST_CHECK;

@@ -41,6 +41,8 @@ static const struct answer {
                {"write-corosync-keyfile", HF_LIBEXECDIR "/holdfast-join", "--corosync-key"},
                {"write-lock-key", HF_LIBEXECDIR "/holdfast-join", "--lock-key"},
                {"write-lease", HF_LIBEXECDIR "/holdfast-join", "--lease"},
+               {"watchdog", HF_LIBEXECDIR "/holdfast-join", "--watchdog-state"},
+               {"write-watchdog", HF_LIBEXECDIR "/holdfast-join", "--watchdog"},
                {"write-leave", HF_LIBEXECDIR "/holdfast-join", "--leave"}};
 
 struct question {

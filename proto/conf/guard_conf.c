@@ -36,7 +36,7 @@ static const struct option options[] = {
     {"lease", DURATION, AT(lease_ms), GUARD_LEASE_MIN_MS, GUARD_LEASE_MAX_MS},
     {"drain", DURATION, AT(drain_ms), 0, 600000},
     {"watchdog", PATH, AT(watchdog), 0, 0},
-    {"watchdog-timeout", DURATION, AT(watchdog_ms), 1000, 600000},
+    {"watchdog-timeout", DURATION, AT(watchdog_ms), GUARD_WATCHDOG_MIN_MS, GUARD_WATCHDOG_MAX_MS},
     {"priority", NUMBER, AT(priority), 0, 99},
     {"socket", PATH, AT(socket), 0, 0},
     {"orders", PATH, AT(orders), 0, 0},

@@ -75,7 +75,8 @@ enum fact_source {
     X(VIP_REFUSES, "vip-refuses", 1)                                                                         \
     X(WATCH, "watch", 0)                                                                                     \
     X(WATCHDOG, "watchdog", 0)                                                                               \
-    X(WATCHDOG_DEVICE, "watchdog-device", 0)
+    X(WATCHDOG_DEVICE, "watchdog-device", 0)                                                                 \
+    X(WATCHDOG_STATE, "watchdog-state", 0)
 
 enum fact_kind {
 #define X(symbol, keyword, key_fields) FACT_##symbol,

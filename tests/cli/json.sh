@@ -45,6 +45,9 @@ table() {
 2 json lease 2s
 2 json drill
 2 json endpoints
+2 json watchdog on
+2 json watchdog off
+2 json watchdog status
 2 json web on
 2 json web off
 2 json web status
@@ -313,7 +316,7 @@ done < <(table)
 
 # Whether each command has its line.
 table | sed 's/^[0-9]* [a-z]* //; s/^--force //' >commands
-for area in "" configure resource node cluster cib history corosync site maintenance fence ra arbiter lock-key web; do
+for area in "" configure resource node cluster cib history corosync site maintenance fence ra arbiter lock-key web watchdog; do
     for name in $("$program" help $area --json | sed -n 's/^ *"name": "\(.*\)",$/\1/p'); do
         grep -qE -- "^${area:+$area }$name( |\$)" commands && continue
         # Without an area, areas are listed too.

@@ -1,0 +1,110 @@
+/* watchdog_release.c - see watchdog_release.h. */
+#include "setup/watchdog_release.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <linux/watchdog.h>
+#include <sys/ioctl.h>
+#include <unistd.h>
+
+#include "daemon/cib/query.h"
+#include "lib/clock.h"
+#include "lib/control.h"
+#include "lib/xml.h"
+#include "proto/attributes.h"
+#include "proto/guard/watchdog_sysfs.h"
+#include "setup/watchdog_devices.h"
+
+enum {
+    ASK_MS = 5000,
+    WITHDRAWAL_MS = 5000,
+    POLL_MS = 100,
+};
+
+struct standing {
+    size_t members;
+    bool quorate, claims;
+};
+
+static struct hf_error *release_look(struct standing *standing)
+{
+    HF_CLEANUP(hf_control_closep) struct hf_control *control = NULL;
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL, *view = NULL;
+    struct hf_error *error = hf_control_connect(&control);
+    const xmlNode *node, *state;
+
+    if (error == NULL)
+        error = hf_control_call(control, "<query what=\"cib\"/>", ASK_MS, &cib);
+    if (error == NULL)
+        error = hf_control_call(control, "<query what=\"node\"/>", ASK_MS, &view);
+    if (error != NULL)
+        return error;
+    node = hf_xml_child(xmlDocGetRootElement(view), "node");
+    state = cib_node_state(hf_xml_child(xmlDocGetRootElement(cib), "cib"), hf_xml_get_or(node, "name", ""));
+    *standing = (struct standing){.claims = hf_xml_get(state, NODE_WATCHDOG) != NULL};
+    hf_parse_bool(hf_xml_get(node, "quorate"), &standing->quorate);
+    HF_XML_EACH (member, node, "member")
+        standing->members++;
+    return NULL;
+}
+
+static struct hf_error *release_refuse_nowayout(const char *device)
+{
+    return hf_error_new(HF_REFUSED,
+                        "the kernel does not allow stopping %s\n"
+                        "hint: set its driver's option nowayout=0 in /etc/modprobe.d, reboot this node, and "
+                        "repeat the command",
+                        device);
+}
+
+struct hf_error *watchdog_release_prepare(struct watchdog_release *release, const char *armed)
+{
+    struct standing standing = {0};
+    struct hf_error *error = release_look(&standing);
+
+    release->members = standing.members;
+    if (error != NULL || armed == NULL)
+        return error;
+    if (watchdog_sysfs_initial(armed, "nowayout") == '1')
+        return release_refuse_nowayout(armed);
+    if (!standing.quorate)
+        return hf_error_new(HF_NO_QUORUM,
+                            "this node has no quorum, and the other nodes may rely on its watchdog\n"
+                            "hint: repeat the command when the node has quorum");
+    return NULL;
+}
+
+static struct hf_error *release_await_withdrawal(const struct watchdog_release *release, int fd)
+{
+    int64_t end = hf_monotonic_ms() + WITHDRAWAL_MS;
+
+    for (;;) {
+        struct standing standing = {0};
+        struct hf_error *error = release_look(&standing);
+
+        if (error != NULL)
+            return error;
+        if (!standing.quorate || standing.members < release->members || hf_monotonic_ms() >= end)
+            return hf_error_new(HF_FAILED, "the other nodes may still rely on it\n"
+                                           "hint: repeat the command when the cluster is stable");
+        if (!standing.claims)
+            return NULL;
+        ioctl(fd, WDIOC_KEEPALIVE, NULL);
+        hf_sleep_ms(POLL_MS);
+    }
+}
+
+struct hf_error *watchdog_release_finish(const struct watchdog_release *release, const char *device)
+{
+    int fd = open(device, O_WRONLY | O_CLOEXEC | O_NONBLOCK);
+    struct hf_error *error;
+
+    if (fd < 0)
+        return hf_error_errno(errno, "cannot open %s", device);
+    error = release_await_withdrawal(release, fd);
+    if (error != NULL) {
+        close(fd);
+        return error;
+    }
+    return watchdog_disarm(fd) ? NULL : release_refuse_nowayout(device);
+}
