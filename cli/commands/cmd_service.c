@@ -101,7 +101,8 @@ static void write_failover(struct hf_writer *writer, const struct snapshot *snap
                       "  * add stop-timeout=5s, if the unit always stops that quickly (now %" PRId64 " s)",
                       own_stop / 1000);
     if (stops)
-        hf_write_line(writer, "  * configure a fence device%s", timing.watchdog == 0 ? " or a watchdog" : "");
+        hf_write_line(writer, "  * configure a fence device%s",
+                      timing.watchdog == 0 ? ", or run 'holdfast watchdog on'" : "");
     if (waits)
         hf_write_line(
             writer, "  * add requires=quorum, but only if the unit may safely run on two nodes for a moment");

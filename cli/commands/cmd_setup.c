@@ -12,6 +12,7 @@
 #include "setup/arbiter_paths.h"
 #include "setup/first_node.h"
 #include "setup/leave.h"
+#include "setup/machine.h"
 #include "setup/token_input.h"
 
 enum { JOIN_MS = 600000, NODES_MAX = 32 };
@@ -140,12 +141,26 @@ static struct hf_error *grant(struct session *session, const struct setup_wish *
     return error;
 }
 
+static void suggest_watchdog(struct hf_writer *writer)
+{
+    HF_CLEANUP(guard_config_free) struct guard_config guard;
+    HF_CLEANUP(hf_error_freep) struct hf_error *error = machine_guard(&guard);
+
+    if (error == NULL && guard.watchdog == NULL)
+        hf_write_line(writer, "hint: when all machines have joined, 'holdfast watchdog on' makes a node that "
+                              "hangs reset itself");
+}
+
 struct hf_error *run_setup(struct session *session, int argc, char **argv)
 {
     struct setup_wish wish = {0};
     struct hf_error *error = read_wish(argc, argv, &wish);
 
-    return error != NULL ? error : grant(session, &wish);
+    if (error == NULL)
+        error = grant(session, &wish);
+    if (error == NULL)
+        suggest_watchdog(session->writer);
+    return error;
 }
 
 struct hf_error *run_replace(struct session *session, int argc, char **argv)

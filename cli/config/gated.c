@@ -130,7 +130,7 @@ struct hf_error *gated_refuse_storage(const xmlNode *before, const xmlNode *afte
     return hf_error_new(
         HF_REFUSED,
         "%s has gated=true and uses the shared storage %s, but the gate blocks only network traffic\n"
-        "hint: configure fencing or a watchdog on every node, or set gated=false on %s",
+        "hint: configure fencing, run 'holdfast watchdog on', or set gated=false on %s",
         id, id_of(shared_storage_of(after, id)), id);
 }
 

@@ -19,7 +19,7 @@
     "the scheduler's inputs are not kept; use 'history transition N' for past actions, 'configure diff" \
     " REVISION' for changes, or 'simulate'"
 #define PERIOD "add since=TIME and until=TIME to a history command"
-#define WATCHDOG "configure the watchdog in guard.conf; see holdfast-guard(8)"
+#define WATCHDOG "run 'holdfast watchdog on'; for fencing by a shared disk, see doc/fencing.md"
 
 static const struct {
     const char *area, *word, *instead;

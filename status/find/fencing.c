@@ -50,7 +50,8 @@ static void find_frozen_among(const struct status_report *report, const struct f
                 findings, FINDING_NO_FAILOVER, SEVERITY_DEGRADED, node->name, node->name,
                 "%s would not fail over from %s, because no-quorum-policy=freeze needs fencing or a watchdog",
                 resource->id, node->name),
-            "holdfast configure property no-quorum-policy=stop  # or configure fencing or a watchdog");
+            "holdfast configure property no-quorum-policy=stop  # or configure fencing, or run 'holdfast "
+            "watchdog on'");
     }
 }
 

@@ -69,7 +69,7 @@ static void explain(const struct status_report *report, const struct status_reso
         finding_append(
             finding, "the gate does not protect its shared storage %s",
             hf_xml_get_or(shared_storage_of(cib_section(report->root, "resources"), id), "id", ""));
-        finding_set_remedy(finding, "make sure that every node has a fence device or a watchdog");
+        finding_set_remedy(finding, "give every node a fence device, or run 'holdfast watchdog on'");
     } else {
         explain_unverified(report, resource, id, finding);
     }

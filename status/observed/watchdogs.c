@@ -2,7 +2,6 @@
 #include <strings.h>
 
 #include "daemon/cib/shared_storage.h"
-#include "proto/conf/guard_conf.h"
 #include "status/observed/private.h"
 
 enum { NAMES_LIMIT = 80 }; /* bytes */
@@ -46,14 +45,13 @@ static void list_exclusive(const xmlNode *parent, struct hf_buf *ids)
 void observed_find_watchdogs(const struct observed *observed)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf ids = {0}, nodes = {0};
-    bool softdog = false, guards = true;
+    bool guards = true;
     struct finding *finding;
 
     EACH_MACHINE (machine, observed) {
         if (facts_find(&machine->facts, FACT_WATCHDOG, "no", NULL) == NULL)
             continue;
         observed_list(&nodes, machine->name);
-        softdog = softdog || facts_find(&machine->facts, FACT_WATCHDOG_DEVICE, "no", NULL) != NULL;
         guards = guards && facts_find(&machine->facts, FACT_GUARD, "absent", NULL) == NULL;
     }
     if (nodes.length == 0 || (observed->report != NULL && observed->report->model->fencing_enabled))
@@ -73,9 +71,5 @@ void observed_find_watchdogs(const struct observed *observed)
     finding->nodes = hf_buf_take(&nodes);
     finding->fails_check = observed->report != NULL;
     if (guards)
-        finding_set_remedy(finding,
-                           "%secho 'watchdog = /dev/watchdog' >>" GUARD_CONFIG
-                           " && systemctl restart holdfast-guard holdfastd",
-                           softdog ? "modprobe softdog && echo softdog >/etc/modules-load.d/softdog.conf && "
-                                   : "");
+        finding_set_remedy(finding, "holdfast watchdog on");
 }

@@ -15,7 +15,7 @@ $ cat >web.crm <<'X'
 > X
 $ holdfast --force configure load replace web.crm
 holdfast: warning: no-quorum-policy: fencing a partition that has no quorum is not supported, so it stops its resources instead
-hint: set no-quorum-policy=stop, and configure a watchdog
+hint: set no-quorum-policy=stop, and run 'holdfast watchdog on'
 Created clone vip-clone, resource vip, clone proxies, resource proxy, resource balancer, constraint vip-with-proxy, constraint vip-first, constraint vip-on-a and 2 more.
 Disabled fencing (fencing-enabled=false).
 Set cluster option no-quorum-policy=fence.
@@ -115,7 +115,7 @@ $ holdfast --force import same.xml --apply
 #   line 6: no-quorum-policy: fencing a partition that has no quorum is not supported, so it stops its resources instead
 #
 holdfast: warning: no-quorum-policy: fencing a partition that has no quorum is not supported, so it stops its resources instead
-hint: set no-quorum-policy=stop, and configure a watchdog
+hint: set no-quorum-policy=stop, and run 'holdfast watchdog on'
 Created node a, node b, clone vip-clone, resource vip, clone proxies, resource proxy, resource balancer, constraint vip-with-proxy and 4 more.
 Disabled fencing (stonith-enabled=false).
 Set cluster option no-quorum-policy=suicide.

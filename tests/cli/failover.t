@@ -117,11 +117,11 @@ $ printf 'primitive disk LVM\ncolocation with-disk inf: api disk\n' | holdfast -
 Created resource disk and constraint with-disk.
       "severity": "info",
       "message": "api on n1 has gated=true, but the gate does not protect its shared storage disk",
-      "remedy": "make sure that every node has a fence device or a watchdog",
+      "remedy": "give every node a fence device, or run 'holdfast watchdog on'",
 $ sed -i 's/watchdog-ms="10000"//' cib.xml; ungated
       "severity": "degraded",
       "message": "api on n1 has gated=true, but the gate does not protect its shared storage disk",
-      "remedy": "make sure that every node has a fence device or a watchdog",
+      "remedy": "give every node a fence device, or run 'holdfast watchdog on'",
 $ service() { holdfast --force configure service "$@"; }
 $ cp usual.xml cib.xml; holdfast --force configure vip 10.0.0.10 >/dev/null; cp cib.xml usual.xml
 $ service shop with vip; holdfast configure show shop
@@ -145,7 +145,7 @@ shop does not use the service gate, because it has gated=false.
 hint: the change takes effect at the next start; run 'holdfast resource restart shop'
 If its node fails, a failover of shop takes about 11 s, plus the time to start the unit.
 To shorten the failover:
-  * configure a fence device or a watchdog
+  * configure a fence device, or run 'holdfast watchdog on'
   * add requires=quorum, but only if the unit may safely run on two nodes for a moment
   * lower the token timeout in corosync.conf
 primitive shop systemd:shop \
@@ -185,7 +185,7 @@ If its node fails, a failover of slow takes about 46 s, plus the time to start t
 To shorten the failover:
   * replace addr with a VIP from 'holdfast configure vip'
   * add stop-timeout=5s, if the unit always stops that quickly (now 20 s)
-  * configure a fence device or a watchdog
+  * configure a fence device, or run 'holdfast watchdog on'
   * add requires=quorum, but only if the unit may safely run on two nodes for a moment
   * lower the token timeout in corosync.conf
 $ cp usual.xml cib.xml; printf 'primitive disk LVM\ncolocation with-disk inf: disk vip-clone:Promoted\n' | holdfast --force configure >/dev/null
@@ -193,7 +193,7 @@ Created resource disk and constraint with-disk.
 $ service shop with vip | grep gate; service shop with vip gated=true
 shop does not use the service gate, because it runs with the shared storage disk.
 holdfast: shop has gated=true and uses the shared storage disk, but the gate blocks only network traffic
-hint: configure fencing or a watchdog on every node, or set gated=false on shop
+hint: configure fencing, run 'holdfast watchdog on', or set gated=false on shop
 [3]
 $ for lack in no-lock-servers no-guard no-kernel-gate no-cgroup2; do sed "/2-facts/s/yes/$lack/" usual.xml >cib.xml; service shop with vip | grep gate; done
 shop does not use the service gate, because node n2 has no lock servers.

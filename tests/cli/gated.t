@@ -32,11 +32,11 @@ $ holdfast --force configure primitive disk Filesystem device=/dev/sdb1 director
 Created resource disk.
 $ holdfast --force configure group site disk web
 holdfast: web has gated=true and uses the shared storage disk, but the gate blocks only network traffic
-hint: configure fencing or a watchdog on every node, or set gated=false on web
+hint: configure fencing, run 'holdfast watchdog on', or set gated=false on web
 [3]
 $ holdfast configure colocation with-disk inf: dbs:Promoted disk
 holdfast: db has gated=true and uses the shared storage disk, but the gate blocks only network traffic
-hint: configure fencing or a watchdog on every node, or set gated=false on db
+hint: configure fencing, run 'holdfast watchdog on', or set gated=false on db
 [3]
 $ holdfast configure colocation apart -inf: dbs:Promoted disk
 Created constraint apart.
@@ -44,13 +44,13 @@ $ printf 'primitive pdu stonith:fence_apc\nproperty stonith-enabled=true\ngroup 
 The configuration is valid.
 $ holdfast configure property stonith-enabled=false
 holdfast: web has gated=true and uses the shared storage disk, but the gate blocks only network traffic
-hint: configure fencing or a watchdog on every node, or set gated=false on web
+hint: configure fencing, run 'holdfast watchdog on', or set gated=false on web
 [3]
 $ sed -i '/stonith-enabled/s/"true"/"false"/' cib.xml; holdfast verify; holdfast configure verify
 holdfast: cib.xml: web has gated=true and uses the shared storage disk, but the gate blocks only network traffic
-hint: configure fencing or a watchdog on every node, or set gated=false on web
+hint: configure fencing, run 'holdfast watchdog on', or set gated=false on web
 holdfast: web has gated=true and uses the shared storage disk, but the gate blocks only network traffic
-hint: configure fencing or a watchdog on every node, or set gated=false on web
+hint: configure fencing, run 'holdfast watchdog on', or set gated=false on web
 [3]
 $ holdfast resource stop web
 Requested the stop of resource web (target-role=Stopped).
@@ -61,7 +61,7 @@ $ holdfast configure colocation with-disk inf: dbs:Promoted disk
 Created constraint with-disk.
 $ sed -i 's/watchdog-ms=.20000.//' cib.xml; holdfast verify
 holdfast: cib.xml: db has gated=true and uses the shared storage disk, but the gate blocks only network traffic
-hint: configure fencing or a watchdog on every node, or set gated=false on db
+hint: configure fencing, run 'holdfast watchdog on', or set gated=false on db
 [3]
 $ holdfast resource meta web set gated false; holdfast resource meta dbs set gated false; holdfast verify | tail -1
 Set meta attribute gated=false on resource web.

@@ -11,7 +11,7 @@ myapp does not use the service gate, because node n1 is offline and cannot confi
 If its node fails, a failover of myapp takes about 37 s, plus the time to start the unit.
 To shorten the failover:
   * add stop-timeout=5s, if the unit always stops that quickly (now 20 s)
-  * configure a fence device or a watchdog
+  * configure a fence device, or run 'holdfast watchdog on'
   * add requires=quorum, but only if the unit may safely run on two nodes for a moment
   * lower the token timeout in corosync.conf
 primitive myapp systemd:myapp \
@@ -28,7 +28,7 @@ Changed resource myapp.
 myapp does not use the service gate, because node n1 is offline and cannot confirm that it supports the gate.
 If its node fails, a failover of myapp takes about 22 s, plus the time to start the unit.
 To shorten the failover:
-  * configure a fence device or a watchdog
+  * configure a fence device, or run 'holdfast watchdog on'
   * add requires=quorum, but only if the unit may safely run on two nodes for a moment
   * lower the token timeout in corosync.conf
 primitive myapp systemd:myapp \

@@ -24,7 +24,7 @@ $ holdfast --force configure load update all.crm 2>&1 | grep -A1 '^holdfast: war
 holdfast: warning: shutdown-lock: shutdown locks are not supported, so resources move when their node shuts down
 hint: stop the resources that must not move before you shut down their node
 holdfast: warning: no-quorum-policy: fencing a partition that has no quorum is not supported, so it stops its resources instead
-hint: set no-quorum-policy=stop, and configure a watchdog
+hint: set no-quorum-policy=stop, and run 'holdfast watchdog on'
 holdfast: warning: stonith-watchdog-timeout: a negative timeout is not supported, so watchdog fencing is off
 hint: set it to twice the watchdog's timeout
 holdfast: warning: node-pending-timeout: fencing a node that is slow to join is not supported
@@ -46,7 +46,7 @@ hint: use an agent of class ocf, systemd or lsb
 holdfast: warning: dlm: fencing through dlm_stonith is not supported, so DLM blocks after a node fails
 hint: configure a fence device in dlm.conf
 holdfast: warning: dog: fence_watchdog is not supported, so it does not limit which nodes fence themselves
-hint: delete the device, and set 'watchdog' in guard.conf on those nodes
+hint: delete the device, and run 'holdfast watchdog on' for those nodes
 holdfast: warning: db: values stored by cibsecret are not supported, so the agent receives the text lrm://
 hint: put the value into the configuration
 holdfast: warning: web: restart-type is not supported and has no effect

@@ -47,7 +47,7 @@ hint: write the statements to a file and run 'configure load
 holdfast: 'assist' is not available
 hint: write the constraints: 'configure colocation ...', 'co
 holdfast: 'sbd' is not available
-hint: configure the watchdog in guard.conf; see holdfast-gua
+hint: run 'holdfast watchdog on'; for fencing by a shared di
 holdfast: 'configure template' is not available
 hint: write the statements to a file and run 'configure load
 holdfast: 'configure rsctest' is not available

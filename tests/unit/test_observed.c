@@ -191,6 +191,11 @@ static void test_files(void **state)
     observed_judge_without_cluster(three, 3, &findings);
     assert_findings(&findings, 1, "/x on b differs from the copy on c");
     assert_found(FILE_X, FILE_X, 0, "");
+    /* The last field is the digest of the shared part, which a released version does not send. */
+    assert_found("file\t/x\t11\t1\t\tkey\t55\n", "file\t/x\t22\t2\t\tkey\t55\n", 0, "");
+    assert_found("file\t/x\t11\t1\t\tkey\t55\n", "file\t/x\t22\t2\t\tkey\t66\n", 1, "/x on a differs");
+    assert_found("file\t/x\t11\t1\t\tkey\t55\n", "file\t/x\t11\t2\t\tkey\n", 0, "");
+    assert_found("file\t/x\t11\t1\t\tkey\t55\n", "file\t/x\t22\t2\t\tkey\n", 1, "/x on a differs");
     assert_found(FILE_X, "file\t/x\t22\t300\tproxy\tkey\n", 1,
                  "/x on a differs from the copy on b [holdfast file add /x --node b]");
     assert_found("file\t/x\t1\t1\n", "file\t/x\t2\t2\n", 1, "[scp -p root@b:/x /x]");
@@ -223,6 +228,7 @@ static void test_services(void **state)
     assert_found("alert\turl\tmissing\n", "", 1, "on a: a URL is not");
     assert_found("watchdog\tno\n", "watchdog\tno\n", 1,
                  "on a, b, a node that hangs may keep running db after");
+    assert_found("watchdog\tno\n", "", 1, "[holdfast watchdog on]");
     assert_found("guard\tguard.conf:3: bad\n", "guard\tquorum\n", 1, "guard-config-invalid");
 }
 

@@ -26,7 +26,7 @@ struct watchdog_claim *watchdog_claim_new(void)
 
 static void watchdog_report_fault(struct node *node, const char *fault)
 {
-    static const char hint[] = "\nhint: load the device's driver, for example with 'modprobe softdog'";
+    static const char hint[] = "\nhint: run 'holdfast watchdog on'";
     HF_CLEANUP(hf_freep)
     char *text = hf_asprintf("the watchdog does not protect this node: %s%s", fault,
                              hf_hint_of(fault) == NULL ? hint : "");
