@@ -42,3 +42,15 @@ kernels_lab() { # the machines, not yet booted
     rack_up --arbiter --no-start --token 5000 --lease 3000 && lab start arb && truncate -s 4M "$share/disk" &&
         forget_resets && install_system n1 && install_system n2
 }
+
+# Only Holdfast will load softdog.  The blacklist is Ubuntu's, which keeps modules-load.d from loading it.
+leave_softdog_unloaded() { # NODE: before its kernel boots
+    printf 'options softdog soft_panic=1\nblacklist softdog\n' | put "$1" /etc/modprobe.d/lab-softdog.conf
+}
+
+# The machines of a cluster without fence devices, not yet booted.
+unfenced_kernels_lab() { # LAB-OPTION...
+    local n
+    lab up --nodes 2 --arbiter --no-start "$@" && truncate -s 32M "$share/disk" && forget_resets || return 1
+    for n in n1 n2; do agent $n && install_system $n && leave_softdog_unloaded $n || return 1; done
+}
