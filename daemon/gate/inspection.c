@@ -1,7 +1,9 @@
 /* inspection.c - see inspection.h. */
 #include "daemon/gate/inspection.h"
 
+#include <ctype.h>
 #include <dirent.h>
+#include <limits.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -11,12 +13,7 @@
 #include "daemon/gate/cgroup.h"
 #include "lib/file.h"
 
-enum {
-    LIST_MAX = 16 * 1024 * 1024,
-    /* Listening and inherited sockets have low numbers, and a server may have a million other descriptors. */
-    DESCRIPTORS_MAX = 256,
-    INIT = 1,
-};
+enum { LIST_MAX = 16 * 1024 * 1024, INIT = 1 };
 
 /* Process ids or inode numbers. */
 struct numbers {
@@ -122,73 +119,123 @@ static char *find_stray_child(long long parent, const char *cgroup)
     return NULL;
 }
 
-/* --- sockets --- */
+/* --- open files --- */
 
-static bool is_ip_socket(const char *path)
+/* What the open files of one process show. */
+struct channels {
+    struct numbers ip_sockets; /* their inodes */
+    char *bypass;              /* describes the first one whose traffic the gate does not see, or NULL */
+};
+
+static void channels_free(struct channels *channels)
 {
-    static const char *const protocols[] = {"TCP", "UDP", "SCTP", "MPTCP", "RAW", "PING"};
-    char protocol[32] = "";
+    numbers_free(&channels->ip_sockets);
+    free(channels->bypass);
+}
 
-    if (getxattr(path, "system.sockprotoname", protocol, sizeof(protocol) - 1) < 0)
-        return false;
-    for (size_t i = 0; i < HF_ARRAY_LENGTH(protocols); i++)
-        if (strncmp(protocol, protocols[i], strlen(protocols[i])) == 0)
+static bool starts_with_any(const char *text, const char *const *prefixes, size_t count)
+{
+    for (size_t i = 0; i < count; i++)
+        if (strncmp(text, prefixes[i], strlen(prefixes[i])) == 0)
             return true;
     return false;
 }
 
-static void list_sockets(long long pid, struct numbers *inodes)
+/* The gate sees only IP sockets, so an unknown protocol counts as a bypass. */
+static void note_socket(const char *link, long long inode, struct channels *channels)
+{
+    static const char *const ip[] = {"TCP", "UDP", "SCTP", "MPTCP", "DCCP", "RAW", "PING"};
+    static const char *const local[] = {"UNIX", "NETLINK", "ALG", "KEY"};
+    char protocol[32] = "";
+
+    if (getxattr(link, "system.sockprotoname", protocol, sizeof(protocol) - 1) <= 0)
+        return;
+    if (starts_with_any(protocol, ip, HF_ARRAY_LENGTH(ip)))
+        numbers_add(&channels->ip_sockets, inode);
+    else if (channels->bypass == NULL && strcmp(protocol, "PACKET") == 0)
+        channels->bypass = hf_strdup("a packet socket");
+    else if (channels->bypass == NULL && !starts_with_any(protocol, local, HF_ARRAY_LENGTH(local)))
+        channels->bypass = hf_asprintf("a socket of the protocol %s", protocol);
+}
+
+/* The path has a prefix if the process runs in a chroot. */
+static void note_device(const char *path, struct channels *channels)
+{
+    static const char *const taps[] = {"/dev/net/tun", "/dev/vhost-net"};
+    static const char *const adapters[] = {"/dev/infiniband/", "/dev/vfio/"};
+    const char *device = strstr(path, "/dev/");
+
+    if (device == NULL || channels->bypass != NULL)
+        return;
+    if (starts_with_any(device, taps, HF_ARRAY_LENGTH(taps)) ||
+        (strncmp(device, "/dev/tap", 8) == 0 && isdigit((unsigned char)device[8])))
+        channels->bypass = hf_strdup("a tun or tap device");
+    else if (starts_with_any(device, adapters, HF_ARRAY_LENGTH(adapters)))
+        channels->bypass = hf_asprintf("the device %s", device);
+}
+
+/* A process can open a socket at any time and under any number, so all descriptors are read. */
+static void list_channels(long long pid, struct channels *channels)
 {
     HF_CLEANUP(hf_freep) char *path = hf_asprintf("/proc/%lld/fd", pid);
     DIR *directory = opendir(path);
-    const struct dirent *entry;
 
     if (directory == NULL)
         return;
-    for (int seen = 0; (pid == INIT || seen < DESCRIPTORS_MAX) && (entry = readdir(directory)) != NULL;
-         seen++) {
-        HF_CLEANUP(hf_freep) char *link = hf_asprintf("%s/%s", path, entry->d_name);
-        char target[32] = "";
-
+    for (const struct dirent *entry; (entry = readdir(directory)) != NULL;) {
+        char target[PATH_MAX];
         /* Following a link to a file could block on a lost network file system. */
-        if (readlink(link, target, sizeof(target) - 1) > 0 && strncmp(target, "socket:[", 8) == 0 &&
-            is_ip_socket(link))
-            numbers_add(inodes, strtoll(target + 8, NULL, 10));
+        ssize_t length = readlinkat(dirfd(directory), entry->d_name, target, sizeof(target) - 1);
+
+        if (length <= 0)
+            continue;
+        target[length] = '\0';
+        if (strncmp(target, "socket:[", 8) == 0) {
+            HF_CLEANUP(hf_freep) char *link = hf_asprintf("%s/%s", path, entry->d_name);
+
+            note_socket(link, strtoll(target + 8, NULL, 10), channels);
+        } else {
+            note_device(target, channels);
+        }
     }
     closedir(directory);
 }
 
 /* A socket belongs to the cgroup of its creator, so the gate does not see those of socket activation. */
-static void inspect_sockets(long long pid, const struct numbers *of_init, struct inspection *found)
+static void inspect_channels(long long pid, const struct numbers *of_init, struct inspection *found)
 {
-    HF_CLEANUP(numbers_free) struct numbers sockets = {0};
+    HF_CLEANUP(channels_free) struct channels channels = {0};
+    bool activated = false;
 
-    list_sockets(pid, &sockets);
-    found->has_sockets = found->has_sockets || sockets.count > 0;
-    for (size_t i = 0; i < sockets.count && found->leak == NULL; i++) {
-        if (!numbers_have(of_init, sockets.at[i]))
-            continue;
+    list_channels(pid, &channels);
+    found->has_sockets = found->has_sockets || channels.ip_sockets.count > 0;
+    for (size_t i = 0; i < channels.ip_sockets.count && !activated; i++)
+        activated = numbers_have(of_init, channels.ip_sockets.at[i]);
+    if (found->leak != NULL || (!activated && channels.bypass == NULL))
+        return;
 
-        HF_CLEANUP(hf_freep) char *process = describe_process(pid);
+    HF_CLEANUP(hf_freep) char *process = describe_process(pid);
 
-        found->leak =
-            hf_asprintf("%s uses a socket that systemd holds; hint: disable socket activation", process);
-    }
+    found->leak =
+        activated
+            ? hf_asprintf("%s uses a socket that systemd holds; hint: disable socket activation", process)
+            : hf_asprintf("%s uses %s, which bypasses the gate; hint: set gated=false", process,
+                          channels.bypass);
 }
 
 struct inspection inspect(const char *cgroup)
 {
     HF_CLEANUP(hf_freep) char *directory = hf_asprintf(CGROUP_MOUNT "%s", cgroup);
     HF_CLEANUP(numbers_free) struct numbers members = {0};
-    HF_CLEANUP(numbers_free) struct numbers of_init = {0};
+    HF_CLEANUP(channels_free) struct channels of_init = {0};
     struct inspection found = {.leak = find_stray_child(getpid(), cgroup)};
 
     list_members(directory, &members);
-    list_sockets(INIT, &of_init);
+    list_channels(INIT, &of_init);
     found.has_processes = members.count > 0;
     for (size_t i = 0; i < members.count && found.leak == NULL; i++) {
         found.leak = find_stray_child(members.at[i], cgroup);
-        inspect_sockets(members.at[i], &of_init, &found);
+        inspect_channels(members.at[i], &of_init.ip_sockets, &found);
     }
     return found;
 }

@@ -25,6 +25,7 @@
 
 enum {
     LISTEN_WAIT_MS = 2000, /* a service may open its sockets after its start action has returned */
+    SETTLE_MS = 500,       /* a packet socket may follow the first IP socket */
     LISTEN_POLL_MS = 20,
 };
 
@@ -246,8 +247,8 @@ static const char *find_objection(struct launch *launch)
     if (record->token == 0 || !is_attached(record))
         return "it was started outside the gate; hint: restart the resource";
     found = observe(launch);
-    while (!record->had_sockets && record->leak == NULL &&
-           hf_boottime_ms() < record->bound_at + LISTEN_WAIT_MS) {
+    while (record->leak == NULL &&
+           hf_boottime_ms() < record->bound_at + (record->had_sockets ? SETTLE_MS : LISTEN_WAIT_MS)) {
         hf_sleep_ms(LISTEN_POLL_MS);
         found = observe(launch);
     }
