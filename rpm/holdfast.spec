@@ -139,6 +139,7 @@ if [ "$1" = 0 ]; then
     if [ -d /run/systemd/system ]; then systemctl stop %{node_units} || :; fi
     systemctl --quiet --no-reload disable %{node_units} || :
     %{_bindir}/holdfast tools off >/dev/null || :
+    %{_libexecdir}/holdfast/holdfast-units clear >/dev/null 2>&1 || :
     %{_sbindir}/holdfast-guard --clear >/dev/null 2>&1 || :
 fi
 

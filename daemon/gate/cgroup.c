@@ -7,6 +7,7 @@
 #include <linux/sched.h>
 #include <signal.h>
 #include <string.h>
+#include <sys/file.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/vfs.h>
@@ -61,6 +62,14 @@ bool cgroup_contains(const char *path, const char *descendant)
            (descendant[length] == '\0' || descendant[length] == '/');
 }
 
+bool cgroup_is_populated(const char *path)
+{
+    HF_CLEANUP(hf_freep) char *file = hf_asprintf(CGROUP_MOUNT "%s/cgroup.events", path);
+    HF_CLEANUP(hf_buf_free) struct hf_buf events = {0};
+
+    return hf_read_file(file, LIST_MAX, &events) == 0 && strstr(hf_buf_text(&events), "populated 1") != NULL;
+}
+
 struct hf_error *cgroup_create(const char *path)
 {
     HF_CLEANUP(hf_freep) char *directory = hf_asprintf(CGROUP_MOUNT "%s/", path);
@@ -78,6 +87,15 @@ int cgroup_open(const char *path)
     HF_CLEANUP(hf_freep) char *directory = hf_asprintf(CGROUP_MOUNT "%s", path);
 
     return open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+}
+
+int cgroup_open_locked(const char *path)
+{
+    int cgroup = cgroup_open(path);
+
+    if (cgroup >= 0)
+        flock(cgroup, LOCK_EX);
+    return cgroup;
 }
 
 void cgroup_remove(const char *path)

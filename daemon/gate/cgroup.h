@@ -19,9 +19,13 @@ char *cgroup_of_process(pid_t pid);
 char *cgroup_for_resource(const char *resource, bool is_unit);
 
 bool cgroup_contains(const char *path, const char *descendant);
+/* Whether the cgroup or a descendant has a process. */
+bool cgroup_is_populated(const char *path);
 struct hf_error *cgroup_create(const char *path) HF_MUST_CHECK;
 /* Returns a descriptor, or -1. */
 int cgroup_open(const char *path);
+/* Like cgroup_open(), and waits until no other process is changing the cgroup's gate. */
+int cgroup_open_locked(const char *path);
 /* Does nothing if processes remain. */
 void cgroup_remove(const char *path);
 /* Like fork(), but the child begins its life in the cgroup. */

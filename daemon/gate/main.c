@@ -161,7 +161,7 @@ static struct hf_error *install(struct launch *launch, uint64_t token)
         error = cgroup_create(record->cgroup);
     if (error != NULL)
         return error;
-    cgroup = cgroup_open(record->cgroup);
+    cgroup = cgroup_open_locked(record->cgroup);
     error = programs_attach(launch->pins, cgroup, launch->resource, token);
     close(cgroup);
     return error;
@@ -192,7 +192,7 @@ static int demote(struct launch *launch)
     return error != NULL ? refuse(RUNNER_OCF_ERROR, error) : code;
 }
 
-/* The programs are never detached.  They outlive the cgroup for as long as any of its sockets exists. */
+/* The programs are not detached.  They outlive the cgroup for as long as any of its sockets exists. */
 static void dismantle(struct launch *launch)
 {
     if (launch->record.cgroup != NULL && !launch->is_unit)
@@ -228,9 +228,9 @@ static int probe(struct launch *launch)
     return error != NULL ? refuse(RUNNER_OCF_NOT_INSTALLED, error) : code;
 }
 
-static bool is_attached(const struct record *record)
+static bool is_attached(const char *path)
 {
-    int cgroup = cgroup_open(record->cgroup);
+    int cgroup = cgroup_open(path);
     bool attached = cgroup >= 0 && programs_are_attached(cgroup);
 
     if (cgroup >= 0)
@@ -238,13 +238,42 @@ static bool is_attached(const struct record *record)
     return attached;
 }
 
+/* Whether the unit runs behind its standing gate (units/standing.h), which admits no client. */
+static bool is_shut_in(const struct launch *launch)
+{
+    HF_CLEANUP(hf_freep) char *slice = NULL;
+
+    if (!launch->is_unit || launch->record.cgroup != NULL)
+        return false;
+    slice = cgroup_for_resource(launch->resource, true);
+    return is_attached(slice) && cgroup_is_populated(slice);
+}
+
+/* A unit that someone restarts stays in its slice, but has no process for a moment.  *in_slice is set if the
+ * unit is known to run there or to return there.  Returns the exit code. */
+static int run_monitor(struct launch *launch, bool *in_slice)
+{
+    HF_CLEANUP(hf_freep) char *slice = gate_slice(launch->resource);
+    int code = RUNNER_OCF_OK;
+
+    if (!launch->is_unit || launch->record.cgroup == NULL)
+        return run(launch);
+    setenv(GATE_SLICE_VARIABLE, slice, 1);
+    /* A restart may begin just after systemd has answered. */
+    for (int attempt = 0; attempt < 2 && code == RUNNER_OCF_OK && !*in_slice; attempt++) {
+        code = run(launch);
+        *in_slice = code == GATE_UNIT_RESTARTING || cgroup_is_populated(launch->record.cgroup);
+    }
+    return code == GATE_UNIT_RESTARTING ? RUNNER_OCF_OK : code;
+}
+
 /* Returns why the gate does not cover the running instance, or NULL if it does. */
-static const char *find_objection(struct launch *launch)
+static const char *find_objection(struct launch *launch, bool in_slice)
 {
     const struct record *record = &launch->record;
     struct inspection found;
 
-    if (record->token == 0 || !is_attached(record))
+    if (record->token == 0 || !is_attached(record->cgroup))
         return "it was started outside the gate; hint: restart the resource";
     found = observe(launch);
     while (record->leak == NULL &&
@@ -254,7 +283,7 @@ static const char *find_objection(struct launch *launch)
     }
     if (record->leak != NULL)
         return record->leak;
-    if (!found.has_processes)
+    if (!found.has_processes && !in_slice)
         return "none of its processes is in the gate's cgroup; hint: restart the resource, or remove "
                "gated=true";
     if (!record->had_sockets)
@@ -267,7 +296,8 @@ static int monitor(struct launch *launch, int serving)
 {
     bool promotable = serving == RUNNER_OCF_RUNNING_PROMOTED;
     int degraded = promotable ? RUNNER_OCF_DEGRADED_PROMOTED : RUNNER_OCF_DEGRADED;
-    int code = run(launch);
+    bool in_slice = false;
+    int code = run_monitor(launch, &in_slice);
     uint64_t token = launch->record.token;
     HF_CLEANUP(hf_freep) char *reason = NULL;
     const char *objection;
@@ -280,7 +310,10 @@ static int monitor(struct launch *launch, int serving)
     if (token != 0 && programs_current_token(launch->pins, launch->resource, token) == 0)
         return answer(promotable ? RUNNER_OCF_FAILED_PROMOTED : RUNNER_OCF_ERROR,
                       "its lease was interrupted, so the service gate drops its packets");
-    objection = find_objection(launch);
+    if (is_shut_in(launch))
+        return answer(RUNNER_OCF_ERROR,
+                      "the cluster did not start it, so the service gate drops its packets");
+    objection = find_objection(launch, in_slice);
     if (objection == NULL)
         return code == serving ? answer(code, GATE_VERIFIED) : code;
     reason = hf_asprintf("the resource is not gated, because %s", objection);

@@ -119,6 +119,14 @@ static void find_attached(int cgroup, const struct direction *direction, struct 
     }
 }
 
+static struct hf_error *detach(int cgroup, const struct direction *direction, const struct attached *old)
+{
+    for (size_t i = 0; i < old->count; i++)
+        if (bpf_prog_detach2(old->programs[i], cgroup, direction->type) != 0)
+            return hf_error_errno(errno, "cannot detach the previous service gate");
+    return NULL;
+}
+
 static struct hf_error *replace(int cgroup, const struct direction *direction, struct bpf_object *object)
 {
     HF_CLEANUP(close_attached) struct attached old = {0};
@@ -128,10 +136,7 @@ static struct hf_error *replace(int cgroup, const struct direction *direction, s
     /* With this flag, a program in a descendant cgroup cannot override the gate. */
     if (bpf_prog_attach(program, cgroup, direction->type, BPF_F_ALLOW_MULTI) != 0)
         return hf_error_errno(errno, "cannot attach the service gate to its cgroup");
-    for (size_t i = 0; i < old.count; i++)
-        if (bpf_prog_detach2(old.programs[i], cgroup, direction->type) != 0)
-            return hf_error_errno(errno, "cannot detach the previous service gate");
-    return NULL;
+    return detach(cgroup, direction, &old);
 }
 
 struct hf_error *programs_attach(const char *pins, int cgroup, const char *resource, uint64_t token)
@@ -148,6 +153,25 @@ struct hf_error *programs_attach(const char *pins, int cgroup, const char *resou
         return hf_error_errno(errno, "cannot configure the service gate");
     for (size_t i = 0; i < HF_ARRAY_LENGTH(directions) && error == NULL; i++)
         error = replace(cgroup, &directions[i], object);
+    return error;
+}
+
+/* Without pins, the map of leases stays empty. */
+struct hf_error *programs_attach_closed(int cgroup)
+{
+    return programs_attach(NULL, cgroup, "", UINT64_MAX);
+}
+
+struct hf_error *programs_detach(int cgroup)
+{
+    struct hf_error *error = NULL;
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(directions) && error == NULL; i++) {
+        HF_CLEANUP(close_attached) struct attached old = {0};
+
+        find_attached(cgroup, &directions[i], &old);
+        error = detach(cgroup, &directions[i], &old);
+    }
     return error;
 }
 

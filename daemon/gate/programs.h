@@ -16,6 +16,9 @@ struct hf_error *programs_try(void) HF_MUST_CHECK;
  * programs are removed only when the new ones are in place. */
 struct hf_error *programs_attach(const char *pins, int cgroup, const char *resource,
                                  uint64_t token) HF_MUST_CHECK;
+/* Attaches a gate that no lease opens.  It needs no guard. */
+struct hf_error *programs_attach_closed(int cgroup) HF_MUST_CHECK;
+struct hf_error *programs_detach(int cgroup) HF_MUST_CHECK;
 bool programs_are_attached(int cgroup);
 /* Returns the lock's current token if the gate is open for an instance that was bound with this token, and
  * otherwise 0. */

@@ -26,6 +26,7 @@ static const struct answer {
                {"settings", HF_LIBEXECDIR "/holdfast-facts", "settings"},
                {"reload-proxy", HF_LIBEXECDIR "/holdfast-facts", "reload-proxy"},
                {"write-proxy-file", HF_LIBEXECDIR "/holdfast-facts", "write-proxy-file"},
+               {"unit", HF_LIBEXECDIR "/holdfast-units", "inspect"},
                {"write-drill", HF_LIBEXECDIR "/holdfast-drill", NULL},
                {"write-files", HF_LIBEXECDIR "/holdfast-filesync", "answer"},
                {"servers", HF_SBINDIR "/holdfast-webd", "--servers"},

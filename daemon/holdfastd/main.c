@@ -37,6 +37,7 @@
 #include "daemon/holdfastd/reports.h"
 #include "daemon/holdfastd/tickle.h"
 #include "daemon/holdfastd/timer.h"
+#include "daemon/holdfastd/unit_watch.h"
 #include "daemon/holdfastd/vote.h"
 #include "daemon/node/node.h"
 #include "lib/clock.h"
@@ -78,6 +79,7 @@ struct daemon {
     struct observer *observer;
     struct file_sync *file_sync;
     struct tickle_process *tickle;
+    struct unit_watch *units;
     struct copies *copies;
     struct cib_schema *schema;
     struct cib_store *store;
@@ -293,6 +295,7 @@ static void step(struct daemon *daemon, struct node_event *event)
     guard_side_duty(daemon->guard, node_duty(daemon->node));
     vote_refresh(daemon->vote);
     file_sync_check(daemon->file_sync);
+    unit_watch_update(daemon->units, node_units(daemon->node));
     timer_set(daemon->timer, node_deadline(daemon->node));
 }
 
@@ -357,6 +360,7 @@ static void make_node(struct daemon *daemon, const struct corosync_node *nodes, 
     config.kept = start_store_list(daemon->kept, &config.n_kept);
     config.copy_keys = copy_keys = copykeys_load(daemon->options.state_directory);
     hf_notice("this node is %s (id %" PRIu32 ")", config.name, config.self);
+    daemon->units = unit_watch_new(daemon->loop, on_event, daemon);
     daemon->node = node_new(&config, &daemon->saved);
     daemon->file_sync = file_sync_new(daemon->loop, daemon->node, config.self);
     daemon->runner = runner_client_new(daemon->loop, &settings, &runner_hooks, daemon);
@@ -818,6 +822,7 @@ static void finish(struct daemon *daemon)
     lock_setup_stop(daemon->arrange);
     guard_side_close(daemon->guard);
     tickle_process_free(daemon->tickle);
+    unit_watch_free(daemon->units);
     delay_store_free(daemon->delays);
     copies_stop(daemon->copies);
     vote_close(daemon->vote);

@@ -446,6 +446,9 @@ static void dispatch(struct node *node, const struct node_event *event)
     case NODE_FACTS:
         observations_take(node, event->facts.source, event->facts.text);
         break;
+    case NODE_UNIT:
+        units_changed(node, event->unit.resource, event->unit.active);
+        break;
     case NODE_SHUTDOWN:
         begin_to_leave(node);
         break;
@@ -474,6 +477,7 @@ const struct node_effect *node_step(struct node *node, const struct node_event *
     vip_quorum_settle(node);
     vip_run(node);
     standby_settle(node);
+    units_settle(node);
     watchdog_settle(node);
     fencing_settle(node);
     fence_tests_settle(node);
@@ -514,6 +518,7 @@ int64_t node_deadline(const struct node *node)
                         witness_deadline(node),
                         standby_deadline(node),
                         observations_deadline(node),
+                        units_deadline(node),
                         node->bundle.length > 0 ? node->bundle_at : INT64_MAX,
                         node->leaving ? node->leave_by : INT64_MAX};
 

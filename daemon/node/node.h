@@ -91,6 +91,7 @@ enum node_input {
     NODE_REPORTED,       /* a NODE_REPORT effect was carried out */
     NODE_ALERTED,        /* the program of a NODE_ALERT effect with a ticket has ended */
     NODE_FACTS,          /* the facts that one source reports about the machine changed */
+    NODE_UNIT,           /* a unit in the list of node_units() became active or inactive */
     NODE_SHUTDOWN,       /* this node shall leave in good order */
     NODE_TICK,           /* node_deadline() was reached */
 };
@@ -170,6 +171,12 @@ struct node_duty {
     bool late;   /* the lock is lost, or the quorum, and not all of that has stopped */
 };
 
+/* The systemd units that the shell must watch. */
+struct node_units {
+    uint64_t generation; /* changes with the list; 0 until it is known */
+    const char *list;    /* in the format of proto/systemd/watch.h */
+};
+
 /* What became of a NODE_FENCE effect; run and requester are the effect's ticket and client. */
 struct node_fence_result {
     uint64_t run;
@@ -231,6 +238,10 @@ struct node_event {
             enum fact_source source;
             const char *text; /* replaces the source's earlier facts */
         } facts;
+        struct {
+            const char *resource;
+            bool active;
+        } unit;
         struct {
             uint32_t asker;  /* client of the effect, */
             uint64_t ticket; /* and its ticket */
@@ -338,6 +349,8 @@ const struct node_effect *node_step(struct node *node, const struct node_event *
 int64_t node_deadline(const struct node *node);
 /* Asked after each step. */
 struct node_duty node_duty(const struct node *node);
+/* Asked after each step. */
+struct node_units node_units(const struct node *node);
 /* Whether one of these nodes owns the lock `cluster', as far as is known. */
 bool node_lock_among(const struct node *node, const uint32_t *ids, size_t count);
 /* A lease of this node was extended when so much was left of it: only counted. */

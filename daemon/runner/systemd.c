@@ -3,7 +3,7 @@
  *   holdfast-systemd ACTION UNIT
  *
  * The agent runner executes it like any agent, so a timeout, a kill and the exit reason work the same way;
- * it alone links libsystemd.  As in Pacemaker, a start puts a drop-in beside the unit, so that systemd
+ * the runner needs no libsystemd.  As in Pacemaker, a start puts a drop-in beside the unit, so that systemd
  * neither restarts the service by itself nor stops it at shutdown before the cluster did, and both start and
  * stop end only once the unit has settled. */
 #include <errno.h>
@@ -13,20 +13,22 @@
 #include <systemd/sd-bus.h>
 #include <unistd.h>
 
+#include "daemon/runner/unit_phase.h"
+#include "daemon/runner/unit_triggers.h"
 #include "lib/clock.h"
 #include "proto/runner/gate.h"
 #include "proto/runner/protocol.h"
+#include "proto/systemd/bus.h"
+#include "proto/systemd/unit.h"
 #include "lib/alloc.h"
 
-#define MANAGER "org.freedesktop.systemd1", "/org/freedesktop/systemd1", "org.freedesktop.systemd1.Manager"
-
-#define DROP_IN "50-holdfast.conf"
+#define DROP_IN UNIT_DROP_IN
 /* This link to the drop-in sorts after the override.conf of `systemctl edit', which may set Restart=. */
 #define LAST_DROP_IN "zz-holdfast.conf"
 
 /* Takes the place of an exit code if systemd did not answer, which says nothing about the unit. */
 enum { ASK_AGAIN = -1 };
-enum { RETRY_MS = 200, SIGNAL_WAIT_US = 30 * 1000 * 1000 };
+enum { DEFAULT_TIMEOUT_MS = 20000, RETRY_MS = 200, SIGNAL_WAIT_US = 30 * 1000 * 1000 };
 
 static const char drop_in[] = "[Unit]\n"
                               "Description=Cluster Controlled %s\n"
@@ -90,26 +92,13 @@ static int bus_failure(const char *what, const sd_bus_error *error, int number)
     return complain(RUNNER_OCF_ERROR, what, why);
 }
 
-/* The unit's full name: a .service unless it says otherwise. The caller frees. */
-static char *unit_name(const char *agent)
-{
-    static const char *const suffixes[] = {".service", ".socket", ".mount",     ".timer", ".path",
-                                           ".target",  ".slice",  ".automount", ".scope", ".swap"};
-    const char *dot = strrchr(agent, '.');
-
-    for (size_t i = 0; dot != NULL && i < HF_ARRAY_LENGTH(suffixes); i++)
-        if (strcmp(dot, suffixes[i]) == 0)
-            return hf_strdup(agent);
-    return hf_asprintf("%s.service", agent);
-}
-
 /* --- the drop-in --- */
 
 static const char *unit_root(void)
 {
     const char *root = getenv("HOLDFAST_SYSTEMD_RUN");
 
-    return root == NULL ? "/run/systemd/system" : root;
+    return root == NULL ? UNIT_RUNTIME_DIRECTORY : root;
 }
 
 /* Returns 0 or ASK_AGAIN. */
@@ -138,16 +127,22 @@ static bool has_drop_in(const char *unit)
     return access(last, F_OK) == 0;
 }
 
-/* systemd reads the drop-in when it loads the unit, and it keeps few stopped units loaded.  A gated unit's slice shows
- * whether that has happened.  This saves a reload, which can take longer than the rest of a failover. */
+/* systemd reads the drop-in when it loads the unit, and it keeps few stopped units loaded.  For a gated unit, this
+ * checks whether that has happened.  It saves a reload, which can take longer than the rest of a failover. */
 static bool is_in_slice(sd_bus *bus, const char *unit, const char *slice)
 {
-    HF_CLEANUP(hf_freep) char *path = NULL, *actual = NULL;
+    if (slice == NULL)
+        return false;
 
-    return slice != NULL && sd_bus_path_encode("/org/freedesktop/systemd1/unit", unit, &path) >= 0 &&
-           sd_bus_get_property_string(bus, "org.freedesktop.systemd1", path, "org.freedesktop.systemd1.Service",
-                                      "Slice", NULL, &actual) >= 0 &&
-           strcmp(actual, slice) == 0;
+    HF_CLEANUP(hf_freep) char *path = systemd_unit_path(unit), *last = drop_in_path(unit, LAST_DROP_IN);
+    HF_CLEANUP(hf_freep) char *actual = systemd_get_text(bus, path, SYSTEMD ".Service", "Slice");
+    HF_CLEANUP(systemd_list_freep) char **drop_ins = systemd_get_list(bus, path, "DropInPaths");
+
+    /* The standing gate sets the same slice, so the slice alone proves nothing. */
+    for (char **loaded = drop_ins; *loaded != NULL; loaded++)
+        if (strcmp(*loaded, last) == 0)
+            return actual != NULL && strcmp(actual, slice) == 0;
+    return false;
 }
 
 /* Returns 0 or ASK_AGAIN. */
@@ -250,9 +245,31 @@ static int probe(sd_bus *bus, const char *unit)
     return is_active(state) ? RUNNER_OCF_OK : RUNNER_OCF_NOT_RUNNING;
 }
 
+/* Waits for half of the monitor's timeout, at most, while someone else restarts or upgrades the unit. */
+static enum unit_phase await_restart(sd_bus *bus, const char *unit)
+{
+    const char *timeout = getenv(UNIT_TIMEOUT_VARIABLE);
+    int64_t timeout_ms = timeout == NULL ? 0 : strtoll(timeout, NULL, 10);
+    int64_t until = hf_monotonic_ms() + (timeout_ms > 0 ? timeout_ms : DEFAULT_TIMEOUT_MS) / 2;
+    enum unit_phase phase = unit_phase(bus, unit);
+
+    while ((phase == UNIT_RESTARTING || phase == UNIT_UPGRADING) && hf_monotonic_ms() < until) {
+        hf_sleep_ms(100);
+        phase = unit_phase(bus, unit);
+    }
+    return phase;
+}
+
 /* A unit that was already running when it became a resource gets its drop-in from the first monitor. */
 static int monitor(sd_bus *bus, const char *unit)
 {
+    enum unit_phase phase = has_drop_in(unit) ? await_restart(bus, unit) : UNIT_OTHER;
+
+    if (phase == UNIT_RESTARTING && getenv(GATE_SLICE_VARIABLE) != NULL)
+        return GATE_UNIT_RESTARTING;
+    if (phase == UNIT_ACTIVE || phase == UNIT_RESTARTING)
+        return RUNNER_OCF_OK;
+
     int code = probe(bus, unit);
 
     return code == RUNNER_OCF_OK && !has_drop_in(unit) ? put_drop_in(bus, unit) : code;
@@ -344,6 +361,8 @@ static void remove_slice(sd_bus *bus)
 static int stop(sd_bus *bus, const char *unit, struct job *job)
 {
     remove_drop_in(bus, unit);
+    if (getenv(UNIT_STRAY_VARIABLE) != NULL)
+        unit_triggers_stop(bus, unit_root(), unit);
 
     int code = run_job(bus, "StopUnit", unit, job);
 
@@ -356,22 +375,11 @@ static int stop(sd_bus *bus, const char *unit, struct job *job)
                                           : code;
 }
 
-/* Like systemctl, this prefers systemd's own socket, which also works while D-Bus is down. */
-static int connect_to_systemd(sd_bus **bus)
-{
-    if (geteuid() == 0 && getenv("DBUS_SYSTEM_BUS_ADDRESS") == NULL && sd_bus_new(bus) >= 0) {
-        if (sd_bus_set_address(*bus, "unix:path=/run/systemd/private") >= 0 && sd_bus_start(*bus) >= 0)
-            return 0;
-        *bus = sd_bus_unref(*bus);
-    }
-    return sd_bus_open_system(bus);
-}
-
 static int attempt(const char *action, const char *unit)
 {
     sd_bus *bus = NULL;
     struct job job = {0};
-    int number = connect_to_systemd(&bus);
+    int number = systemd_connect(&bus);
     int code;
 
     /* The directory exists if systemd booted this machine. */

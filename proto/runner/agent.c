@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "lib/buf.h"
+#include "proto/systemd/unit.h"
 
 struct runner_places runner_places_default(void)
 {
@@ -145,6 +146,16 @@ static void set_ocf(struct environment *environment, const struct operation *cal
     environment_set(environment, "OCF_RESOURCE_PROVIDER", call->provider);
 }
 
+static void set_unit(struct environment *environment, const struct operation *call)
+{
+    HF_CLEANUP(hf_freep) char *timeout = hf_asprintf("%u", call->timeout_ms);
+
+    if (call->interval_ms > 0)
+        environment_set(environment, UNIT_TIMEOUT_VARIABLE, timeout);
+    if (operation_param(call, UNIT_STRAY_PARAM) != NULL)
+        environment_set(environment, UNIT_STRAY_VARIABLE, "1");
+}
+
 static char **make_environment(const struct operation *call, enum runner_class class,
                                const struct runner_places *places, char *const base[])
 {
@@ -164,6 +175,8 @@ static char **make_environment(const struct operation *call, enum runner_class c
     set_stack(&environment);
     if (class == RUNNER_OCF || class == RUNNER_STONITH)
         set_ocf(&environment, call, places);
+    if (class == RUNNER_SYSTEMD)
+        set_unit(&environment, call);
     /* A probe also runs in maintenance mode, so it must not change the unit. */
     if (class == RUNNER_SYSTEMD && strcmp(call->task, "monitor") == 0 && call->interval_ms == 0)
         environment_set(&environment, "HOLDFAST_PROBE", "1");

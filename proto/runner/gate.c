@@ -87,3 +87,8 @@ char *gate_slice(const char *resource)
 {
     return escaped("holdfast-", resource, ".slice");
 }
+
+char *gate_service(const char *resource)
+{
+    return escaped(GATE_SERVICE_PREFIX, resource, ".service");
+}

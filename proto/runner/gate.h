@@ -23,6 +23,11 @@
 /* Tells holdfast-systemd the slice for the unit. */
 #define GATE_SLICE_VARIABLE "HOLDFAST_SLICE"
 #define GATE_PARENT_SLICE "holdfast.slice"
+/* With that variable, a monitor of holdfast-systemd exits with this code while the unit is being restarted.
+ */
+enum { GATE_UNIT_RESTARTING = RUNNER_OCF_PENDING };
+/* The name of the service that closes a standing gate begins with this. */
+#define GATE_SERVICE_PREFIX "holdfast-gate-"
 
 enum { GATE_ARGUMENTS = 4 }; /* before the agent */
 
@@ -49,5 +54,6 @@ enum gate_step gate_step_parse(const char *name);
 /* The caller frees these results. */
 char *gate_record_path(const char *resource);
 char *gate_slice(const char *resource);
+char *gate_service(const char *resource);
 
 #endif

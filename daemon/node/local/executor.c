@@ -8,6 +8,7 @@
 
 #include "daemon/cib/query.h"
 #include "daemon/node/local/private.h"
+#include "daemon/node/local/strays.h"
 #include "daemon/node/local/userdata.h"
 #include "daemon/sched/digest.h"
 #include "daemon/sched/history.h"
@@ -146,6 +147,8 @@ bool executor_records(const struct operation_result *result)
         return false;
     /* A pending reload would replace the start in the history, and the resource would appear to be stopped. */
     if (is_reload(result) && result->status == RUNNER_PENDING)
+        return false;
+    if (result->status == RUNNER_PENDING && stray_is_stop(&result->op))
         return false;
     return result->op.transition_key != NULL && !result->op.no_record &&
            strcmp(result->op.task, "notify") != 0 && strcmp(result->op.task, "meta-data") != 0 &&

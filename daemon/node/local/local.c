@@ -12,6 +12,7 @@ void local_init(struct node *node, const struct node_config *config)
     node->local->witness = witness_new();
     node->local->standby = standby_new();
     node->local->observations = observations_new();
+    node->local->units = units_new();
     vip_init(node);
     vip_placement_init(node);
 }
@@ -22,6 +23,7 @@ void local_free(struct node *node)
     metadata_free(node);
     started_free(node);
     observations_free(node->local->observations);
+    units_free(node->local->units);
     vip_free(node);
     hidden_attr_free(node->local->hidden);
     free(node->local->watchdog);

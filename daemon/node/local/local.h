@@ -103,6 +103,14 @@ void started_configured(struct node *node);
 void started_tick(struct node *node);
 int64_t started_deadline(const struct node *node);
 
+/* --- units.c --- */
+
+/* Handles NODE_UNIT. */
+void units_changed(struct node *node, const char *resource, bool active);
+/* At the end of each step. */
+void units_settle(struct node *node);
+int64_t units_deadline(const struct node *node);
+
 /* --- vip.c --- */
 
 /* Whether this is the agent of VIPs; provider may be NULL. */

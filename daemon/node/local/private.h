@@ -51,6 +51,7 @@ struct local {
     struct witness *witness;
     struct standby *standby;
     struct observations *observations;
+    struct units *units;
 };
 
 struct observations *observations_new(void);
@@ -193,6 +194,13 @@ void started_search(struct node *node, const struct operation_result *entries, s
 /* The history of a resource was cleaned up. */
 void started_forgotten(struct node *node, const char *resource);
 void started_free(struct node *node);
+
+/* --- units.c --- */
+
+/* Returns the resource's <primitive> if it is the only one that names its unit, and otherwise NULL. */
+const xmlNode *units_primitive(struct node *node, const char *resource);
+struct units *units_new(void);
+void units_free(struct units *units);
 
 /* --- vip.c --- */
 

@@ -16,6 +16,7 @@
  * back. */
 #include "daemon/cib/query.h"
 #include "daemon/node/local/private.h"
+#include "daemon/node/local/strays.h"
 #include "daemon/sched/history.h"
 
 enum { RECORD_VERSION = 1, SEARCH_TIMEOUT_MS = 60000, SEARCH_AGAIN_MS = 30000 };
@@ -33,6 +34,7 @@ struct looking {
     struct operation *action; /* as it was asked for */
     bool recorded;            /* it uses a record that differs from the configuration */
     bool search, silent;      /* search: started by this file; silent: not recorded in the CIB */
+    bool repeated;            /* the first probe found a second instance, which was then stopped */
 };
 
 static struct started *find(const struct node *node, const char *resource)
@@ -414,6 +416,12 @@ static bool looked(struct node *node, const struct looking *looking, const struc
         else if (looking->recorded)
             executor_run(node, looking->action); /* probe again with the configured parameters */
         return looking->search || looking->recorded;
+    }
+    if (!looking->search && !looking->repeated && !looking->recorded && found_something(result) &&
+        stray_found_by_probe(node, result->op.resource)) {
+        executor_run(node, looking->action);
+        node->local->looking->repeated = true;
+        return true;
     }
     if (!looking->search && found_something(result) && find(node, result->op.resource) == NULL)
         note_start(node, looking->action, result->op.call_id);

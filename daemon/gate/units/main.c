@@ -1,0 +1,76 @@
+/* main.c - holdfast-units: keeps units that the cluster did not start inside their gates, and reports them.
+ *
+ *   holdfast-units watch            sets up the standing gates and watches the units (proto/systemd/watch.h)
+ *   holdfast-units close RESOURCE   closes a standing gate; systemd runs this before it starts the unit
+ *   holdfast-units clear            removes all standing gates
+ *   holdfast-units inspect          says what would bypass the gate of the unit named on standard input */
+#include <stdio.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "daemon/gate/units/bypass.h"
+#include "daemon/gate/units/standing.h"
+#include "daemon/gate/units/watcher.h"
+#include "lib/file.h"
+#include "proto/systemd/unit.h"
+#include "proto/systemd/watch.h"
+
+enum { INPUT_MAX = 16 * 1024 * 1024 };
+
+static int finish(struct hf_error *error)
+{
+    int code = (int)hf_error_kind(error);
+
+    if (error != NULL)
+        fprintf(stderr, "holdfast-units: %s\n", hf_error_text(error));
+    hf_error_free(error);
+    return code;
+}
+
+static int watch(char *input)
+{
+    struct unit_list units = unit_list_parse(input);
+    HF_CLEANUP(hf_error_freep) struct hf_error *error = standing_sync(&units);
+
+    if (error != NULL)
+        printf(UNITS_PROBLEM "%s\n", hf_error_text(error));
+    if (units.count > 0)
+        watcher_run(&units);
+    free(units.at);
+    return HF_OK;
+}
+
+static int describe(char *input)
+{
+    HF_CLEANUP(hf_freep) char *unit = unit_name(strsep(&input, "\n"));
+    HF_CLEANUP(hf_freep) char *bypass = unit_name_is_valid(unit) ? bypass_find(unit) : NULL;
+
+    if (bypass != NULL)
+        printf(UNITS_BYPASS "%s\n", bypass);
+    return HF_OK;
+}
+
+static int with_input(int (*run)(char *input))
+{
+    HF_CLEANUP(hf_buf_free) struct hf_buf bytes = {0};
+    int failure = hf_read_all(STDIN_FILENO, INPUT_MAX, &bytes);
+    HF_CLEANUP(hf_freep) char *input = hf_buf_take(&bytes);
+
+    return failure != 0 ? finish(hf_error_errno(failure, "cannot read standard input")) : run(input);
+}
+
+int main(int argc, char **argv)
+{
+    umask(022); /* systemd warns about unit files that only root can read */
+    if (argc == 2 && strcmp(argv[1], "watch") == 0)
+        return with_input(watch);
+    if (argc == 2 && strcmp(argv[1], "inspect") == 0)
+        return with_input(describe);
+    if (argc == 2 && strcmp(argv[1], "clear") == 0)
+        return finish(standing_sync(&(struct unit_list){0}));
+    if (argc == 3 && strcmp(argv[1], "close") == 0)
+        return finish(standing_close(argv[2]));
+    fprintf(stderr, "usage: holdfast-units watch | close RESOURCE | clear | inspect\n");
+    return HF_USAGE;
+}

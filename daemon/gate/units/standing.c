@@ -1,0 +1,224 @@
+/* standing.c - see standing.h. */
+#include "daemon/gate/units/standing.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <glob.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "daemon/gate/cgroup.h"
+#include "daemon/gate/programs.h"
+#include "lib/durable.h"
+#include "lib/file.h"
+#include "lib/socket.h"
+#include "proto/conf/guard_conf.h"
+#include "proto/runner/gate.h"
+#include "proto/systemd/bus.h"
+#include "proto/systemd/unit.h"
+#include "proto/systemd/watch.h"
+
+/* systemd's directory for persistent settings that programs manage. */
+#define DIRECTORY "/etc/systemd/system.control"
+/* It sorts after the administrator's drop-ins, which may set Slice=. */
+#define DROP_IN "zz-holdfast-gate.conf"
+#define HEADER "# Written by holdfastd for the gated resource "
+/* It exists from before a change until systemd has been reloaded, in case this process is killed between. */
+#define RELOAD_MARK HF_RUNDIR "/units-changed"
+
+enum { FILE_MAX = 16 * 1024 };
+
+/* --- the gate --- */
+
+/* The lock orders this process and a start by the cluster, which writes its record before it takes the lock.
+ */
+static struct hf_error *standing_change(const char *resource, const char *path, bool close_it)
+{
+    HF_CLEANUP(hf_freep) char *record = gate_record_path(resource);
+    int cgroup = cgroup_open_locked(path);
+    struct hf_error *error = NULL;
+
+    if (cgroup < 0)
+        return close_it ? hf_error_errno(errno, "cannot open the cgroup %s", path) : NULL;
+    if (access(record, F_OK) != 0)
+        error = close_it ? programs_attach_closed(cgroup) : programs_detach(cgroup);
+    close(cgroup);
+    return error;
+}
+
+struct hf_error *standing_close(const char *resource)
+{
+    HF_CLEANUP(hf_freep) char *path = cgroup_for_resource(resource, true);
+    struct hf_error *error = cgroup_check();
+
+    if (error == NULL)
+        error = cgroup_create(path);
+    return error != NULL ? error : standing_change(resource, path, true);
+}
+
+static struct hf_error *standing_open(const char *resource)
+{
+    HF_CLEANUP(hf_freep) char *path = cgroup_for_resource(resource, true);
+
+    return standing_change(resource, path, false);
+}
+
+/* --- the files --- */
+
+static char *standing_drop_in_path(const char *unit)
+{
+    return hf_asprintf(DIRECTORY "/%s.d/" DROP_IN, unit);
+}
+
+static char *standing_service_path(const char *resource)
+{
+    HF_CLEANUP(hf_freep) char *service = gate_service(resource);
+
+    return hf_asprintf(DIRECTORY "/%s", service);
+}
+
+static char *standing_drop_in_text(const struct listed_unit *unit)
+{
+    HF_CLEANUP(hf_freep) char *service = gate_service(unit->resource), *slice = gate_slice(unit->resource);
+
+    return hf_asprintf(HEADER "%s\n[Unit]\nRequires=%s\nAfter=%s\n\n[Service]\nSlice=%s\n", unit->resource,
+                       service, service, slice);
+}
+
+/* The first two conditions disable the gate after a downgrade, and on a machine that has left the cluster. */
+static char *standing_service_text(const struct listed_unit *unit)
+{
+    HF_CLEANUP(hf_freep) char *slice = gate_slice(unit->resource);
+
+    return hf_asprintf(HEADER "%s\n"
+                              "[Unit]\n"
+                              "Description=Close the Holdfast service gate of %s\n"
+                              "Documentation=man:holdfast-helpers(8)\n"
+                              "DefaultDependencies=no\n"
+                              "StartLimitIntervalSec=0\n"
+                              "Wants=%s\n"
+                              "After=%s\n"
+                              "ConditionFileIsExecutable=" UNITS_PROGRAM "\n"
+                              "ConditionPathExists=" GUARD_CONFIG "\n"
+                              "ConditionPathExists=!" UNIT_RUNTIME_DIRECTORY "/%s.d/" UNIT_DROP_IN "\n\n"
+                              "[Service]\n"
+                              "Type=oneshot\n"
+                              "ExecStart=" UNITS_PROGRAM " close %s\n",
+                       unit->resource, unit->name, slice, slice, unit->name, unit->resource);
+}
+
+static void standing_mark(void)
+{
+    int fd = open(RELOAD_MARK, O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
+
+    if (fd >= 0)
+        close(fd);
+}
+
+static struct hf_error *standing_write(const char *path, const char *text)
+{
+    HF_CLEANUP(hf_buf_free) struct hf_buf old = {0};
+    int failure;
+
+    if (hf_read_file(path, FILE_MAX, &old) == 0 && strcmp(hf_buf_text(&old), text) == 0)
+        return NULL;
+    standing_mark();
+    mkdir(DIRECTORY, 0755);
+    hf_make_folder_of(path);
+    failure = hf_replace_file(path, text, strlen(text), 0644, (gid_t)-1);
+    return failure == 0 ? NULL : hf_error_errno(failure, "cannot write %s", path);
+}
+
+/* The service comes first, because the unit cannot start with the drop-in alone. */
+static struct hf_error *standing_install(const struct listed_unit *unit)
+{
+    HF_CLEANUP(hf_freep) char *service_path = standing_service_path(unit->resource);
+    HF_CLEANUP(hf_freep) char *service = standing_service_text(unit);
+    HF_CLEANUP(hf_freep) char *drop_in_path = standing_drop_in_path(unit->name);
+    HF_CLEANUP(hf_freep) char *drop_in = standing_drop_in_text(unit);
+    struct hf_error *error = standing_write(service_path, service);
+
+    return error != NULL ? error : standing_write(drop_in_path, drop_in);
+}
+
+/* Returns the resource that a file was written for, or NULL if it is not ours.  The caller frees it. */
+static char *standing_resource_of(const char *path)
+{
+    HF_CLEANUP(hf_buf_free) struct hf_buf text = {0};
+    const char *resource;
+
+    if (hf_read_file(path, FILE_MAX, &text) != 0 || strncmp(hf_buf_text(&text), HEADER, strlen(HEADER)) != 0)
+        return NULL;
+    resource = hf_buf_text(&text) + strlen(HEADER);
+    return hf_strndup(resource, strcspn(resource, "\n"));
+}
+
+static bool standing_is_wanted(const struct unit_list *units, const char *resource, const char *path)
+{
+    for (const struct listed_unit *unit = units->at; unit < units->at + units->count; unit++) {
+        if (unit->mode == UNIT_UNGATED || strcmp(unit->resource, resource) != 0)
+            continue;
+
+        HF_CLEANUP(hf_freep) char *drop_in = standing_drop_in_path(unit->name);
+        HF_CLEANUP(hf_freep) char *service = standing_service_path(resource);
+
+        return strcmp(path, drop_in) == 0 || strcmp(path, service) == 0;
+    }
+    return false;
+}
+
+static struct hf_error *standing_remove(const struct unit_list *units, const char *path)
+{
+    HF_CLEANUP(hf_freep) char *resource = standing_resource_of(path);
+    HF_CLEANUP(hf_freep) char *folder = hf_strndup(path, (size_t)(strrchr(path, '/') - path));
+
+    if (resource == NULL || standing_is_wanted(units, resource, path))
+        return NULL;
+    standing_mark();
+    if (unlink(path) != 0)
+        return hf_error_errno(errno, "cannot remove %s", path);
+    rmdir(folder);
+    return standing_open(resource);
+}
+
+static struct hf_error *standing_reload(void)
+{
+    HF_CLEANUP(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
+    int number;
+
+    if (access(RELOAD_MARK, F_OK) != 0)
+        return NULL;
+    number = systemd_connect(&bus);
+    if (number >= 0)
+        number = sd_bus_call_method(bus, MANAGER, "Reload", NULL, NULL, "");
+    if (number < 0)
+        return hf_error_errno(-number, "cannot reload systemd");
+    unlink(RELOAD_MARK);
+    return NULL;
+}
+
+static void standing_keep_first(struct hf_error **first, struct hf_error *error)
+{
+    if (*first == NULL)
+        *first = error;
+    else
+        hf_error_free(error);
+}
+
+struct hf_error *standing_sync(const struct unit_list *units)
+{
+    struct hf_error *error = NULL;
+    glob_t found = {0};
+
+    /* This order removes a drop-in before the service that it requires. */
+    glob(DIRECTORY "/{*.service.d/" DROP_IN "," GATE_SERVICE_PREFIX "*.service}", GLOB_BRACE, NULL, &found);
+    for (size_t i = 0; i < found.gl_pathc; i++)
+        standing_keep_first(&error, standing_remove(units, found.gl_pathv[i]));
+    globfree(&found);
+    for (size_t i = 0; i < units->count; i++)
+        if (units->at[i].mode == UNIT_GATED)
+            standing_keep_first(&error, standing_install(&units->at[i]));
+    standing_keep_first(&error, standing_reload());
+    return error;
+}

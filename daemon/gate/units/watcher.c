@@ -1,0 +1,165 @@
+/* watcher.c - see watcher.h.
+ *
+ * Reading a property of a unit that is not loaded makes systemd load it, and send signals about that.  This
+ * file therefore asks only about units that are loaded. */
+#include "daemon/gate/units/watcher.h"
+
+#include <poll.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "lib/alloc.h"
+#include "proto/systemd/bus.h"
+#include "proto/systemd/watch.h"
+
+enum { RECONNECT_MS = 500 };
+
+struct watched {
+    char *path; /* of systemd's object, or NULL if it is unknown; an alias has the path of its unit */
+    bool reported, active;
+};
+
+struct watcher {
+    const struct unit_list *units;
+    struct watched *watched;
+    sd_bus *bus;
+};
+
+static bool watcher_counts_as_active(const char *state)
+{
+    return strcmp(state, "inactive") != 0 && strcmp(state, "failed") != 0 &&
+           strcmp(state, "deactivating") != 0;
+}
+
+static void watcher_report(struct watcher *watcher, size_t index, const char *path, bool active)
+{
+    struct watched *watched = &watcher->watched[index];
+
+    free(watched->path);
+    watched->path = hf_strdup(path);
+    if (watched->reported && watched->active == active)
+        return;
+    watched->reported = true;
+    watched->active = active;
+    printf("%s%s\n", active ? UNITS_ACTIVE : UNITS_INACTIVE, watcher->units->at[index].resource);
+}
+
+/* Returns false if systemd did not answer. */
+static bool watcher_ask(struct watcher *watcher, size_t index)
+{
+    HF_CLEANUP(sd_bus_error_free) sd_bus_error error = SD_BUS_ERROR_NULL;
+    HF_CLEANUP(sd_bus_message_unrefp) sd_bus_message *reply = NULL;
+    HF_CLEANUP(hf_freep) char *state = NULL;
+    const char *path;
+
+    if (sd_bus_call_method(watcher->bus, MANAGER, "GetUnit", &error, &reply, "s",
+                           watcher->units->at[index].name) < 0) {
+        if (!sd_bus_error_has_name(&error, SYSTEMD ".NoSuchUnit"))
+            return false;
+        watcher_report(watcher, index, NULL, false);
+        return true;
+    }
+    if (sd_bus_message_read(reply, "o", &path) < 0)
+        return false;
+    state = systemd_get_text(watcher->bus, path, SYSTEMD_UNIT, "ActiveState");
+    if (state != NULL)
+        watcher_report(watcher, index, path, watcher_counts_as_active(state));
+    return state != NULL;
+}
+
+/* Returns the ActiveState in a PropertiesChanged signal, or NULL. */
+static const char *watcher_state_in(sd_bus_message *signal)
+{
+    const char *interface, *name, *state;
+
+    if (sd_bus_message_read(signal, "s", &interface) < 0 || strcmp(interface, SYSTEMD_UNIT) != 0 ||
+        sd_bus_message_enter_container(signal, 'a', "{sv}") < 0)
+        return NULL;
+    while (sd_bus_message_enter_container(signal, 'e', "sv") > 0 &&
+           sd_bus_message_read(signal, "s", &name) >= 0) {
+        if (strcmp(name, "ActiveState") == 0)
+            return sd_bus_message_read(signal, "v", "s", &state) < 0 ? NULL : state;
+        if (sd_bus_message_skip(signal, "v") < 0 || sd_bus_message_exit_container(signal) < 0)
+            break;
+    }
+    return NULL;
+}
+
+/* Returns whether a watched unit has this path. */
+static bool watcher_report_path(struct watcher *watcher, const char *path, bool active)
+{
+    bool known = false;
+
+    for (size_t i = 0; i < watcher->units->count; i++) {
+        if (watcher->watched[i].path == NULL || strcmp(watcher->watched[i].path, path) != 0)
+            continue;
+        watcher_report(watcher, i, path, active);
+        known = true;
+    }
+    return known;
+}
+
+/* A unit that was not loaded before is recognized by one of its names. */
+static void watcher_report_names(struct watcher *watcher, const char *path)
+{
+    HF_CLEANUP(systemd_list_freep) char **names = systemd_get_list(watcher->bus, path, "Names");
+
+    for (char **name = names; *name != NULL; name++)
+        for (size_t i = 0; i < watcher->units->count; i++)
+            if (strcmp(watcher->units->at[i].name, *name) == 0)
+                watcher_report(watcher, i, path, true);
+}
+
+static int watcher_on_change(sd_bus_message *signal, void *data, sd_bus_error *error)
+{
+    const char *state = watcher_state_in(signal), *path = sd_bus_message_get_path(signal);
+
+    if (state != NULL && !watcher_report_path(data, path, watcher_counts_as_active(state)) &&
+        watcher_counts_as_active(state))
+        watcher_report_names(data, path);
+    return 0;
+}
+
+static bool watcher_connect(struct watcher *watcher)
+{
+    if (systemd_connect(&watcher->bus) < 0 ||
+        sd_bus_match_signal(watcher->bus, NULL, sd_bus_is_bus_client(watcher->bus) > 0 ? SYSTEMD : NULL, NULL,
+                            "org.freedesktop.DBus.Properties", "PropertiesChanged", watcher_on_change,
+                            watcher) < 0 ||
+        sd_bus_call_method(watcher->bus, MANAGER, "Subscribe", NULL, NULL, "") < 0)
+        return false;
+    for (size_t i = 0; i < watcher->units->count; i++)
+        if (!watcher_ask(watcher, i))
+            return false;
+    return true;
+}
+
+/* Waits for the bus, or for RECONNECT_MS without one.  Returns false if holdfastd has gone. */
+static bool watcher_sleep(sd_bus *bus)
+{
+    struct pollfd fds[] = {{.fd = STDOUT_FILENO}, {.fd = -1}};
+
+    if (bus != NULL)
+        fds[1] = (struct pollfd){.fd = sd_bus_get_fd(bus), .events = (short)sd_bus_get_events(bus)};
+    fflush(stdout);
+    poll(fds, HF_ARRAY_LENGTH(fds), bus != NULL ? -1 : RECONNECT_MS);
+    return fds[0].revents == 0;
+}
+
+/* systemd drops its connections when it is re-executed. */
+void watcher_run(const struct unit_list *units)
+{
+    struct watcher watcher = {.units = units, .watched = hf_calloc(units->count, sizeof(*watcher.watched))};
+
+    do {
+        int progress = watcher_connect(&watcher) ? 1 : -1;
+
+        while (progress > 0 || (progress == 0 && watcher_sleep(watcher.bus)))
+            progress = sd_bus_process(watcher.bus, NULL);
+        watcher.bus = sd_bus_close_unref(watcher.bus);
+    } while (watcher_sleep(NULL));
+    for (size_t i = 0; i < units->count; i++)
+        free(watcher.watched[i].path);
+    free(watcher.watched);
+}

@@ -1,0 +1,202 @@
+/* strays.c - see strays.h.
+ *
+ * The node stops a second instance by itself, and the scheduler never sees it.  With two active instances,
+ * the scheduler would stop both, because it cannot tell which one it has started. */
+#include "daemon/node/local/strays.h"
+
+#include <strings.h>
+
+#include "daemon/cib/query.h"
+#include "daemon/node/local/private.h"
+#include "lib/duration.h"
+#include "proto/runner/gate.h"
+#include "proto/systemd/unit.h"
+
+enum { STOP_AT_LEAST_MS = 100000 };           /* systemd kills a unit after 90 s by default */
+enum { KEY_ACTION = 1, KEY_TRANSITION = -1 }; /* no other operation has this transition key */
+
+static bool stray_is(const char *text, bool expected)
+{
+    bool value;
+
+    return hf_parse_bool(text, &value) && value == expected;
+}
+
+static bool stray_meta_is(const xmlNode *primitive, const char *name, const char *expected)
+{
+    const char *value = cib_meta(primitive, name);
+
+    return value != NULL && strcasecmp(value, expected) == 0;
+}
+
+const char *stray_agent(const xmlNode *primitive, const char *attribute)
+{
+    const xmlNode *template = cib_template(primitive);
+
+    return hf_xml_get_or(template != NULL ? template : primitive, attribute, "");
+}
+
+bool stray_is_unit(const xmlNode *primitive)
+{
+    const char *class = stray_agent(primitive, "class");
+
+    return (strcmp(class, "systemd") == 0 || strcmp(class, "service") == 0) &&
+           unit_name_is_valid(stray_agent(primitive, "type"));
+}
+
+bool stray_is_gated(const xmlNode *primitive)
+{
+    return stray_is(cib_meta(primitive, "gated"), true) && stray_meta_is(primitive, "requires", "lease");
+}
+
+/* --- who is in control --- */
+
+/* Only the scheduler evaluates rules, so every rule is assumed to apply. */
+static bool stray_rule_may_set(const xmlNode *owner, const char *kind, const char *name, bool value)
+{
+    CIB_EACH_PAIR (pair, owner, kind)
+        if (strcmp(pair.name, name) == 0 && stray_is(pair.value, value) &&
+            hf_xml_child(pair.element->parent, "rule") != NULL)
+            return true;
+    return false;
+}
+
+static bool stray_may_have(const xmlNode *primitive, const char *name, bool value)
+{
+    for (const xmlNode *owner = primitive; !hf_xml_is(owner, "resources"); owner = owner->parent)
+        if (stray_rule_may_set(owner, CIB_META, name, value))
+            return true;
+    return stray_is(cib_meta(primitive, name), value) ||
+           stray_rule_may_set(cib_template(primitive), CIB_META, name, value) ||
+           stray_rule_may_set(cib_section(primitive, "rsc_defaults"), CIB_META, name, value);
+}
+
+static bool stray_node_is_in_maintenance(const struct node *node, uint32_t id)
+{
+    const xmlNode *state = node_cib_state(node, id);
+    const xmlNode *configured = cib_node(node_cib(node), hf_xml_get_or(state, "uname", ""));
+
+    return stray_is(cib_transient(state, "maintenance"), true) ||
+           stray_is(cib_node_attribute(configured, "maintenance"), true) ||
+           stray_rule_may_set(configured, CIB_ATTRIBUTES, "maintenance", true);
+}
+
+static bool stray_is_unmanaged(const struct node *node, const xmlNode *primitive)
+{
+    return stray_is(cib_property(primitive, "maintenance-mode"), true) ||
+           stray_rule_may_set(cib_section(primitive, "crm_config"), CIB_PROPERTIES, "maintenance-mode",
+                              true) ||
+           stray_may_have(primitive, "maintenance", true) || stray_may_have(primitive, "is-managed", false) ||
+           stray_node_is_in_maintenance(node, node->self);
+}
+
+/* --- the other nodes --- */
+
+/* Returns a member that runs the resource or is changing its state, or 0.  *started says whether the cluster
+ * started it there, as opposed to a probe having found it. */
+static uint32_t stray_owner(const struct node *node, const char *resource, bool *started)
+{
+    for (size_t i = 0; i < node->n_members; i++) {
+        char id[12];
+        const xmlNode *last = history_last(cib_document_history(
+            cib_replica_document(node->replica), node_id_text(node->members[i].id, id), resource));
+        const char *task = hf_xml_get_or(last, "operation", "");
+        int64_t rc = RUNNER_OCF_ERROR;
+
+        if (node->members[i].id == node->self || last == NULL)
+            continue;
+        hf_parse_int64(hf_xml_get(last, "rc-code"), &rc);
+        *started = strcmp(task, "monitor") != 0;
+        if (strcmp(task, "stop") == 0 ? rc != RUNNER_OCF_OK
+                                      : rc == RUNNER_OCF_OK || (*started && rc == RUNNER_OCF_PENDING))
+            return node->members[i].id;
+    }
+    return 0;
+}
+
+static bool stray_is_cloned(const xmlNode *primitive)
+{
+    return hf_xml_is(primitive->parent, "clone") || hf_xml_is(primitive->parent->parent, "clone");
+}
+
+enum stray_verdict stray_judge(const struct node *node, const xmlNode *primitive)
+{
+    bool started;
+    uint32_t owner = stray_owner(node, hf_xml_get_or(primitive, "id", ""), &started);
+
+    if (stray_is_unmanaged(node, primitive))
+        return STRAY_LEAVE;
+    if (stray_is_cloned(primitive))
+        return STRAY_PROBE;
+    if (owner == 0)
+        return stray_is_gated(primitive) || stray_meta_is(primitive, "target-role", "stopped") ? STRAY_STOP
+                                                                                               : STRAY_PROBE;
+    if (stray_node_is_in_maintenance(node, owner))
+        return STRAY_LEAVE;
+    if (cib_meta(primitive, "multiple-active") != NULL && !stray_is_gated(primitive) &&
+        !stray_meta_is(primitive, "multiple-active", "stop_unexpected"))
+        return STRAY_PROBE;
+    return STRAY_SECOND;
+}
+
+/* --- stopping --- */
+
+static uint32_t stray_stop_timeout(const xmlNode *primitive)
+{
+    const char *timeout = cib_value(cib_section(primitive, "op_defaults"), CIB_META, "timeout", NULL);
+    int64_t ms = 0;
+
+    HF_XML_EACH (op, hf_xml_child(primitive, "operations"), "op")
+        if (strcmp(hf_xml_get_or(op, "name", ""), "stop") == 0)
+            timeout = hf_xml_get_or(op, "timeout", timeout);
+    hf_duration_ms(timeout, HF_BARE_SECONDS, &ms);
+    return ms < STOP_AT_LEAST_MS ? STOP_AT_LEAST_MS : ms > UINT32_MAX ? UINT32_MAX : (uint32_t)ms;
+}
+
+void stray_stop(struct node *node, const xmlNode *primitive)
+{
+    HF_CLEANUP(hf_freep)
+    char *key = node_key_make(KEY_ACTION, KEY_TRANSITION, RUNNER_OCF_OK, node->config.uuid);
+    HF_CLEANUP(operation_clear) struct operation stop;
+
+    operation_copy(&stop, &(struct operation){.resource = hf_xml_get_or(primitive, "id", ""),
+                                              .task = "stop",
+                                              .class = stray_agent(primitive, "class"),
+                                              .provider = "",
+                                              .type = stray_agent(primitive, "type"),
+                                              .timeout_ms = stray_stop_timeout(primitive),
+                                              .target_rc = RUNNER_OCF_OK,
+                                              .transition_key = key});
+    operation_add_param(&stop, UNIT_STRAY_PARAM, "true");
+    if (stray_meta_is(primitive, "requires", "lease"))
+        operation_add_param(&stop, "CRM_meta_requires", "lease");
+    if (stray_is_gated(primitive))
+        operation_add_param(&stop, GATE_PARAM, "true");
+    node_log(node, LOG_WARNING,
+             "%s: the unit %s was started on this node, but not by the cluster; stopping it", stop.resource,
+             stop.type);
+    node_record(node, (struct event_record){.kind = RECORD_DETAIL});
+    executor_run(node, &stop);
+}
+
+bool stray_is_stop(const struct operation *op)
+{
+    struct node_key key;
+
+    return strcmp(op->task, "stop") == 0 && node_key_parse(op->transition_key, &key) &&
+           key.action == KEY_ACTION && key.transition == KEY_TRANSITION;
+}
+
+/* A start record on this node may date from before a reboot.  It still outweighs another node's probe, or a
+ * refresh could stop the owner's instance in favour of a stray. */
+bool stray_found_by_probe(struct node *node, const char *resource)
+{
+    const xmlNode *primitive = units_primitive(node, resource);
+    bool started;
+
+    if (primitive == NULL || stray_judge(node, primitive) != STRAY_SECOND ||
+        stray_owner(node, resource, &started) == 0 || (!started && started_with(node, resource) != NULL))
+        return false;
+    stray_stop(node, primitive);
+    return true;
+}

@@ -1,0 +1,315 @@
+/* units.c - tracks the systemd units of the configuration, and notices those that someone else has started.
+ *
+ * The shell has holdfast-units watch the list of node_units(), and reports each change as NODE_UNIT.  A unit
+ * that is active although the history has it stopped is a stray (strays.h).  Nothing here needs a timer while
+ * no unit and no status changes. */
+#include "daemon/cib/query.h"
+#include "daemon/node/local/private.h"
+#include "daemon/node/local/strays.h"
+#include "proto/systemd/unit.h"
+#include "proto/systemd/watch.h"
+
+#define PROBLEM "stray-"
+
+enum {
+    LOOK_MS = 250, /* changes within this time share one pass over the units */
+    /* The report that a unit has ended may arrive after the result of its stop. */
+    SECOND_GRACE_MS = 750,
+    /* Another resource may have pulled the unit in, just before the cluster starts it here. */
+    SOLE_GRACE_MS = 3000,
+};
+
+struct unit {
+    char *resource, *name;
+    bool shared; /* several resources name the unit, so its state says nothing about one of them */
+    bool gated;  /* it needs a standing gate */
+    bool probed; /* the cluster controls it on this node */
+    bool active;
+    bool handled;        /* something has been done since it became active */
+    bool reported;       /* as a problem of this node */
+    int64_t stray_since; /* ms, or 0 */
+};
+
+struct units {
+    struct unit *at;
+    size_t count, capacity;
+    xmlHashTable *by_resource; /* points into at */
+    struct cib_digest configuration;
+    uint64_t status_version;
+    int64_t look_at;
+    char *list;
+    uint64_t generation;
+};
+
+struct units *units_new(void)
+{
+    return hf_memdup(&(struct units){.look_at = INT64_MAX}, sizeof(struct units));
+}
+
+static void units_clear(struct units *units)
+{
+    for (size_t i = 0; i < units->count; i++) {
+        free(units->at[i].resource);
+        free(units->at[i].name);
+    }
+    free(units->at);
+    xmlHashFree(units->by_resource, NULL);
+}
+
+void units_free(struct units *units)
+{
+    units_clear(units);
+    free(units->list);
+    free(units);
+}
+
+static struct unit *units_find(const struct units *units, const char *resource)
+{
+    return xmlHashLookup(units->by_resource, BAD_CAST resource);
+}
+
+static void units_look_by(struct units *units, int64_t time)
+{
+    if (time < units->look_at)
+        units->look_at = time;
+}
+
+/* text is NULL if the problem has ended. */
+static void units_report(struct node *node, struct unit *unit, const char *text)
+{
+    HF_CLEANUP(hf_freep) char *name = NULL;
+
+    if (unit->reported == (text != NULL))
+        return;
+    unit->reported = text != NULL;
+    name = hf_asprintf(PROBLEM "%s", unit->resource);
+    problems_take(node, name, text);
+}
+
+/* --- the configuration --- */
+
+/* The resource inside a bundle runs in a container. */
+static void units_collect(struct units *units, const xmlNode *parent)
+{
+    HF_XML_EACH_ANY (child, parent) {
+        if (hf_xml_is(child, "group") || hf_xml_is(child, "clone"))
+            units_collect(units, child);
+        if (!hf_xml_is(child, "primitive") || !stray_is_unit(child))
+            continue;
+
+        char *name = unit_name(stray_agent(child, "type"));
+
+        hf_grow(&units->at, &units->capacity, units->count + 1, sizeof(*units->at));
+        units->at[units->count++] =
+            (struct unit){.resource = hf_strdup(hf_xml_get_or(child, "id", "")),
+                          .name = name,
+                          .gated = stray_is_gated(child) && unit_is_service(name) &&
+                                   strcmp(stray_agent(child, "class"), "systemd") == 0};
+    }
+}
+
+static void units_index(struct units *units)
+{
+    xmlHashTable *by_name = xmlHashCreate(0);
+
+    units->by_resource = xmlHashCreate(0);
+    for (size_t i = 0; i < units->count; i++) {
+        struct unit *unit = &units->at[i], *other = xmlHashLookup(by_name, BAD_CAST unit->name);
+
+        xmlHashAddEntry(units->by_resource, BAD_CAST unit->resource, unit);
+        if (other != NULL)
+            unit->shared = other->shared = true;
+        else
+            xmlHashAddEntry(by_name, BAD_CAST unit->name, unit);
+    }
+    xmlHashFree(by_name, NULL);
+}
+
+/* With resource-discovery, a node may run its own instance of a unit.  Otherwise every node is probed. */
+static bool units_are_probed_everywhere(const xmlNode *cib)
+{
+    HF_XML_EACH (location, cib_section(cib, "constraints"), "rsc_location")
+        if (strcmp(hf_xml_get_or(location, "resource-discovery", "always"), "always") != 0)
+            return false;
+    return true;
+}
+
+static void units_configure(struct node *node, struct units *units)
+{
+    struct units old = *units;
+    bool everywhere = units_are_probed_everywhere(node_cib(node));
+
+    units->at = NULL;
+    units->count = units->capacity = 0;
+    units_collect(units, cib_section(node_cib(node), "resources"));
+    units_index(units);
+    for (size_t i = 0; i < units->count; i++)
+        units->at[i].probed = everywhere;
+    for (size_t i = 0; i < old.count; i++) {
+        struct unit *was = &old.at[i], *unit = units_find(units, was->resource);
+
+        if (unit == NULL || unit->shared || strcmp(unit->name, was->name) != 0) {
+            units_report(node, was, NULL);
+            continue;
+        }
+        unit->active = was->active;
+        unit->handled = was->handled;
+        unit->reported = was->reported;
+        unit->stray_since = was->stray_since;
+    }
+    units_clear(&old);
+}
+
+/* Rebuilds the table if the configuration has changed. */
+static void units_refresh(struct node *node)
+{
+    struct units *units = node->local->units;
+    struct cib_digest digest = cib_document_configuration_digest(cib_replica_document(node->replica));
+
+    if (units->by_resource != NULL && cib_digest_equal(digest, units->configuration))
+        return;
+    units->configuration = digest;
+    units_configure(node, units);
+    units_look_by(units, node->now);
+}
+
+const xmlNode *units_primitive(struct node *node, const char *resource)
+{
+    const struct unit *unit;
+
+    units_refresh(node);
+    unit = units_find(node->local->units, resource);
+    return unit == NULL || unit->shared ? NULL
+                                        : cib_document_find(cib_replica_document(node->replica), resource);
+}
+
+static void units_write_list(struct node *node, struct units *units)
+{
+    HF_CLEANUP(hf_buf_free) struct hf_buf list = {0};
+
+    for (size_t i = 0; i < units->count; i++) {
+        struct unit *unit = &units->at[i];
+
+        unit->probed = unit->probed || executor_history_of(node, unit->resource) != NULL;
+        if (!unit->shared)
+            hf_buf_printf(&list, "%s %s %s\n",
+                          !unit->gated   ? UNITS_UNGATED
+                          : unit->probed ? UNITS_GATED
+                                         : UNITS_UNDECIDED,
+                          unit->resource, unit->name);
+    }
+    if (units->list != NULL && strcmp(units->list, hf_buf_text(&list)) == 0)
+        return;
+    free(units->list);
+    units->list = hf_buf_take(&list);
+    units->generation++;
+}
+
+struct node_units node_units(const struct node *node)
+{
+    return (struct node_units){node->local->units->generation, node->local->units->list};
+}
+
+/* --- strays --- */
+
+void units_changed(struct node *node, const char *resource, bool active)
+{
+    struct unit *unit = units_find(node->local->units, resource);
+
+    if (unit == NULL || unit->shared || unit->active == active)
+        return;
+    unit->active = active;
+    unit->handled = false;
+    unit->stray_since = 0;
+    units_look_by(node->local->units, node->now + LOOK_MS);
+}
+
+/* A resource without a history is either about to be probed, or not the cluster's concern on this node. */
+static bool units_is_stray(const struct node *node, const struct unit *unit)
+{
+    const xmlNode *last;
+    int64_t status = RUNNER_PENDING;
+
+    if (!unit->active || started_with(node, unit->resource) != NULL)
+        return false;
+    last = history_last(executor_history_of(node, unit->resource));
+    hf_parse_int64(hf_xml_get(last, "op-status"), &status);
+    return status == RUNNER_DONE && !leases_waits(node, unit->resource) &&
+           !witness_holds(node, unit->resource);
+}
+
+static void units_handle(struct node *node, struct unit *unit, const xmlNode *primitive,
+                         enum stray_verdict verdict)
+{
+    int64_t due = unit->stray_since + (verdict == STRAY_SECOND ? SECOND_GRACE_MS : SOLE_GRACE_MS);
+
+    if (node->now < due) {
+        units_look_by(node->local->units, due);
+    } else if (verdict == STRAY_LEAVE) {
+        HF_CLEANUP(hf_freep)
+        char *text =
+            hf_asprintf("the unit %s runs, but the cluster did not start it here, and leaves it alone "
+                        "because %s is not managed\nhint: stop the unit before the maintenance ends",
+                        unit->name, unit->resource);
+
+        units_report(node, unit, text);
+    } else if (verdict != STRAY_SECOND && node->local->executor.batching.n_running > 0) {
+        units_look_by(node->local->units, node->now + SOLE_GRACE_MS);
+    } else if (verdict == STRAY_PROBE) {
+        unit->handled = true;
+        node_log(node, LOG_NOTICE,
+                 "%s: the unit %s was started on this node, but not by the cluster; probing it",
+                 unit->resource, unit->name);
+        executor_forget(node, unit->resource);
+    } else {
+        unit->handled = true;
+        stray_stop(node, primitive);
+    }
+}
+
+static void units_look(struct node *node, struct unit *unit)
+{
+    const xmlNode *primitive;
+
+    if (!units_is_stray(node, unit)) {
+        unit->stray_since = 0;
+        units_report(node, unit, NULL);
+        return;
+    }
+    if (unit->handled)
+        return;
+    if (unit->stray_since == 0)
+        unit->stray_since = node->now;
+    primitive = cib_document_find(cib_replica_document(node->replica), unit->resource);
+    units_handle(node, unit, primitive, stray_judge(node, primitive));
+}
+
+static bool units_can_look(const struct node *node)
+{
+    return node->local->executor.known && node->local->executor.attached && !node->farewell &&
+           cib_replica_in_sync(node->replica);
+}
+
+void units_settle(struct node *node)
+{
+    struct units *units = node->local->units;
+    uint64_t version = cib_document_version(cib_replica_document(node->replica)).num_updates;
+
+    if (!units_can_look(node))
+        return;
+    units_refresh(node);
+    if (version != units->status_version && units->count > 0)
+        units_look_by(units, node->now + LOOK_MS);
+    units->status_version = version;
+    if (node->now < units->look_at)
+        return;
+    units->look_at = INT64_MAX;
+    units_write_list(node, units);
+    for (size_t i = 0; i < units->count; i++)
+        units_look(node, &units->at[i]);
+}
+
+int64_t units_deadline(const struct node *node)
+{
+    return units_can_look(node) ? node->local->units->look_at : INT64_MAX;
+}

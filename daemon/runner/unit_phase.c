@@ -1,0 +1,69 @@
+/* unit_phase.c - see unit_phase.h. */
+#include "daemon/runner/unit_phase.h"
+
+#include <fcntl.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "lib/alloc.h"
+#include "lib/clock.h"
+
+/* By default, systemd gives up on a stop or a start after 90 s.  A unit may have turned that off. */
+enum { STUCK_MS = 120 * 1000 };
+
+static bool phase_has_start_job(sd_bus *bus, const char *path)
+{
+    HF_CLEANUP(sd_bus_message_unrefp) sd_bus_message *reply = NULL;
+    HF_CLEANUP(hf_freep) char *type = NULL;
+    const char *job;
+    uint32_t id;
+
+    if (sd_bus_get_property(bus, SYSTEMD, path, SYSTEMD_UNIT, "Job", NULL, &reply, "(uo)") < 0 ||
+        sd_bus_message_read(reply, "(uo)", &id, &job) < 0 || id == 0)
+        return false;
+    type = systemd_get_text(bus, job, SYSTEMD ".Job", "JobType");
+    return type != NULL && (strcmp(type, "start") == 0 || strcmp(type, "restart") == 0);
+}
+
+static bool phase_is_stuck(sd_bus *bus, const char *path)
+{
+    uint64_t changed_us = 0;
+
+    sd_bus_get_property_trivial(bus, SYSTEMD, path, SYSTEMD_UNIT, "StateChangeTimestampMonotonic", NULL, 't',
+                                &changed_us);
+    return changed_us != 0 && hf_monotonic_ms() - (int64_t)(changed_us / 1000) > STUCK_MS;
+}
+
+static bool phase_packages_are_locked(void)
+{
+    static const char *const paths[] = {"/var/lib/dpkg/lock", "/var/lib/rpm/.rpm.lock",
+                                        "/usr/lib/sysimage/rpm/.rpm.lock"};
+    bool locked = false;
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(paths) && !locked; i++) {
+        struct flock lock = {.l_type = F_RDLCK, .l_whence = SEEK_SET};
+        int fd = open(paths[i], O_RDONLY | O_CLOEXEC);
+
+        if (fd < 0)
+            continue;
+        locked = fcntl(fd, F_GETLK, &lock) == 0 && lock.l_type != F_UNLCK;
+        close(fd);
+    }
+    return locked;
+}
+
+enum unit_phase unit_phase(sd_bus *bus, const char *unit)
+{
+    HF_CLEANUP(hf_freep) char *path = systemd_unit_path(unit);
+    HF_CLEANUP(hf_freep) char *state = systemd_get_text(bus, path, SYSTEMD_UNIT, "ActiveState");
+
+    if (state == NULL)
+        return UNIT_OTHER;
+    if (strcmp(state, "active") == 0)
+        return UNIT_ACTIVE;
+    if (phase_has_start_job(bus, path))
+        return phase_is_stuck(bus, path) ? UNIT_OTHER : UNIT_RESTARTING;
+    if ((strcmp(state, "inactive") == 0 || strcmp(state, "deactivating") == 0) && phase_packages_are_locked())
+        return UNIT_UPGRADING;
+    return UNIT_OTHER;
+}

@@ -1,0 +1,16 @@
+/* unit_phase.h - tells a unit that someone is restarting from one that has stopped. */
+#ifndef HF_RUNNER_UNIT_PHASE_H
+#define HF_RUNNER_UNIT_PHASE_H
+
+#include "proto/systemd/bus.h"
+
+enum unit_phase {
+    UNIT_ACTIVE,
+    UNIT_RESTARTING, /* systemd has a job that will start it */
+    UNIT_UPGRADING,  /* it has stopped cleanly while a package manager is at work */
+    UNIT_OTHER,      /* or systemd did not answer */
+};
+
+enum unit_phase unit_phase(sd_bus *bus, const char *unit);
+
+#endif

@@ -1,0 +1,24 @@
+/* unit.h - the names of systemd units, and what Holdfast's programs agree on about them.  Pure. */
+#ifndef HF_PROTO_SYSTEMD_UNIT_H
+#define HF_PROTO_SYSTEMD_UNIT_H
+
+#include <stdbool.h>
+
+/* UNIT_RUNTIME_DIRECTORY/UNIT.d/UNIT_DROP_IN exists while the cluster runs the unit on this node. */
+#define UNIT_RUNTIME_DIRECTORY "/run/systemd/system"
+#define UNIT_DROP_IN "50-holdfast.conf"
+
+/* holdfastd sets this parameter for the stop of a unit that the cluster did not start.  The agent runner
+ * passes it to holdfast-systemd as the variable. */
+#define UNIT_STRAY_PARAM "CRM_meta_stray"
+#define UNIT_STRAY_VARIABLE "HOLDFAST_STRAY"
+/* The timeout of a recurring monitor, in ms. */
+#define UNIT_TIMEOUT_VARIABLE "HOLDFAST_TIMEOUT_MS"
+
+/* Appends .service unless the name has the suffix of a unit type.  The caller frees the result. */
+char *unit_name(const char *agent);
+/* Whether systemd accepts the characters of the name. */
+bool unit_name_is_valid(const char *name);
+bool unit_is_service(const char *unit);
+
+#endif

@@ -1,0 +1,24 @@
+/* watch.h - what holdfastd and `holdfast-units watch' say to each other, and the answer to a query.
+ *
+ * The program's standard input has a line "MODE RESOURCE UNIT" for each unit.  It prints the state of each,
+ * and then every change, as "active RESOURCE" or "inactive RESOURCE".  "problem TEXT" says that a gate could
+ * not be set up. */
+#ifndef HF_PROTO_SYSTEMD_WATCH_H
+#define HF_PROTO_SYSTEMD_WATCH_H
+
+#define UNITS_PROGRAM HF_LIBEXECDIR "/holdfast-units"
+
+/* The modes differ in what happens to the unit's standing gate. */
+#define UNITS_UNGATED "ungated"     /* it is removed */
+#define UNITS_GATED "gated"         /* it is installed */
+#define UNITS_UNDECIDED "undecided" /* it stays if it exists */
+
+#define UNITS_ACTIVE "active "
+#define UNITS_INACTIVE "inactive "
+#define UNITS_PROBLEM "problem "
+
+/* The answer to <ask what="unit NAME"/> has this line if something would bypass the gate.  A clause follows.
+ */
+#define UNITS_BYPASS "bypass\t"
+
+#endif
