@@ -1,9 +1,11 @@
 /* cmd_service.c - `holdfast configure service', with an estimate of the service's failover time. */
 #include <inttypes.h>
 #include <stdbool.h>
+#include <string.h>
 #include <strings.h>
 
 #include "cli/config/agents.h"
+#include "cli/config/gate_bypass.h"
 #include "cli/config/gate_support.h"
 #include "cli/config/resources.h"
 #include "cli/config/services.h"
@@ -16,7 +18,10 @@
 #include "lib/print.h"
 #include "status/timing.h"
 
-enum { DEFAULT_STOP_MS = 20000, SHORT_STOP_MS = 5000 };
+enum { DEFAULT_STOP_MS = 20000, SHORT_STOP_MS = 5000, VERIFICATION_MS = 5000 };
+
+/* What is known about the gate of a resource that has gated=true. */
+enum coverage { COVERAGE_UNKNOWN, COVERAGE_BYPASSED, COVERAGE_VERIFIED };
 
 static int64_t stop_timeout_ms(const xmlNode *primitive)
 {
@@ -70,7 +75,8 @@ static void write_estimate(struct hf_writer *writer, const char *id, int64_t ms,
 }
 
 static void write_failover(struct hf_writer *writer, const struct snapshot *snapshot,
-                           const struct unit_service *service, const xmlNode *primitive)
+                           const struct unit_service *service, const xmlNode *primitive,
+                           enum coverage coverage)
 {
     const struct status_model *model = snapshot->report->model;
     const xmlNode *address = ordinary_address(snapshot, service);
@@ -78,14 +84,23 @@ static void write_failover(struct hf_writer *writer, const struct snapshot *snap
     bool waits = requirement == NULL ||
                  (strcasecmp(requirement, "quorum") != 0 && strcasecmp(requirement, "nothing") != 0);
     bool fences = waits && model->fencing_enabled, stops = waits && !fences,
-         gated = unit_service_is_gated(primitive);
+         gated = unit_service_is_gated(primitive) && coverage != COVERAGE_BYPASSED;
     int64_t own_stop = stop_timeout_ms(primitive),
             stop = own_stop + (address != NULL ? stop_timeout_ms(address) : 0);
     struct status_timing timing = slowest_timing(snapshot->report, stop);
 
     if (gated && stops && address == NULL && !timing.drains &&
         shared_storage_of(primitive, service->id) == NULL) {
+        HF_CLEANUP(hf_freep)
+        char *slow = status_timing_text(status_timing_takeover(&timing, model->n_nodes, stop));
+
         write_estimate(writer, service->id, timing.lease, false);
+        if (coverage == COVERAGE_UNKNOWN)
+            hf_write_line(
+                writer,
+                "That holds only once a monitor has verified the gate, and it takes about %s otherwise.\n"
+                "hint: check 'holdfast status' after the next start of %s",
+                slow, service->id);
         return;
     }
     write_estimate(writer, service->id,
@@ -114,15 +129,18 @@ static void write_failover(struct hf_writer *writer, const struct snapshot *snap
 /* The state of the cluster and the resource before the command changes them. */
 struct outset {
     struct gate_support support;
+    char *bypass; /* what would bypass the gate, or NULL */
     bool existed, was_gated;
 };
 
 static void outset_clear(struct outset *outset)
 {
     gate_support_clear(&outset->support);
+    free(outset->bypass);
 }
 
-static struct hf_error *outset_read(struct session *session, const char *id, struct outset *outset)
+static struct hf_error *outset_read(struct session *session, const struct unit_service *service,
+                                    struct outset *outset)
 {
     HF_CLEANUP(snapshot_clear) struct snapshot snapshot = {0};
     struct hf_error *error = session_cib(session, &snapshot.cib);
@@ -132,10 +150,13 @@ static struct hf_error *outset_read(struct session *session, const char *id, str
         error = snapshot_build(&snapshot);
     if (error != NULL)
         return error;
-    old = resource_in(snapshot.cib, id);
+    old = resource_in(snapshot.cib, service->id);
     outset->support = gate_support_read(snapshot.report);
     outset->existed = old != NULL;
     outset->was_gated = old != NULL && unit_service_is_gated(old);
+    if (service->gated == UNIT_GATE_ON ||
+        (service->gated == UNIT_GATE_UNSET && outset->support.obstacle == NULL))
+        outset->bypass = gate_bypass_ask(session, service->unit);
     return NULL;
 }
 
@@ -144,7 +165,9 @@ static void write_gate(struct hf_writer *writer, const struct unit_service *serv
 {
     bool gated = unit_service_is_gated(primitive);
     HF_CLEANUP(hf_freep) char *obstacle = gated ? NULL : unit_service_gate_obstacle(primitive);
-    const char *reason = obstacle != NULL ? obstacle : outset->support.obstacle;
+    const char *reason = obstacle != NULL                   ? obstacle
+                         : outset->support.obstacle != NULL ? outset->support.obstacle
+                                                            : outset->bypass;
     bool is_default = gated && !outset->existed && service->gated == UNIT_GATE_UNSET && reason == NULL;
     bool could_gate = !gated && reason == NULL;
 
@@ -167,7 +190,47 @@ static void write_gate(struct hf_writer *writer, const struct unit_service *serv
                       service->id);
 }
 
+static bool is_verified(const struct status_model *model, const char *id)
+{
+    for (int i = 0; i < model->n_resources; i++)
+        if (strcmp(model->resources[i].id, id) == 0)
+            return model->resources[i].gate == STATUS_GATE_VERIFIED;
+    return false;
+}
+
+/* Warns if something bypasses the gate.  An instance that predates gated=true says nothing about that. */
+static enum coverage write_coverage(struct hf_writer *writer, const struct status_report *report,
+                                    const char *id, const struct outset *outset)
+{
+    const struct finding *finding = outset->existed && !outset->was_gated
+                                        ? NULL
+                                        : findings_find(&report->findings, FINDING_NOT_GATED, id, NULL);
+    bool bypassed = finding != NULL || outset->bypass != NULL;
+    bool verified = !bypassed && is_verified(report->model, id);
+
+    if (finding != NULL)
+        hf_print_message("holdfast: warning: %s\nhint: %s\n", finding->message, finding->remedy);
+    else if (bypassed)
+        hf_print_message("holdfast: warning: the service gate cannot cover %s, because %s\n"
+                         "hint: repeat the command with gated=false\n",
+                         id, outset->bypass);
+    hf_write_bool(writer, "gate_verified", NULL, verified);
+    return verified ? COVERAGE_VERIFIED : bypassed ? COVERAGE_BYPASSED : COVERAGE_UNKNOWN;
+}
+
 /* --- the command --- */
+
+/* Only a running unit shows which sockets it opens, so the estimate waits for the first monitor. */
+static void await_verification(struct session *session, const struct unit_service *service,
+                               const struct outset *outset)
+{
+    bool gates =
+        service->gated == UNIT_GATE_ON || (service->gated == UNIT_GATE_UNSET && service->gate_by_default);
+
+    if (gates && !outset->existed && session->wait_ms < 0 && !session->dry_run &&
+        !session_is_collecting(session))
+        hf_error_free(session_settle(session, VERIFICATION_MS));
+}
 
 /* The change has been made, so a failure to describe it is not an error. */
 static void describe(struct session *session, const struct unit_service *service, const struct outset *outset)
@@ -176,6 +239,7 @@ static void describe(struct session *session, const struct unit_service *service
     HF_CLEANUP(snapshot_clear) struct snapshot snapshot = {0};
     HF_CLEANUP(hf_error_freep) struct hf_error *error = snapshot_take(session, &snapshot);
     const xmlNode *primitive = error == NULL ? resource_in(snapshot.cib, id) : NULL;
+    enum coverage coverage = COVERAGE_UNKNOWN;
 
     if (session->result.attempted && session->result.lines.length == 0)
         hf_write_line(session->writer, "Nothing changed.");
@@ -187,7 +251,9 @@ static void describe(struct session *session, const struct unit_service *service
                          "hint: configure one, or run 'holdfast configure property stonith-enabled=false'\n",
                          id);
     write_gate(session->writer, service, outset, primitive);
-    write_failover(session->writer, &snapshot, service, primitive);
+    if (unit_service_is_gated(primitive))
+        coverage = write_coverage(session->writer, snapshot.report, id, outset);
+    write_failover(session->writer, &snapshot, service, primitive, coverage);
 }
 
 static struct hf_error *check_installed(const char *unit)
@@ -208,15 +274,17 @@ struct hf_error *run_service(struct session *session, int argc, char **argv)
     if (error == NULL && !session->force)
         error = check_installed(service.unit);
     if (error == NULL)
-        error = outset_read(session, service.id, &outset);
+        error = outset_read(session, &service, &outset);
     if (error == NULL && service.gated == UNIT_GATE_ON && outset.support.is_certain && !session->force)
         error = hf_error_new(HF_REFUSED,
                              "refused (--force overrides): %s cannot use the service gate, because %s",
                              service.id, outset.support.obstacle);
-    service.gate_by_default = outset.support.obstacle == NULL;
+    service.gate_by_default = outset.support.obstacle == NULL && outset.bypass == NULL;
     if (error == NULL)
         error = session_change(session, &edit, NULL);
-    if (error == NULL)
-        describe(session, &service, &outset);
-    return error;
+    if (error != NULL)
+        return error;
+    await_verification(session, &service, &outset);
+    describe(session, &service, &outset);
+    return NULL;
 }

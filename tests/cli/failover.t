@@ -129,6 +129,8 @@ Created resource shop, constraint shop-with-vip and constraint vip-before-shop.
 shop uses the service gate, because every node supports it.
 hint: the gate blocks only network traffic; add gated=false if the unit uses shared storage or has no network sockets
 If its node fails, a failover of shop takes about 0.3 s, plus the time to start the unit.
+That holds only once a monitor has verified the gate, and it takes about 26 s otherwise.
+hint: check 'holdfast status' after the next start of shop
 primitive shop systemd:shop \
 	op monitor interval=5s \
 	meta requires=lease gated=true
@@ -136,6 +138,8 @@ $ service shop with vip stop-timeout=5s
 Changed resource shop.
 shop uses the service gate, because it has gated=true.
 If its node fails, a failover of shop takes about 0.3 s, plus the time to start the unit.
+That holds only once a monitor has verified the gate, and it takes about 11 s otherwise.
+hint: check 'holdfast status' after the next start of shop
 $ holdfast configure show --short | grep ^service
 service shop with vip stop-timeout=5s gated=true
 $ service shop with vip gated=false; holdfast configure show shop
@@ -157,6 +161,7 @@ $ holdfast --json --force configure service shop with vip gated=true
   "id": "shop",
   "gated": true,
   "gate_reason": "it has gated=true",
+  "gate_verified": false,
   "failover_ms": 300,
   "waits_for_fencing": false
 }

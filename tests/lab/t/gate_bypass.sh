@@ -1,0 +1,88 @@
+#!/bin/bash
+# gate_bypass.sh - the service gate is verified only if it sees all traffic, and `configure service' promises no more.
+. "$(dirname "$0")/../stories.sh"
+. "$top/tests/lab/units.sh"
+
+# Keeps what the command said in $scratch/said.
+configure() { hf n1 "$@" >"$scratch/said" 2>&1 || { cat "$scratch/said"; return 1; }; }
+said() { grep -E -- "$1" "$scratch/said" || { cat "$scratch/said"; return 1; }; }
+promises_the_gate() { said 'takes about 3 s'; }
+promises_the_wait() { said 'takes about [1-9][0-9] s'; }
+remove() { hf n1 --wait=60 resource stop "$1" && hf n1 --wait=60 configure delete "$1-with-vip" "vip-before-$1" "$1"; }
+
+story "a cluster"
+units_cluster
+for n in n1 n2; do
+    put $n /usr/local/bin/opener <<'PY'
+"""Opens many files and a UDP socket, and then what its argument names."""
+import os, socket, sys, time
+
+kind = sys.argv[1]
+kept = [open("/dev/null") for _ in range(400)] + [socket.socket(socket.AF_INET, socket.SOCK_DGRAM)]
+if kind == "child":
+    while not os.path.exists("/run/now"):
+        time.sleep(0.1)
+    if os.fork() != 0:
+        os.wait()
+if kind in ("packet", "child"):
+    kept.append(socket.socket(socket.AF_PACKET, socket.SOCK_RAW))
+if kind == "tap":
+    kept.append(os.open("/dev/net/tun", os.O_RDWR))
+time.sleep(3600)
+PY
+done
+printf '[Service]\nExecStart=/usr/bin/python3 /usr/local/bin/opener %%i\n' | put_unit opener@.service
+within 30 "both nodes support the gate" on n1 sh -c \
+    '[ "$(/usr/libexec/holdfast/compat/cibadmin -Q | grep -cE "service-gate(&#9;|\s)")" = 2 ]'
+
+story "a service that opens its socket after 400 files"
+check "it is configured" configure configure service opener@plain with vip
+check "the command promises the gate's failover time" promises_the_gate
+refute "without a reservation" said 'only once'
+check "status agrees" status_has 'service gate.*opener-plain'
+check "it is removed" remove opener-plain
+
+story "a packet socket or a tap device"
+check "a service with a packet socket" configure --wait=60 configure service opener@packet with vip
+check "the command names the socket" said 'warning: .*python3\) uses a packet socket'
+check "and promises no short failover" promises_the_wait
+check "status does not list it as gated" status_lacks 'service gate.*opener-packet'
+check "it is removed" remove opener-packet
+check "a service with a tap device, without --wait" configure configure service opener@tap with vip
+check "the command names the device" said 'warning: .*uses a tun or tap device'
+check "and promises no short failover" promises_the_wait
+check "it is removed" remove opener-tap
+
+story "a child process opens a packet socket later"
+check "it is configured" configure --wait=60 configure service opener@child with vip
+check "its gate is verified" status_has 'service gate.*opener-child'
+on n1 touch /run/now
+within 20 "status reports the socket" status_has 'not gated, because process [0-9]+ \(python3\) uses a packet socket'
+check "and no longer lists it as gated" status_lacks 'service gate.*opener-child'
+check "it is removed" remove opener-child
+
+story "the unit already runs with a packet socket, on another node"
+on n2 systemctl start opener@packet
+within 10 "the socket is open" on n2 sh -c 'ss -0p | grep python3'
+check "it is configured" configure --wait=60 configure service opener@packet with vip
+check "without the gate" said 'does not use the service gate, because on node n2, .*packet socket'
+check "it is removed" remove opener-packet
+
+story "socket activation"
+printf '[Socket]\nListenStream=8080\n' | put_unit shop.socket
+printf '[Unit]\nRequires=shop.socket\n[Service]\nExecStart=/bin/sleep infinity\n' | put_unit shop.service
+check "it is configured" configure --wait=60 configure service shop with vip
+check "without the gate" said 'does not use the service gate, because .*socket activation \(shop.socket\)'
+check "the command promises no short failover" promises_the_wait
+within 30 "the cluster is healthy" hf n1 cluster health
+check "gated=true is accepted" configure --wait=60 configure service shop with vip gated=true
+check "with a warning" said 'warning: the service gate cannot cover shop'
+check "and no short failover" promises_the_wait
+check "it is removed" remove shop
+
+story "a Unix socket is activated"
+printf '[Socket]\nListenStream=/run/local.sock\n' | put_unit local.socket
+printf '[Unit]\nRequires=local.socket\n[Service]\nExecStart=/usr/bin/python3 /usr/local/bin/opener plain\n' | put_unit local.service
+check "it is configured" configure --wait=60 configure service local with vip
+check "with the gate" promises_the_gate
+finish
