@@ -5,7 +5,8 @@
 
 #include "tests/sim/machine.h"
 
-#define RECOVERY (45000 * SIM_MS) /* after a hindrance has ended, a node has this time to stop the resource  \
+#define RECOVERY                                                                                             \
+    (45000 * SIM_MS)              /* after a hindrance has ended, a node has this time to stop the resource  \
                                    */
 #define IN_FLIGHT (1000 * SIM_MS) /* news from just before a partition may not have arrived */
 #define NOTICEABLE (500 * SIM_MS) /* a shorter operation does not make a stop late */
@@ -241,14 +242,21 @@ static bool excuses_is_never_seen(const struct takeover *takeover)
            excuses_all_restarted(takeover, owner->evidence.daemon_seen_at);
 }
 
+/* Whether the owner is cut off, or is no member for lack of a working daemon. */
+static bool excuses_is_absent(const struct takeover *takeover)
+{
+    return takeover->since != SIM_NEVER || takeover->service->evidence.hindered_at[EXCUSE_NO_DAEMON] >
+                                               excuses_now(takeover->owner) - IN_FLIGHT;
+}
+
 static bool excuses_holds(const struct takeover *takeover, enum excuse excuse)
 {
     const char *clone = takeover->owner->cluster->options.scarce_clone;
 
     switch (excuse) {
     case EXCUSE_CLONE_MAX:
-        return takeover->since != SIM_NEVER && !takeover->promotes && clone != NULL &&
-               strcmp(clone, takeover->service->id) == 0;
+        return !takeover->promotes && clone != NULL && strcmp(clone, takeover->service->id) == 0 &&
+               excuses_is_absent(takeover);
     case EXCUSE_REMOTE_STOP:
         return excuses_awaits_neighbour(takeover);
     case EXCUSE_UNPROBED:

@@ -99,6 +99,9 @@ void operator_repair(struct cluster *cluster, const struct plan *plan, struct re
     int64_t since = world_now(cluster->world) - PLAN_END_MS;
     const char *cleanup;
 
+    /* A node without quorum would accept a transient attribute, and lose it when it rejoins. */
+    if (cluster->machines[0].daemon == NULL || !daemon_knows_all(cluster->machines))
+        return;
     for (; repairs->taken_back < plan->count; repairs->taken_back++) {
         HF_CLEANUP(hf_freep)
         char *request = operator_request(cluster->machines, plan, &plan->faults[repairs->taken_back], false);

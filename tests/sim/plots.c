@@ -348,7 +348,7 @@ struct plotter plots_begin(int64_t seed, bool wide, struct plan *plan)
     add_steps(plan);
     if (wide && seed % PLAIN_EVERY != 0) {
         settings_draw(&plotter, plan);
-        takeover_plots_begin(&plotter);
+        takeover_plots_begin(&plotter, plan);
     }
     return plotter;
 }

@@ -35,7 +35,7 @@ static int64_t size_of(struct scene *scene, enum fault_kind kind)
     case FAULT_SLOW_NOTIFY:
     case FAULT_SLOW_MIGRATION:
         return one_in(scene->plotter, 8) ? 110
-                                         : between(scene->plotter, one_in(scene->plotter, 2) ? 10 : 80, 98);
+                                         : between(scene->plotter, one_in(scene->plotter, 4) ? 10 : 85, 98);
     case FAULT_SET_TIMEOUT:
         return between(scene->plotter, 10, 60);
     case FAULT_SET_LEASE: /* the lock servers allow no more */
@@ -59,6 +59,8 @@ static enum plan_load any_resource(struct scene *scene)
                                                LOAD_APP,        LOAD_SOLO,   LOAD_COPIES};
     uint64_t present = 0;
 
+    if (scene->resource != LOAD_VIP)
+        return scene->resource;
     for (size_t i = 0; i < HF_ARRAY_LENGTH(resources); i++)
         present |= (uint64_t)scene->plan->load[resources[i]] << resources[i];
     return present == 0 ? LOAD_VIP : one_of(scene->plotter, present);

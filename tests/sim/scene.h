@@ -9,8 +9,9 @@ struct scene {
     struct plotter *plotter;
     struct plan *plan;
     int64_t at;
-    int64_t victim, peer; /* two nodes */
-    int64_t third;        /* a machine that is neither */
+    int64_t victim, peer;    /* two nodes */
+    int64_t third;           /* a machine that is neither */
+    enum plan_load resource; /* one that the victim runs; LOAD_VIP: any */
 };
 
 static inline int64_t between(struct plotter *plotter, int64_t least, int64_t most)
@@ -52,7 +53,7 @@ struct fault *scene_add(struct scene *scene, enum fault_kind kind, int64_t on, i
 void settings_draw(struct plotter *plotter, struct plan *plan);
 
 /* takeover_plots.c: chooses the run's kinds of trouble, and draws one plot. */
-void takeover_plots_begin(struct plotter *plotter);
+void takeover_plots_begin(struct plotter *plotter, struct plan *plan);
 void takeover_plots_draw(struct scene *scene, const struct cluster *cluster);
 
 #endif

@@ -19,7 +19,7 @@ static void settings_draw_resources(struct plotter *plotter, struct plan *plan)
     plan->setting[SETTING_MIGRATE] = one_in(plotter, 4);
     plan->setting[SETTING_RELOAD] = one_in(plotter, 2);
     /* Two ordered resources on different nodes can be in a minority only in a large cluster. */
-    if (plan->load[LOAD_APP] && plan->lease_ms == 1000 && !plotter->lasting && one_in(plotter, 3))
+    if (plan->load[LOAD_APP] && plan->lease_ms == 1000 && !plotter->lasting && one_in(plotter, 2))
         plan->nodes = 5;
 }
 
@@ -48,8 +48,8 @@ static void settings_draw_operations(struct plotter *plotter, struct plan *plan)
     plan->setting[SETTING_START_TIMEOUT] = 1000 * sometimes(plotter, 3, 2, longest);
     plan->setting[SETTING_STOP_TIMEOUT] = 1000 * sometimes(plotter, 2, 2, one_in(plotter, 2) ? 5 : longest);
     plan->setting[SETTING_PROBE_TIMEOUT] = 1000 * sometimes(plotter, 4, 2, longest);
-    if (plan->load[LOAD_APP])
-        plan->setting[SETTING_APP_TIMEOUT] = 1000 * sometimes(plotter, 2, longest / 2, longest);
+    if (plan->load[LOAD_APP] && !one_in(plotter, 4))
+        plan->setting[SETTING_APP_TIMEOUT] = 1000 * between(plotter, longest, longest * 6 / 5);
 }
 
 void settings_draw(struct plotter *plotter, struct plan *plan)

@@ -82,12 +82,12 @@ static bool verdicts_answers(const struct machine *machine)
 /* --- what a node cannot know --- */
 
 /* Whether the reporting node gets no news about the machine's resources, and a second fault may have changed
- * them. */
+ * them.  With no-quorum-policy=freeze, one fault is enough, because the machine may keep its resources. */
 static bool verdicts_is_unobserved(const struct machine *machine, const struct plan *plan,
                                    const struct status_report *report)
 {
     const struct status_node *node = status_report_node(report, machine->name);
-    unsigned faults = machine->cluster->resets;
+    unsigned faults = machine->cluster->resets + (plan->setting[SETTING_POLICY] == POLICY_FREEZE);
 
     for (size_t i = 0; i < plan->count; i++)
         faults += plan->faults[i].at <= world_now(machine->cluster->world);
