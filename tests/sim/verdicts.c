@@ -127,6 +127,17 @@ static bool verdicts_hosts_any(const struct machine *machine, const char *const 
     return *ids != NULL;
 }
 
+/* Whether a service runs although its monitor has failed, and the cluster has not stopped it. */
+static bool verdicts_any_is_suspect(const struct machine *machine, const struct plan *plan)
+{
+    for (const struct service *service = machine->services; service != NULL; service = service->next)
+        if (service->state != SERVICE_STOPPED &&
+            (service->sick ||
+             (service->evidence.failed_at != 0 && plan->setting[SETTING_ON_FAIL] == ON_FAIL_BLOCK)))
+            return true;
+    return false;
+}
+
 /* After a failed stop, nobody knows whether the resource still serves. */
 static bool verdicts_service_is_hidden(const struct cluster *cluster, const struct plan *plan,
                                        const struct status_report *report)
@@ -137,6 +148,9 @@ static bool verdicts_service_is_hidden(const struct cluster *cluster, const stru
             (verdicts_hosts_any(machine, load_vips) || verdicts_hosts_any(machine, load_exclusive) ||
              cluster_promoted(cluster, "database") == (int)machine->number ||
              cluster_promoted(cluster, "gated-database") == (int)machine->number))
+            return true;
+    for (unsigned i = 0; i < plan->nodes; i++)
+        if (verdicts_any_is_suspect(&cluster->machines[i], plan))
             return true;
     return cluster->failed_stops > 0;
 }
