@@ -19,6 +19,14 @@
 #define NODE_WATCHDOG "watchdog-ms"
 /* An attribute of <node_state>: the token and consensus timeouts of the node's running corosync, in ms. */
 #define NODE_NOTICE "notice-ms"
+/* An attribute of <node_state>: the view of the group in which the node has reported this state. */
+#define NODE_VIEW_NAME "view"
+/* An attribute of <node_state>: the token of the node lease, or 0 while the node has none.  It is missing if
+ * the node does not use a node lease. */
+#define NODE_LEASE_TOKEN "node-lease-token"
+/* An attribute of <node_state>: the node claims that its exclusive resources end before its lock does.  The
+ * lock servers hold the lock for this many ms. */
+#define NODE_LEASE_HOLD "node-lease-ms"
 /* An attribute of <node_state>: the node understands standby orders for gated resources. */
 #define NODE_STANDS_BY "stands-by"
 

@@ -1,9 +1,8 @@
 /* duty.c - decides when the watchdog is fed.
  *
  * The watchdog runs only while holdfastd reports a resource that must not outlive its lock.  It is fed only
- * while holdfastd's last heartbeat is valid.  A node is reset if its holdfastd hangs, or cannot stop a
- * resource that lost its lock.  The other nodes wait for the lock's drain time, which must exceed the
- * device's timeout.
+ * while holdfastd's last heartbeat is valid, and only if it would still expire before the node's own lock is
+ * free (node_lease.c).  A node is reset if its holdfastd hangs, or cannot stop a resource that lost its lock.
  *
  *   from     event             to       effect
  *   any      not needed        IDLE     disarmed, or still fed if the kernel forbids disarming
@@ -18,12 +17,17 @@ enum { FEEDS_IN_TIMEOUT = 4 };
 
 static bool duty_is_needed(const struct guard *guard)
 {
-    return guard->alive.needed && guard->alive.limit_ms != 0;
+    return (guard->alive.needed || guard->own.state.is_bound) && guard->alive.limit_ms != 0;
 }
 
 static int64_t duty_heartbeat_due(const struct guard *guard)
 {
     return guard->alive_at + guard->alive.limit_ms * MS;
+}
+
+static bool duty_is_told_late(const struct guard *guard)
+{
+    return guard->alive.late && guard->alive.obeyed != UINT64_MAX;
 }
 
 static bool duty_is_broken(const struct guard *guard, char why[TEXT_SIZE])
@@ -79,19 +83,40 @@ static void duty_feed(struct guard *guard, int64_t until)
         update_await(guard, GUARD_DO_FEED, UPDATE_SIZE(size));
 }
 
+/* A new guard or a longer hold time needs a moment, which is not worth a report. */
+static void duty_await_lease(struct guard *guard)
+{
+    int64_t overdue_at = guard->fed_at + guard->device.timeout_ms * MS / 2;
+
+    if (guard->device.running && guard->now >= overdue_at)
+        duty_enter(guard, GUARD_WATCHDOG_STARVED, "the lock servers have not renewed the node lease");
+    else if (guard->device.running)
+        guard->feed_at = overdue_at;
+    else if (guard->watchdog.mode == GUARD_WATCHDOG_OFF)
+        duty_enter(guard, GUARD_WATCHDOG_IDLE, "");
+}
+
 void duty_mind(struct guard *guard)
 {
     const struct guard_device *device = &guard->device;
     char why[TEXT_SIZE];
 
     guard->feed_at = NEVER;
+    guard->own.awaits_reset = false;
     if (!device->configured || guard->ended)
         return;
     if (duty_is_needed(guard)) {
-        if (!duty_is_broken(guard, why))
+        bool is_broken = duty_is_broken(guard, why);
+
+        guard->own.awaits_reset = is_broken && device->running;
+        if (!is_broken && guard->now > node_lease_feed_until(guard))
+            duty_await_lease(guard);
+        else if (!is_broken)
             duty_feed(guard, duty_heartbeat_due(guard));
         else if (device->running)
             duty_enter(guard, GUARD_WATCHDOG_STARVED, why);
+        else if (guard->watchdog.mode == GUARD_WATCHDOG_IDLE && duty_is_told_late(guard))
+            update_await(guard, GUARD_DO_FEED, UPDATE_SIZE(size)); /* only an armed watchdog can expire */
         else if (guard->watchdog.mode == GUARD_WATCHDOG_OFF)
             duty_enter(guard, GUARD_WATCHDOG_IDLE, "");
     } else if (!device->running) {
@@ -122,7 +147,7 @@ void duty_result(struct guard *guard, const struct guard_event *event)
 
 bool guard_starves_watchdog(const struct guard *guard)
 {
-    return guard->watchdog.mode == GUARD_WATCHDOG_STARVED;
+    return guard->watchdog.mode == GUARD_WATCHDOG_STARVED || guard->now > node_lease_feed_until(guard);
 }
 
 /* A watchdog that is needed stays armed when the guard exits. */
@@ -131,7 +156,7 @@ void duty_end(struct guard *guard)
     guard->ended = true;
     if (!guard->device.running)
         return;
-    if (guard->alive.needed)
+    if (guard->alive.needed || guard->own.state.is_bound)
         update_log(guard, LOG_WARNING,
                    "the watchdog is still armed: this machine will be reset within %u ms unless the next "
                    "guard feeds it",

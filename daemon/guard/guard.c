@@ -34,6 +34,7 @@ static void guard_start(struct guard *guard, const struct guard_event *event)
     guard->watchdog.timeout_ms = guard->device.timeout_ms;
     guard->top_token = orders->top;
     guard->lease_due = NEVER;
+    guard->fed_at = guard->now;
     reports_start(guard);
     for (size_t i = 0; i < orders->vip_count; i++) {
         lifecycle_inherit(guard, &orders->vips[i], deadlines, event->network);
@@ -41,6 +42,8 @@ static void guard_start(struct guard *guard, const struct guard_event *event)
     }
     owner_inherit(guard, orders);
     alone_inherit(guard, &orders->alone);
+    if (event->node_lease != NULL)
+        node_lease_inherit(guard, event->node_lease);
     guard_check_if_due(guard);
 }
 
@@ -97,6 +100,8 @@ static void guard_take_result(struct guard *guard, const struct guard_event *eve
  * the servers wait for its lease and drain time. */
 static bool guard_keeps_lock(const struct guard *guard, const struct lock *lock)
 {
+    if (lock->is_own)
+        return guard->own.state.is_bound;
     return lock->ordered && lock->owned && (guard->unattended_since == NEVER || locks_covers_resource(lock));
 }
 
@@ -182,6 +187,7 @@ static void guard_dispatch(struct guard *guard, const struct guard_event *event)
         else
             reports_tell_all(guard, event->client);
         lease_orders_tell(guard, &event->client);
+        node_lease_tell(guard, event->client);
         break;
     case GUARD_ON_OWNER:
         owner_present(guard, event->present);
@@ -250,6 +256,8 @@ void guard_step(struct guard *guard, const struct guard_event *event, struct gua
     if (event->type == GUARD_ON_RESULT && guard->awaited > VIPS_FEW)
         return; /* do not settle a large group again for each gate */
 
+    node_lease_steer(guard);
+    node_lease_follow(guard);
     for (struct group *group; (group = agenda_take(guard, AGENDA_SETTLE)) != NULL;) {
         advert_senders_follow_lock(guard, group);
         steps_settle(guard, group);
@@ -263,6 +271,8 @@ void guard_step(struct guard *guard, const struct guard_event *event, struct gua
         return;
     guard_save_if_due(guard);
     duty_mind(guard);
+    if (guard->awaited == 0)
+        node_lease_report(guard);
     if (!guard->backlog)
         answers_send(guard);
     reports_tell_changes(guard);

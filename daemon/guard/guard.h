@@ -64,7 +64,7 @@ struct guard_network {
 };
 
 enum guard_input {
-    GUARD_ON_START,  /* the first event: orders, deadlines, network */
+    GUARD_ON_START,  /* the first event: orders, deadlines, node_lease, network */
     GUARD_ON_TICK,   /* guard_deadline() has passed; extra ticks are harmless */
     GUARD_ON_CLOCK,  /* wall; about once a second */
     GUARD_ON_RESULT, /* update, text: its error or NULL; and the action's result fields */
@@ -99,8 +99,9 @@ struct guard_event {
     const char *interface;
     union {
         struct {
-            const struct orders *orders; /* of the last guard of this boot, or empty */
-            const int64_t *deadlines;    /* the kernel's deadline for each address in orders */
+            const struct orders *orders;         /* of the last guard of this boot, or empty */
+            const int64_t *deadlines;            /* the kernel's deadline for each address in orders */
+            const struct node_lease *node_lease; /* as the last guard saved it; may be NULL */
         };
         struct {
             const struct guard_update *update;
@@ -153,10 +154,11 @@ enum guard_action {
     GUARD_DO_FEED, /* also arms it */
     GUARD_DO_DISARM,
     /* Saving and reporting. */
-    GUARD_DO_SAVE,  /* keep guard_orders() for the next guard */
-    GUARD_DO_TELL,  /* news.frame to every client */
-    GUARD_DO_REPLY, /* news.frame to news.client */
-    GUARD_DO_LOG,   /* log */
+    GUARD_DO_SAVE,            /* keep guard_orders() for the next guard */
+    GUARD_DO_SAVE_NODE_LEASE, /* node_lease: for the next guard and the agent runner */
+    GUARD_DO_TELL,            /* news.frame to every client */
+    GUARD_DO_REPLY,           /* news.frame to news.client */
+    GUARD_DO_LOG,             /* log */
 };
 
 /* Only the union member for the action is valid.  An update contains no pointers. */
@@ -213,6 +215,7 @@ struct guard_update {
             size_t length;
             uint8_t bytes[FRAME_MAX];
         } link;
+        struct node_lease node_lease;
         struct {
             uint64_t client;
             struct guard_frame frame;

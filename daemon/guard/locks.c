@@ -69,7 +69,7 @@ static void locks_lost(struct guard *guard, struct lock *lock, enum lease_loss l
     if (loss == LEASE_EXPIRED) {
         update_log(guard, LOG_WARNING, "lost lock %s (token %" PRIu64 "): it was not renewed in time",
                    lock->want.lock, lock->token);
-        guard->losses += locks_need_drain(guard, &lock->want);
+        guard->losses += !lock->is_own && locks_need_drain(guard, &lock->want);
     } else {
         update_log(guard, LOG_NOTICE, "released lock %s (token %" PRIu64 ")", lock->want.lock, lock->token);
     }
@@ -91,6 +91,8 @@ static void locks_list_changed(struct guard *guard, struct lock *lock)
 
 bool locks_is_followed(const struct guard *guard, const struct lock *lock)
 {
+    if (lock->is_own)
+        return false; /* GUARD_NODE_LEASE has its times */
     return lock->group == NULL || lock->group->has_steps || guard->vips.count <= VIPS_FEW;
 }
 
@@ -184,9 +186,11 @@ void locks_want(struct guard *guard, struct lock *lock)
     const struct guard_want *want = &lock->want;
 
     lock->wanted = true;
-    locks_step(guard,
-               (struct lease_event){
-                   .type = LEASE_WANT, .lock = want->lock, .rank = want->rank, .drain_ms = want->drain_ms});
+    locks_step(guard, (struct lease_event){.type = LEASE_WANT,
+                                           .lock = want->lock,
+                                           .rank = want->rank,
+                                           .drain_ms = want->drain_ms,
+                                           .lasting = lock->is_own});
 }
 
 void locks_unwant(struct guard *guard, struct lock *lock)
@@ -225,7 +229,7 @@ struct lock *locks_use(struct guard *guard, const char *name)
 
 void locks_drop_if_unused(struct guard *guard, struct lock *lock)
 {
-    if (lock->group != NULL || lock->ordered || lock->wanted || lock->owned)
+    if (lock->group != NULL || lock->is_own || lock->ordered || lock->wanted || lock->owned)
         return;
     sorted_remove(&guard->locks, lock);
     spares_give(&guard->spare_locks, lock);

@@ -79,8 +79,25 @@ static void memory_reserve_start(struct guard *guard, const struct orders *order
     memory_reserve_for(guard, orders->vips, orders->vip_count, orders->wants, orders->want_count);
 }
 
+/* At the start, the inherited orders are not in the sets yet, so they are counted again. */
+static void memory_reserve_node_lease(struct guard *guard, uint32_t node, const struct orders *orders)
+{
+    struct guard_want *wants;
+
+    if (node == 0 || guard->own.lock != NULL)
+        return;
+    wants = hf_calloc(orders->want_count + 1, sizeof(*wants));
+    for (size_t i = 0; i < orders->want_count; i++)
+        wants[i] = orders->wants[i];
+    node_lease_name_lock(node, &wants[orders->want_count]);
+    memory_reserve_for(guard, orders->vips, orders->vip_count, wants, orders->want_count + 1);
+    free(wants);
+}
+
 static void memory_reserve_order(struct guard *guard, const struct guard_frame *frame)
 {
+    if (frame->type == GUARD_SET_NODE_LEASE)
+        memory_reserve_node_lease(guard, frame->node_order.node, &(struct orders){0});
     if (frame->type == GUARD_VIP_START)
         memory_reserve_for(guard, &frame->vip, 1, NULL, 0);
     if (frame->type == GUARD_WANT)
@@ -96,6 +113,8 @@ void guard_reserve(struct guard *guard, const struct guard_event *event, struct 
 
     if (event->type == GUARD_ON_START)
         memory_reserve_start(guard, event->orders, event->now);
+    if (event->type == GUARD_ON_START && event->node_lease != NULL)
+        memory_reserve_node_lease(guard, event->node_lease->order.node, event->orders);
     if (event->type == GUARD_ON_ORDER)
         memory_reserve_order(guard, event->frame);
     room = guard->room + guard->request_capacity * ROOM_PER_REQUEST;

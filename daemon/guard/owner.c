@@ -21,6 +21,8 @@ static void owner_want(struct guard *guard, const struct guard_want *want, char 
         snprintf(refusal, TEXT_SIZE, "lock %s: no lock servers are configured in guard.conf", want->lock);
     } else if (lock != NULL && lock->group != NULL) {
         snprintf(refusal, TEXT_SIZE, "lock %s belongs to a VIP", want->lock);
+    } else if (lock != NULL && lock->is_own) {
+        snprintf(refusal, TEXT_SIZE, "lock %s is this node's own", want->lock);
     } else {
         lock = locks_use(guard, want->lock);
         lock->want = *want;
@@ -81,6 +83,7 @@ void owner_check_absence(struct guard *guard)
 {
     if (guard->now - ABSENCE_MS * MS < owner_absent_since(guard))
         return;
+    guard->own.is_deserted = true;
     for (size_t i = 0; i < guard->locks.count; i++) {
         struct lock *lock = guard->locks.items[i];
 
@@ -95,6 +98,7 @@ void owner_check_absence(struct guard *guard)
 
 static void owner_returns(struct guard *guard)
 {
+    guard->own.is_deserted = false;
     for (size_t i = 0; i < guard->locks.count && !guard->retiring; i++) {
         struct lock *lock = guard->locks.items[i];
 
@@ -185,6 +189,9 @@ void owner_order(struct guard *guard, const struct guard_event *event)
         break;
     case GUARD_SERVE_ALONE:
         alone_order(guard, &frame->alone);
+        break;
+    case GUARD_SET_NODE_LEASE:
+        node_lease_order(guard, &frame->node_order);
         break;
     case GUARD_HINT:
         owner_hint(guard, &frame->hint);

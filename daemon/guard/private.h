@@ -168,6 +168,7 @@ struct lock {
     struct guard_want want; /* begins with the key */
     struct group *group;    /* the group that uses the lock, or NULL */
     bool ordered;           /* holdfastd ordered it */
+    bool is_own;            /* it is the lock of the node lease */
     bool wanted;            /* the lease module bids for it or watches it */
     bool owned;
     bool interrupted; /* it was lost since holdfastd last ordered it */
@@ -195,6 +196,18 @@ struct request {
 struct server {
     char why_down[TEXT_SIZE];
     struct guard_server told;
+};
+
+/* The node lease (node_lease.c). */
+struct own_lease {
+    struct lock *lock; /* NULL before the first order */
+    struct node_lease state, told;
+    uint64_t lock_token; /* of the last grant */
+    bool is_stirred;     /* an order has not been answered yet */
+    bool is_inherited;   /* state is that of the previous guard */
+    bool is_granted;     /* a majority of the servers has the hold time that the order needs */
+    bool is_deserted;    /* holdfastd has been absent for long */
+    bool awaits_reset;   /* the watchdog is not fed, for a reason other than the lease */
 };
 
 struct guard {
@@ -234,6 +247,7 @@ struct guard {
     uint64_t losses, top_token;
     struct server *servers;
     struct guard_alone alone;
+    struct own_lease own;
     uint32_t longest_lease_ms; /* that any node may use during a change of the lease; otherwise 0 */
     struct guard_right right;
     int64_t quorate_until; /* 0 or NEVER from holdfastd; after a restart, the inherited gates' deadline */
@@ -379,6 +393,20 @@ bool locks_is_followed(const struct guard *guard, const struct lock *lock);
 bool locks_need_drain(const struct guard *guard, const struct guard_want *want);
 /* Whether a running resource depends on the lock.  Releasing it would close the resource's gate. */
 bool locks_covers_resource(const struct lock *lock);
+
+/* --- node_lease.c: this node's own lock --- */
+
+void node_lease_name_lock(uint32_t node, struct guard_want *want);
+void node_lease_order(struct guard *guard, const struct node_lease_order *order);
+void node_lease_inherit(struct guard *guard, const struct node_lease *saved);
+/* Each step calls these three in this order.  The first bids, releases and sets the hold time.  The second
+ * takes in what the servers have granted. */
+void node_lease_steer(struct guard *guard);
+void node_lease_follow(struct guard *guard);
+void node_lease_report(struct guard *guard);
+void node_lease_tell(struct guard *guard, uint64_t client);
+/* The last moment at which the watchdog may be fed, or NEVER. */
+int64_t node_lease_feed_until(const struct guard *guard);
 
 /* --- family.c: VRRP instances, by daemon/vrrp/ --- */
 

@@ -163,7 +163,9 @@ static struct guard_lock news_lock(const struct guard *guard, const struct lock 
     struct lease_lock_status status;
 
     lease_lock_status(guard->lease, lock->want.lock, &status);
-    if (report.want.rank == LEASE_RANK_WATCH) { /* watching a lock is not bidding for it */
+    if (lock->is_own) {
+        report.want.rank = 0;
+    } else if (report.want.rank == LEASE_RANK_WATCH) { /* watching a lock is not bidding for it */
         report.want.rank = 0;
         status = (struct lease_lock_status){.state = LEASE_IDLE, .holder = ""};
     }

@@ -59,6 +59,7 @@ static void say(struct peer *peer, const struct guard_frame *frame)
         (frame->type == GUARD_LINK_FAULT && !(peer->hears & GUARD_HEARS_LINK_FAULTS)) ||
         (frame->type == GUARD_ALONE && !(peer->hears & GUARD_HEARS_ALONE)) ||
         (frame->type == GUARD_LEASE && !(peer->hears & GUARD_HEARS_LEASE)) ||
+        (frame->type == GUARD_NODE_LEASE && !(peer->hears & GUARD_HEARS_NODE_LEASE)) ||
         (frame->type == GUARD_STEPS && !(peer->hears & GUARD_HEARS_STEPS)) ||
         (frame->type == GUARD_BOOT && !(peer->hears & GUARD_HEARS_BOOT)) ||
         (frame->type == GUARD_RIGHT && !(peer->hears & GUARD_HEARS_RIGHT)))

@@ -260,6 +260,7 @@ static void start_guard(struct guardd *guardd)
     struct survey survey HF_CLEANUP(survey_free) = {.network = guardd->network};
     int64_t *deadlines HF_CLEANUP(hf_freep) = NULL;
     char *record HF_CLEANUP(hf_freep) = hf_asprintf("%s.reset", guardd->config.orders);
+    const struct node_lease lease = node_lease_file_load();
     size_t count = 0, capacity = 0;
 
     for (size_t i = 0; i < orders.vip_count; i++) {
@@ -277,7 +278,9 @@ static void start_guard(struct guardd *guardd)
                             ? deadlines[count - 1]
                             : hf_boottime_ns() + guardd->config.lease_ms * (SECOND / 1000));
     }
-    if (watchdog_take_over(guardd->watchdog, record, orders.alive.needed))
+    if (watchdog_take_over(guardd->watchdog, record, orders.alive.needed,
+                           lease.is_bound && lease.is_sufficient ? lease.held_until / (SECOND / 1000)
+                                                                 : INT64_MAX))
         orders.alive.late = true; /* only a new heartbeat can call off the reset */
     /* See "Restarting with a shorter lease" in doc/protocol.md. */
     service_gates_shorten(guardd->service_gates,
@@ -286,6 +289,7 @@ static void start_guard(struct guardd *guardd)
     guardd_step(guardd, (struct guard_event){.type = GUARD_ON_START,
                                              .orders = &orders,
                                              .deadlines = deadlines,
+                                             .node_lease = &lease,
                                              .network = &survey.seen});
     addresses_log_stale(guardd->addresses);
 }
@@ -346,6 +350,7 @@ void guardd_close(struct guardd *guardd)
     addresses_free(guardd->addresses);
     routing_free(guardd->routing);
     watchdog_free(guardd->watchdog);
+    node_lease_file_close(&guardd->node_lease);
     service_gates_free(guardd->service_gates);
     gate_close(guardd->gate);
     network_free(guardd->network);

@@ -11,6 +11,7 @@
 #include "proto/conf/guard_conf.h"
 #include "daemon/guardd/control.h"
 #include "daemon/guardd/links.h"
+#include "daemon/guardd/node_lease_file.h"
 #include "daemon/guardd/orders_file.h"
 #include "daemon/guardd/probe.h"
 #include "daemon/guardd/routing.h"
@@ -36,6 +37,7 @@ struct guardd {
     struct addresses *addresses;
     struct routing *routing;
     struct watchdog *watchdog;
+    struct node_lease_file node_lease;
     struct control *control;
     struct sockets *sockets;
     struct probe *probe;

@@ -164,6 +164,8 @@ static struct hf_error *perform(struct guardd *guardd, const struct guard_update
         return watchdog_stop(guardd->watchdog);
     case GUARD_DO_SAVE:
         return perform_save(guardd);
+    case GUARD_DO_SAVE_NODE_LEASE:
+        return node_lease_file_save(&guardd->node_lease, &update->node_lease);
     case GUARD_DO_TELL:
         control_tell(guardd->control, &update->news.frame);
         break;

@@ -196,7 +196,7 @@ static void resume_starving(struct watchdog *watchdog)
         write_record(watchdog, 0);
 }
 
-bool watchdog_take_over(struct watchdog *watchdog, const char *record, bool needed)
+bool watchdog_take_over(struct watchdog *watchdog, const char *record, bool needed, int64_t reset_by)
 {
     if (watchdog->path == NULL)
         return false;
@@ -206,8 +206,15 @@ bool watchdog_take_over(struct watchdog *watchdog, const char *record, bool need
         return true;
     }
     unlink(record);
-    if (watchdog_may_be_armed(watchdog->path, watchdog->mark))
+    if (!watchdog_may_be_armed(watchdog->path, watchdog->mark))
+        return false;
+    if (hf_boottime_ms() + watchdog->timeout_ms <= reset_by) {
         hf_error_free(watchdog_feed(watchdog));
+        return false;
+    }
+    watchdog->reset_at = reset_by;
+    write_record(watchdog, reset_by);
+    resume_starving(watchdog);
     return false;
 }
 

@@ -22,8 +22,9 @@ struct hf_error *watchdog_feed(struct watchdog *watchdog) HF_MUST_CHECK;
  * nor the start of the next one restarts the full timeout. */
 void watchdog_starve(struct watchdog *watchdog);
 /* Takes over a device that a previous guard left running.  record: the file in which guards note the time of a
- * pending reset.  needed: whether that guard's orders require the watchdog.  True if a reset is pending. */
-bool watchdog_take_over(struct watchdog *watchdog, const char *record, bool needed);
+ * pending reset.  needed: whether that guard's orders require the watchdog.  reset_by: when the node lease
+ * requires a reset at the latest (CLOCK_BOOTTIME, ms).  True if the previous guard had stopped feeding it. */
+bool watchdog_take_over(struct watchdog *watchdog, const char *record, bool needed, int64_t reset_by);
 /* Stops it with the magic close, if it is open.  HF_FAILED if that may not have worked: then it runs on, and
  * the machine is reset if no guard comes back. */
 struct hf_error *watchdog_stop(struct watchdog *watchdog) HF_MUST_CHECK;

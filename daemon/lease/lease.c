@@ -40,6 +40,9 @@ struct view {
     bool renewable;      /* the server has our grant: RENEW, not ACQUIRE */
     uint32_t granted_ms; /* the lease of our grant; 0 once another lease was asked for */
     uint32_t sure_ms;    /* the shortest lease that the server may have on its disk for that grant */
+    uint32_t asked_drain_ms; /* of our last ACQUIRE */
+    uint32_t drain_ms;       /* lasting locks: the shortest drain time that the server may have for our grant */
+    bool other_drain;        /* lasting locks: our grant does not have the drain time that we want */
     enum bid bid;
     uint32_t min_seq; /* answers to what was asked before are ignored */
     int64_t free_at;  /* when it is (or was) free, as far as it said; NEVER if it did not */
@@ -59,7 +62,7 @@ struct lock {
     uint64_t hash; /* of the name */
     char name[FRAME_NAME_MAX + 1];
     enum lease_state state;
-    bool wanted;
+    bool wanted, lasting;
     unsigned rank;
     uint32_t drain_ms;                  /* of the present term */
     uint32_t next_drain_ms;             /* of the next */
@@ -276,6 +279,8 @@ static void ask(const struct step *step, unsigned index, struct lock *lock, enum
         view->granted_ms = 0;
     if (op == FRAME_ACQUIRE && item.lease_ms < view->sure_ms)
         view->sure_ms = item.lease_ms;
+    if (op == FRAME_ACQUIRE)
+        view->asked_drain_ms = item.drain_ms;
     strcpy(item.lock, lock->name);
     if (successor != NULL)
         strcpy(item.node, successor);
@@ -540,7 +545,11 @@ static void expire(const struct step *step, struct lock *lock)
     bool closed = lock->drain_ms == 0 && step->now >= step->lease->open_until && !lock->abandoned;
 
     update->lock = lock->name;
-    release_all(step, lock, closed ? RELEASE_ALL : RELEASE_NONE, NULL);
+    release_all(step, lock, closed && !lock->lasting ? RELEASE_ALL : RELEASE_NONE, NULL);
+    if (lock->lasting) {
+        lost(step, lock, LEASE_EXPIRED);
+        return;
+    }
     if (step->now - lock->owned_since > HOLD_DOWN_MAX || lock->abandoned)
         lock->hold_down = 0;
     lock->hold_down = lock->hold_down == 0 ? step->lease->config.lease_ms * NS_PER_MS : lock->hold_down * 2;
@@ -558,7 +567,10 @@ static void give_back(const struct step *step, struct lock *lock)
 {
     struct lease *lease = step->lease;
 
-    release_all(step, lock, step->now >= lease->open_until ? RELEASE_ALL : RELEASE_PASSED_ON, NULL);
+    if (lock->lasting)
+        release_all(step, lock, RELEASE_NONE, NULL);
+    else
+        release_all(step, lock, step->now >= lease->open_until ? RELEASE_ALL : RELEASE_PASSED_ON, NULL);
     lock->backoff = lock->backoff == 0 ? lease->renew / 2 : lock->backoff * 2;
     if (lock->backoff > lease->config.lease_ms * NS_PER_MS)
         lock->backoff = lease->config.lease_ms * NS_PER_MS;
@@ -599,7 +611,12 @@ static void start_bid(const struct step *step, struct lock *lock)
 
 static bool has_other_lease(const struct lease *lease, const struct view *view)
 {
-    return view->renewable && view->granted_ms != lease->asked_ms;
+    return view->renewable && (view->granted_ms != lease->asked_ms || view->other_drain);
+}
+
+static bool is_left_to_expire(const struct lock *lock)
+{
+    return lock->abandoned || (lock->lasting && lock->rank == LEASE_RANK_WATCH);
 }
 
 /* Asks one server to keep what it granted, or to join in.  A new lease needs a new term, and the old grant is
@@ -608,7 +625,7 @@ static void renew_at(const struct step *step, struct lock *lock, unsigned index)
 {
     struct view *view = &lock->views[index];
 
-    if (lock->abandoned)
+    if (is_left_to_expire(lock))
         return;
     if (view->renewable)
         ask(step, index, lock, FRAME_RENEW, view->term, NULL);
@@ -616,6 +633,8 @@ static void renew_at(const struct step *step, struct lock *lock, unsigned index)
         return;
     if (view->asked_term < lock->token || view->asked_term <= view->seen)
         view->asked_term = view->seen < lock->token ? lock->token : view->seen + 1;
+    else if (view->asked_drain_ms != lock->drain_ms) /* the server may be writing that term with the other time */
+        view->asked_term++;
     if (view->asked_term > lock->top_asked)
         lock->top_asked = view->asked_term;
     ask(step, index, lock, FRAME_ACQUIRE, view->asked_term, NULL);
@@ -629,16 +648,17 @@ static void ask_at(const struct step *step, struct lock *lock, unsigned index)
         ask(step, index, lock, FRAME_WAIT, 0, NULL);
 }
 
-static bool only_waits(const struct lease *lease, const struct lock *lock)
+/* A lasting lock has time enough for the slow rounds, so it adds no frames to those of a node that only waits. */
+static bool is_unhurried(const struct lease *lease, const struct lock *lock)
 {
-    return lock->state == LEASE_WAITING && is_taken(lease, lock);
+    return lock->state == LEASE_WAITING ? is_taken(lease, lock) : lock->lasting;
 }
 
 static void ask_all(const struct step *step, struct lock *lock)
 {
     if (step->now < lock->next_ask)
         return;
-    lock->next_ask = only_waits(step->lease, lock) ? next_slow_round(step) : next_round(step);
+    lock->next_ask = is_unhurried(step->lease, lock) ? next_slow_round(step) : next_round(step);
     for (unsigned i = 0; i < step->lease->config.servers; i++) {
         const struct server *server = &step->lease->servers[i];
 
@@ -833,6 +853,12 @@ static int64_t remaining_free(const struct lease *lease, const struct lock *lock
     return free;
 }
 
+/* The part of a drain time that a lasting lock counts as its own. */
+static int64_t usable_drain(const struct lock *lock, uint32_t drain_ms)
+{
+    return lock->lasting ? drain_ms * NS_PER_MS / 10 * 9 : 0;
+}
+
 static void take_alone(const struct step *step, struct lock *lock)
 {
     struct lease *lease = step->lease;
@@ -840,7 +866,7 @@ static void take_alone(const struct step *step, struct lock *lock)
     lease->config.floor = higher(lease->config.floor, lease->alone_floor);
     lock->top_asked = top_term(lease, lock) + 1;
     lock->drain_ms = lock->next_drain_ms;
-    lock->alone_until = step->now + lease->usable;
+    lock->alone_until = step->now + lease->usable + usable_drain(lock, lock->drain_ms);
     become_owner(step, lock, lock->top_asked, lock->alone_until);
     lock->next_ask = step->now;
     ask_all(step, lock);
@@ -859,7 +885,7 @@ static void renew_alone(const struct step *step, struct lock *lock)
     if (!is_taken(lease, lock))
         lock->unopposed_at = step->now;
     if (step->now - lock->unopposed_at < 3 * hold + RIVAL_TIME)
-        lock->alone_until = step->now + lease->usable;
+        lock->alone_until = step->now + lease->usable + usable_drain(lock, lock->drain_ms);
 }
 
 /* Whether a server holds the lock for a node that serves alone, of which our majority knew nothing. */
@@ -920,6 +946,29 @@ static bool bid_again(const struct step *step, struct lock *lock)
     return true;
 }
 
+/* A longer time counts once it is granted.  A shorter one counts at once, because a server that restarts knows only
+ * the last time that it has written. */
+static void change_drain(const struct step *step, struct lock *lock)
+{
+    int64_t cut = usable_drain(lock, lock->drain_ms) - usable_drain(lock, lock->next_drain_ms);
+
+    lock->drain_ms = lock->next_drain_ms;
+    for (struct view *view = lock->views; view < lock->views + step->lease->config.servers; view++) {
+        view->other_drain = true;
+        if (view->drain_ms <= lock->drain_ms)
+            continue;
+        if (view->until != 0)
+            view->until -= usable_drain(lock, view->drain_ms) - usable_drain(lock, lock->drain_ms);
+        view->drain_ms = lock->drain_ms;
+    }
+    if (lock->alone_until != 0)
+        lock->alone_until -= cut;
+    if (cut > 0)
+        lock->deadline = owned_until(step->lease, lock);
+    lock->next_ask = step->now;
+    step->lease->uneven = true;
+}
+
 static void abandon_if_due(const struct step *step, struct lock *lock)
 {
     if (lock->abandon_at == 0 || step->now < lock->abandon_at)
@@ -961,6 +1010,8 @@ static void settle(const struct step *step, struct lock *lock)
         break;
     case LEASE_OWNING:
     case LEASE_CLOSING:
+        if (lock->lasting && lock->drain_ms != lock->next_drain_ms)
+            change_drain(step, lock);
         abandon_if_due(step, lock);
         renew_alone(step, lock);
         until = owned_until(step->lease, lock);
@@ -993,6 +1044,8 @@ static int64_t lock_due(const struct step *step, const struct lock *lock)
         return lock->bid_until;
     if (lock->abandon_at != 0)
         return earlier(lock->abandon_at, earlier(lock->next_ask, lock->deadline));
+    if (lock->lasting && lock->state == LEASE_OWNING && lock->drain_ms != lock->next_drain_ms)
+        return step->now;
     return earlier(lock->next_ask, lock->state == LEASE_WAITING ? bid_time(step, lock) : lock->deadline);
 }
 
@@ -1039,12 +1092,13 @@ static int64_t usable_of(const struct lease *lease, uint32_t granted_ms)
     return HF_MUTANT(MUTANT_NO_MARGIN) ? held : held / 10 * 9;
 }
 
-static void take_grant(const struct step *step, struct view *view, const struct frame_item *item,
-                       int64_t sent)
+static void take_grant(const struct step *step, const struct lock *lock, struct view *view,
+                       const struct frame_item *item, int64_t sent)
 {
     int64_t from = HF_MUTANT(MUTANT_FROM_RECEIPT) ? step->now : sent;
     int64_t until = from + usable_of(step->lease, item->lease_ms < view->sure_ms ? item->lease_ms : view->sure_ms);
 
+    until += usable_drain(lock, view->drain_ms);
     view->term = item->term;
     view->renewable = true;
     if (until > view->until)
@@ -1134,13 +1188,15 @@ static void take_item(const struct step *step, unsigned index, uint32_t seq, int
             return;
         view->bid = BID_GRANTED;
         view->granted_ms = view->sure_ms = item->lease_ms;
-        step->lease->uneven |= item->lease_ms != step->lease->config.lease_ms;
+        view->drain_ms = view->asked_drain_ms < lock->drain_ms ? view->asked_drain_ms : lock->drain_ms;
+        view->other_drain = lock->lasting && view->asked_drain_ms != lock->drain_ms;
+        step->lease->uneven |= item->lease_ms != step->lease->config.lease_ms || view->other_drain;
         server->refusal = 0;
-        take_grant(step, view, item, sent);
+        take_grant(step, lock, view, item, sent);
         break;
     case FRAME_RENEWED:
         if (own && item->term == view->term)
-            take_grant(step, view, item, sent);
+            take_grant(step, lock, view, item, sent);
         break;
     case FRAME_NOT_YOURS:
         view->renewable = false; /* what it promised counts until its time; then we ask anew */
@@ -1249,7 +1305,7 @@ static void send_sum(const struct step *step, unsigned index)
     for (size_t i = 0; i < step->lease->lock_count; i++) {
         struct lock *lock = step->lease->slots[i].lock;
         struct view *view = &lock->views[index];
-        bool holds = view->renewable && !lock->abandoned && (lock->state == LEASE_OWNING || lock->state == LEASE_CLOSING);
+        bool holds = view->renewable && !is_left_to_expire(lock) && (lock->state == LEASE_OWNING || lock->state == LEASE_CLOSING);
 
         view->sum_seq = holds || (view->held && lock->state == LEASE_WAITING) ? frame.seq : 0;
         view->sum_term = holds ? view->term : 0;
@@ -1270,7 +1326,7 @@ static void send_sums(const struct step *step)
         return;
     lease->next_sum = next_slow_round(step);
     for (size_t i = 0; i < lease->lock_count; i++)
-        if (lease->slots[i].lock->state != LEASE_IDLE && !only_waits(lease, lease->slots[i].lock))
+        if (lease->slots[i].lock->state != LEASE_IDLE && !is_unhurried(lease, lease->slots[i].lock))
             lease->next_sum = next_round(step);
     for (unsigned i = 0; i < lease->config.servers; i++) {
         const struct server *server = &lease->servers[i];
@@ -1304,7 +1360,7 @@ static void take_sum(const struct step *step, unsigned index, const struct frame
         view->min_seq = frame->seq;
         renewed.term = view->sum_term;
         if (view->sum_term != 0 && view->sum_term == view->term)
-            take_grant(step, view, &renewed, server->sum_sent);
+            take_grant(step, lock, view, &renewed, server->sum_sent);
         else if (view->held) /* the server says when it is free */
             view->free_at = step->now + lease->config.lease_ms * NS_PER_MS;
     }
@@ -1667,6 +1723,7 @@ static void want(const struct step *step, const struct lease_event *event)
     touch(step, lock);
     lock->wanted = true;
     lock->rank = event->rank;
+    lock->lasting = event->lasting;
     lock->next_drain_ms =
         event->drain_ms == LEASE_DRAIN_DEFAULT ? step->lease->config.drain_ms : event->drain_ms;
     if (lock->state == LEASE_BIDDING && lock->rank == LEASE_RANK_WATCH)
@@ -1718,7 +1775,7 @@ static void gate_closed(const struct step *step, struct lock *lock)
     }
     lock->release_until = step->now + step->lease->config.lease_ms * NS_PER_MS;
     release_all(step, lock, RELEASE_ALL, lock->successor);
-    lock->not_before = step->now + step->lease->config.lease_ms * NS_PER_MS;
+    lock->not_before = step->now + (lock->lasting ? 0 : step->lease->config.lease_ms * NS_PER_MS);
     lock->urgent_before = lock->not_before;
     lost(step, lock, LEASE_GIVEN_UP);
 }
@@ -1938,6 +1995,17 @@ const char *lease_take_changed(struct lease *lease)
     return lock->name;
 }
 
+static uint32_t granted_drain_ms(const struct lease *lease, const struct lock *lock)
+{
+    int64_t times[LEASE_SERVERS_MAX] = {0};
+
+    if (lock->alone_until >= lock->deadline)
+        return lock->drain_ms;
+    for (unsigned i = 0; i < lease->config.servers; i++)
+        times[i] = lock->views[i].until >= lock->deadline ? lock->views[i].drain_ms : 0;
+    return (uint32_t)majority_time(lease, times);
+}
+
 bool lease_lock_status(const struct lease *lease, const char *name, struct lease_lock_status *status)
 {
     const struct lock *lock = find_lock(lease, name);
@@ -1949,6 +2017,7 @@ bool lease_lock_status(const struct lease *lease, const char *name, struct lease
     if (lock->state == LEASE_OWNING || lock->state == LEASE_CLOSING) {
         status->token = lock->token;
         status->majority_until = lock->deadline;
+        status->drain_ms = lock->lasting ? granted_drain_ms(lease, lock) : 0;
         return true;
     }
     status->not_before = lock->not_before;

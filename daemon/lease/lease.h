@@ -9,6 +9,9 @@
  * servers count; majority_until is the time until which they do.  The gate in the kernel is given that
  * time as an absolute deadline, so that it closes without this code being run.
  *
+ * A lasting lock is owned for the drain time too, and its drain time can change while it is owned.  It is released
+ * only on request, never after a loss or a failed bid.  The node lease is such a lock (daemon/guard/node_lease.c).
+ *
  * A server that is configured twice has one vote: see "One vote for each server" in doc/protocol.md. */
 #ifndef LEASE_LEASE_H
 #define LEASE_LEASE_H
@@ -69,6 +72,7 @@ struct lease_event {
     unsigned rank;         /* WANT; may be given again with another rank */
     uint32_t drain_ms;     /* WANT: this lock's drain, or LEASE_DRAIN_DEFAULT; a new one holds from the next
                             * bid on, since it is for a term that the servers know it */
+    bool lasting;          /* WANT: see above; with LEASE_RANK_WATCH, it is not renewed either */
     const char *successor; /* HANDOVER: a node's name, or NULL for whoever comes */
     const char *node;      /* REVOKE */
     const uint8_t *boot;   /* REVOKE: FRAME_BOOT_BYTES */
@@ -153,6 +157,7 @@ struct lease_lock_status {
     enum lease_state state;
     uint64_t token;         /* OWNING, CLOSING */
     int64_t majority_until; /* CLOCK_BOOTTIME, ns; OWNING, CLOSING */
+    uint32_t drain_ms;      /* OWNING a lasting lock: what a majority has granted */
     int64_t not_before;     /* no bid before this: backoff or hold-down */
     bool taken;             /* a majority has said that another holds it */
     const char *holder;     /* who else holds it as far as the servers said; "" if nobody or unknown */

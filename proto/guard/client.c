@@ -618,6 +618,10 @@ static bool take_state(struct guard_client *client, const struct guard_frame *fr
     case GUARD_LEASE:
         status->lease = frame->lease;
         return true;
+    case GUARD_NODE_LEASE:
+        status->node_lease = frame->node_lease;
+        status->node_lease_known = true;
+        return true;
     case GUARD_RIGHT:
         status->right = frame->right;
         status->right_known = true;
@@ -645,6 +649,11 @@ static bool take_frame(struct guard_client *client, const struct guard_frame *fr
         return true;
     case GUARD_FAILOVER:
         return take_state(client, frame); /* a change together with the VIP_STATE that follows */
+    case GUARD_NODE_LEASE:
+        take_state(client, frame);
+        if (client->synced && client->hooks->node_lease != NULL)
+            client->hooks->node_lease(client->context);
+        return true;
     case GUARD_DELAYS:
         if (client->hooks->delays != NULL)
             client->hooks->delays(client->context, &frame->delays);
@@ -709,6 +718,7 @@ static bool try_to_connect(struct guard_client *client)
                                                   (client->only_vips ? GUARD_HEARS_ONLY_VIPS : 0) |
                                                   GUARD_HEARS_FAILOVER | GUARD_HEARS_BOOT | GUARD_HEARS_PATHS |
                                                   GUARD_HEARS_LINK_FAULTS | GUARD_HEARS_ALONE |
+                                                  (client->hooks->node_lease != NULL ? GUARD_HEARS_NODE_LEASE : 0) |
                                                   GUARD_HEARS_LEASE | GUARD_HEARS_STEPS | GUARD_HEARS_DELAYS,
                                       .kind = client->observer ? GUARD_OBSERVER : GUARD_OWNER,
                                       .pid = (uint32_t)getpid()};
@@ -873,6 +883,12 @@ void guard_client_serve_alone(struct guard_client *client, bool active, uint64_t
 {
     if (client->synced && client->status.alone_known)
         say(client, &(struct guard_frame){.type = GUARD_SERVE_ALONE, .alone = {.active = active, .term = term}});
+}
+
+void guard_client_node_lease(struct guard_client *client, const struct node_lease_order *order)
+{
+    if (client->synced && client->status.node_lease_known)
+        say(client, &(struct guard_frame){.type = GUARD_SET_NODE_LEASE, .node_order = *order});
 }
 
 void guard_client_revoke(struct guard_client *client, const char *node, const uint8_t boot[FRAME_BOOT_BYTES])

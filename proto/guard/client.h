@@ -41,6 +41,8 @@ struct guard_status {
     struct guard_right right;
     struct guard_alone alone;
     struct guard_lease lease; /* zero if the guard is older than version 0.3.0 */
+    struct node_lease node_lease;
+    bool node_lease_known; /* a guard before version 0.4.0 has no node lease */
     bool alone_known; /* a guard before version 0.3.0 cannot serve alone */
     uint8_t boot[FRAME_BOOT_BYTES];
     bool boot_known;  /* a guard of the first release does not say it */
@@ -65,6 +67,8 @@ struct guard_client_hooks {
     void (*changed)(void *context);
     /* A lease was extended when left_ns of it were left; NULL: nobody wants to know. */
     void (*extended)(void *context, const char *lock, int64_t left_ns);
+    /* The node lease has changed or was extended.  Without this hook, the guard does not report it. */
+    void (*node_lease)(void *context);
     /* The guard could not follow an order. */
     void (*refused)(void *context, const char *text);
     /* The guard has measured these since its last report, and keeps no copy. */
@@ -102,6 +106,8 @@ void guard_client_quorum(struct guard_client *client, const struct guard_quorum 
 void guard_client_hint(struct guard_client *client, const char *node, bool fenced);
 /* Begins or ends serving alone.  Said once, if the guard is there and can do it: only the guard keeps this state. */
 void guard_client_serve_alone(struct guard_client *client, bool active, uint64_t term);
+/* Said once, if the guard is there and can do it.  The serial number in its reports shows whether it has heard. */
+void guard_client_node_lease(struct guard_client *client, const struct node_lease_order *order);
 /* This boot of a node was fenced.  Said once, if the guard is there and can do it: else its locks run out. */
 void guard_client_revoke(struct guard_client *client, const char *node, const uint8_t boot[FRAME_BOOT_BYTES]);
 

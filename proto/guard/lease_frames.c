@@ -17,6 +17,8 @@ const char *lease_frame_fault(const struct guard_frame *frame)
         return guard_name_ok(frame->drill.vip) ? NULL : "a VIP's id has to be " GUARD_NAME_RULE;
     case GUARD_DELAYS:
         return frame->delays.count <= GUARD_DELAYS_MAX ? NULL : "a frame can have at most 64 delays";
+    case GUARD_SET_NODE_LEASE:
+        return frame->node_order.node != 0 ? NULL : "a node lease needs the node's id";
     default:
         return NULL;
     }
@@ -47,6 +49,12 @@ void lease_frame_put(struct hf_buf *buf, const struct guard_frame *frame)
             hf_put_u32(buf, frame->delays.items[i].times);
         }
         break;
+    case GUARD_SET_NODE_LEASE:
+        node_lease_put_order(buf, &frame->node_order);
+        break;
+    case GUARD_NODE_LEASE:
+        node_lease_put(buf, &frame->node_lease);
+        break;
     default:
         break;
     }
@@ -76,6 +84,12 @@ bool lease_frame_get(struct hf_reader *reader, struct guard_frame *frame)
             frame->delays.items[i].ms = hf_get_u32(reader);
             frame->delays.items[i].times = hf_get_u32(reader);
         }
+        return true;
+    case GUARD_SET_NODE_LEASE:
+        frame->node_order = node_lease_get_order(reader);
+        return true;
+    case GUARD_NODE_LEASE:
+        frame->node_lease = node_lease_get(reader);
         return true;
     default:
         return false;

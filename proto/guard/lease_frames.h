@@ -1,4 +1,5 @@
-/* lease_frames.h - the frames of the guard's socket that measure, change and test the lease.
+/* lease_frames.h - the frames of the guard's socket that measure, change and test the lease, and those of the
+ * node lease.
  *
  * doc/guard.md specifies their encoding. */
 #ifndef HF_PROTO_GUARD_LEASE_FRAMES_H
@@ -6,6 +7,7 @@
 
 #include "lib/wire.h"
 #include "proto/guard/vip.h"
+#include "proto/node_lease.h"
 
 struct guard_frame;
 

@@ -82,6 +82,8 @@ enum guard_frame_type {
     GUARD_DRILL = 111,     /* drill: likewise */
     GUARD_LEASE = 112,     /* lease: only with GUARD_HEARS_LEASE */
     GUARD_DELAYS = 113,    /* delays: only to the owner, and only with GUARD_HEARS_DELAYS */
+    GUARD_SET_NODE_LEASE = 114, /* node_order: from the owner, to a guard that has said NODE_LEASE */
+    GUARD_NODE_LEASE = 115,     /* node_lease: only with GUARD_HEARS_NODE_LEASE */
     GUARD_STEPS = 120,       /* steps: after the VIP's VIP_STATE, and only with GUARD_HEARS_STEPS */
     GUARD_STEP_RESULT = 121, /* step_result: from an agent, for a ticket of STEPS; it has no answer */
 };
@@ -101,6 +103,7 @@ enum guard_hears {
     GUARD_HEARS_ALONE = 1 << 14,
     GUARD_HEARS_LEASE = 1 << 20,
     GUARD_HEARS_DELAYS = 1 << 21,
+    GUARD_HEARS_NODE_LEASE = 1 << 22,
     GUARD_HEARS_STEPS = 1 << 24,
     /* Of the news after SYNCED, only ADDRESS and VIP_STATE.  A guard before version 0.3.0 sends all. */
     GUARD_HEARS_ONLY_VIPS = 1 << 28,
@@ -310,6 +313,8 @@ struct guard_frame {
         struct guard_drill drill;
         struct guard_lease lease;
         struct guard_delays delays;
+        struct node_lease_order node_order;
+        struct node_lease node_lease;
         struct guard_steps steps;
         struct guard_step_result step_result;
         uint8_t boot[FRAME_BOOT_BYTES];

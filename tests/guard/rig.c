@@ -252,6 +252,8 @@ static void note(struct rig *rig, const struct guard_update *update)
     case GUARD_DO_DISARM:
         rig->settings.watchdog.running = update->action == GUARD_DO_FEED;
         break;
+    case GUARD_DO_SAVE_NODE_LEASE:
+        break;
     case GUARD_DO_SAVE:
         note_save(rig);
         break;

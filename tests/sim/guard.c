@@ -148,7 +148,8 @@ static void guard_say(struct machine *machine, const struct guard_frame *frame)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf bytes = {0};
 
-    if (!machine->guard->greeted || (frame->type == GUARD_RIGHT && machine->first_release))
+    if (!machine->guard->greeted ||
+        ((frame->type == GUARD_RIGHT || frame->type == GUARD_NODE_LEASE) && machine->first_release))
         return;
     if (guard_encode(frame, &bytes) != NULL)
         abort();
@@ -299,6 +300,9 @@ static const char *guard_perform(struct machine *machine, const struct guard_upd
     case GUARD_DO_SAVE:
         guard_save(machine);
         break;
+    case GUARD_DO_SAVE_NODE_LEASE:
+        machine->node_lease = update->node_lease;
+        break;
     case GUARD_DO_TELL:
         guard_tell(machine, &update->news.frame);
         break;
@@ -387,6 +391,7 @@ void cluster_carrier(struct cluster *cluster, unsigned node, bool up)
 static void guard_take_orders(struct machine *machine)
 {
     struct orders orders = {0};
+    const struct node_lease lease = machine->node_lease;
     int64_t deadlines[SIM_VIPS] = {0};
 
     if (machine->guard_orders.length > 0 &&
@@ -396,7 +401,8 @@ static void guard_take_orders(struct machine *machine)
     for (size_t i = 0; i < orders.vip_count; i++)
         deadlines[i] = machine->gates[guard_vip_of(&orders.vips[i].addresses[0].address)].until;
     guard_event(machine,
-                (struct guard_event){.type = GUARD_ON_START, .orders = &orders, .deadlines = deadlines});
+                (struct guard_event){
+                    .type = GUARD_ON_START, .orders = &orders, .deadlines = deadlines, .node_lease = &lease});
     orders_clear(&orders);
 }
 

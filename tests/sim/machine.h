@@ -80,14 +80,16 @@ struct machine {
     /* State that a power cut erases. */
     uint64_t boot;
     struct service *services;
-    char *attributes;           /* NODE_REMEMBER */
-    struct hf_buf guard_orders; /* what the guard keeps for its successor */
+    char *attributes;             /* NODE_REMEMBER */
+    struct hf_buf guard_orders;   /* what the guard keeps for its successor */
+    struct node_lease node_lease; /* NODE_LEASE_FILE */
     struct {
         int64_t until; /* by this machine's clock */
         bool assigned; /* the address is on the interface */
     } gates[SIM_VIPS];
     struct machine_steps steps[SIM_VIPS];
     uint64_t asking[SIM_VIPS];      /* the run of an agent that waits for the guard; 0: none */
+    struct alarm lease_expiry;      /* of its node lease, for the judge */
     struct alarm watchdog, restart; /* restart: of holdfastd */
 
     /* State on disk, in addition to the CIB and the lock server's copy. */

@@ -97,7 +97,7 @@ static void test_pending_reset_outlives_the_guard(void **state)
     struct watchdog *watchdog = watchdog_new(path, 600000);
 
     driver.options = WDIOF_MAGICCLOSE;
-    assert_false(watchdog_take_over(watchdog, record, true));
+    assert_false(watchdog_take_over(watchdog, record, true, INT64_MAX));
     assert_null(watchdog_feed(watchdog));
     check_written("\1");
     watchdog_starve(watchdog);
@@ -107,7 +107,7 @@ static void test_pending_reset_outlives_the_guard(void **state)
 
     driver.seconds = 600; /* as a killed guard leaves it */
     watchdog = watchdog_new(path, 600000);
-    assert_true(watchdog_take_over(watchdog, record, true));
+    assert_true(watchdog_take_over(watchdog, record, true, INT64_MAX));
     assert_in_range(driver.seconds, 300, 599);
     check_written("");
     assert_null(watchdog_feed(watchdog));
@@ -126,7 +126,7 @@ static void take_over_record(int64_t reset_at, bool opens_device)
 
     assert_int_equal(write(file, &reset_at, 8), 8);
     close(file);
-    assert_true(watchdog_take_over(watchdog, record, true));
+    assert_true(watchdog_take_over(watchdog, record, true, INT64_MAX));
     assert_int_equal(watchdog_device(watchdog).running, opens_device);
     check_written("");
     watchdog_free(watchdog);

@@ -1,0 +1,38 @@
+/* node_lease_file.c - see node_lease_file.h. */
+#include "daemon/guardd/node_lease_file.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <unistd.h>
+
+#include "lib/file.h"
+
+struct node_lease node_lease_file_load(void)
+{
+    HF_CLEANUP(hf_buf_free) struct hf_buf bytes = {0};
+
+    if (hf_read_file(NODE_LEASE_FILE, NODE_LEASE_FILE_MAX, &bytes) != 0)
+        return (struct node_lease){0};
+    return node_lease_decode_file(bytes.data, bytes.length);
+}
+
+struct hf_error *node_lease_file_save(struct node_lease_file *file, const struct node_lease *lease)
+{
+    if (!file->is_open) {
+        file->fd = open(NODE_LEASE_FILE, O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
+        file->is_open = file->fd >= 0;
+    }
+    hf_buf_reset(&file->bytes);
+    node_lease_encode_file(lease, &file->bytes);
+    if (!file->is_open || pwrite(file->fd, file->bytes.data, file->bytes.length, 0) < 0)
+        return hf_error_errno(errno, "cannot write the node lease to " NODE_LEASE_FILE);
+    return NULL;
+}
+
+void node_lease_file_close(struct node_lease_file *file)
+{
+    if (file->is_open)
+        close(file->fd);
+    hf_buf_free(&file->bytes);
+    *file = (struct node_lease_file){0};
+}
