@@ -7,7 +7,9 @@
 
 #include "daemon/runner/process.h"
 #include "lib/clock.h"
+#include "lib/file.h"
 #include "lib/log.h"
+#include "proto/node_lease.h"
 
 /* An agent that could not be started: its end is an event of its own, after the one that asked for it. */
 struct stillborn {
@@ -79,13 +81,27 @@ static void process_done(void *context, uint64_t run, const struct operation_res
     runner_engine_event(engine, (struct runner_event){.type = RUNNER_ENDED, .run = run, .end = *end});
 }
 
+/* The lease may have ended while the call was queued. */
+static bool is_admitted(const struct operation *call)
+{
+    const char *token = operation_param(call, NODE_LEASE_TOKEN_PARAM);
+    struct hf_buf bytes HF_CLEANUP(hf_buf_free) = {0};
+    struct node_lease lease = {0};
+
+    if (token != NULL && hf_read_file(NODE_LEASE_FILE, NODE_LEASE_FILE_MAX, &bytes) == 0)
+        lease = node_lease_decode_file(bytes.data, bytes.length);
+    return token == NULL || node_lease_admits(&lease, token, hf_boottime_ns());
+}
+
 static void start(struct runner_engine *engine, const struct runner_todo *todo)
 {
-    struct operation_result end;
-    char *reason;
-    struct runner_process *process = runner_process_start(engine->loop, &engine->places, todo->run,
-                                                          todo->call, process_done, engine, &end, &reason);
+    struct operation_result end = runner_queue_refusal();
+    char *reason = NULL;
+    struct runner_process *process = NULL;
 
+    if (is_admitted(todo->call))
+        process = runner_process_start(engine->loop, &engine->places, todo->run, todo->call, process_done, engine,
+                                       &end, &reason);
     hf_debug("%s: %s begins", todo->call->resource, todo->call->task);
     if (process != NULL) {
         hf_grow(&engine->processes, &engine->process_capacity, engine->process_count + 1,

@@ -594,12 +594,30 @@ static void asked(struct runner_queue *queue, const struct runner_event *event)
     agenda_update(queue, resource);
 }
 
+static void interrupt(struct runner_queue *queue, struct resource *resource, int64_t now)
+{
+    for (size_t i = 0; i < resource->job_count; i++) {
+        struct job *job = resource->jobs[i];
+
+        if (!job_active(job) || job->call.interval_ms > 0 || strcmp(job->call.task, "stop") == 0 ||
+            strcmp(job->call.task, "demote") == 0)
+            continue;
+        todo_add(queue, RUNNER_KILL, job);
+        job->late = true;
+        job->state = STOPPING;
+        job->due = now + RUNNER_GRACE_MS;
+    }
+    agenda_update(queue, resource);
+}
+
 static void unasked(struct runner_queue *queue, const struct runner_event *event)
 {
     struct resource *resource = resource_find(queue, event->call->resource);
     struct job *job = resource == NULL ? NULL : job_find(resource, event->call);
     const struct operation nothing = runner_cancel_of(event->call);
 
+    if (resource != NULL && strcmp(event->call->task, RUNNER_INTERRUPT) == 0)
+        interrupt(queue, resource, event->now);
     if (job == NULL) {
         report_simply(queue, &nothing, event->wall, RUNNER_OCF_OK, RUNNER_CANCELLED, "");
     } else if (event->call->interval_ms == 0 && job_active(job)) {

@@ -69,6 +69,15 @@ struct runner_queue *runner_queue_new(void);
 /* NULL is fine. */
 void runner_queue_free(struct runner_queue *queue);
 
+/* The end of a run whose agent was not started, because the node lease did not admit it (proto/node_lease.h). */
+static inline struct operation_result runner_queue_refusal(void)
+{
+    return (struct operation_result){.rc = RUNNER_OCF_ERROR,
+                                     .status = RUNNER_NOT_CONNECTED,
+                                     .reason = "it was not run, because the node lease has lapsed",
+                                     .output = ""};
+}
+
 /* An event in, what to do out. */
 struct runner_update runner_queue_step(struct runner_queue *queue, const struct runner_event *event);
 /* When RUNNER_TICK must come (ms, the clock of the events), INT64_MAX for never. */
