@@ -114,8 +114,13 @@ static struct failover without_fencing(const struct failover_context *context,
     if (standby != NULL)
         return (struct failover){.wait = FAILOVER_LEASE, .ms = timing->lease, .standby = standby};
     stop = sched_forecast_stop_ms(report->plan, resource);
-    if (stop == SCHED_NO_END && timing->watchdog == 0)
+    if (stop == SCHED_NO_END && (timing->watchdog == 0 || timing->hold > 0))
         return (struct failover){.wait = FAILOVER_OPERATOR};
+    if (timing->hold > 0 && stop != SCHED_NO_WAIT)
+        return (struct failover){.wait = timing->watchdog > 0 ? FAILOVER_WATCHDOG
+                                         : timing->drains     ? FAILOVER_DRAIN
+                                                              : FAILOVER_STOP_TIMEOUT,
+                                 .ms = status_timing_takeover(timing, report->model->n_nodes, stop)};
     if (timing->drains)
         return (struct failover){.wait = FAILOVER_DRAIN,
                                  .ms = status_timing_takeover(timing, report->model->n_nodes, 0)};

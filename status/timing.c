@@ -13,6 +13,10 @@ enum {
     /* These two follow daemon/node/quorum/drain.c. */
     DECISION_MS = 1000,
     PARTITION_ROUNDS = 3,
+    /* These follow "The hold time" in doc/node-lease.md. */
+    RECONNECT_MS = 300,
+    RESET_MARGIN_MS = 500,
+    HEARTBEAT_MS = 5000, /* NODE_WATCHDOG includes it */
 };
 
 struct status_timing status_timing_read(const xmlNode *state)
@@ -22,6 +26,7 @@ struct status_timing status_timing_read(const xmlNode *state)
     const struct fact *fact;
 
     hf_parse_int64(hf_xml_get(state, NODE_WATCHDOG), &timing.watchdog);
+    hf_parse_int64(hf_xml_get(state, NODE_LEASE_HOLD), &timing.hold);
     facts_parse(&facts, cib_transient(state, facts_attribute(FACTS_GUARD)));
     fact = facts_next(&facts, FACT_TIMING, NULL);
     if (fact == NULL)
@@ -44,8 +49,23 @@ int64_t status_timing_reset(const struct status_timing *timing, int n_nodes)
     return status_timing_reaction(timing, n_nodes) + timing->watchdog;
 }
 
+/* The node holds its lock for the slowest of its resources, which may not run there yet. */
+static int64_t status_timing_hold(const struct status_timing *timing, int64_t stop_ms)
+{
+    int64_t ms = timing->watchdog > 0 ? timing->watchdog - HEARTBEAT_MS + RESET_MARGIN_MS
+                 : timing->drains     ? timing->drain
+                                      : stop_ms;
+
+    ms = timing->lease + (timing->detection * 10 / 22 + RECONNECT_MS + ms) * 10 / 9;
+    if (ms < timing->hold)
+        ms = timing->hold;
+    return ms > timing->detection ? ms : timing->detection;
+}
+
 int64_t status_timing_takeover(const struct status_timing *timing, int n_nodes, int64_t stop_ms)
 {
+    if (timing->hold > 0)
+        return status_timing_hold(timing, stop_ms);
     if (timing->drains)
         return timing->detection + timing->lease + timing->drain;
     if (timing->watchdog > 0 && timing->watchdog < stop_ms)

@@ -11,6 +11,7 @@ struct status_timing {
     int64_t detection; /* until corosync reports the loss of the node */
     int64_t lease;     /* 0 without lock servers */
     int64_t watchdog;  /* until the node's watchdog resets it; 0 if it has none */
+    int64_t hold;      /* how long the lock servers hold its node lease; 0 if it makes no claim to one */
     int64_t drain;
     bool drains; /* `drain' in guard.conf replaces the wait for stop timeouts */
 };

@@ -68,14 +68,15 @@ static bool is_state_set(const char *id)
            strcmp(id, "redis_replication") == 0;
 }
 
-/* Whether the whole element is state: a move, DRBD's constraint, a node mode with an end time, or one of
- * these property sets. */
+/* Whether the whole element is state: a move, DRBD's constraint, a node mode with an end time, a parking
+ * record, or one of these property sets. */
 static bool is_state(const xmlNode *element)
 {
     const char *id = hf_xml_get_or(element, "id", "");
 
     if (hf_xml_is(element->parent, "node"))
-        return fnmatch("cli-standby-*", id, 0) == 0 || fnmatch("cli-maintenance-*", id, 0) == 0;
+        return fnmatch("cli-standby-*", id, 0) == 0 || fnmatch("cli-maintenance-*", id, 0) == 0 ||
+               fnmatch(HISTORY_PARKED_SET "*", id, 0) == 0;
     if (hf_xml_is(element, "rsc_location") && fnmatch(DRBD_CONSTRAINT_PREFIX "*", id, 0) == 0)
         return true;
     return move_is_one(element, NULL) || (hf_xml_is(element, CIB_PROPERTIES) && is_state_set(id));

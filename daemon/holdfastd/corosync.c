@@ -43,6 +43,7 @@ struct corosync {
     qb_loop_t *loop;
     struct corosync_handlers on;
     bool connected;
+    bool stays_out;
     bool alone; /* the daemon's last view is that of be_alone(), so its messages come straight back */
     uint32_t self;
     struct corosync_settings settings;
@@ -486,7 +487,7 @@ static void retry_later(struct corosync *link);
 
 static void on_probed(void *context, bool accepted)
 {
-    if (accepted)
+    if (accepted && !((struct corosync *)context)->stays_out)
         try_connect(context);
     else
         retry_later(context);
@@ -544,7 +545,12 @@ static void leave(void *data)
 
     link->leave = 0;
     corosync_calls_disconnect(); /* an orderly leave would wait for corosync's answer */
-    disconnect(link, "the group does not deliver messages");
+    disconnect(link, link->stays_out ? "holdfastd has left the group" : "the group does not deliver messages");
+}
+
+void corosync_stay_out(struct corosync *link, bool stays_out)
+{
+    link->stays_out = stays_out;
 }
 
 void corosync_leave(struct corosync *link)

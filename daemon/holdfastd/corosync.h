@@ -78,6 +78,8 @@ bool corosync_is_hung(const struct corosync *link);
 void corosync_ping(struct corosync *link);
 /* Leaves the group without waiting for corosync, as if corosync had died. */
 void corosync_leave(struct corosync *link);
+/* While this is set, a daemon that is not in the group does not try to join it. */
+void corosync_stay_out(struct corosync *link, bool stays_out);
 /* The longest time that corosync takes to notice that a machine is lost, ms: its token and consensus
  * timeouts. */
 uint32_t corosync_notice_ms(const struct corosync *link);

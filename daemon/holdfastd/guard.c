@@ -52,7 +52,7 @@ struct guard_side {
     char *facts; /* of the last NODE_FACTS event */
     uint32_t notice_ms; /* corosync's, or 0 until it is known */
     bool has_cgroup2;
-    qb_loop_timer_handle beat, silence, absence, new_timing;
+    qb_loop_timer_handle beat, silence, absence, new_timing, renewal;
 };
 
 /* --- what the guard says --- */
@@ -159,7 +159,8 @@ static void tell_own_locks(struct guard_side *side)
     for (size_t i = 0; i < status->lock_count; i++) {
         if (!copies[i].wanted)
             continue;
-        locks[count] = (struct node_own_lock){.name = copies[i].want.lock, .holder = copies[i].holder};
+        locks[count] = (struct node_own_lock){
+            .name = copies[i].want.lock, .until = copies[i].until / (int64_t)MS, .holder = copies[i].holder};
         locks[count].owned = guard_client_owns(side->client, copies[i].want.lock, &locks[count].token);
         count++;
     }
@@ -306,6 +307,23 @@ static bool follow_lease(struct guard_side *side)
     return true;
 }
 
+static void tell_node_lease(struct guard_side *side, bool is_first)
+{
+    const struct guard_status *status = guard_client_status(side->client);
+    const struct node_lease report = status->node_lease;
+    struct node_event event = {.type = NODE_LEASE_NEWS};
+
+    event.node_lease.report = status->node_lease_known ? &report : NULL;
+    event.node_lease.is_first = is_first;
+    if (side->locks)
+        side->step(side->context, &event);
+}
+
+static void on_node_lease(void *context)
+{
+    tell_node_lease(context, false);
+}
+
 static void on_attached(void *context, bool same)
 {
     struct guard_side *side = context;
@@ -319,6 +337,7 @@ static void on_attached(void *context, bool same)
         qb_loop_timer_del(side->loop, side->silence);
     side->silence = 0;
     tell_watchdog(side);
+    tell_node_lease(side, true);
     tell_cluster_lock(side);
     tell_own_locks(side);
     tell_vips(side);
@@ -369,10 +388,20 @@ static void on_refused(void *context, const char *text)
     hf_error_log("guard: a request failed: %s", text);
 }
 
+static void tell_renewal(void *data)
+{
+    struct guard_side *side = data;
+
+    side->renewal = 0;
+    tell_own_locks(side);
+}
+
 static void on_extended(void *context, const char *lock, int64_t left_ns)
 {
-    const struct guard_side *side = context;
+    struct guard_side *side = context;
 
+    if (strncmp(lock, NODE_LEASE_LOCK_PREFIX, strlen(NODE_LEASE_LOCK_PREFIX)) == 0 && side->renewal == 0)
+        qb_loop_timer_add(side->loop, QB_LOOP_HIGH, 0, side, tell_renewal, &side->renewal);
     if (side->extended != NULL)
         side->extended(side->context, left_ns / (int64_t)MS);
 }
@@ -404,6 +433,7 @@ static const struct guard_client_hooks hooks = {
     .owned = on_lock,
     .lost = on_lock,
     .changed = on_changed,
+    .node_lease = on_node_lease,
     .refused = on_refused,
     .delays = on_delays,
 };
@@ -496,6 +526,12 @@ void guard_side_serve_alone(struct guard_side *side, bool active, uint64_t term)
 {
     if (side != NULL)
         guard_client_serve_alone(side->client, active, term);
+}
+
+void guard_side_node_lease(struct guard_side *side, const struct node_lease_order *order)
+{
+    if (side != NULL)
+        guard_client_node_lease(side->client, order);
 }
 
 void guard_side_revoke(struct guard_side *side, const char *node, const struct node_boot *boot)
@@ -708,6 +744,8 @@ void guard_side_close(struct guard_side *side)
         qb_loop_timer_del(side->loop, side->absence);
     if (side->new_timing != 0)
         qb_loop_timer_del(side->loop, side->new_timing);
+    if (side->renewal != 0)
+        qb_loop_timer_del(side->loop, side->renewal);
     guard_client_free(side->client);
     free(side->node);
     free(side->cluster);

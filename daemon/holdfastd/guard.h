@@ -49,6 +49,7 @@ void guard_side_take_servers(struct guard_side *side);
 void guard_side_close(struct guard_side *side);
 
 void guard_side_want(struct guard_side *side, const char *lock, uint32_t rank, bool standing_by);
+void guard_side_node_lease(struct guard_side *side, const struct node_lease_order *order);
 void guard_side_unwant(struct guard_side *side, const char *lock);
 /* What node.h's effects NODE_VIP_PRIORITY, NODE_QUORATE and NODE_HINT say. */
 void guard_side_priority(struct guard_side *side, const char *vip, unsigned priority, unsigned rank);

@@ -154,7 +154,12 @@ static void perform(struct daemon *daemon, const struct node_effect *effect)
         corosync_ping(daemon->corosync);
         break;
     case NODE_LEAVE_GROUP:
+        if (effect->level != 0)
+            corosync_stay_out(daemon->corosync, true);
         corosync_leave(daemon->corosync);
+        break;
+    case NODE_REJOIN_GROUP:
+        corosync_stay_out(daemon->corosync, false);
         break;
     case NODE_STORE:
         disk_store(daemon->disk, effect->ticket, effect->snapshot, effect->bytes, effect->length);
@@ -204,6 +209,9 @@ static void perform(struct daemon *daemon, const struct node_effect *effect)
         break;
     case NODE_WANT_LOCK:
         guard_side_want(daemon->guard, effect->resource, effect->interval_ms, effect->level != 0);
+        break;
+    case NODE_ORDER_LEASE:
+        guard_side_node_lease(daemon->guard, &effect->lease_order);
         break;
     case NODE_UNWANT_LOCK:
         guard_side_unwant(daemon->guard, effect->resource);

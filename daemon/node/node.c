@@ -87,6 +87,7 @@ static void take_view(struct node *node, const struct node_event *event)
         .ring = view_name(event),
     };
 
+    node->view = view.ring;
     for (int i = 0; i < event->view.n_members; i++)
         members[i] = cib_member_make(event->view.members[i].id, event->view.members[i].pid);
     free(node->members);
@@ -142,7 +143,7 @@ static void node_farewell(struct node *node)
     struct hf_buf update = {0};
     char id[12];
 
-    if (node->farewell)
+    if (node->farewell || parking_delays_farewell(node))
         return;
     node->farewell = true;
     node_id_text(node->self, id);
@@ -264,7 +265,12 @@ static void take_message(struct node *node, const struct node_event *event)
         case NODE_MESSAGE_SHOOT:
             controller_shoot(node, event->message.from, &message);
             break;
+        case NODE_MESSAGE_TERMS:
+            if (cib_member_make(event->message.from, event->message.pid) == cib_replica_dc(node->replica))
+                own_lease_terms(node, &message);
+            break;
         case NODE_MESSAGE_EXIT:
+            node->dismissed = true;
             node_farewell(node);
             break;
         case NODE_MESSAGE_DONE:
@@ -414,6 +420,10 @@ static void dispatch(struct node *node, const struct node_event *event)
         copies_servers(node, event->own_locks.servers_at);
         quorum_locks(node, event->own_locks.list, event->own_locks.count);
         leases_locks(node, event->own_locks.list, event->own_locks.count);
+        absent_locks(node, event->own_locks.list, event->own_locks.count);
+        break;
+    case NODE_LEASE_NEWS:
+        own_lease_news(node, event);
         break;
     case NODE_WATCHDOG_NEWS:
         watchdog_news(node, event->watchdog);
@@ -472,6 +482,11 @@ const struct node_effect *node_step(struct node *node, const struct node_event *
     copies_settle(node);
     discarded_settle(node);
     inquiries_settle(node);
+    parking_read(node);
+    own_lease_settle(node);
+    parking_settle(node);
+    if (node->dismissed)
+        node_farewell(node);
     witness_settle(node);
     quorum_look(node);
     vip_quorum_settle(node);
@@ -485,7 +500,9 @@ const struct node_effect *node_step(struct node *node, const struct node_event *
         problems_publish(node);
     observations_settle(node);
     request_catch_up(node);
+    absent_settle(node);
     controller_run(node);
+    own_lease_finish_step(node, own_lease_is_stopping(node) && node_settled(node));
     alerts_settle(node, event);
     if (node->measures.lost_at != 0)
         measures_settled(&node->measures, node->is_dc, node_settled(node), node->now);
@@ -516,6 +533,9 @@ int64_t node_deadline(const struct node *node)
                         inquiries_deadline(node),
                         alerts_deadline(node),
                         witness_deadline(node),
+                        own_lease_deadline(node),
+                        parking_deadline(node),
+                        absent_deadline(node),
                         standby_deadline(node),
                         observations_deadline(node),
                         units_deadline(node),

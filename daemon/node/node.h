@@ -23,6 +23,7 @@
 #include "proto/runner/protocol.h"
 #include "lib/error.h"
 #include "proto/attributes.h"
+#include "proto/node_lease.h"
 
 struct alert_call;
 struct findings;
@@ -81,6 +82,7 @@ enum node_input {
     NODE_LOCK,           /* what the guard says of the lock `cluster` changed */
     NODE_OWN_LOCKS,      /* what it says of all locks that it was told to get, and of who else has `cluster' */
     NODE_WATCHDOG_NEWS,  /* what it says of the watchdog changed */
+    NODE_LEASE_NEWS,     /* it has reported the node lease */
     NODE_VIPS,           /* what the guard says of VIPs changed, or the guard was reached or lost */
     NODE_FENCED,         /* a fence agent ended */
     NODE_PLANNED,        /* a NODE_PLAN effect was carried out */
@@ -136,8 +138,9 @@ struct node_watchdog {
 
 /* The lock of a resource with requires=lease, as the guard of this node sees it; or, for its holder, `cluster'. */
 struct node_own_lock {
-    const char *name; /* rsc/ID, or NODE_CLUSTER_LOCK */
+    const char *name; /* rsc/ID, NODE_CLUSTER_LOCK, or the lock of another node's lease */
     bool owned;
+    int64_t until; /* ms; renewals are reported only for the locks of other nodes */
     uint64_t token;
     const char *holder; /* who else has it, as far as is known; "" */
 };
@@ -259,6 +262,10 @@ struct node_event {
         const struct node_fence_result *fenced;
         const struct node_lock *lock;
         const struct node_watchdog *watchdog;
+        struct {
+            const struct node_lease *report; /* NULL: the guard is too old */
+            bool is_first;                   /* on this connection */
+        } node_lease;
         struct planner_result *planned; /* what it has is taken */
         struct {
             const struct node_own_lock *list;
@@ -280,7 +287,9 @@ struct node_event {
 enum node_effect_type {
     NODE_SEND,       /* bytes to the group */
     NODE_PING,       /* find out whether the local corosync responds at all; if so, answer with NODE_PINGED */
-    NODE_LEAVE_GROUP, /* corosync is silent: continue as a group of one, and rejoin when it answers again */
+    NODE_LEAVE_GROUP, /* continue as a group of one, and rejoin when corosync answers;
+                         level 1: and not before NODE_REJOIN_GROUP */
+    NODE_REJOIN_GROUP,
     NODE_STORE,      /* make bytes durable: a snapshot, or records for the log; answer with NODE_STORED */
     NODE_COPY_OPEN,  /* learn what the lock servers keep of the configuration, and be the only one who writes
                         it, for the term in the low half of ticket; bytes are the keys that seal it, interval_ms is the
@@ -306,6 +315,7 @@ enum node_effect_type {
     NODE_WANT_LOCK, /* take part in the lock called resource, with interval_ms as the rank: 0 bids first;
                        level 1: nothing runs under it yet (local/standby.c) */
     NODE_UNWANT_LOCK,     /* give the lock called resource up: all that it was for has stopped */
+    NODE_ORDER_LEASE,     /* lease_order to the guard */
     NODE_VIP_PRIORITY,    /* tell the guard: of VIP resource, level is the priority (0: never by itself),
                              interval_ms the rank */
     NODE_QUORATE,      /* tell the guard: whether corosync counts this partition as quorate, level 1 or 0 */
@@ -337,6 +347,7 @@ struct node_effect {
     char *resource;
     uint32_t interval_ms;
     struct node_boot boot; /* REVOKE */
+    struct node_lease_order lease_order;
 };
 
 /* saved: what the store had; its document is taken over. */

@@ -24,6 +24,10 @@ static void answer(struct node *node, struct cib_update *update)
             controller_nodes_refused(node);
         else if (update->client == (TICKET_OWN | OWN_MARK))
             controller_marked(node);
+        else if (update->client == (TICKET_OWN | OWN_LEASE))
+            own_lease_published(node, update->error == NULL);
+        else if (update->client == (TICKET_OWN | OWN_PARKING))
+            parking_written(node, update->error == NULL && !quorum_is_blind(node));
         else if (update->client == (TICKET_OWN | OWN_FENCED))
             controller_fence_recorded(node);
         else if (update->client == (TICKET_OWN | OWN_STATE) && update->error == NULL)
@@ -98,6 +102,7 @@ static void applied(struct node *node, const struct cib_update *update)
         fencing_reconfigure(node);
         fence_tests_configured(node);
         started_configured(node);
+        own_lease_stir(node);
         standby_cancel(node);
         controller_want(node, "the configuration changed");
     }
@@ -148,6 +153,8 @@ static void coordinator(struct node *node, cib_member member)
         node_log(node, LOG_NOTICE, "%s coordinates", node_name(node, cib_member_node(member)));
     if (member != 0)
         node->dc = member;
+    if (member != 0)
+        own_lease_members_known(node);
     if (member == 0)
         copies_close(node);
     show_coordinator(node);

@@ -1,6 +1,7 @@
 /* explain_notes.c - turns the notes recorded during scheduling (reasons.c) into sentences. */
 #include "daemon/cib/drbd.h"
 #include "daemon/sched/explain.h"
+#include "proto/attributes.h"
 #include "proto/files.h"
 
 /* The notes that always have the same words. */
@@ -134,6 +135,14 @@ static bool location_words(struct run *run, struct sched_reason *reason, const s
         reason->kind = SCHED_CAUSE_NODE_JOINING;
         reason->root_resource = NULL;
         reason->cause = "the node does not have the current managed files";
+        return true;
+    }
+    if (sc_eq(reason->id, NODE_LEASE_TOKEN)) {
+        reason->kind = SCHED_CAUSE_NODE_JOINING;
+        reason->root_resource = NULL;
+        reason->cause =
+            "the node does not have its node lease, because it has just rebooted or cannot reach the lock "
+            "servers";
         return true;
     }
     if (sc_prefix(id, DRBD_CONSTRAINT_PREFIX)) {

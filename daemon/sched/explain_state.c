@@ -1,5 +1,6 @@
 /* explain_state.c - explains decisions caused by the state of the resource or the cluster: target role,
  * maintenance, quorum, tickets and clone limits. */
+#include "proto/attributes.h"
 #include "daemon/sched/explain.h"
 
 #include "daemon/cib/query.h"
@@ -132,7 +133,28 @@ static const char *why_it_stays(const struct resource *held)
 
     if (held->held_by->maintenance)
         return "is in maintenance and unreachable";
+    if (held->held_for == HELD_BY_PARKING)
+        return "became unreachable while the resource was parked there (maintenance, unmanaged, blocked or "
+               "no-quorum-policy=freeze)";
     return obstacles[sc_recorded_stop(held->held_by, held)->time.obstacle];
+}
+
+static const char *lease_words(struct run *run, const struct resource *held)
+{
+    const struct node *node = held->held_by;
+
+    if (node->lost.free_at <= run->now)
+        return hf_arena_printf(
+            run->arena,
+            "%s may run on %s, which is unreachable and still holds its node lease; the takeover "
+            "waits until the node releases the lease or the lease expires",
+            sc_printable_id(held), node->name);
+    return hf_arena_printf(
+        run->arena,
+        "%s may run on %s for another %lld s, because the node is unreachable and its node lease "
+        "has not expired; a fence device%s would reduce the wait",
+        sc_printable_id(held), node->name, (long long)(node->lost.free_at - run->now),
+        hf_xml_get(node->state, NODE_WATCHDOG) != NULL ? "" : ", a watchdog or a shorter stop timeout");
 }
 
 bool sc_held_words(struct run *run, const struct resource *rsc, struct sched_reason *reason)
@@ -169,6 +191,9 @@ bool sc_held_words(struct run *run, const struct resource *rsc, struct sched_rea
                                         "%s may run on %s, which %s; the "
                                         "takeover waits until the node is back or confirmed to be down",
                                         what, where, why_it_stays(held));
+    } else if (held->held_for == HELD_BY_LEASE) {
+        reason->kind = SCHED_CAUSE_TAKEOVER;
+        reason->cause = lease_words(run, held);
     } else {
         reason->kind = SCHED_CAUSE_TAKEOVER;
         reason->cause =

@@ -13,15 +13,23 @@ static bool is_active_on(const struct resource *rsc, const struct node *node, bo
            (!promoted || rsc->orig_role == ROLE_PROMOTED);
 }
 
+void sc_ban_new_role(struct run *run, const char *id, struct resource *rsc, struct node *node, bool promoted)
+{
+    struct location *ban;
+
+    if (is_active_on(rsc, node, promoted))
+        return;
+    ban = sc_location_new(run, id, rsc, -SC_INFINITY, NULL, node);
+    if (promoted)
+        ban->role_filter = ROLE_PROMOTED;
+}
+
 /* A ban from the promoted role gives a VIP priority 0, so that the node's guard does not take it either. */
 static void ban_new_roles(struct run *run, struct resource *rsc, struct node *node)
 {
-    if ((rsc->flags & RSC_FENCE_DEVICE) != 0)
-        return;
-    if (!is_active_on(rsc, node, false))
-        sc_location_new(run, FILES_PROPERTY, rsc, -SC_INFINITY, NULL, node);
-    else if ((rsc->flags & RSC_PROMOTABLE) != 0 && !is_active_on(rsc, node, true))
-        sc_location_new(run, FILES_PROPERTY, rsc, -SC_INFINITY, NULL, node)->role_filter = ROLE_PROMOTED;
+    if ((rsc->flags & RSC_FENCE_DEVICE) == 0)
+        sc_ban_new_role(run, FILES_PROPERTY, rsc, node,
+                        (rsc->flags & RSC_PROMOTABLE) != 0 && is_active_on(rsc, node, false));
 }
 
 void sc_apply_files(struct run *run)

@@ -64,6 +64,16 @@ struct history_place {
 #define HISTORY_DAMPENED "holdfast-dampened-"
 /* Beside HISTORY_LOST: how long the node may take to stop each resource (loss_record.c). */
 #define HISTORY_LOST_STOPS HISTORY_PRIVATE "#lost-stops"
+/* The coordinator does not own the node lease of this absent node.  The value is HISTORY_LOST_HEARD,
+ * HISTORY_LOST_JOINING, or the time at which the lock is expected to be free (epoch seconds; 0 if unknown). */
+#define HISTORY_LEASE_AWAITED HISTORY_PRIVATE "#lease-awaited"
+/* An attribute of a node in the configuration: the resources that it keeps without its node lease, separated by spaces.
+ * The id of its set ends with the node's id. */
+#define HISTORY_PARKED "holdfast-parked"
+#define HISTORY_PARKED_SET "holdfast-parked-"
+#define HISTORY_PARKED_ALL "*"
+/* What that attribute was when the node was lost. */
+#define HISTORY_PARKED_AT_LOSS HISTORY_PRIVATE "#parked"
 /* The gated resources that the node would take over without waiting for corosync, separated by spaces. */
 #define HISTORY_STANDBY HISTORY_PRIVATE "#standby-for"
 

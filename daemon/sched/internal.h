@@ -342,6 +342,17 @@ int64_t sc_takeover_stop_ms(struct run *run, const struct node *node, struct res
 /* Treats an online node as if it had just become unreachable. */
 void sc_rehearse_loss(struct node *node);
 
+/* Whether the resource must not run on two nodes, in the promoted role or in the other. */
+bool sc_is_exclusive(const struct run *run, const struct resource *rsc, bool promoted);
+
+/* --- lease_terms.c --- */
+/* Bans exclusive resources from the nodes that have no node lease, unless they are active there. */
+void sc_apply_node_leases(struct run *run);
+/* After all decisions. */
+void sc_find_lease_terms(struct run *run);
+/* Of files.c: bans a resource or its promoted role from a node, unless it has that role there already. */
+void sc_ban_new_role(struct run *run, const char *id, struct resource *rsc, struct node *node, bool promoted);
+
 /* --- loss_record.c --- */
 void sc_unpack_loss_record(struct run *run, struct node *node);
 /* The resource's entry in the record of a lost node, or NULL. */
@@ -350,6 +361,8 @@ void sc_put_recorded_stop(struct hf_buf *record, const struct resource *rsc, str
 
 /* --- stop_time.c --- */
 struct stop_time sc_stop_time(struct run *run, const struct node *node, struct resource *rsc);
+/* Whether a primitive is on the node before or after the transition, and whether it may be promoted there. */
+bool sc_is_planned_on(const struct resource *rsc, const struct node *node, bool *promoted);
 struct stop_time sc_longer_stop(struct stop_time a, struct stop_time b);
 /* Whether the resource runs according to this history, or may; a failed operation leaves that open. */
 bool sc_may_be_running(const struct history *history, bool *promoted);

@@ -249,6 +249,8 @@ struct node {
     } failcounts;
     struct lost {
         bool is;        /* its machine is not heard, no device fences it, and what ran there may run still */
+        bool is_timed;  /* the timed wait applies to it */
+        int64_t free_at; /* when its node lease is expected to be free (epoch seconds); 0: not known */
         int64_t for_ms; /* since when */
         int64_t notice_ms, limit_ms; /* as its node_state says (history.h) */
         bool unknown;                /* what ran there: anything may */
@@ -258,6 +260,7 @@ struct node {
         struct names recorded;        /* its entries by resource */
         enum sched_hold hold;
     } lost;
+    struct sched_lease_terms *lease_terms;
     const xmlNode *state;       /* its node_state in status */
     struct histories histories; /* what that says of resources */
     bool histories_known;
@@ -627,8 +630,10 @@ struct resource {
     bool params_have_rules, params_checked;
     bool blocks_known, blocks; /* an operation has on-fail=block */
     const struct node *held_by; /* may still run there, until it must have stopped (takeover.c) */
+    enum hold_reason { HELD_BY_TIME, HELD_BY_LEASE, HELD_BY_PARKING } held_for;
     int64_t held_ms;            /* for so long, or SCHED_NO_END */
     const struct node *stops_on; /* the node for which stop_time was computed */
+    bool stops_as_planned;       /* and whether run->is_planned was set then */
     struct stop_time stop_time;
     const struct node *forecast_on; /* the node for which forecast_ms was computed (forecast.c) */
     int64_t forecast_ms;
@@ -705,6 +710,7 @@ struct run {
         struct ordering *at;
         int n, capacity;
     } orderings;
+    bool is_planned;   /* stop times are for what the plan leaves on a node, not for what its history shows */
     bool orders_known; /* the orderings of the configuration are among them */
     bool orders_complete; /* further orderings are the scheduler's own */
     struct names tickets;

@@ -13,7 +13,7 @@ static bool is_internal(const char *name)
                                            "terminate",   "standby",       "#",
                                            HISTORY_UNFIT, HISTORY_PLACED, HISTORY_READY,
                                            HISTORY_PRIVATE, HISTORY_DAMPENED,
-                                           HISTORY_NOTE};
+                                           HISTORY_NOTE, HISTORY_PARKED};
 
     for (size_t i = 0; i < HF_ARRAY_LENGTH(prefixes); i++)
         if (sc_prefix(name, prefixes[i]))

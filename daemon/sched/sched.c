@@ -40,6 +40,7 @@ static void decide(struct run *run)
 {
     sc_apply_health(run);
     sc_apply_files(run);
+    sc_apply_node_leases(run);
     sc_find_sync_groups(run);
     sc_unpack_constraints(run);
     run->orders_complete = true;
@@ -60,6 +61,8 @@ static void decide(struct run *run)
     sc_schedule_fencing(run);
     sc_apply_orderings(run);
     sc_build_graph(run);
+    if (run->input->lease_terms)
+        sc_find_lease_terms(run);
 }
 
 /* Only Pacemaker and the simulator record operations on a remote node, whose id is its name.  Such a file is shown

@@ -40,6 +40,7 @@ struct sched_input {
     bool show_scores;      /* record scores and reasons (costs time and memory) */
     struct sched_lost lost[SCHED_LOST_MAX]; /* of others only the CIB says since when */
     int n_lost;
+    bool lease_terms;           /* for sched_lease_terms() */
     bool records_losses;        /* with status_only: the output is for sched_record_loss() */
     const char *rehearsed_loss; /* decide as if this node had just become unreachable; or NULL */
 };

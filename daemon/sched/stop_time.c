@@ -61,11 +61,25 @@ const struct history *sc_instance_history(struct run *run, const struct node *no
     return NULL;
 }
 
+bool sc_is_planned_on(const struct resource *rsc, const struct node *node, bool *promoted)
+{
+    bool is_active = sc_nodes_have(&rsc->active, node) && rsc->held_by != node;
+    bool is_assigned = rsc->assigned == node && rsc->held_by == NULL;
+
+    *promoted = (sc_top(rsc)->flags & RSC_PROMOTABLE) &&
+                ((is_active && (rsc->orig_role == ROLE_PROMOTED || (rsc->flags & RSC_FAILED))) ||
+                 (is_assigned && rsc->next_role == ROLE_PROMOTED));
+    return is_active || is_assigned;
+}
+
 static bool may_run(struct run *run, const struct node *node, const struct resource *rsc, bool *promoted)
 {
-    const struct history *history = sc_instance_history(run, node, rsc);
+    const struct history *history;
     bool runs;
 
+    if (run->is_planned)
+        return sc_is_planned_on(rsc, node, promoted);
+    history = sc_instance_history(run, node, rsc);
     *promoted = node->lost.unknown;
     runs = node->lost.unknown || (history != NULL && sc_may_be_running(history, promoted));
     *promoted = *promoted && (sc_top(rsc)->flags & RSC_PROMOTABLE);
@@ -82,10 +96,10 @@ static int64_t timeout_of(struct run *run, struct resource *rsc, enum task task)
     return ms;
 }
 
-/* A stop waits for the start or promotion that is under way. */
+/* A stop waits for the start or promotion that is under way.  A node with a lease interrupts it. */
 static int64_t busy_for(struct run *run, const struct node *node, struct resource *rsc)
 {
-    const struct past_op *last = sc_last_change(sc_instance_history(run, node, rsc));
+    const struct past_op *last = run->is_planned ? NULL : sc_last_change(sc_instance_history(run, node, rsc));
 
     if (last == NULL || !sc_eq(sc_op_says(last, OP_STATUS), "-1"))
         return 0;
@@ -105,19 +119,22 @@ struct stop_time sc_longer_stop(struct stop_time a, struct stop_time b)
                               .obstacle = a.obstacle > b.obstacle ? a.obstacle : b.obstacle};
 }
 
-/* A node stops a resource with requires=lease when it loses the lock, whatever the scheduler says. */
+/* A node stops a resource with requires=lease when it loses the lock, whatever the scheduler says.  It parks
+ * an unmanaged one all the same, because its daemon may be stopped next. */
 static enum stop_obstacle obstacle_of(const struct run *run, const struct node *node,
                                       const struct resource *rsc)
 {
+    bool has_own_lock = sc_ieq(sc_attr(&rsc->meta, "requires"), "lease");
+
     if ((rsc->flags & RSC_BLOCKED) && rsc->held_by == NULL)
         return STOP_BLOCKED;
-    if (sc_ieq(sc_attr(&rsc->meta, "requires"), "lease"))
+    if (has_own_lock && !run->is_planned)
         return STOP_UNHINDERED;
     if (node->maintenance || run->maintenance_mode || (rsc->flags & RSC_MAINTENANCE))
         return STOP_MAINTENANCE;
     if (!(rsc->flags & RSC_MANAGED) && rsc->held_by == NULL)
         return STOP_UNMANAGED;
-    return run->no_quorum_policy == QUORUM_FREEZE ? STOP_FROZEN : STOP_UNHINDERED;
+    return run->no_quorum_policy == QUORUM_FREEZE && !has_own_lock ? STOP_FROZEN : STOP_UNHINDERED;
 }
 
 /* The resources that must stop before rsc: those that are ordered so, the next in its group, and its members.
@@ -147,9 +164,10 @@ struct stop_time sc_stop_time(struct run *run, const struct node *node, struct r
     struct stop_time time;
     bool promoted = false;
 
-    if (rsc->stops_on == node)
+    if (rsc->stops_on == node && rsc->stops_as_planned == run->is_planned)
         return rsc->stop_time;
     rsc->stops_on = node;
+    rsc->stops_as_planned = run->is_planned;
     rsc->stop_time = (struct stop_time){0}; /* breaks cycles in the orderings */
     time = stop_time_before(run, node, rsc);
     if (rsc->kind == KIND_PRIMITIVE && may_run(run, node, rsc, &promoted)) {

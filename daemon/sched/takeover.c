@@ -1,13 +1,16 @@
 /* takeover.c - delays the takeover of a lost machine's resources when there is no fencing.
  *
- * The machine may only be cut off.  It needs time to notice that and to stop its resources (stop_time.c).
- * Until then, each resource counts as running there, and no other node starts it.  If the node will not stop
- * the resource, the wait has no end.  A watchdog's reset time limits both.  This is a precaution: the node
- * has promised nothing.
+ * The machine may only be cut off.  While it may be running a resource, the resource counts as running there,
+ * and no other node starts it.  There are three reasons for such a hold:
+ *
+ * - The coordinator does not own the node's lease yet.  Then any exclusive resource may be running there,
+ * unless it is known to run elsewhere.
+ * - The node has parked the resource.
+ * - The node makes no claim to a lease, and the timed wait is not over.  It needs time to notice the loss and
+ * to stop its resources (stop_time.c).  This is a precaution: the node has promised nothing.
  *
  * There is no wait for resources that may run on several nodes, or for VIPs and gated resources, which the
- * kernel blocks when the lease ends.  A node in maintenance or without its daemon stops nothing, so it keeps
- * its resources. */
+ * kernel blocks when their own lease ends. */
 #include "daemon/sched/constraints.h"
 #include "daemon/sched/forecast.h"
 #include "daemon/sched/history.h"
@@ -36,7 +39,7 @@ void sc_unpack_lost(struct run *run, struct node *node)
     since = sc_number(text, &end);
     if (since <= 0)
         return;
-    node->lost.is = true;
+    node->lost.is = node->lost.is_timed = true;
     node->lost.notice_ms = sc_number(end, &end);
     node->lost.limit_ms = sc_number(end, &end);
     node->lost.unknown = strstr(end, HISTORY_LOST_UNKNOWN) != NULL;
@@ -50,15 +53,21 @@ void sc_rehearse_loss(struct node *node)
 {
     node->online = false;
     node->base.score = -SC_INFINITY;
-    node->lost.is = true;
+    node->lost.is = node->lost.is_timed = true;
     node->lost.notice_ms = 1; /* any wait has only just begun */
 }
 
 /* --- each resource --- */
 
-/* Whether the resource must not run on two nodes.  requires=quorum and requires=nothing waive this
- * guarantee. */
-static bool is_exclusive(const struct resource *rsc, bool promoted)
+/* A promotable clone often has fewer instances than the cluster has nodes, but only its promoted role
+ * matters. */
+static bool may_run_everywhere(const struct run *run, const struct resource *top)
+{
+    return sc_is_anonymous_clone(top) && ((top->flags & RSC_PROMOTABLE) || top->clone->max >= run->nodes.n);
+}
+
+/* requires=quorum and requires=nothing waive the guarantee. */
+bool sc_is_exclusive(const struct run *run, const struct resource *rsc, bool promoted)
 {
     const char *required = sc_attr(&rsc->meta, "requires");
 
@@ -66,7 +75,7 @@ static bool is_exclusive(const struct resource *rsc, bool promoted)
         !(rsc->flags & (RSC_NEEDS_QUORUM | RSC_NEEDS_FENCING)) || sc_ieq(required, "quorum") ||
         (sc_eq(rsc->provider, "holdfast") && sc_eq(rsc->type, "VIP")))
         return false;
-    return !sc_is_anonymous_clone(sc_top(rsc)) || promoted;
+    return promoted || !may_run_everywhere(run, sc_top(rsc));
 }
 
 /* A failed or pending probe also makes a resource count as active, but shows nothing. */
@@ -125,7 +134,7 @@ int64_t sc_takeover_stop_ms(struct run *run, const struct node *node, struct res
 {
     struct stop_time time;
 
-    if (!is_exclusive(rsc, rsc->orig_role == ROLE_PROMOTED) || is_silenced(run, node, rsc))
+    if (!sc_is_exclusive(run, rsc, rsc->orig_role == ROLE_PROMOTED) || is_silenced(run, node, rsc))
         return SCHED_NO_WAIT;
     time = sc_stop_time(run, node, rsc);
     return time.obstacle != STOP_UNHINDERED ? SCHED_NO_END : time.ms;
@@ -161,6 +170,15 @@ static struct resource *resource_of(const struct visit *visit, const char *id)
     return sc_history_resource(visit->run, visit->node, id);
 }
 
+static void visit_instance(const struct visit *visit, const struct resource *first)
+{
+    for (int i = 0; i < first->children.n; i++)
+        visit_instance(visit, first->children.at[i]);
+    if (first->kind == KIND_PRIMITIVE &&
+        sc_is_exclusive(visit->run, first, (sc_top(first)->flags & RSC_PROMOTABLE) != 0))
+        visit_one(visit, resource_of(visit, first->xml_id), true);
+}
+
 /* The node's history is unknown, so any configured resource may be running there. */
 static void visit_configured(const struct visit *visit, const struct resources *list)
 {
@@ -168,7 +186,7 @@ static void visit_configured(const struct visit *visit, const struct resources *
         struct resource *rsc = list->at[i];
 
         if (rsc->kind == KIND_CLONE && !(rsc->flags & RSC_UNIQUE) && rsc->children.n > 0)
-            visit_one(visit, resource_of(visit, rsc->children.at[0]->xml_id), true);
+            visit_instance(visit, rsc->children.at[0]);
         else if (rsc->kind == KIND_PRIMITIVE && !sc_is_disabled(rsc))
             visit_one(visit, rsc, false);
         else if (rsc->kind != KIND_BUNDLE)
@@ -218,8 +236,8 @@ static void record(const struct visit *visit, struct resource *rsc, bool promote
     const struct recorded_stop *earlier = sc_recorded_stop(visit->node, rsc);
     struct stop_time time;
 
-    if (!is_exclusive(rsc, promoted) || is_taken_over(visit->run, visit->node, rsc, promoted) ||
-        is_silenced(visit->run, visit->node, rsc))
+    if (!sc_is_exclusive(visit->run, rsc, promoted) ||
+        is_taken_over(visit->run, visit->node, rsc, promoted) || is_silenced(visit->run, visit->node, rsc))
         return;
     time = sc_stop_time(visit->run, visit->node, rsc);
     if (visit->loss->drains)
@@ -261,17 +279,23 @@ static int64_t time_left(struct run *run, const struct node *node, struct stop_t
     return left;
 }
 
-static void keep_on(struct run *run, struct node *node, struct resource *rsc, bool promoted, int64_t ms)
+static void keep_on(struct run *run, struct node *node, struct resource *rsc, bool promoted, int64_t ms,
+                    enum hold_reason reason)
 {
     enum sched_hold hold = ms == SCHED_NO_END ? SCHED_HOLD_LEFT : SCHED_HOLD_AWAITED;
 
     if (node->lost.hold < hold)
         node->lost.hold = hold;
     /* With several lost nodes, the resource is shown on the first one that still holds it. */
+    if (rsc->held_by == node && ms > rsc->held_ms) {
+        rsc->held_ms = ms;
+        rsc->held_for = reason;
+    }
     if (rsc->held_by != NULL || (promoted && promoted_elsewhere(node, rsc) != NULL))
         return;
     rsc->held_by = node;
     rsc->held_ms = ms;
+    rsc->held_for = reason;
     rsc->flags = (rsc->flags | RSC_BLOCKED) & ~(unsigned)RSC_MANAGED;
     rsc->orig_role = promoted ? ROLE_PROMOTED : ROLE_STARTED;
     sc_add_running(run, rsc, node, false);
@@ -285,7 +309,7 @@ static void hold(const struct visit *visit, struct resource *rsc, bool promoted)
     struct recorded_stop *recorded = sc_recorded_stop(node, rsc);
     int64_t left = 0;
 
-    if (!is_exclusive(rsc, promoted))
+    if (!sc_is_exclusive(run, rsc, promoted))
         return;
     if (recorded != NULL)
         recorded->is_considered = true;
@@ -298,7 +322,7 @@ static void hold(const struct visit *visit, struct resource *rsc, bool promoted)
     else if (!is_silenced(run, node, rsc))
         left = time_left(run, node, (struct stop_time){.ms = sc_stop_time(run, node, rsc).ms});
     if (left > 0)
-        keep_on(run, node, rsc, promoted, left);
+        keep_on(run, node, rsc, promoted, left, HELD_BY_TIME);
 }
 
 /* A resource that was deleted may be created again while the node still runs it. */
@@ -310,6 +334,85 @@ static void remember_deleted(struct run *run, struct node *node)
             node->lost.hold = SCHED_HOLD_DELETED;
 }
 
+/* --- the node lease --- */
+
+/* A node without its daemon still counts as online, so what its history shows is already left alone. */
+static bool needs_hold(const struct visit *visit, const struct resource *rsc, bool promoted)
+{
+    return sc_is_exclusive(visit->run, rsc, promoted) &&
+           !is_taken_over(visit->run, visit->node, rsc, promoted) &&
+           !(visit->node->online && sc_nodes_have(&rsc->active, visit->node)) &&
+           !is_silenced(visit->run, visit->node, rsc);
+}
+
+static void hold_for_lease(const struct visit *visit, struct resource *rsc, bool promoted)
+{
+    const struct lost *lost = &visit->node->lost;
+    int64_t left = lost->free_at > visit->run->now ? (lost->free_at - visit->run->now) * 1000 : 1;
+
+    if (needs_hold(visit, rsc, promoted))
+        keep_on(visit->run, visit->node, rsc, promoted, lost->heard ? SCHED_NO_END : left, HELD_BY_LEASE);
+}
+
+/* A gated resource has a lock of its own.  It waits only if the history shows it on the node without a
+ * verified gate. */
+static void hold_ungated_for_lease(const struct visit *visit, struct resource *rsc, bool promoted)
+{
+    if (!sc_is_gated(rsc))
+        hold_for_lease(visit, rsc, promoted);
+}
+
+static void hold_until_lease_ends(struct run *run, struct node *node)
+{
+    const char *mark = sc_attr(&node->attrs, HISTORY_LEASE_AWAITED), *end;
+
+    if (mark == NULL)
+        return;
+    node->lost.is = node->lost.is || !node->online;
+    node->lost.joining = node->lost.joining || sc_eq(mark, HISTORY_LOST_JOINING);
+    node->lost.heard = node->lost.heard || node->lost.joining || sc_eq(mark, HISTORY_LOST_HEARD);
+    node->lost.free_at = sc_number(mark, &end);
+    if (!node->online)
+        visit_history(&(struct visit){.run = run, .node = node, .each = hold_for_lease});
+    visit_configured(&(struct visit){.run = run, .node = node, .each = hold_ungated_for_lease},
+                     &run->resources);
+}
+
+static bool is_listed(const char *list, const char *id)
+{
+    size_t length = strlen(id);
+
+    for (const char *at = list; at != NULL && (at = strstr(at, id)) != NULL; at++)
+        if ((at == list || at[-1] == ' ') && (at[length] == ' ' || at[length] == '\0'))
+            return true;
+    return sc_eq(list, HISTORY_PARKED_ALL);
+}
+
+static void hold_if_parked(const struct visit *visit, struct resource *rsc, bool promoted)
+{
+    const struct attrs *attrs = &visit->node->attrs;
+
+    if ((is_listed(sc_attr(attrs, HISTORY_PARKED), rsc->xml_id) ||
+         is_listed(sc_attr(attrs, HISTORY_PARKED_AT_LOSS), rsc->xml_id)) &&
+        needs_hold(visit, rsc, promoted))
+        keep_on(visit->run, visit->node, rsc, promoted, SCHED_NO_END, HELD_BY_PARKING);
+}
+
+/* The history of a member is newer than its record. */
+static void hold_parked(struct run *run, struct node *node)
+{
+    const struct visit visit = {.run = run, .node = node, .each = hold_if_parked};
+
+    if ((node->online && sc_attr(&node->attrs, HISTORY_LEFT_ALONE) == NULL) ||
+        (sc_attr(&node->attrs, HISTORY_PARKED) == NULL &&
+         sc_attr(&node->attrs, HISTORY_PARKED_AT_LOSS) == NULL))
+        return;
+    node->lost.is = node->lost.is || !node->online;
+    if (!node->online)
+        visit_history(&visit);
+    visit_configured(&visit, &run->resources);
+}
+
 void sc_hold_lost(struct run *run)
 {
     for (int i = 0; i < run->nodes.n && !run->input->records_losses; i++) {
@@ -317,10 +420,14 @@ void sc_hold_lost(struct run *run)
 
         if (visit.node->maintenance && sc_attr(&visit.node->attrs, HISTORY_LEFT_ALONE) != NULL)
             visit_probes(&visit);
-        if (!visit.node->lost.is)
+        if (visit.node->lost.is_timed) {
+            visit_lost(&visit);
+            remember_deleted(run, visit.node);
+        }
+        if (run->fencing_enabled || !run->quorate || visit.node->remote)
             continue;
-        visit_lost(&visit);
-        remember_deleted(run, visit.node);
+        hold_parked(run, visit.node);
+        hold_until_lease_ends(run, visit.node);
     }
 }
 

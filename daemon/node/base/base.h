@@ -25,10 +25,22 @@
 enum { TICKET_BIT_RESULT = 62, TICKET_BIT_OWN = 63 };
 #define TICKET_RESULT (UINT64_C(1) << TICKET_BIT_RESULT) /* | sequence of the runner's result */
 #define TICKET_OWN (UINT64_C(1) << TICKET_BIT_OWN)       /* | enum own_ticket */
-enum own_ticket { OWN_NODES = 1, OWN_FAREWELL = 2, OWN_MARK = 3, OWN_STATE = 4, OWN_FENCED = 5 };
+enum own_ticket {
+    OWN_NODES = 1,
+    OWN_FAREWELL = 2,
+    OWN_MARK = 3,
+    OWN_STATE = 4,
+    OWN_FENCED = 5,
+    OWN_LEASE = 6,
+    OWN_PARKING = 7,
+    OWN_UNANSWERED = 8
+};
 
 /* A transient attribute: the node is in maintenance only because its daemon is gone. */
 #define NODE_LEFT_ALONE HISTORY_LEFT_ALONE
+
+/* The parameter in which a start order repeats the node's NODE_LEASE_TOKEN. */
+#define NODE_TOKEN_IN_ORDER "CRM_meta_ordered_token"
 
 #define NODE_FEATURE_SET "3.19.0"
 
@@ -65,6 +77,7 @@ struct node {
 
     /* Membership, as corosync reports it */
     uint32_t self;
+    uint64_t view; /* the name of the present view, which all its members compute alike */
     struct known_node *names;
     size_t n_names;
     char *cluster;
@@ -90,6 +103,7 @@ struct node {
 
     /* Shutdown */
     bool leaving;     /* a clean shutdown was requested */
+    bool dismissed;   /* the coordinator has consented */
     bool farewell;    /* the resources have stopped, and the node is announcing its exit */
     bool excused;     /* all nodes have received that announcement, so no watchdog is needed */
     int64_t leave_by; /* ms: the node exits then, even without the coordinator's consent */
@@ -150,6 +164,8 @@ const char *node_id_text(uint32_t id, char text[12]);
 /* Returns a placeholder for an id without a name.  The result is borrowed. */
 const char *node_name(struct node *node, uint32_t id);
 uint32_t node_id_by_name(const struct node *node, const char *name);
+/* Whether corosync.conf has the node. */
+bool node_is_configured(const struct node *node, uint32_t id);
 /* Whether the machine is reachable, with or without a daemon. */
 bool node_is_heard(const struct node *node, uint32_t id);
 bool node_is_member(const struct node *node, uint32_t id);

@@ -53,7 +53,7 @@ void node_send_bytes(struct node *node, struct hf_buf *bytes)
 static bool is_bundled(enum node_message_kind kind)
 {
     return kind == NODE_MESSAGE_ACTION || kind == NODE_MESSAGE_PRIORITY || kind == NODE_MESSAGE_STANDBY ||
-           kind == NODE_MESSAGE_STAND_DOWN || kind == NODE_MESSAGE_PULSE;
+           kind == NODE_MESSAGE_STAND_DOWN || kind == NODE_MESSAGE_PULSE || kind == NODE_MESSAGE_TERMS;
 }
 
 /* Each message wakes all members, and a coordinator has thousands of orders that concern one: these go

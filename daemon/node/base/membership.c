@@ -29,6 +29,14 @@ uint32_t node_id_by_name(const struct node *node, const char *name)
     return 0;
 }
 
+bool node_is_configured(const struct node *node, uint32_t id)
+{
+    for (size_t i = 0; i < node->n_names; i++)
+        if (node->names[i].id == id)
+            return true;
+    return false;
+}
+
 bool node_is_heard(const struct node *node, uint32_t id)
 {
     for (int i = 0; i < node->machines; i++)

@@ -101,6 +101,7 @@ void node_message_encode(const struct node_message *message, struct hf_buf *out)
         break;
     case NODE_MESSAGE_DONE:
     case NODE_MESSAGE_FENCED:
+    case NODE_MESSAGE_TERMS:
         hf_put_u64(out, message->ticket);
         hf_put_string(out, message->key);
         hf_put_u32(out, (uint32_t)message->rc);
@@ -206,6 +207,7 @@ static struct hf_error *get_body(struct hf_reader *in, struct node_message *mess
         break;
     case NODE_MESSAGE_DONE:
     case NODE_MESSAGE_FENCED:
+    case NODE_MESSAGE_TERMS:
         message->ticket = hf_get_u64(in);
         message->key = hf_get_string(in);
         message->rc = (int32_t)hf_get_u32(in);

@@ -46,6 +46,7 @@ enum node_message_kind {
     NODE_MESSAGE_STANDBY = 40,    /* coordinator to a node: run action if its lock's owner fails; text lists prerequisites */
     NODE_MESSAGE_STAND_DOWN = 41, /* coordinator to a node: all such orders are withdrawn */
     NODE_MESSAGE_PULSE = 42,      /* a node to itself, numbered by ticket (standby.c) */
+    NODE_MESSAGE_TERMS = 50,      /* coordinator to a node: what the plan means for its node lease */
 };
 
 /* How a member stands to such lock servers.  It says so with LOCK, where a member of the first release hears nothing. */
@@ -91,6 +92,7 @@ struct node_message {
      * they were never used, ticket the term that they begin with then.
      * PRIORITY: text is the resource, rc its priority, status its rank.  HINT: text is the node's name.  KEY: text is a
      * line of the keys.
+     * TERMS (daemon/sched/lease_terms.h): ticket is stop_ms, rc awaits_migration, text shared, key parked.
      * FENCED: rc is the exit status, status 1 if it was late, text its output, key its errors. */
     char *key;
     int32_t rc, status;

@@ -23,6 +23,7 @@ void controller_activate(struct node *node)
     } else if (node->controller == NULL) {
         node->controller = hf_calloc(1, sizeof(*node->controller));
         node->controller->recovery = recovery_new();
+        node->controller->began_at = node->now;
         members_note_joiners(node);
         fencing_take_over(node);
         controller_want(node, "a new coordinator took over");
@@ -223,6 +224,7 @@ void controller_free(struct controller *controller)
         return;
     planning_drop(controller);
     recovery_free(controller->recovery);
+    lease_terms_forget(controller);
     free(controller->joiners);
     free(controller->adopted);
     free(controller->why);

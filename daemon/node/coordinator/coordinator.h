@@ -8,6 +8,14 @@
 #include "daemon/node/coordinator/planner.h"
 #include "fence/request.h"
 
+/* --- absent_locks.c --- */
+
+/* Handles NODE_OWN_LOCKS. */
+void absent_locks(struct node *node, const struct node_own_lock *locks, size_t count);
+/* In each step, before controller_run(). */
+void absent_settle(struct node *node);
+int64_t absent_deadline(const struct node *node);
+
 /* --- coordinator.c --- */
 
 void coordinator_init(struct node *node, const struct node_config *config);

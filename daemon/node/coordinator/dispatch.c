@@ -21,6 +21,11 @@ static void send_action(struct node *node, const struct graph_action *action, ui
     message.action.transition_key = node_key_make(action->id, sched_graph(node->controller->plan)->id,
                                                   action->op.target_rc, node->config.uuid);
     handover_complete(node, action, &message.action);
+    if (action->kind == GRAPH_RSC_OP && !absent_authorize(node, to, &message.action)) {
+        operation_clear(&message.action);
+        finish(node, action, RUNNER_OCF_ERROR, RUNNER_NOT_CONNECTED);
+        return;
+    }
     node_log(node, LOG_INFO, "%s on %s", action->op.key, action->node_name);
     node_record(node, (struct event_record){.kind = RECORD_ORDERED,
                                             .subject = action->op.resource,

@@ -107,7 +107,8 @@ static void record_later(struct node *node, uint32_t number, struct sched_loss l
 
 void lost_mark(struct node *node, uint32_t number, const xmlNode *state, struct hf_buf *update)
 {
-    if (node_fencing_enabled(node) || node_left_cleanly(node, number))
+    if (node_fencing_enabled(node) || node_left_cleanly(node, number) ||
+        (own_lease_is_configured(node) && hf_xml_get(state, NODE_LEASE_HOLD) != NULL)) /* its lock decides */
         return;
     put_mark(node, number, state, "", update);
     record_later(node, number, (struct sched_loss){.drains = quorum_own_lock(node)->drains});
@@ -169,7 +170,7 @@ static void mark_unattended(struct node *node, const struct known_node *peer, co
     if (node_fencing_enabled(node) || !may_run_unnoticed(node, peer->id))
         return;
     if (state != NULL && !is_outdated(node, state) &&
-        (!is_marked(state, HISTORY_LOST_UNKNOWN) || lost_is_unattended(state)))
+        (!is_marked(state, "") || is_marked(state, HISTORY_LOST_OVER) || lost_is_unattended(state)))
         return;
     node_log(node, LOG_NOTICE,
              "%s is reachable, but holdfastd is not running there; its resources will not be "
@@ -343,10 +344,10 @@ void lost_planned(struct node *node, const struct sched_output *plan)
 bool lost_awaited(const struct node *node)
 {
     const struct sched_output *plan = node->controller->plan;
-    uint32_t id;
 
-    for (const xmlNode *at = NULL; plan != NULL && (at = next_lost(node, at, &id)) != NULL;)
-        if (sched_holds(plan, hf_xml_get_or(at, "uname", "")) == SCHED_HOLD_AWAITED)
+    for (size_t i = 0; plan != NULL && i < node->n_names; i++)
+        if (!node_is_member(node, node->names[i].id) &&
+            sched_holds(plan, node->names[i].name) == SCHED_HOLD_AWAITED)
             return true;
     return false;
 }

@@ -113,6 +113,13 @@ static const struct away *find_away(const struct node *node, uint32_t id)
     return NULL;
 }
 
+bool members_expects(const struct node *node, uint32_t id)
+{
+    const struct away *away = find_away(node, id);
+
+    return away != NULL && away->awaited > node->now;
+}
+
 static void mark_machine_lost(struct node *node, const xmlNode *state, uint32_t number, struct hf_buf *update)
 {
     const char *id = hf_xml_get_or(state, "id", "");
@@ -234,6 +241,8 @@ void members_mark_lost(struct node *node)
     }
     lost_mark_unknown(node, &update);
     lost_record(node, &update);
+    if (update.length == 0)
+        absent_mark(node, &update);
     if (update.length == 0 && cib_replica_quorate(node->replica))
         confirm_absent(node, &update);
     node->controller->marking = update.length > 0;
@@ -333,7 +342,7 @@ bool members_awaited(const struct node *node)
         return true;
     if (!cib_replica_agreed(node->replica) || controller->marking || controller->recording_fence ||
         controller->join_by > node->now || awaiting_takeover(node) || vip_failover_until(node) > node->now ||
-        quorum_grace(node) != INT64_MAX)
+        quorum_grace(node) != INT64_MAX || absent_are_awaited(node))
         return true;
     for (size_t i = 0; i < node->coordinator->absences.n_away; i++)
         if (node->coordinator->absences.away[i].awaited > node->now ||

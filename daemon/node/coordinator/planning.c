@@ -130,6 +130,7 @@ static void adopt(struct node *node, struct sched_output *plan, struct hf_error 
     lost_planned(node, controller->plan);
     controller->awaits_takeover = lost_awaited(node);
     vip_distribute(node, controller->plan);
+    lease_terms_distribute(node, controller->plan);
     succession_planned(node);
     controller->walk = transition_new(sched_graph(controller->plan));
     /* Without quorum, all stops run at once, because the other partition allows no time for queueing. */
@@ -174,6 +175,7 @@ void planning_run(struct node *node)
         .executes = true,
         .under_way = true,
         .probes_first = true,
+        .lease_terms = own_lease_applies(node),
         .frozen = quorum_is_frozen(node),
         .steady = recovery_trying(controller->recovery),
     };

@@ -55,6 +55,23 @@ struct lost_machine {
     struct sched_loss loss; /* for that record */
 };
 
+/* Another node's lease, as this node bids for it (absent_locks.c).  Times are in ms. */
+struct absent_node {
+    uint32_t id;
+    int64_t asked_at;    /* 0: the guard does not bid for it */
+    bool was_released;   /* by this daemon */
+    int64_t owned_until; /* 0: it is not owned */
+    bool is_taken;       /* another node is known to hold it */
+    bool is_confirmed;   /* the node was fenced or declared to be off */
+    int64_t unpark_at;   /* the earliest next attempt to remove its parking record */
+};
+
+struct absent_nodes {
+    struct absent_node *list;
+    size_t count, capacity;
+    int64_t deciding_since; /* ms; 0: this node does not coordinate a partition with quorum */
+};
+
 /* The state that every member keeps, whether or not it coordinates. */
 struct coordinator {
     int transition;        /* the last number; a daemon never uses one twice */
@@ -63,6 +80,7 @@ struct coordinator {
 
     /* Missing nodes, so that a new coordinator need not restart the wait */
     struct absences absences;
+    struct absent_nodes absent;
     struct lost_machine *lost;
     size_t n_lost, lost_capacity;
     int64_t lost_tracked_since; /* ms: a missing machine without an entry was lost before this time */
@@ -118,6 +136,12 @@ struct told {
     int priority, rank;
 };
 
+/* The last NODE_MESSAGE_TERMS to a member. */
+struct told_terms {
+    uint32_t node;
+    struct hf_buf message;
+};
+
 /* The standby orders that follow the current plan (succession.c). */
 struct succession {
     bool pending; /* not all members have been considered */
@@ -167,6 +191,9 @@ struct controller {
     bool check; /* an adopted operation may have ended without a result */
 
     /* Members */
+    int64_t began_at; /* ms */
+    struct told_terms *terms;
+    size_t n_terms;
     int64_t join_by;   /* ms: deadline for members to publish their state; 0: all have */
     uint32_t *joiners; /* members whose status may stem from their previous daemon */
     size_t n_joiners;
@@ -195,6 +222,18 @@ struct controller {
 
     struct succession succession;
 };
+
+/* --- absent_locks.c --- */
+
+/* The node was fenced, or an operator has confirmed that it is off. */
+void absent_confirmed(struct node *node, uint32_t id);
+/* Appends the marks of the nodes whose leases are awaited, and removes the others. */
+void absent_mark(struct node *node, struct hf_buf *update);
+/* Whether a plan should wait for a lock or a mark. */
+bool absent_are_awaited(const struct node *node);
+/* Adds the target's token to an action that may need it.  Returns false if the plan relies on a lock that
+ * this node has lost. */
+bool absent_authorize(struct node *node, uint32_t to, struct operation *action);
 
 /* --- controller.c --- */
 
@@ -244,6 +283,12 @@ void fencing_end(struct node *node);
 /* If the action demotes a VIP, adds the handover parameters to its call. */
 void handover_complete(struct node *node, const struct graph_action *action, struct operation *call);
 
+/* --- lease_terms.c --- */
+
+/* Sends the terms that have changed.  Call for each new plan, before its first action. */
+void lease_terms_distribute(struct node *node, const struct sched_output *plan);
+void lease_terms_forget(struct controller *controller);
+
 /* --- lost_machines.c --- */
 
 /* Records that the node's machine has just become unreachable. */
@@ -280,6 +325,8 @@ void members_renewed(struct node *node, const char *id);
 void members_watch_joining(struct node *node);
 /* Whether that limit has passed. */
 bool members_are_overdue(const struct node *node);
+/* Whether decisions wait for the node's daemon to return. */
+bool members_expects(const struct node *node, uint32_t id);
 /* Whether nothing may be decided yet. */
 bool members_awaited(const struct node *node);
 

@@ -166,12 +166,16 @@ static void status_seen(void *context, const struct cib_status_seen *seen)
             controller_want(node, "the history of a resource was removed");
         break;
     case CIB_STATUS_NODE:
+        if (seen->name != NULL && strcmp(seen->name, NODE_LEASE_HOLD) == 0)
+            break; /* it matters only once the node is lost */
         if (seen->name == NULL)
             members_renewed(node, seen->node_id);
         controller_want(node, "the state of a node changed");
         node->controller->check = true;
         break;
     case CIB_STATUS_ATTRIBUTE:
+        if (strcmp(seen->name, HISTORY_LEASE_AWAITED) == 0 || strcmp(seen->name, HISTORY_PARKED_AT_LOSS) == 0)
+            controller_want(node, "the node lease of an absent node changed");
         if (hidden_attr_is(seen->name) ||
             strncmp(seen->name, NODE_VIP_ATTRIBUTE, strlen(NODE_VIP_ATTRIBUTE)) == 0 ||
             (strncmp(seen->name, NODE_TROUBLE_ATTRIBUTE, strlen(NODE_TROUBLE_ATTRIBUTE)) == 0 &&

@@ -341,6 +341,8 @@ static void end_result(struct node *node, const struct operation_result *result)
     log_result(node, result);
     if (!executor_records(result) || is_overtaken(node, result)) {
         end_unrecorded(node, result, result->rc, result->status);
+        if (result->status == RUNNER_NOT_CONNECTED && result->sequence != 0) /* the runner found no node lease */
+            executor_publish_again(node);
         return;
     }
     leases_result(node, result);
@@ -408,6 +410,8 @@ static void take_result(struct node *node, struct operation_result *result)
         return;
     }
     remember_call_id(node, result->op.call_id);
+    if (!vip_is(result->op.class, result->op.provider, result->op.type))
+        own_lease_stir(node);
     if (metadata_is(result->op.resource)) {
         metadata_result(node, result);
         take_late(node);
@@ -533,6 +537,7 @@ static void describe_self(struct node *node, xmlNode *state)
     hf_xml_set(state, NODE_STANDS_BY, "true");
     hf_xml_setf(state, NODE_NOTICE, "%" PRId64, node->notice_ms);
     watchdog_describe(node, state);
+    own_lease_describe(node, state);
 }
 
 static int by_call(const void *one, const void *other)
@@ -628,7 +633,7 @@ static void put_remembered(struct node *node, struct hf_buf *update)
         const char *name = pair.name;
 
         if (cib_document_attribute(document, id, name) == NULL && !vip_is_own_attribute(name) &&
-            strcmp(name, HISTORY_STANDBY) != 0 &&
+            strcmp(name, HISTORY_STANDBY) != 0 && strcmp(name, HISTORY_LEASE_AWAITED) != 0 &&
             strcmp(name, NODE_TROUBLE_ATTRIBUTE NODE_ALONE_TROUBLE) != 0)
             cib_status_set_attribute(update, id, name, pair.value);
     }
@@ -639,6 +644,8 @@ static void put_remembered(struct node *node, struct hf_buf *update)
 static void put_state(struct node *node, struct operation_result *entries, size_t count,
                       struct hf_buf *update)
 {
+    static const char *const marks[] = {HISTORY_LOST, HISTORY_LOST_STOPS, HISTORY_LEASE_AWAITED,
+                                        HISTORY_PARKED_AT_LOSS};
     char id[12];
     xmlDoc *scratch = scratch_new();
     xmlNode *root = xmlDocGetRootElement(scratch);
@@ -669,10 +676,9 @@ static void put_state(struct node *node, struct operation_result *entries, size_
     }
     if (cib_transient(state, HISTORY_STANDBY) != NULL)
         standby_publish_again(node->local->standby);
-    if (cib_transient(state, HISTORY_LOST) != NULL)
-        cib_status_set_attribute(update, id, HISTORY_LOST, NULL);
-    if (cib_transient(state, HISTORY_LOST_STOPS) != NULL)
-        cib_status_set_attribute(update, id, HISTORY_LOST_STOPS, NULL);
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(marks); i++)
+        if (cib_transient(state, marks[i]) != NULL)
+            cib_status_set_attribute(update, id, marks[i], NULL);
     xmlFreeDoc(scratch);
 }
 
@@ -685,6 +691,7 @@ static void survey(struct node *node, const struct operation_result *entries, si
             leases_history(node, &entries[i]);
     }
     leases_surveyed(node);
+    own_lease_stir(node);
 }
 
 /* What came while the history was under way. */
@@ -828,6 +835,8 @@ void executor_run(struct node *node, const struct operation *action)
     node_effect_add(node, NODE_RUN)->call = call;
     batching_began(&node->local->executor.batching, call->call_id);
     leases_ran(node, call);
+    if (!vip_is(call->class, call->provider, call->type))
+        own_lease_stir(node);
     if (!started_probes_in_bulk(node, call->call_id))
         record_pending(node, call);
 }

@@ -142,6 +142,19 @@ static bool gains(const struct operation *op, const char *operation)
     return op->promotable ? strcmp(operation, "promote") == 0 : starts(operation);
 }
 
+bool leases_is_gain(const struct operation *op)
+{
+    return op->interval_ms == 0 && gains(op, op->task);
+}
+
+/* A new runner knows nothing until the resource is probed again. */
+bool leases_may_be_promoted(const struct node *node, const char *resource)
+{
+    const struct tenant *tenant = find(node, resource);
+
+    return tenant == NULL || tenant->using || !tenant->active;
+}
+
 static bool changes_state(const char *operation, uint32_t interval_ms)
 {
     static const char *const others[] = {"notify", "meta-data", "validate-all", "reload", "reload-agent"};
@@ -331,6 +344,21 @@ static void give_up_waiting(struct node *node, struct tenant *tenant, const char
 
     executor_fail(node, action, reason);
     operation_free(action);
+}
+
+void leases_refuse_waiting(struct node *node)
+{
+    for (struct tenant *tenant = node->local->leases->leased; tenant != NULL; tenant = tenant->next_leased) {
+        struct operation *action = stop_waiting(tenant);
+
+        if (action == NULL)
+            continue;
+        executor_done(node, action->transition_key, RUNNER_OCF_ERROR, RUNNER_NOT_CONNECTED,
+                      "the node lease has lapsed");
+        executor_publish_again(node);
+        operation_free(action);
+    }
+    leases_settle(node);
 }
 
 /* The agent gets what is left of the time. */

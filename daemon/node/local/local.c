@@ -4,6 +4,8 @@
 void local_init(struct node *node, const struct node_config *config)
 {
     node->local = hf_calloc(1, sizeof(*node->local));
+    node->local->lease = own_lease_new();
+    node->local->parking = parking_new();
     executor_take_attributes(node, config->attributes);
     started_load(node, config->kept, config->n_kept);
     node->local->leases = leases_new();
@@ -31,5 +33,7 @@ void local_free(struct node *node)
     standby_free(node->local->standby);
     vip_placement_free(node);
     leases_free(node->local->leases);
+    own_lease_free(node->local->lease);
+    parking_free(node->local->parking);
     free(node->local);
 }

@@ -80,6 +80,46 @@ void leases_settle(struct node *node);
 void leases_locks(struct node *node, const struct node_own_lock *locks, size_t count);
 int64_t leases_deadline(const struct node *node);
 
+/* --- own_lease.c --- */
+
+/* Whether the cluster has lock servers and relies on quorum instead of fencing. */
+bool own_lease_is_configured(const struct node *node);
+/* Whether the members use node leases, which also requires that none of them is too old. */
+bool own_lease_applies(const struct node *node);
+/* The members of a new view are known. */
+void own_lease_members_known(struct node *node);
+/* Handles NODE_LEASE_NEWS. */
+void own_lease_news(struct node *node, const struct node_event *event);
+/* Handles NODE_MESSAGE_TERMS. */
+void own_lease_terms(struct node *node, const struct node_message *message);
+/* What runs here, or what is parked, may have changed. */
+void own_lease_stir(struct node *node);
+/* The answer to OWN_LEASE. */
+void own_lease_published(struct node *node, bool acknowledged);
+/* Whether the node has left the group because its lease has lapsed. */
+bool own_lease_is_stopping(const struct node *node);
+/* In each step, before starts are admitted. */
+void own_lease_settle(struct node *node);
+/* At the end of each step.  is_idle: the node is stopping, and as its own coordinator it has nothing left to
+ * do. */
+void own_lease_finish_step(struct node *node, bool is_idle);
+int64_t own_lease_deadline(const struct node *node);
+
+/* --- parking.c --- */
+
+/* The value of a node's parking record, or NULL. */
+const char *parking_record_of(const struct node *node, uint32_t id);
+/* Sends the change that sets the record, or removes it for "".  Returns false if there is nothing to send. */
+bool parking_write_record(struct node *node, uint32_t id, const char *ids, uint64_t client);
+/* The answer to OWN_PARKING. */
+void parking_written(struct node *node, bool acknowledged);
+/* In each step, before and after own_lease_settle(). */
+void parking_read(struct node *node);
+void parking_settle(struct node *node);
+/* Whether a daemon that is about to exit should first wait for its record. */
+bool parking_delays_farewell(struct node *node);
+int64_t parking_deadline(const struct node *node);
+
 /* --- standby.c --- */
 
 /* Whether a takeover on standby would be faster than one after corosync's timeouts. */

@@ -4,6 +4,7 @@
 
 #include <libxml/hash.h>
 
+#include "daemon/node/base/id_set.h"
 #include "daemon/node/local/agents.h"
 #include "daemon/node/local/batching.h"
 #include "daemon/node/local/local.h"
@@ -48,6 +49,8 @@ struct local {
     struct placements *placements;
     struct hidden_attrs *hidden;
     struct watchdog_claim *watchdog;
+    struct own_lease *lease;
+    struct parking *parking;
     struct witness *witness;
     struct standby *standby;
     struct observations *observations;
@@ -123,6 +126,11 @@ void leases_surveyed(struct node *node);
 void leases_ran(struct node *node, const struct operation *call);
 /* Returns true if the action now waits for its lock, or has failed for lack of one. */
 bool leases_take(struct node *node, const struct operation *action);
+/* Whether a classified operation is the one that makes its resource exclusive: the start, or in a promotable
+ * clone the promotion. */
+bool leases_is_gain(const struct operation *op);
+/* Whether an instance that was started here may be promoted. */
+bool leases_may_be_promoted(const struct node *node, const char *resource);
 /* Whether the runner got a start or promotion of the resource after op. */
 bool leases_gains_after(const struct node *node, const struct operation *op);
 /* Whether an operation of this resource is announced, and waits for the lock. */
@@ -138,6 +146,8 @@ bool leases_are_surveyed(const struct node *node);
 /* Whether a resource other than a VIP or a fence device may be active.  Clones that may run on all nodes
  * count only if with_clones is true. */
 bool leases_any_active(const struct node *node, bool with_clones);
+/* Ends the starts and promotions that wait for their locks, without counting a failure. */
+void leases_refuse_waiting(struct node *node);
 /* Whether a start or promotion waits for its lock. */
 bool leases_any_waiting(const struct node *node);
 /* Whether a resource is still active after the loss of its own lock. */
@@ -161,6 +171,37 @@ void metadata_reload(struct node *node, const struct operation *action);
 void metadata_restart(struct node *node, const struct operation *op);
 void metadata_result(struct node *node, const struct operation_result *result);
 void metadata_free(struct node *node);
+
+/* --- own_lease.c --- */
+
+enum admission { ADMISSION_GRANTED, ADMISSION_WAITS, ADMISSION_REFUSED };
+
+/* Whether this node uses a node lease.  Its guard may be too old, or the servers' max-hold too short. */
+bool own_lease_takes_part(const struct node *node);
+/* Whether it does, and the coordinator has told it which resources are exclusive. */
+bool own_lease_governs(const struct node *node);
+/* Whether all members know that this node's lock alone decides about a takeover. */
+bool own_lease_is_claimed(const struct node *node);
+/* Whether an exclusive resource that is not parked may be active. */
+bool own_lease_runs_exclusive(const struct node *node);
+/* Whether the lock and the watchdog cover all such resources. */
+bool own_lease_protects_all(const struct node *node);
+bool own_lease_is_needed_by(const struct node *node, struct operation action);
+/* Whether an action that needs the lease may begin. */
+enum admission own_lease_admission(const struct node *node, const struct operation *action);
+/* Adds the token and the claim to a <node_state> that is about to be published. */
+void own_lease_describe(struct node *node, xmlNode *state);
+struct own_lease *own_lease_new(void);
+void own_lease_free(struct own_lease *lease);
+
+/* --- parking.c --- */
+
+/* The resources that the node should park. */
+void parking_wanted(struct node *node, const char *ids);
+/* Whether the resource may stay without the lease. */
+bool parking_has(const struct node *node, const char *resource);
+struct parking *parking_new(void);
+void parking_free(struct parking *parking);
 
 /* --- standby.c --- */
 
@@ -187,6 +228,10 @@ bool started_result(struct node *node, const struct operation_result *result);
 bool started_probes_in_bulk(const struct node *node, uint64_t call_id);
 /* Whether the test is true for the start of any recorded resource. */
 bool started_any_such(const struct node *node, bool (*test)(const struct node *node, struct operation start));
+void started_each(struct node *node, void (*each)(struct node *node, const struct operation *start));
+/* Whether the scheduler ignores a recorded resource that is no longer configured, so that nothing will stop
+ * it. */
+bool started_is_ignored(const struct node *node, const char *resource);
 /* Whether a resource that is no longer configured may still run here. */
 bool started_has_orphans(const struct node *node);
 /* Probes the started resources that are neither configured nor in the runner's history. */
@@ -254,6 +299,8 @@ bool watchdog_delays(const struct node *node, const struct operation *action);
 /* --- witness.c --- */
 
 bool witness_holds_any(const struct node *node);
+/* Whether one of the held actions needs the node lease. */
+bool witness_awaits_lease(const struct node *node);
 bool witness_holds(const struct node *node, const char *resource);
 /* True if the action must not begin yet: executor_begin() gets it later, or the coordinator a refusal. */
 bool witness_take(struct node *node, const struct operation *action);

@@ -541,6 +541,12 @@ bool started_any_such(const struct node *node, bool (*test)(const struct node *n
     return false;
 }
 
+void started_each(struct node *node, void (*each)(struct node *node, const struct operation *start))
+{
+    for (const struct started *started = node->local->started; started != NULL; started = started->next)
+        each(node, &started->start);
+}
+
 bool started_has_orphans(const struct node *node)
 {
     for (const struct started *started = node->local->started; started != NULL; started = started->next)
@@ -576,6 +582,13 @@ static bool is_given_up(const struct node *node, const char *resource)
         return !is_configured(node, resource);
     return strcmp(hf_xml_get_or(last, "operation", ""), "stop") == 0 &&
            hf_parse_int64(hf_xml_get(last, "rc-code"), &rc) && rc == RUNNER_OCF_NOT_INSTALLED;
+}
+
+bool started_is_ignored(const struct node *node, const char *resource)
+{
+    HF_CLEANUP(hf_freep) char *id = hf_strndup(resource, strcspn(resource, ":"));
+
+    return !is_configured(node, id) && is_given_up(node, resource);
 }
 
 void started_configured(struct node *node)

@@ -78,6 +78,8 @@ static bool watchdog_covers(const struct node *node, struct operation op)
  * survive a reboot, so they count only if the watchdog was already armed. */
 static bool watchdog_is_needed(const struct node *node)
 {
+    if (own_lease_governs(node))
+        return own_lease_runs_exclusive(node) || leases_any_overdue(node);
     return leases_any_active(node, node_fencing_enabled(node)) ||
            (node->local->watchdog->is_inherited && started_any_such(node, watchdog_covers));
 }

@@ -1,9 +1,9 @@
-/* witness.c - without fencing, ensures that other nodes know about a start before it begins.
+/* witness.c - without fencing, holds a start back until the other nodes would allow for it.
  *
- * After losing a node, the others wait for the resources that the status shows on it (lost_machines.c).  But
- * a node takes seconds to notice that it is cut off, and a daemon can die at any time.  A start or promotion
- * is therefore first recorded as pending.  Its agent runs once enough members have confirmed the record that
- * every majority includes one of them.
+ * A start that needs the node lease waits until the lease admits it (own_lease.c).  That is all if the node
+ * claims the lease.  Otherwise the other nodes use the timed wait, for the resources that the status shows on
+ * a lost node (lost_machines.c).  A start or promotion is therefore first recorded as pending.  Its agent
+ * runs once enough members have confirmed the record that every majority includes one of them.
  *
  * A node with a watchdog asks only after the guard has armed it, so the answers also confirm the node's claim
  * to a watchdog (watchdog.c).  This applies with fencing by watchdog too.
@@ -12,7 +12,10 @@
  * at most one question and one answer in flight, however many resources start. */
 #include "daemon/node/local/private.h"
 
-enum { WATCHDOG_LIMIT_MS = 5000 }; /* allows for a restart of the guard */
+enum {
+    WATCHDOG_LIMIT_MS = 5000, /* allows for a restart of the guard */
+    LEASE_LIMIT_MS = 10000,   /* and for slow disks on the lock servers */
+};
 
 struct question_id {
     uint32_t asker;
@@ -32,7 +35,7 @@ struct witness {
     size_t n_confirmed, confirmed_capacity;
     int64_t overdue_at; /* ms; 0: not counting */
     bool overdue;
-    int64_t armed_by; /* ms: the held actions fail then; 0: they do not wait for the watchdog */
+    int64_t armed_by; /* ms: the held actions fail then; 0: they do not wait for the guard */
 
     struct question_id owed; /* the last question of another member; asker 0: it is answered */
     bool answering;
@@ -78,18 +81,21 @@ static void witness_drop(struct node *node)
 }
 
 /* The failure makes the coordinator choose another node. */
-static void witness_fail(struct node *node)
+static void witness_fail(struct node *node, const char *reason)
 {
     struct witness *witness = node->local->witness;
 
     for (size_t i = 0; i < witness->n_held; i++)
-        executor_fail(node, &witness->held[i],
-                      "it was not run, because holdfast-guard did not arm the watchdog");
+        executor_fail(node, &witness->held[i], reason);
     witness_clear(witness);
 }
 
 static bool witness_is_needed(const struct node *node, struct operation action)
 {
+    if (own_lease_is_needed_by(node, action))
+        return true;
+    if (own_lease_governs(node))
+        return false;
     if (action.no_record || strcmp(action.class, "stonith") == 0 ||
         vip_is(action.class, action.provider, action.type) || cib_replica_first_release(node->replica))
         return false;
@@ -103,6 +109,19 @@ static bool witness_is_needed(const struct node *node, struct operation action)
 bool witness_holds_any(const struct node *node)
 {
     return node->local->witness->n_held > 0;
+}
+
+static bool witness_needs_lease(const struct operation *action)
+{
+    return operation_param(action, NODE_LEASE_TOKEN_PARAM) != NULL;
+}
+
+bool witness_awaits_lease(const struct node *node)
+{
+    for (size_t i = 0; i < node->local->witness->n_held; i++)
+        if (witness_needs_lease(&node->local->witness->held[i]))
+            return true;
+    return false;
 }
 
 bool witness_holds(const struct node *node, const char *resource)
@@ -125,6 +144,12 @@ bool witness_take(struct node *node, const struct operation *action)
         return false;
     hf_grow(&witness->held, &witness->held_capacity, witness->n_held + 1, sizeof(*witness->held));
     operation_copy(&witness->held[witness->n_held++], action);
+    if (own_lease_is_needed_by(node, *action)) {
+        const char *token = operation_param(action, NODE_TOKEN_IN_ORDER);
+
+        operation_add_param(&witness->held[witness->n_held - 1], NODE_LEASE_TOKEN_PARAM,
+                            token == NULL ? "" : token);
+    }
     executor_announce(node, action);
     return true;
 }
@@ -158,7 +183,7 @@ static bool witness_is_recorded(const struct node *node, const struct operation 
     HF_XML_EACH (op, executor_history_of(node, action->resource), "lrm_rsc_op")
         if (strcmp(hf_xml_get_or(op, "transition-key", ""), action->transition_key) == 0)
             return true;
-    return false;
+    return action->no_record;
 }
 
 void witness_asked(struct node *node, uint32_t from, const struct node_message *message)
@@ -225,33 +250,61 @@ static void witness_release(struct node *node)
     witness_close_question(witness);
 }
 
-static void witness_await_watchdog(struct node *node)
+static void witness_await_guard(struct node *node, int64_t limit_ms, const char *reason)
 {
     struct witness *witness = node->local->witness;
 
     witness_close_question(witness);
     if (witness->armed_by == 0)
-        witness->armed_by = node->now + WATCHDOG_LIMIT_MS;
+        witness->armed_by = node->now + limit_ms;
     if (witness->armed_by <= node->now)
-        witness_fail(node);
+        witness_fail(node, reason);
+}
+
+static enum admission witness_admission(const struct node *node)
+{
+    const struct witness *witness = node->local->witness;
+    enum admission worst = ADMISSION_GRANTED;
+
+    for (size_t i = 0; i < witness->n_held; i++) {
+        enum admission one = witness_needs_lease(&witness->held[i])
+                                 ? own_lease_admission(node, &witness->held[i])
+                                 : ADMISSION_GRANTED;
+
+        worst = one > worst ? one : worst;
+    }
+    return worst;
 }
 
 static void witness_advance(struct node *node)
 {
     struct witness *witness = node->local->witness;
     const struct executor *executor = &node->local->executor;
+    enum admission admission = witness_admission(node);
 
     while (witness->n_recorded < witness->n_held &&
            witness_is_recorded(node, &witness->held[witness->n_recorded]))
         witness->n_recorded++;
     if (!executor->attached || !executor->published || !executor->known ||
-        (witness->n_recorded < witness->n_held && cib_replica_spoke(node->replica)))
+        (witness->n_recorded < witness->n_held && cib_replica_spoke(node->replica)) ||
+        admission == ADMISSION_REFUSED)
         witness_drop(node);
+    if (witness->n_held > 0 && admission == ADMISSION_WAITS) {
+        witness_await_guard(node, LEASE_LIMIT_MS,
+                            "it was not run, because this node did not get its node lease");
+        return;
+    }
     if (witness->n_held > 0 && !watchdog_is_ready(node)) {
-        witness_await_watchdog(node);
+        witness_await_guard(node, WATCHDOG_LIMIT_MS,
+                            "it was not run, because holdfast-guard did not arm the watchdog");
         return;
     }
     witness->armed_by = 0;
+    if (own_lease_is_claimed(node)) {
+        witness->n_asked = witness->n_recorded;
+        witness_release(node);
+        return;
+    }
     if (witness_is_confirmed(node))
         witness_release(node);
     if (witness->n_asked == 0 && witness->n_recorded > 0) {

@@ -42,11 +42,13 @@ static void wait_for_takeover(struct node *node, int64_t ms)
         node->quorum->takeover_at = node->now + ms;
 }
 
-/* Whether a configured node is missing and did not leave cleanly. */
+/* Whether a configured node is missing and did not leave cleanly.  The lock of a node with a claim includes
+ * the drain time. */
 static bool is_missing_any(const struct node *node)
 {
     for (size_t i = 0; i < node->n_names; i++)
-        if (!node_is_member(node, node->names[i].id) && !node_left_cleanly(node, node->names[i].id))
+        if (!node_is_member(node, node->names[i].id) && !node_left_cleanly(node, node->names[i].id) &&
+            hf_xml_get(node_cib_state(node, node->names[i].id), NODE_LEASE_HOLD) == NULL)
             return true;
     return false;
 }

@@ -38,6 +38,7 @@ struct quorum {
     bool lock_used; /* a node has held the lock since this daemon started */
     bool lock_wanted;
     size_t lock_rank;
+    int64_t pause_ms; /* see quorum_allow_pause() */
     uint32_t decider; /* the other node that holds the lock, according to the guard; 0: none */
     bool holder_away; /* that node's machine is reachable, but its daemon is not a member */
 

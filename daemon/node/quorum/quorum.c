@@ -129,10 +129,25 @@ void quorum_changed(struct node *node)
     node_replica_step(node, &event);
 }
 
+void quorum_allow_pause(struct node *node, int64_t ms)
+{
+    node->quorum->pause_ms = ms;
+}
+
+/* After a pause, a member gets the lock again.  There is no point in waiting if another partition has it. */
+static int64_t grace_ms(const struct node *node)
+{
+    const struct quorum *quorum = node->quorum;
+    bool is_elsewhere = quorum->decider != 0 && !node_is_member(node, quorum->decider);
+
+    if (quorum->holder_away)
+        return HOLDER_AWAY_MS;
+    return 2 * (int64_t)quorum->lock.lease_ms + (is_elsewhere ? 0 : quorum->pause_ms);
+}
+
 int64_t quorum_grace(const struct node *node)
 {
-    int64_t until = node->quorum->quorum_left +
-                    (node->quorum->holder_away ? HOLDER_AWAY_MS : 2 * (int64_t)node->quorum->lock.lease_ms);
+    int64_t until = node->quorum->quorum_left + grace_ms(node);
 
     if (node->quorum->quorum_left == 0 || (!has_votes(node) && !node->lock_votes) || until <= node->now)
         return INT64_MAX;

@@ -19,6 +19,8 @@ void quorum_describe(const struct node *node, struct cib_event *event);
 void quorum_changed(struct node *node);
 /* The time in ms until which a member may still acquire the missing lock, or INT64_MAX. */
 int64_t quorum_grace(const struct node *node);
+/* Extends that time, for a node that the others do not expect to stop within a fixed time. */
+void quorum_allow_pause(struct node *node, int64_t ms);
 /* How many members may fail while the rest remain a majority of the configured nodes. */
 unsigned quorum_spare(const struct node *node);
 /* Whether most nodes' daemons are missing, so that these members may not know what was changed. */

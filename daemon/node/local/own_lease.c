@@ -1,0 +1,441 @@
+/* own_lease.c - keeps this node's exclusive resources under its node lease (doc/node-lease.md).
+ *
+ * The guard holds the lock and feeds the watchdog.  This file tells it whether the node is occupied, and how
+ * long the node needs to stop.  It publishes two things about the lease:
+ *
+ *     the token    A start order repeats it, so an order is void once the lock has been free.
+ *     the claim    While the node makes it, its lock alone shows whether it may be running anything.
+ *
+ * A start relies on either only after all members have acknowledged it.  If the lease lapses while the node
+ * is occupied, the node leaves the group, so that it can stop its resources without waiting for corosync. */
+#include "daemon/node/local/private.h"
+
+#include <stdio.h>
+
+#include "daemon/cib/release.h"
+
+enum {
+    NS_PER_MS = 1000000,
+    RECONNECT_MS = 300,   /* after a pause, until the guard has reached the lock servers again */
+    SECOND_LOOK_MS = 100, /* if this daemon was paused, a renewal may be waiting in its socket */
+};
+
+enum guard_support { GUARD_UNHEARD, GUARD_TOO_OLD, GUARD_SUPPORTS };
+
+enum lapse { LAPSE_NONE, LAPSE_SUSPECTED, LAPSE_STOPPING, LAPSE_STUCK };
+
+struct statement {
+    bool takes_part;
+    uint64_t token;   /* 0: the lease is not valid */
+    uint32_t hold_ms; /* 0: no claim */
+};
+
+struct own_lease {
+    bool members_support; /* in the last view whose members are known */
+    enum guard_support guard;
+    struct node_lease report;
+    struct node_lease_order order; /* the last that was sent; node is 0 if there was none */
+
+    bool has_terms, awaits_migration;
+    uint32_t stop_ms;
+    struct id_set shared;
+    char *to_park;
+
+    bool runs_exclusive, is_stale; /* is_stale: runs_exclusive must be computed again */
+
+    uint64_t reported_view;
+    struct statement current, sent, confirmed;
+    bool is_sending;
+    bool is_outdated; /* the CIB may have something other than sent */
+
+    enum lapse lapse;
+    int64_t lapse_due; /* ms: for LAPSE_SUSPECTED */
+};
+
+struct own_lease *own_lease_new(void)
+{
+    return hf_calloc(1, sizeof(struct own_lease));
+}
+
+void own_lease_free(struct own_lease *lease)
+{
+    id_set_clear(&lease->shared);
+    free(lease->to_park);
+    free(lease);
+}
+
+/* --- whether there is a node lease --- */
+
+void own_lease_members_known(struct node *node)
+{
+    char version[CIB_RELEASE_TEXT];
+    size_t count;
+    const cib_member *members = cib_replica_members(node->replica, &count);
+
+    node->local->lease->members_support = true;
+    for (size_t i = 0; i < count; i++)
+        if (!cib_replica_member_release(node->replica, members[i], version) ||
+            cib_release_mark(version) < cib_release_mark("0.4.0"))
+            node->local->lease->members_support = false;
+}
+
+bool own_lease_is_configured(const struct node *node)
+{
+    return quorum_own_lock(node)->configured && !node_fencing_enabled(node) && !node->cached.ignores_quorum;
+}
+
+bool own_lease_applies(const struct node *node)
+{
+    return node->local->lease->members_support && own_lease_is_configured(node);
+}
+
+bool own_lease_takes_part(const struct node *node)
+{
+    const struct own_lease *lease = node->local->lease;
+
+    return own_lease_applies(node) && lease->guard != GUARD_TOO_OLD && !lease->report.is_impossible;
+}
+
+bool own_lease_governs(const struct node *node)
+{
+    return own_lease_takes_part(node) && node->local->lease->has_terms;
+}
+
+bool own_lease_is_claimed(const struct node *node)
+{
+    return node->local->lease->current.hold_ms != 0 && node->local->lease->confirmed.hold_ms != 0;
+}
+
+/* --- inputs --- */
+
+void own_lease_news(struct node *node, const struct node_event *event)
+{
+    struct own_lease *lease = node->local->lease;
+
+    lease->guard = event->node_lease.report == NULL ? GUARD_TOO_OLD : GUARD_SUPPORTS;
+    lease->report = event->node_lease.report == NULL ? (struct node_lease){0} : *event->node_lease.report;
+    if (event->node_lease.is_first)
+        lease->order.node = 0; /* the last order may have been lost with the connection */
+    if (lease->order.serial < lease->report.order.serial)
+        lease->order.serial = lease->report.order.serial;
+}
+
+void own_lease_terms(struct node *node, const struct node_message *message)
+{
+    struct own_lease *lease = node->local->lease;
+
+    lease->has_terms = lease->is_stale = true;
+    lease->stop_ms = (uint32_t)message->ticket;
+    lease->awaits_migration = message->rc != 0;
+    id_set_assign(&lease->shared, message->text);
+    free(lease->to_park);
+    lease->to_park = hf_strdup(message->key);
+}
+
+void own_lease_stir(struct node *node)
+{
+    node->local->lease->is_stale = true;
+}
+
+/* --- whether the node is occupied --- */
+
+static bool own_lease_is_exclusive(const struct node *node, const struct operation *op)
+{
+    return strcmp(op->class, "stonith") != 0 && !vip_is(op->class, op->provider, op->type) &&
+           !id_set_has(&node->local->lease->shared, op->resource);
+}
+
+static bool own_lease_covers(const struct node *node, struct operation start)
+{
+    if (!own_lease_is_exclusive(node, &start) || parking_has(node, start.resource) ||
+        started_is_ignored(node, start.resource))
+        return false;
+    leases_classify(&start);
+    return !start.promotable || leases_may_be_promoted(node, start.resource);
+}
+
+bool own_lease_runs_exclusive(const struct node *node)
+{
+    struct own_lease *lease = node->local->lease;
+
+    if (lease->is_stale)
+        lease->runs_exclusive = started_any_such(node, own_lease_covers);
+    lease->is_stale = false;
+    return lease->runs_exclusive || lease->awaits_migration;
+}
+
+static bool own_lease_is_occupied(const struct node *node)
+{
+    return own_lease_runs_exclusive(node) || witness_awaits_lease(node) || leases_any_waiting(node);
+}
+
+/* --- the order to the guard --- */
+
+/* Corosync tolerates a pause of its token timeout.  The consensus timeout is 1.2 times that. */
+static uint32_t own_lease_pause_ms(const struct node *node)
+{
+    return (uint32_t)(node->notice_ms * 10 / 22) + RECONNECT_MS;
+}
+
+static bool own_lease_may_decide(const struct node *node)
+{
+    uint32_t term;
+
+    return !node->farewell && (quorum_now(node, &term) == CIB_QUORUM_YES || quorum_grace(node) != INT64_MAX);
+}
+
+/* The guard keeps what an earlier daemon has told it, until this one knows better. */
+static struct node_lease_order own_lease_next_order(const struct node *node)
+{
+    const struct own_lease *lease = node->local->lease;
+    struct node_lease_order order = lease->order.node != 0 ? lease->order : lease->report.order;
+    const struct node_lock *lock = quorum_own_lock(node);
+
+    if (!own_lease_takes_part(node)) {
+        /* The claim must be withdrawn first. */
+        if (node->local->executor.known && cib_replica_quorate(node->replica) && !lease->is_sending)
+            order.wanted = order.occupied = false;
+        return order;
+    }
+    order.node = node->self;
+    order.wanted = own_lease_may_decide(node);
+    order.pause_ms = own_lease_pause_ms(node);
+    if (!lease->has_terms || !leases_are_surveyed(node))
+        return order;
+    order.occupied = own_lease_is_occupied(node);
+    order.stop_ms = !order.occupied ? 0 : lock->drains ? lock->drain_ms : lease->stop_ms;
+    return order;
+}
+
+static void own_lease_send_order(struct node *node)
+{
+    struct own_lease *lease = node->local->lease;
+    const struct node_lease_order *last = &lease->order;
+    struct node_lease_order order = own_lease_next_order(node);
+
+    if (lease->guard != GUARD_SUPPORTS || order.node == 0 ||
+        (order.node == last->node && order.wanted == last->wanted && order.occupied == last->occupied &&
+         order.pause_ms == last->pause_ms && order.stop_ms == last->stop_ms))
+        return;
+    order.serial = last->serial + 1;
+    lease->order = order;
+    node_effect_add(node, NODE_ORDER_LEASE)->lease_order = order;
+}
+
+static bool own_lease_is_valid(const struct node *node)
+{
+    const struct node_lease *report = &node->local->lease->report;
+
+    return report->token != 0 && node->now < report->valid_until / NS_PER_MS;
+}
+
+static bool own_lease_is_settled(const struct node *node)
+{
+    const struct own_lease *lease = node->local->lease;
+
+    return lease->order.node != 0 && lease->report.order.serial == lease->order.serial &&
+           lease->report.is_settled && own_lease_is_valid(node);
+}
+
+bool own_lease_protects_all(const struct node *node)
+{
+    return !own_lease_takes_part(node) || !own_lease_runs_exclusive(node) ||
+           (node->local->lease->order.occupied && own_lease_is_settled(node));
+}
+
+/* --- the token and the claim --- */
+
+static struct statement own_lease_statement(const struct node *node)
+{
+    const struct own_lease *lease = node->local->lease;
+    struct statement statement = {.takes_part = own_lease_takes_part(node),
+                                  .hold_ms = lease->current.hold_ms};
+
+    if (!statement.takes_part)
+        return (struct statement){0};
+    statement.token = own_lease_is_valid(node) ? lease->report.token : 0;
+    if (lease->has_terms && leases_are_surveyed(node) && own_lease_is_settled(node))
+        statement.hold_ms = lease->report.is_sufficient ? lease->report.hold_ms : 0;
+    return statement;
+}
+
+static bool own_lease_agree(const struct statement *one, const struct statement *other)
+{
+    return one->takes_part == other->takes_part && one->token == other->token &&
+           (one->hold_ms == 0) == (other->hold_ms == 0);
+}
+
+void own_lease_describe(struct node *node, xmlNode *state)
+{
+    struct own_lease *lease = node->local->lease;
+
+    if (!quorum_own_lock(node)->configured)
+        return;
+    lease->reported_view = node->view;
+    hf_xml_setf(state, NODE_VIEW_NAME, "%" PRIu64, node->view);
+    lease->current = own_lease_statement(node);
+    if (lease->current.takes_part)
+        hf_xml_setf(state, NODE_LEASE_TOKEN, "%" PRIu64, lease->current.token);
+    if (lease->current.hold_ms != 0)
+        hf_xml_setf(state, NODE_LEASE_HOLD, "%" PRIu32, lease->current.hold_ms);
+    if (!own_lease_agree(&lease->current, &lease->sent) || lease->current.hold_ms != lease->sent.hold_ms)
+        lease->is_outdated = true;
+}
+
+/* A member that stays in sync through a membership change does not publish its state again.  Its updates keep
+ * their order, so this one shows that the CIB has all earlier ones. */
+static void own_lease_report_view(struct node *node)
+{
+    struct own_lease *lease = node->local->lease;
+    struct hf_buf update = {0};
+    char id[12], text[24];
+
+    if (lease->reported_view == node->view || !own_lease_applies(node) || !executor_is_published(node) ||
+        !node->local->executor.known || cib_replica_dc(node->replica) == 0 || node->farewell)
+        return;
+    lease->reported_view = node->view;
+    snprintf(text, sizeof(text), "%" PRIu64, node->view);
+    cib_status_set_node(&update, node_id_text(node->self, id), NODE_VIEW_NAME, text);
+    node_status_update(node, &update, TICKET_OWN | OWN_UNANSWERED);
+}
+
+/* A new token makes the coordinator plan again, so an unchanged one is not repeated. */
+static void own_lease_publish(struct node *node)
+{
+    struct own_lease *lease = node->local->lease;
+    const struct statement *current = &lease->current, *sent = &lease->sent;
+    struct hf_buf update = {0};
+    char id[12], text[24];
+
+    lease->current = own_lease_statement(node);
+    if (lease->is_sending || !executor_is_published(node) || node->farewell)
+        return;
+    node_id_text(node->self, id);
+    snprintf(text, sizeof(text), "%" PRIu64, current->token);
+    if (lease->is_outdated || current->takes_part != sent->takes_part || current->token != sent->token)
+        cib_status_set_node(&update, id, NODE_LEASE_TOKEN, current->takes_part ? text : NULL);
+    snprintf(text, sizeof(text), "%" PRIu32, current->hold_ms);
+    if (lease->is_outdated || current->hold_ms != sent->hold_ms)
+        cib_status_set_node(&update, id, NODE_LEASE_HOLD, current->hold_ms != 0 ? text : NULL);
+    if (update.length == 0)
+        return;
+    lease->sent = *current;
+    lease->is_sending = true;
+    lease->is_outdated = false;
+    node_status_update(node, &update, TICKET_OWN | OWN_LEASE);
+}
+
+void own_lease_published(struct node *node, bool acknowledged)
+{
+    struct own_lease *lease = node->local->lease;
+
+    lease->is_sending = false;
+    lease->is_outdated = lease->is_outdated || !acknowledged;
+    lease->confirmed = acknowledged ? lease->sent : (struct statement){0};
+}
+
+/* --- starts --- */
+
+bool own_lease_is_needed_by(const struct node *node, struct operation action)
+{
+    leases_classify(&action);
+    return own_lease_takes_part(node) && leases_is_gain(&action) && own_lease_is_exclusive(node, &action);
+}
+
+enum admission own_lease_admission(const struct node *node, const struct operation *action)
+{
+    const struct own_lease *lease = node->local->lease;
+    const char *token = operation_param(action, NODE_TOKEN_IN_ORDER);
+
+    if (!own_lease_governs(node) || token == NULL || (strcmp(token, "0") != 0 && !own_lease_is_valid(node)))
+        return ADMISSION_REFUSED;
+    if (!own_lease_is_settled(node) || !lease->order.occupied ||
+        !own_lease_agree(&lease->current, &lease->confirmed) ||
+        !own_lease_agree(&lease->current, &lease->sent))
+        return ADMISSION_WAITS;
+    return strtoull(token, NULL, 10) == lease->current.token ? ADMISSION_GRANTED : ADMISSION_REFUSED;
+}
+
+/* --- a lapse --- */
+
+static bool own_lease_has_lapsed(const struct node *node)
+{
+    const struct own_lease *lease = node->local->lease;
+    const struct node_lease_order *order = lease->order.node != 0 ? &lease->order : &lease->report.order;
+
+    return lease->report.is_bound && !lease->report.is_impossible && order->occupied &&
+           !own_lease_is_valid(node);
+}
+
+bool own_lease_is_stopping(const struct node *node)
+{
+    return node->local->lease->lapse == LAPSE_STOPPING;
+}
+
+/* The hold time allows only for stops, which would wait for the operation that is running. */
+static void own_lease_interrupt(struct node *node, const struct operation *start)
+{
+    if (node->local->executor.attached && !parking_has(node, start->resource) &&
+        !vip_is(start->class, start->provider, start->type))
+        executor_cancel(node, &(struct operation){.resource = start->resource, .task = RUNNER_INTERRUPT});
+}
+
+/* A node that cannot stop everything rejoins, so that the administrator can see why. */
+static void own_lease_follow_lapse(struct node *node, bool is_idle)
+{
+    struct own_lease *lease = node->local->lease;
+    bool has_lapsed = own_lease_has_lapsed(node);
+    bool is_alone = node->n_members == 1 && !node->corosync_quorate;
+
+    if (lease->lapse == LAPSE_STOPPING && (!has_lapsed || (is_alone && is_idle))) {
+        lease->lapse = LAPSE_STUCK;
+        node_effect_add(node, NODE_REJOIN_GROUP);
+    }
+    if (!has_lapsed) {
+        lease->lapse = LAPSE_NONE;
+    } else if (lease->lapse == LAPSE_NONE) {
+        lease->lapse = LAPSE_SUSPECTED;
+        lease->lapse_due = node->now + SECOND_LOOK_MS;
+    } else if (lease->lapse == LAPSE_SUSPECTED && lease->lapse_due <= node->now) {
+        lease->lapse = LAPSE_STOPPING;
+        node_log(node, LOG_ERR,
+                 "the node lease was not renewed in time: leaving the group to stop the resources");
+        node_effect_add(node, NODE_LEAVE_GROUP)->level = 1;
+        started_each(node, own_lease_interrupt);
+        leases_refuse_waiting(node);
+    }
+}
+
+/* --- each step --- */
+
+void own_lease_settle(struct node *node)
+{
+    struct own_lease *lease = node->local->lease;
+
+    if (!own_lease_applies(node))
+        lease->has_terms = lease->awaits_migration = false;
+    parking_wanted(node, own_lease_governs(node) ? lease->to_park : NULL);
+    own_lease_report_view(node);
+    own_lease_publish(node);
+    own_lease_send_order(node);
+    quorum_allow_pause(
+        node, own_lease_is_claimed(node) && lease->lapse == LAPSE_NONE ? own_lease_pause_ms(node) : 0);
+}
+
+void own_lease_finish_step(struct node *node, bool is_idle)
+{
+    own_lease_settle(node);
+    own_lease_follow_lapse(node, is_idle);
+}
+
+int64_t own_lease_deadline(const struct node *node)
+{
+    const struct own_lease *lease = node->local->lease;
+    int64_t deadline = lease->lapse == LAPSE_SUSPECTED ? lease->lapse_due : INT64_MAX;
+
+    if (own_lease_is_valid(node) && lease->report.valid_until / NS_PER_MS < deadline)
+        deadline = lease->report.valid_until / NS_PER_MS;
+    if (lease->order.wanted && quorum_grace(node) < deadline)
+        deadline = quorum_grace(node);
+    return deadline;
+}

@@ -1,0 +1,148 @@
+/* lease_terms.c - see lease_terms.h.  This file also keeps exclusive resources off nodes that have no lease.
+ */
+#include "daemon/sched/lease_terms.h"
+
+#include "daemon/sched/history.h"
+#include "daemon/sched/model.h"
+#include "proto/attributes.h"
+
+/* Both lists travel in one message.  A resource that does not fit counts as exclusive, or all count as
+ * parked. */
+enum { SHARED_BYTES_MAX = 32 * 1024, PARKED_BYTES_MAX = 4 * 1024 };
+
+static bool is_promotable(const struct resource *rsc)
+{
+    return (sc_top(rsc)->flags & RSC_PROMOTABLE) != 0;
+}
+
+/* The node must still stop a resource that was deleted, and nothing says any more that it may run twice. */
+static bool needs_lease(const struct run *run, const struct resource *rsc, bool promoted)
+{
+    if ((rsc->flags & RSC_REMOVED) && rsc->parent == NULL)
+        return !(rsc->flags & RSC_FENCE_DEVICE) && !sc_is_vip(rsc);
+    return sc_is_exclusive(run, rsc, promoted && is_promotable(rsc));
+}
+
+/* --- the terms --- */
+
+struct survey {
+    struct run *run;
+    struct node *node;
+    struct sched_lease_terms *terms;
+    struct hf_buf list;
+    struct names listed;
+};
+
+static void add_to_list(struct survey *survey, struct resource *rsc)
+{
+    if (sc_names_get(&survey->listed, rsc->xml_id) != NULL)
+        return;
+    sc_names_put(survey->run, &survey->listed, rsc->xml_id, rsc, true);
+    hf_buf_printf(&survey->list, "%s%s", survey->list.length > 0 ? " " : "", rsc->xml_id);
+}
+
+static void survey_shared(struct survey *survey, const struct resources *list)
+{
+    for (int i = 0; i < list->n && survey->list.length < SHARED_BYTES_MAX; i++) {
+        struct resource *rsc = list->at[i];
+
+        if (rsc->kind != KIND_PRIMITIVE)
+            survey_shared(survey, &rsc->children);
+        else if (!(rsc->flags & (RSC_REMOVED | RSC_FENCE_DEVICE)) && !sc_is_vip(rsc) &&
+                 !needs_lease(survey->run, rsc, true))
+            add_to_list(survey, rsc);
+    }
+}
+
+static void survey_primitive(struct survey *survey, struct resource *rsc)
+{
+    bool is_active = sc_nodes_have(&rsc->active, survey->node), promoted;
+    struct stop_time time;
+
+    if (!sc_is_planned_on(rsc, survey->node, &promoted) || !needs_lease(survey->run, rsc, promoted))
+        return;
+    time = sc_stop_time(survey->run, survey->node, rsc);
+    if (time.obstacle != STOP_UNHINDERED)
+        add_to_list(survey, rsc);
+    if (time.ms > survey->terms->stop_ms)
+        survey->terms->stop_ms = time.ms;
+    if ((rsc->flags & RSC_MIGRATABLE) && rsc->active.n > 0 &&
+        (!is_active || rsc->migration_target == survey->node))
+        survey->terms->awaits_migration = true;
+}
+
+static void survey_node(struct survey *survey, const struct resources *list)
+{
+    for (int i = 0; i < list->n; i++) {
+        if (list->at[i]->kind == KIND_PRIMITIVE)
+            survey_primitive(survey, list->at[i]);
+        else
+            survey_node(survey, &list->at[i]->children);
+    }
+}
+
+static const char *take_list(struct survey *survey)
+{
+    const char *text = hf_arena_strdup(survey->run->arena, hf_buf_text(&survey->list));
+
+    hf_buf_free(&survey->list);
+    return text;
+}
+
+void sc_find_lease_terms(struct run *run)
+{
+    struct survey all = {.run = run};
+    const char *shared;
+
+    survey_shared(&all, &run->resources);
+    shared = take_list(&all);
+    run->is_planned = true;
+    for (int i = 0; i < run->nodes.n; i++) {
+        struct survey survey = {.run = run, .node = run->nodes.at[i]};
+
+        if (!survey.node->online || survey.node->remote)
+            continue;
+        survey.terms = survey.node->lease_terms = HF_ARENA_NEW(run->arena, struct sched_lease_terms);
+        survey_node(&survey, &run->resources);
+        survey.terms->shared = shared;
+        survey.terms->parked = take_list(&survey);
+        if (strlen(survey.terms->parked) > PARKED_BYTES_MAX)
+            survey.terms->parked = HISTORY_PARKED_ALL;
+    }
+}
+
+const struct sched_lease_terms *sched_lease_terms(const struct sched_output *output, const char *node)
+{
+    const struct node *found = sc_node_find(&output->run, node);
+
+    return found == NULL ? NULL : found->lease_terms;
+}
+
+/* --- nodes without a lease --- */
+
+static bool has_exclusive(const struct run *run, const struct resource *rsc, bool promoted)
+{
+    for (int i = 0; i < rsc->children.n; i++)
+        if (has_exclusive(run, rsc->children.at[i], promoted))
+            return true;
+    return rsc->kind == KIND_PRIMITIVE && sc_is_exclusive(run, rsc, promoted);
+}
+
+/* A machine that has just rebooted must wait until the lock of its previous boot has expired. */
+void sc_apply_node_leases(struct run *run)
+{
+    for (int n = 0; run->quorate && n < run->nodes.n; n++) {
+        struct node *node = run->nodes.at[n];
+
+        if (!node->online || !sc_eq(hf_xml_get(node->state, NODE_LEASE_TOKEN), "0"))
+            continue;
+        for (int r = 0; r < run->resources.n; r++) {
+            struct resource *rsc = run->resources.at[r];
+
+            if (has_exclusive(run, rsc, false))
+                sc_ban_new_role(run, NODE_LEASE_TOKEN, rsc, node, false);
+            else if (is_promotable(rsc) && has_exclusive(run, rsc, true))
+                sc_ban_new_role(run, NODE_LEASE_TOKEN, rsc, node, true);
+        }
+    }
+}
