@@ -17,6 +17,7 @@
 
 enum { N1, N2, ARBITER, N3 = ARBITER, N4 };
 enum { SOON_MS = 3000, LONG_MS = 9000, SEEDS = 4 };
+enum { MAX_HOLD_MS = 2500 }; /* a lock server that restarts waits for so long; it allows a short node lease */
 
 static struct cluster *make(struct report *report, unsigned nodes, uint64_t seed)
 {
@@ -29,6 +30,7 @@ static struct cluster *make(struct report *report, unsigned nodes, uint64_t seed
         .resources = exclusive,
         .always = true,
         .vips = vips,
+        .max_hold_ms = MAX_HOLD_MS,
         .locks = nodes == 2,
         .arranges = nodes > 2,
         .majority = nodes > 2,

@@ -40,6 +40,7 @@ struct cluster_options {
     bool last_is_late;  /* the last node has no daemon for its first hour */
     bool majority;      /* corosync needs most machines; else any with locks, or half with the witness */
     uint32_t lease_ms, drain_ms; /* of guard.conf; 0: 300 ms, and none */
+    uint32_t max_hold_ms;        /* of the lock servers; 0: their default */
     uint32_t watchdog_ms;        /* 0: there is none */
     unsigned no_watchdog;        /* the node, from 1, on which it cannot be opened; 0: none */
     struct {

@@ -241,7 +241,12 @@ static void daemon_perform(struct machine *machine, const struct node_effect *ef
             process_post(daemon->process, SIM_MS, daemon_pinged, machine, NULL, 0);
         break;
     case NODE_LEAVE_GROUP:
+        if (effect->level != 0)
+            world_stay_out(cluster->world, machine->number, true);
         world_leave_group(cluster->world, machine->number);
+        break;
+    case NODE_REJOIN_GROUP:
+        world_stay_out(cluster->world, machine->number, false);
         break;
     case NODE_STORE:
         world_write(cluster->world, machine->number, effect->ticket, effect->bytes, effect->length,
@@ -293,6 +298,9 @@ static void daemon_perform(struct machine *machine, const struct node_effect *ef
         break;
     case NODE_WANT_LOCK:
         guard_side_want(daemon->guard, effect->resource, effect->interval_ms, effect->level != 0);
+        break;
+    case NODE_ORDER_LEASE:
+        guard_side_node_lease(daemon->guard, &effect->lease_order);
         break;
     case NODE_UNWANT_LOCK:
         guard_side_unwant(daemon->guard, effect->resource);
@@ -722,6 +730,7 @@ static void daemon_stop(void *process)
     struct machine *machine = process;
     struct daemon *daemon = HF_STEAL(machine->daemon);
 
+    world_stay_out(machine->cluster->world, machine->number, false);
     system_enter(machine);
     runner_client_free(daemon->runner);
     lock_setup_stop(daemon->arrange);

@@ -1,18 +1,23 @@
 /* holds.c - without fencing, nothing that happens after the loss of a node shortens the wait for it.  The
- * wait has no end if the node will not stop the resource. */
+ * wait has no end if the node will not stop the resource.  Each story runs with the timed wait and with the
+ * node lease. */
 #include "tests/sim/one_resource.h"
 
 #include "tests/sim/machine.h"
 
-enum { SLOW_STOP_MS = 19000, MARKED_MS = 10000 };
+enum { SLOW_STOP_MS = 19000, MARKED_MS = 10000, TOO_SHORT_MS = 1000 };
+
+static bool with_node_lease;
 
 #define UNFENCED(changes) STORY_BEGIN("false") changes "</change>"
 #define FROZEN UNFENCED(R("20s") PROPERTY("no-quorum-policy", "freeze"))
 
 static struct cluster *make_with(struct report *report, struct cluster_options options)
 {
-    struct cluster *cluster = one_resource_cluster(report, options);
+    struct cluster *cluster;
 
+    options.max_hold_ms = with_node_lease ? 0 : TOO_SHORT_MS;
+    cluster = one_resource_cluster(report, options);
     one_resource_place(report, cluster, N2);
     return cluster;
 }
@@ -129,7 +134,10 @@ static void a_slow_start_does_not_prolong_another_wait(struct report *report)
 static void expect_held(struct report *report, struct cluster *cluster, const char *cause)
 {
     one_resource_expect(report, cluster, N2);
-    expect(report, one_resource_status_says(cluster, N1, cause), cause);
+    expect(report,
+           one_resource_status_says(cluster, N1, cause) ||
+               (with_node_lease && one_resource_status_says(cluster, N1, "was parked there")),
+           cause);
     cluster_power_off(cluster, N2);
     change(report, cluster, "<confirm-off node='n2'/>");
     expect(report, cluster_where(cluster, "r") == N1, "r starts after the confirmation");
@@ -154,13 +162,16 @@ static void drain_does_not_end_a_freeze(struct report *report)
     expect_held(report, cluster, "no-quorum-policy=freeze");
 }
 
-static void a_watchdog_ends_a_freeze(struct report *report)
+static void a_watchdog_ends_a_freeze_unless_it_is_parked(struct report *report)
 {
     struct cluster *cluster =
         make_with(report, (struct cluster_options){.configuration = FROZEN, .watchdog_ms = WATCHDOG_MS});
 
     lose_n2(cluster);
-    expect_takeover(report, cluster);
+    if (with_node_lease)
+        expect_held(report, cluster, "was parked there");
+    else
+        expect_takeover(report, cluster);
 }
 
 static void a_survivor_that_reboots_remembers_the_frozen_node(struct report *report)
@@ -301,7 +312,7 @@ static const struct story stories[] = {
     STORY(a_slow_start_does_not_prolong_another_wait),
     STORY(a_frozen_node_keeps_its_resources),
     STORY(drain_does_not_end_a_freeze),
-    STORY(a_watchdog_ends_a_freeze),
+    STORY(a_watchdog_ends_a_freeze_unless_it_is_parked),
     STORY(a_survivor_that_reboots_remembers_the_frozen_node),
     STORY(a_confirmed_node_is_not_held_again),
     STORY(a_hold_ends_when_the_node_returns),
@@ -317,5 +328,5 @@ static const struct story stories[] = {
 
 int main(int argc, char **argv)
 {
-    return story_main(stories, argc, argv);
+    return story_main_twice(stories, &with_node_lease, argc, argv);
 }

@@ -12,6 +12,7 @@ void judge_fail(struct cluster *cluster, const char *rule, const char *format, .
 
 /* --- owners.c: one owner --- */
 
+bool owners_is_exclusive(const struct cluster *cluster, const char *resource, enum service_state claim);
 /* An agent begins to start or to promote. */
 void owners_claim(struct machine *machine, const struct operation *operation, enum service_state claim);
 /* The gate or the state of a resource has changed. */
@@ -37,6 +38,15 @@ void promises_disk_lost(struct machine *server);
 void promises_news(struct machine *machine, const struct guard_frame *frame);
 /* The token with which the node owned the lock last; 0: it never did. */
 uint64_t promises_token(const struct machine *machine, const char *lock);
+/* The true time until which a majority of the servers has promised the lock to this boot of the node. */
+int64_t promises_held_until(const struct machine *machine, const char *lock);
+
+/* --- lease_judge.c: nothing runs without the node lease --- */
+
+void lease_judge_boot(struct machine *machine);
+void lease_judge_agent_begins(struct machine *machine, const struct operation *operation);
+/* A server has granted the node its own lock, or the node has released it there. */
+void lease_judge_promised(struct machine *machine, bool released);
 
 /* --- ledger.c: nothing acknowledged is lost --- */
 

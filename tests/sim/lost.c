@@ -1,5 +1,5 @@
 /* lost.c - without a fence device, no node may start a resource that could still be running on a lost
- * node. */
+ * node.  These stories are about the timed wait; node_lease.c has those about the node lease. */
 #include "tests/sim/story.h"
 
 #include <stdio.h>
@@ -34,6 +34,7 @@ static struct cluster *make(const struct report *report, unsigned nodes, uint64_
                                       .always = true,
                                       .locks = locks,
                                       .lease_ms = locks ? 300 : 0,
+                                      .max_hold_ms = 300, /* too short for a node lease */
                                       .print = report->print};
     struct cluster *cluster = cluster_new(&options);
 

@@ -1,5 +1,5 @@
 /* machine.c - a machine's power, clock, watchdog and log. */
-#include "tests/sim/machine.h"
+#include "tests/sim/judge.h"
 
 #include <stdio.h>
 
@@ -81,6 +81,7 @@ void machine_boot(struct machine *machine)
     machine_log(machine, "power on");
     process_begin(&machine->kernel, machine->cluster->events);
     alarm_init(&machine->watchdog, &machine->kernel, machine_reset, machine);
+    lease_judge_boot(machine);
     alarm_init(&machine->restart, &machine->kernel, machine_restart_daemon, machine);
     machine->boot = 1 + (uint64_t)machine_random(machine, INT64_MAX);
     machine->clock.since = machine->cluster->events->now;
@@ -104,6 +105,7 @@ void machine_halt(struct machine *machine)
     services_free(machine);
     free(HF_STEAL(machine->attributes));
     hf_buf_free(&machine->guard_orders);
+    machine->node_lease = (struct node_lease){0};
     for (unsigned i = 0; i < SIM_VIPS; i++) {
         machine->gates[i].until = 0;
         machine->gates[i].assigned = false;

@@ -12,7 +12,7 @@
 
 /* --- resources --- */
 
-static bool owners_is_exclusive(const struct cluster *cluster, const char *resource, enum service_state claim)
+bool owners_is_exclusive(const struct cluster *cluster, const char *resource, enum service_state claim)
 {
     for (const char *const *id = cluster->options.resources; *id != NULL; id++)
         if (strcmp(*id, resource) == 0)
@@ -60,6 +60,7 @@ void owners_claim(struct machine *machine, const struct operation *operation, en
     if (strcmp(agent_param(operation, "CRM_meta_requires"), "lease") == 0)
         owners_check_token(machine, operation);
     owners_check_watchdog(machine, operation);
+    lease_judge_agent_begins(machine, operation);
     for (struct machine *other = cluster->machines; other < cluster->machines + cluster->options.nodes;
          other++) {
         const struct service *service = service_find(other, operation->resource);

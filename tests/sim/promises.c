@@ -8,7 +8,7 @@
 #include "proto/lock/copy_frame.h"
 #include "tests/sim/judge.h"
 
-enum { LOCKS = 8 };
+enum { LOCKS = 8 + WORLD_NODES, BIDS = 8 };
 
 /* One server's latest grant of one lock. */
 struct promise {
@@ -16,6 +16,7 @@ struct promise {
     uint64_t term;
     int64_t until; /* true time, assuming the fastest server clock that is allowed */
     uint64_t boot; /* of the holder */
+    uint32_t drain_ms;
 };
 
 struct judged_lock {
@@ -23,6 +24,11 @@ struct judged_lock {
     struct promise promises[GUARD_SERVERS_MAX];
     char on_disk[GUARD_SERVERS_MAX][FRAME_NAME_MAX + 1]; /* the holder that a restarted server would see */
     uint64_t released[GUARD_SERVERS_MAX][WORLD_NODES];   /* the term in each node's last RELEASE */
+    struct {
+        uint64_t term;
+        uint32_t drain_ms;
+    } bids[GUARD_SERVERS_MAX]
+          [BIDS]; /* of a node for its own lock, by term; the answers lack the drain time */
     uint64_t tokens[WORLD_NODES], top;
     const struct machine *owner; /* of the top token */
     int64_t until;
@@ -56,6 +62,39 @@ static struct judged_lock *promises_lock(const struct cluster *cluster, const ch
 
 /* --- servers --- */
 
+static bool promises_is_own_lock(const struct machine *machine, const char *name)
+{
+    const size_t prefix = strlen(NODE_LEASE_LOCK_PREFIX);
+
+    return strncmp(name, NODE_LEASE_LOCK_PREFIX, prefix) == 0 &&
+           strtoul(name + prefix, NULL, 10) == machine->number + 1;
+}
+
+static void promises_note_bid(const struct connection *connection, const struct frame_item *item)
+{
+    struct judged_lock *lock = promises_lock(connection->node->cluster, item->lock);
+    const struct promise *promise = &lock->promises[connection->server->number];
+
+    if (item->term > promise->term || promise->holder != connection->node) {
+        lock->bids[connection->server->number][item->term % BIDS].term = item->term;
+        lock->bids[connection->server->number][item->term % BIDS].drain_ms = item->drain_ms;
+    }
+}
+
+/* A node counts on the drain time only for its own lock. */
+static int64_t promises_hold_ms(const struct connection *connection, const struct frame_item *item,
+                                struct promise *promise)
+{
+    const struct judged_lock *lock = promises_lock(connection->node->cluster, item->lock);
+    unsigned server = connection->server->number;
+
+    if (!promises_is_own_lock(connection->node, item->lock))
+        return item->lease_ms;
+    if (lock->bids[server][item->term % BIDS].term == item->term)
+        promise->drain_ms = lock->bids[server][item->term % BIDS].drain_ms;
+    return (int64_t)item->lease_ms + promise->drain_ms;
+}
+
 static void promises_grant(const struct connection *connection, const struct frame_item *item,
                            struct promise *promise)
 {
@@ -78,10 +117,13 @@ static void promises_grant(const struct connection *connection, const struct fra
     if (item->term < promise->term + another)
         judge_fail(cluster, "terms rise", "%s grants %s at term %" PRIu64 " after %" PRIu64,
                    connection->server->name, item->lock, item->term, promise->term);
-    *promise =
-        (struct promise){connection->node, item->term,
-                         now + item->lease_ms * SIM_MS * 1000000 / (1000000 + SIM_DRIFT_PPM) - SIM_US,
-                         cluster->promises->boots[connection->server->number][connection->node->number]};
+    promise->until =
+        now +
+        promises_hold_ms(connection, item, promise) * SIM_MS * 1000 / ((1000000 + SIM_DRIFT_PPM) / 1000) -
+        SIM_US;
+    promise->holder = connection->node;
+    promise->term = item->term;
+    promise->boot = cluster->promises->boots[connection->server->number][connection->node->number];
 }
 
 /* A revocation voids the grants to a boot that has ended, but not those to the next boot. */
@@ -121,6 +163,9 @@ void promises_frame(const struct connection *connection, const void *bytes, size
         struct promise *promise;
         uint64_t *released;
 
+        if (frame.type == FRAME_REQUEST && item->op == FRAME_ACQUIRE &&
+            promises_is_own_lock(connection->node, item->lock))
+            promises_note_bid(connection, item);
         if (!grants && !releases && !confirms)
             continue;
         lock = promises_lock(connection->node->cluster, item->lock);
@@ -132,7 +177,27 @@ void promises_frame(const struct connection *connection, const void *bytes, size
             promises_grant(connection, item, promise);
         else if (promise->holder == connection->node && *released >= promise->term)
             promise->until = 0;
+        if (promises_is_own_lock(connection->node, item->lock))
+            lease_judge_promised(connection->node, !grants);
     }
+}
+
+int64_t promises_held_until(const struct machine *machine, const char *name)
+{
+    const struct judged_lock *lock = promises_lock(machine->cluster, name);
+    const struct promise *end = lock->promises + machine->cluster->n_servers;
+    int64_t latest = 0;
+
+    for (const struct promise *one = lock->promises; one < end; one++) {
+        unsigned covering = 0;
+
+        for (const struct promise *other = lock->promises; other < end; other++)
+            covering +=
+                other->holder == machine && other->boot == machine->boot && other->until >= one->until;
+        if (covering > machine->cluster->n_servers / 2 && one->until > latest)
+            latest = one->until;
+    }
+    return latest;
 }
 
 static void promises_check_restored(void *context, const struct table_lock_status *status)
@@ -228,7 +293,10 @@ static void promises_lock_news(struct machine *machine, const struct guard_lock 
     }
     if (news->until <= machine_now(machine))
         return;
-    if (news->token < lock->top + (lock->owner != machine || lock->until == 0))
+    /* A node's own token only has to change, and the servers may not have heard of a node that served alone.
+     */
+    if (news->token < lock->top + (lock->owner != machine || lock->until == 0) &&
+        !(promises_is_own_lock(machine, lock->name) && lock->owner->served_alone))
         judge_fail(machine->cluster, "terms rise", "%s owns %s with token %" PRIu64 " after %" PRIu64,
                    machine->name, lock->name, news->token, lock->top);
     lock->top = lock->tokens[machine->number] = news->token;
@@ -240,6 +308,11 @@ void promises_news(struct machine *machine, const struct guard_frame *frame)
 {
     if (frame->type == GUARD_LOCK)
         promises_lock_news(machine, &frame->lock);
+    if (frame->type == GUARD_NODE_LEASE && frame->node_lease.token != 0) {
+        HF_CLEANUP(hf_freep) char *name = hf_asprintf(NODE_LEASE_LOCK_PREFIX "%u", machine->number + 1);
+
+        promises_counted_on(machine, promises_lock(machine->cluster, name), frame->node_lease.held_until);
+    }
     for (unsigned i = 0; frame->type == GUARD_TIMES && i < frame->times.count; i++)
         promises_counted_on(machine, promises_lock(machine->cluster, frame->times.items[i].lock),
                             frame->times.items[i].until);

@@ -48,6 +48,13 @@ static void runner_signalled(void *context, const void *bytes, size_t length)
     agent_exit(context, *(const uint64_t *)bytes, RUNNER_OCF_ERROR);
 }
 
+static void runner_end(struct machine *machine, uint64_t run, struct operation_result end);
+
+static void runner_refused(void *context, const void *bytes, size_t length)
+{
+    runner_end(context, *(const uint64_t *)bytes, runner_queue_refusal());
+}
+
 static void runner_step(struct machine *machine, struct runner_event event)
 {
     struct sim_runner *runner = machine->runner;
@@ -59,6 +66,7 @@ static void runner_step(struct machine *machine, struct runner_event event)
     update = runner_queue_step(runner->queue, &event);
     for (size_t i = 0; i < update.count; i++) {
         const struct runner_todo *todo = &update.todo[i];
+        const char *token;
 
         if (todo->type != RUNNER_START) {
             process_post(&machine->runner_process, SIM_MS, runner_signalled, machine, &todo->run,
@@ -67,7 +75,11 @@ static void runner_step(struct machine *machine, struct runner_event event)
         }
         hf_grow(&runner->children, &runner->capacity, runner->n_children + 1, sizeof(*runner->children));
         runner->children[runner->n_children++] = (struct child){todo->run, todo->call};
-        agent_begin(machine, todo->run, todo->call);
+        token = operation_param(todo->call, NODE_LEASE_TOKEN_PARAM);
+        if (token == NULL || node_lease_admits(&machine->node_lease, token, machine_now(machine)))
+            agent_begin(machine, todo->run, todo->call);
+        else
+            process_post(&machine->runner_process, 0, runner_refused, machine, &todo->run, sizeof(todo->run));
     }
     runner_say_results(machine);
     deadline = runner_queue_deadline(runner->queue);
@@ -96,18 +108,23 @@ static const char *output_of(const struct operation *operation)
     return "<resource-agent><actions><action name='reload-agent'/></actions></resource-agent>";
 }
 
-void sim_runner_exit(struct machine *machine, uint64_t run, int rc, const char *reason)
+static void runner_end(struct machine *machine, uint64_t run, struct operation_result end)
 {
-    const char *output = output_of(sim_runner_operation(machine, run));
     struct sim_runner *runner = machine->runner;
 
     for (size_t i = 0; i < runner->n_children; i++)
         if (runner->children[i].run == run)
             runner->children[i] = runner->children[--runner->n_children];
-    runner_step(machine, (struct runner_event){
-                             .type = RUNNER_ENDED,
-                             .run = run,
-                             .end = {.rc = rc, .status = RUNNER_DONE, .reason = reason, .output = output}});
+    runner_step(machine, (struct runner_event){.type = RUNNER_ENDED, .run = run, .end = end});
+}
+
+void sim_runner_exit(struct machine *machine, uint64_t run, int rc, const char *reason)
+{
+    const char *output = output_of(sim_runner_operation(machine, run));
+
+    runner_end(
+        machine, run,
+        (struct operation_result){.rc = rc, .status = RUNNER_DONE, .reason = reason, .output = output});
 }
 
 void sim_runner_read(void *context, const void *bytes, size_t length)

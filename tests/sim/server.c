@@ -8,7 +8,7 @@
 #include "tests/locksim/copydisk.h"
 #include "tests/sim/judge.h"
 
-enum { COPY_MOST = 1024 * 1024, HOLD_SPARE_MS = 500 };
+enum { COPY_MOST = 1024 * 1024, MAX_HOLD_MS = 60000 };
 
 struct sim_server {
     struct table *table;
@@ -255,7 +255,7 @@ void sim_server_start(struct machine *machine)
     server->table = table_new(&(struct table_config){
         .incarnation = frame_extended_incarnation((uint64_t)machine_random(machine, INT64_MAX)),
         .now = machine_now(machine),
-        .max_hold_ms = options->lease_ms + options->drain_ms + HOLD_SPARE_MS,
+        .max_hold_ms = options->max_hold_ms != 0 ? options->max_hold_ms : MAX_HOLD_MS,
     });
     error = record_read(machine->records.data, machine->records.length, server_restore, machine, &file);
     if (error != NULL)

@@ -29,7 +29,22 @@ void expect_done(struct report *report, struct cluster *cluster, unsigned node, 
     expect(report, cluster_request(cluster, node, request, 10000) == HF_OK, request);
 }
 
+static void story_tell(const struct story *story, struct report *report, bool *variant)
+{
+    story->tell(report);
+    if (variant == NULL)
+        return;
+    *variant = true;
+    story->tell(report);
+    *variant = false;
+}
+
 int story_main(const struct story *stories, int argc, char **argv)
+{
+    return story_main_twice(stories, NULL, argc, argv);
+}
+
+int story_main_twice(const struct story *stories, bool *variant, int argc, char **argv)
 {
     static const struct option known[] = {
         {"story", required_argument, NULL, 't'}, {"print", no_argument, NULL, 'p'}, {NULL, 0, NULL, 0}};
@@ -51,7 +66,7 @@ int story_main(const struct story *stories, int argc, char **argv)
             continue;
         report.story = story->name;
         report.bad = false;
-        story->tell(&report);
+        story_tell(story, &report, variant);
         printf("%s %s\n", report.bad ? "FAIL" : "ok  ", story->name);
         fflush(stdout);
         report.failed += report.bad;

@@ -52,5 +52,7 @@ void expect_settled(struct report *report, struct cluster *cluster);
 void expect_done(struct report *report, struct cluster *cluster, unsigned node, const char *request);
 /* main() of such a program; the list ends with a NULL name. */
 int story_main(const struct story *stories, int argc, char **argv);
+/* The same, but each story runs twice: with *variant false, and with it true. */
+int story_main_twice(const struct story *stories, bool *variant, int argc, char **argv);
 
 #endif

@@ -381,11 +381,16 @@ static void totem_rejoin(void *context)
         if (host->process.runs)
             alarm_set(&host->deliver, SIM_NEVER);
     } else {
-        host->left = world_corosync_hangs(host->world, host->number);
+        host->left = host->stays_out || world_corosync_hangs(host->world, host->number);
     }
     totem_update_alone(host);
     if (host->left)
         alarm_set(&host->rejoin, host->world->events.now + REJOIN_MS * SIM_MS);
+}
+
+void world_stay_out(struct world *world, unsigned node, bool stays_out)
+{
+    world->hosts[node].stays_out = stays_out;
 }
 
 void world_leave_group(struct world *world, unsigned node)

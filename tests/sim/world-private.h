@@ -42,6 +42,7 @@ struct host {
     bool dead, hung;         /* see world_corosync() and world_hang_corosync() */
     int64_t held_until;      /* see world_hold_deliveries() */
     bool left;               /* see world_leave_group() */
+    bool stays_out;          /* the program does not want to rejoin yet */
     bool alone;              /* dead or left: the program is a group of one */
     world_set cut;           /* the machines that it cannot receive from */
     struct ring ring;

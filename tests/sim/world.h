@@ -137,6 +137,8 @@ int64_t world_notice_ms(const struct world *world);
 void world_multicast(struct world *world, unsigned node, const void *bytes, size_t length);
 /* As corosync_leave(): the process is a group of one until its corosync delivers again. */
 void world_leave_group(struct world *world, unsigned node);
+/* While this is set, a program that has left does not rejoin. */
+void world_stay_out(struct world *world, unsigned node, bool stays_out);
 /* Writes records, or a snapshot; WORLD_WRITTEN follows. */
 void world_write(struct world *world, unsigned node, uint64_t ticket, const void *bytes, size_t length,
                  bool snapshot);

@@ -1,0 +1,431 @@
+/* node_lease.c - an exclusive resource runs only under its node's lease, or while it is parked
+ * (doc/node-lease.md). */
+#include <string.h>
+
+#include "daemon/cib/query.h"
+#include "daemon/sched/history.h"
+#include "tests/sim/machine.h"
+#include "tests/sim/one_resource.h"
+
+enum { LEASE_MS = 1000, PAUSE_MS = 2500, LOOK_MS = 50 };
+
+#define UNFENCED(more) STORY_BEGIN("false") more "</change>"
+#define DUMMY(id, type, more, stop_timeout)                                                                  \
+    "<primitive id='" id "' class='ocf' provider='heartbeat' type='" type "'>" more "<operations>"           \
+    "<op id='" id "-monitor' name='monitor' interval='2s' timeout='20s'/>"                                   \
+    "<op id='" id "-stop' name='stop' interval='0' timeout='" stop_timeout "'/></operations></primitive>"
+#define ON(id, node)                                                                                         \
+    "<create into='constraints'><rsc_location id='" id "-on' rsc='" id "' node='" node                       \
+    "' score='100'/></create>"
+
+/* r runs on n2. */
+static struct cluster *make_with(struct report *report, struct cluster_options options)
+{
+    struct cluster *cluster;
+
+    options.lease_ms = LEASE_MS;
+    options.configuration = options.configuration != NULL ? options.configuration : UNFENCED(R("20s"));
+    cluster = one_resource_cluster(report, options);
+    one_resource_place(report, cluster, N2);
+    return cluster;
+}
+
+static struct cluster *make(struct report *report, uint32_t watchdog_ms)
+{
+    return make_with(report, (struct cluster_options){.watchdog_ms = watchdog_ms});
+}
+
+static int64_t time_until_on(struct cluster *cluster, unsigned node)
+{
+    int64_t ms = 0;
+
+    for (; ms < TAKEOVER_MS && cluster_where(cluster, "r") != (int)node; ms += LOOK_MS)
+        cluster_elapse(cluster, LOOK_MS);
+    return ms;
+}
+
+static bool claims(const struct cluster *cluster, const char *name)
+{
+    return hf_xml_get(cib_node_state(cluster_cib(cluster, N1), name), NODE_LEASE_HOLD) != NULL;
+}
+
+static bool is_parked(const struct cluster *cluster, const char *name)
+{
+    const xmlNode *configuration = hf_xml_child(cluster_cib(cluster, N1), "configuration");
+
+    return cib_own_value(cib_node(configuration, name), CIB_ATTRIBUTES, HISTORY_PARKED) != NULL;
+}
+
+static void expect_undisturbed(struct report *report, struct cluster *cluster, unsigned stops)
+{
+    cluster_elapse(cluster, 30000);
+    expect(report, *cluster_wrong(cluster) == '\0', cluster_wrong(cluster));
+    expect(report, cluster_where(cluster, "r") == N2, "r still runs on n2");
+    expect(report, cluster_count(cluster, "stop") == stops, "nothing was stopped");
+    expect(report, cluster_resets(cluster) == 0, "no machine was reset");
+}
+
+static void expect_takeover(struct report *report, struct cluster *cluster, unsigned resets)
+{
+    one_resource_expect(report, cluster, N1);
+    expect(report, cluster_resets(cluster) == resets,
+           resets == 0 ? "no machine was reset" : "the node was reset");
+    cluster_free(cluster);
+}
+
+/* --- takeovers --- */
+
+static void a_power_cut_costs_one_hold_time(struct report *report)
+{
+    static const struct {
+        uint32_t watchdog_ms;
+        int64_t least_ms, most_ms;
+    } cases[] = {{WATCHDOG_MS, 9000, 11000}, {0, 24000, 27000}};
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(cases); i++) {
+        struct cluster *cluster = make(report, cases[i].watchdog_ms);
+        int64_t ms;
+
+        cluster_power_off(cluster, N2);
+        ms = time_until_on(cluster, N1);
+        expect(report, ms >= cases[i].least_ms && ms <= cases[i].most_ms, "r starts when the lock is free");
+        expect_takeover(report, cluster, 0);
+    }
+}
+
+static void a_node_that_has_stopped_releases_its_lock(struct report *report)
+{
+    static const unsigned sides[WORLD_NODES] = {0, 1};
+    struct cluster *cluster = make(report, 0);
+
+    expect(report, cluster_decider(cluster) == N1, "n1 holds the lock 'cluster'");
+    world_cut(cluster_world(cluster), sides);
+    expect(report, time_until_on(cluster, N1) < 12000, "r starts long before the lock would expire");
+    expect_takeover(report, cluster, 0);
+}
+
+static void a_failed_stop_keeps_the_lock_or_ends_in_a_reset(struct report *report)
+{
+    static const unsigned sides[WORLD_NODES] = {0, 1};
+
+    for (uint32_t watchdog_ms = 0; watchdog_ms <= WATCHDOG_MS; watchdog_ms += WATCHDOG_MS) {
+        struct cluster *cluster = make(report, watchdog_ms);
+
+        cluster_failures(cluster, 0, 100);
+        world_cut(cluster_world(cluster), sides);
+        cluster_elapse(cluster, TAKEOVER_MS);
+        expect(report, *cluster_wrong(cluster) == '\0', cluster_wrong(cluster));
+        expect(report, cluster_where(cluster, "r") == (watchdog_ms > 0 ? N1 : N2), "r runs once");
+        expect(report, watchdog_ms > 0 || one_resource_status_says(cluster, N1, "still holds its node lease"),
+               "status says why r waits");
+        cluster_free(cluster);
+    }
+}
+
+static void a_cut_off_node_that_stops_in_time_is_not_reset(struct report *report)
+{
+    struct cluster *cluster = make(report, WATCHDOG_MS);
+
+    cluster_slow(cluster, N2, "r", "stop", 3000);
+    one_resource_cut(cluster, N2);
+    expect_takeover(report, cluster, 0);
+}
+
+static void a_rebooted_node_gets_nothing_until_it_has_its_lease(struct report *report)
+{
+    struct cluster *cluster = make(report, 0);
+
+    cluster_power_off(cluster, N2);
+    cluster_elapse(cluster, 1000);
+    cluster_power_on(cluster, N2);
+    expect(report, time_until_on(cluster, N1) < 12000, "r starts on n1 as soon as n2 has reported");
+    one_resource_expect(report, cluster, N2);
+    cluster_free(cluster);
+}
+
+/* --- stops that begin late --- */
+
+static void a_stop_does_not_wait_for_a_reload(struct report *report)
+{
+    struct cluster *cluster = make_with(
+        report,
+        (struct cluster_options){.configuration = UNFENCED(STORY_RESOURCE(DUMMY(
+                                     "r", "Reloadable", NVPAIR("instance_attributes", "x", "1"), "20s")))});
+
+    cluster_slow(cluster, N2, "r", "reload-agent", 19000);
+    expect_done(report, cluster, N1, "<change><set id='x'><attr name='value' value='2'/></set></change>");
+    cluster_elapse(cluster, 300);
+    cluster_slow(cluster, N2, "r", "stop", 19000);
+    one_resource_cut(cluster, N2);
+    expect_takeover(report, cluster, 0);
+}
+
+static void a_stop_does_not_wait_for_a_probe(struct report *report)
+{
+    struct cluster *cluster = make(report, 0);
+
+    cluster_slow(cluster, N2, "r", "monitor", 19000);
+    cluster_runner(cluster, N2);
+    cluster_elapse(cluster, 500);
+    cluster_slow(cluster, N2, "r", "stop", 19000);
+    one_resource_cut(cluster, N2);
+    expect_takeover(report, cluster, 0);
+}
+
+static void a_stop_does_not_wait_for_another_node(struct report *report)
+{
+    struct cluster *cluster = one_resource_cluster(
+        report,
+        (struct cluster_options){
+            .nodes = 5,
+            .configuration = UNFENCED(R("20s") ON("r", "n5") STORY_RESOURCE(DUMMY("app", "Dummy", "", "90s"))
+                                          ON("app", "n4") "<create into='constraints'><rsc_order id='order' "
+                                                          "first='r' then='app'/></create>")});
+
+    cluster_slow(cluster, N4, "app", "stop", 70000);
+    one_resource_cut(cluster, N4);
+    cluster_elapse(cluster, TAKEOVER_MS);
+    expect(report, *cluster_wrong(cluster) == '\0', cluster_wrong(cluster));
+    expect(report, cluster_where(cluster, "r") >= N1 && cluster_where(cluster, "r") <= N3, "r has moved");
+    cluster_free(cluster);
+}
+
+static void a_clone_of_one_is_exclusive(struct report *report)
+{
+    struct cluster *cluster = one_resource_cluster(
+        report, (struct cluster_options){.configuration = UNFENCED(STORY_RESOURCE(
+                                             "<clone id='c'>" NVPAIR("meta_attributes", "clone-max", "1")
+                                                 DUMMY("r", "Dummy", "", "20s") "</clone>") ON("c", "n2"))});
+
+    cluster_slow(cluster, N2, "r", "stop", 15000);
+    one_resource_cut(cluster, N2);
+    expect_takeover(report, cluster, 0);
+}
+
+/* --- starts --- */
+
+/* The start waits in the runner, and the daemon is dead, so nobody withdraws it. */
+static void the_runner_checks_the_lease(struct report *report)
+{
+    struct cluster *cluster = one_resource_cluster(
+        report, (struct cluster_options){.lease_ms = LEASE_MS, .configuration = UNFENCED("")});
+
+    expect_done(report, cluster, N1,
+                "<change>" STORY_RESOURCE(
+                    "<primitive id='r' class='ocf' provider='heartbeat' type='Dummy'><operations>"
+                    "<op id='r-start' name='start' interval='0' timeout='5s' start-delay='20s'/>"
+                    "</operations></primitive>") ON("r", "n2") "</change>");
+    cluster_elapse(cluster, 2000);
+    expect(report, cluster_count(cluster, "start") == 1 && cluster_where(cluster, "r") == -1,
+           "the start is queued");
+    cluster_crash(cluster, N2, 10 * TAKEOVER_MS);
+    one_resource_cut(cluster, N2);
+    cluster_elapse(cluster, 30000);
+    expect(report, cluster_where(cluster, "r") == -1, "r has not started on n2");
+    expect_takeover(report, cluster, 0);
+}
+
+static void a_resource_under_another_id_waits_too(struct report *report)
+{
+    struct cluster *cluster = make(report, 0);
+
+    one_resource_cut(cluster, N2);
+    cluster_elapse(cluster, 9000);
+    expect_done(report, cluster, N1, "<change>" STORY_RESOURCE(DUMMY("s", "Dummy", "", "5s")) "</change>");
+    cluster_elapse(cluster, 9000);
+    expect(report, cluster_where(cluster, "s") == -1, "s waits for the lock of n2");
+    cluster_elapse(cluster, 15000);
+    expect(report, cluster_where(cluster, "s") == N1, "s starts afterwards");
+    cluster_free(cluster);
+}
+
+/* --- what must disturb nothing --- */
+
+static void a_pause_stops_nothing(struct report *report)
+{
+    for (unsigned node = N1; node <= N2; node++) {
+        struct cluster *cluster = make(report, WATCHDOG_MS);
+        unsigned stops = cluster_count(cluster, "stop");
+        struct process *daemon = world_place(cluster_world(cluster), node);
+
+        cluster_stop_guard(cluster, node, true);
+        process_stop(daemon, true);
+        process_stop(&cluster->machines[node].server_process, true);
+        cluster_elapse(cluster, PAUSE_MS);
+        cluster_stop_guard(cluster, node, false);
+        process_stop(daemon, false);
+        process_stop(&cluster->machines[node].server_process, false);
+        expect_undisturbed(report, cluster, stops);
+        cluster_free(cluster);
+    }
+}
+
+static void a_short_outage_of_the_network_stops_nothing(struct report *report)
+{
+    for (unsigned node = N1; node <= N2; node++) {
+        struct cluster *cluster = make(report, WATCHDOG_MS);
+        unsigned stops = cluster_count(cluster, "stop");
+
+        for (unsigned from = 0; from < cluster->n_machines; from++)
+            for (unsigned to = 0; to < cluster->n_machines; to++)
+                cluster->cables[from][to].cut = from != to && (node == N1 || from == node || to == node);
+        cluster_elapse(cluster, PAUSE_MS);
+        cluster_heal(cluster);
+        expect_undisturbed(report, cluster, stops);
+        cluster_free(cluster);
+    }
+}
+
+static void restarts_and_a_lost_lock_server_stop_nothing(struct report *report)
+{
+    struct cluster *cluster = make(report, WATCHDOG_MS);
+    unsigned stops = cluster_count(cluster, "stop");
+
+    for (unsigned node = N1; node <= N2; node++) {
+        sim_guard_kill(&cluster->machines[node]);
+        cluster_elapse(cluster, 200);
+        sim_guard_start(&cluster->machines[node]);
+        expect_undisturbed(report, cluster, stops);
+        cluster_kill(cluster, node, 200);
+        expect_undisturbed(report, cluster, stops);
+    }
+    for (unsigned server = 0; server < cluster->n_servers; server++) {
+        sim_server_kill(&cluster->machines[server]);
+        expect_undisturbed(report, cluster, stops);
+        sim_server_start(&cluster->machines[server]);
+        cluster_elapse(cluster, 5000);
+    }
+    cluster_free(cluster);
+}
+
+/* --- parking --- */
+
+static void a_parked_resource_needs_no_lease(struct report *report)
+{
+    static const char *const changes[] = {"<change>" META("is-managed", "false") "</change>",
+                                          "<change>" PROPERTY("maintenance-mode", "true") "</change>",
+                                          "<change>" PROPERTY("no-quorum-policy", "freeze") "</change>"};
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(changes); i++) {
+        struct cluster *cluster = make(report, WATCHDOG_MS);
+        unsigned stops = cluster_count(cluster, "stop");
+
+        expect_done(report, cluster, N1, changes[i]);
+        cluster_elapse(cluster, 1000);
+        expect(report, is_parked(cluster, "n2") && !is_parked(cluster, "n1"), "n2 has a parking record");
+        one_resource_cut(cluster, N2);
+        expect_undisturbed(report, cluster, stops);
+        cluster_free(cluster);
+    }
+}
+
+static void the_record_outlasts_all_daemons(struct report *report)
+{
+    struct cluster *cluster = make(report, WATCHDOG_MS);
+
+    expect_done(report, cluster, N1, "<change>" META("is-managed", "false") "</change>");
+    cluster_elapse(cluster, 1000);
+    one_resource_cut(cluster, N2);
+    cluster_elapse(cluster, 20000);
+    expect_done(report, cluster, N1, "<change><delete id='is-managed-set'/></change>");
+    cluster_power_off(cluster, N1);
+    cluster_power_on(cluster, N1);
+    one_resource_expect(report, cluster, N2);
+    expect(report, one_resource_status_says(cluster, N1, "parked"), "status says why r waits");
+    cluster_power_off(cluster, N2);
+    expect_done(report, cluster, N1, "<confirm-off node='n2'/>");
+    one_resource_expect(report, cluster, N1);
+    expect(report, !is_parked(cluster, "n2"), "the confirmation has removed the record");
+    cluster_free(cluster);
+}
+
+static void a_rollback_does_not_unpark_a_lost_node(struct report *report)
+{
+    struct cluster *cluster = make(report, WATCHDOG_MS);
+
+    expect_done(report, cluster, N1, "<change>" META("is-managed", "false") "</change>");
+    cluster_elapse(cluster, 1000);
+    one_resource_cut(cluster, N2);
+    cluster_elapse(cluster, 20000);
+    expect_done(report, cluster, N1,
+                "<change><delete id='is-managed-set'/><delete id='" HISTORY_PARKED_SET "2'/></change>");
+    one_resource_expect(report, cluster, N2);
+    cluster_free(cluster);
+}
+
+static void a_resource_is_bound_again_after_parking(struct report *report)
+{
+    struct cluster *cluster = make(report, WATCHDOG_MS);
+
+    expect_done(report, cluster, N1, "<change>" META("is-managed", "false") "</change>");
+    cluster_elapse(cluster, 1000);
+    expect_done(report, cluster, N1, "<change><delete id='is-managed-set'/></change>");
+    cluster_elapse(cluster, 1000);
+    expect(report, !is_parked(cluster, "n2"), "the record is gone");
+    cluster_slow(cluster, N2, "r", "stop", 19000);
+    one_resource_cut(cluster, N2);
+    expect_takeover(report, cluster, 1);
+}
+
+/* --- nodes without a claim --- */
+
+static void a_short_max_hold_leaves_the_timed_wait(struct report *report)
+{
+    for (uint32_t max_hold_ms = LEASE_MS; max_hold_ms <= 10 * LEASE_MS; max_hold_ms *= 10) {
+        struct cluster *cluster = make_with(report, (struct cluster_options){.max_hold_ms = max_hold_ms});
+
+        expect(report, !claims(cluster, "n2"), "n2 makes no claim");
+        cluster_slow(cluster, N2, "r", "stop", 19000);
+        one_resource_cut(cluster, N2);
+        expect_takeover(report, cluster, 0);
+    }
+}
+
+static void the_lease_follows_the_fencing_option(struct report *report)
+{
+    struct cluster *cluster =
+        make_with(report, (struct cluster_options){.configuration =
+                                                       STORY_BEGIN("true") STORY_FENCING R("20s") "</change>",
+                                                   .watchdog_ms = WATCHDOG_MS});
+    unsigned stops = cluster_count(cluster, "stop");
+
+    expect(report, !claims(cluster, "n2"), "with a fence device there is no node lease");
+    expect_done(report, cluster, N1,
+                "<change><set id='o1'><attr name='value' value='false'/></set></change>");
+    expect_undisturbed(report, cluster, stops);
+    expect(report, claims(cluster, "n2") && cluster_holder(cluster, "node/2") == N2,
+           "n2 has taken its lease");
+    expect_done(report, cluster, N1, "<change><set id='o1'><attr name='value' value='true'/></set></change>");
+    expect_undisturbed(report, cluster, stops);
+    expect(report, !claims(cluster, "n2") && cluster_holder(cluster, "node/2") == -1, "n2 has released it");
+    cluster_free(cluster);
+}
+
+static const struct story stories[] = {
+    STORY(a_power_cut_costs_one_hold_time),
+    STORY(a_node_that_has_stopped_releases_its_lock),
+    STORY(a_failed_stop_keeps_the_lock_or_ends_in_a_reset),
+    STORY(a_cut_off_node_that_stops_in_time_is_not_reset),
+    STORY(a_rebooted_node_gets_nothing_until_it_has_its_lease),
+    STORY(a_stop_does_not_wait_for_a_reload),
+    STORY(a_stop_does_not_wait_for_a_probe),
+    STORY(a_stop_does_not_wait_for_another_node),
+    STORY(a_clone_of_one_is_exclusive),
+    STORY(the_runner_checks_the_lease),
+    STORY(a_resource_under_another_id_waits_too),
+    STORY(a_pause_stops_nothing),
+    STORY(a_short_outage_of_the_network_stops_nothing),
+    STORY(restarts_and_a_lost_lock_server_stop_nothing),
+    STORY(a_parked_resource_needs_no_lease),
+    STORY(the_record_outlasts_all_daemons),
+    STORY(a_rollback_does_not_unpark_a_lost_node),
+    STORY(a_resource_is_bound_again_after_parking),
+    STORY(a_short_max_hold_leaves_the_timed_wait),
+    STORY(the_lease_follows_the_fencing_option),
+    {NULL, NULL},
+};
+
+int main(int argc, char **argv)
+{
+    return story_main(stories, argc, argv);
+}
