@@ -152,9 +152,12 @@ static xmlNode *write_op(xmlNode *resource, const char *id, const struct history
     return xml;
 }
 
-/* A reload is remembered as a start that brought the new parameters, or, failed, as a failed monitor. */
+/* A reload is remembered as a start that brought the new parameters, or, failed, as a failed monitor.  The
+ * entry of a promoted instance must keep saying so, or another instance would be promoted too. */
 static const char *recorded_task(const struct operation_result *result)
 {
+    if (result->status == RUNNER_DONE && operation_param(&result->op, HISTORY_RELOADS_PROMOTED) != NULL)
+        return "promote";
     if (same(result->op.task, "reload") || same(result->op.task, "reload-agent"))
         return result->status == RUNNER_DONE ? "start" : "monitor";
     return result->op.task;

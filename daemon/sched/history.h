@@ -47,6 +47,9 @@ struct history_place {
  * since cannot run there. */
 #define HISTORY_LEFT_ALONE "left-alone"
 
+/* A parameter that the node adds to the reload of a promoted instance. */
+#define HISTORY_RELOADS_PROMOTED "CRM_meta_reloads_promoted"
+
 /* A transient attribute of a node that no device fences, and whose machine is not heard: since when (epoch seconds),
  * after how many ms it has noticed, and in how many more a watchdog has reset it at the latest (0: it has none).
  * HISTORY_LOST_UNKNOWN behind these: nobody knows what ran there.  HISTORY_LOST_OVER: what did must have stopped.

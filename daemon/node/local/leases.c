@@ -10,6 +10,7 @@
  * order in which the guard, the runner and the coordinator speak. */
 #include "proto/lock/frame.h"
 #include "daemon/node/local/private.h"
+#include "daemon/sched/history.h"
 #include "daemon/node/local/userdata.h"
 
 #define LOCK_PREFIX "rsc/"
@@ -120,13 +121,18 @@ void leases_classify(struct operation *op)
                      !is_param_true(op, "CRM_meta_globally_unique");
 }
 
+static bool learns(const char *name)
+{
+    return userdata_keeps(name) && strcmp(name, HISTORY_RELOADS_PROMOTED) != 0;
+}
+
 /* A recurring operation does not say the parameters, so it teaches nothing new. */
 static void learn(struct tenant *tenant, const struct operation *op)
 {
     if (op->interval_ms > 0 || (tenant->using && tenant->last.leased && !op->leased))
         return;
     operation_clear(&tenant->last);
-    operation_copy_with(&tenant->last, op, userdata_keeps);
+    operation_copy_with(&tenant->last, op, learns);
 }
 
 /* --- what runs here --- */
@@ -273,6 +279,13 @@ void leases_surveyed(struct node *node)
 {
     node->local->leases->surveyed = true;
     leases_settle(node);
+}
+
+bool leases_is_promoted(const struct node *node, const char *resource)
+{
+    const struct tenant *tenant = find(node, resource);
+
+    return tenant != NULL && tenant->last.promotable && tenant->using;
 }
 
 bool node_runs_something(const struct node *node)

@@ -6,6 +6,8 @@
  * neither. */
 #include "daemon/node/local/private.h"
 
+#include "daemon/sched/history.h"
+
 /* The agent runner queues calls by resource, so meta-data calls get a pseudo-resource. */
 #define METADATA_RESOURCE "meta-data of "
 
@@ -90,6 +92,8 @@ static void run_reload(struct node *node, struct operation *action, const struct
         return;
     }
     operation_set(&action->task, agent->reload);
+    if (leases_is_promoted(node, action->resource))
+        operation_add_param(action, HISTORY_RELOADS_PROMOTED, "true");
     executor_run(node, action);
 }
 

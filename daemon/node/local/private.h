@@ -124,6 +124,8 @@ void leases_history(struct node *node, const struct operation_result *entry);
 void leases_surveyed(struct node *node);
 /* The runner got this call. */
 void leases_ran(struct node *node, const struct operation *call);
+/* Whether a promotion has been ordered here, and no demotion or stop has succeeded since. */
+bool leases_is_promoted(const struct node *node, const char *resource);
 /* Returns true if the action now waits for its lock, or has failed for lack of one. */
 bool leases_take(struct node *node, const struct operation *action);
 /* Whether a classified operation is the one that makes its resource exclusive: the start, or in a promotable

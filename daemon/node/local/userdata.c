@@ -3,6 +3,8 @@
 
 #include <string.h>
 
+#include "daemon/sched/history.h"
+
 enum { USERDATA_VERSION = 3 };
 
 /* Source and target: the scheduler needs them in the history to see how far a migration has come. */
@@ -11,10 +13,15 @@ static bool userdata_is_of_migration(const char *name)
     return strncmp(name, "CRM_meta_migrate_", strlen("CRM_meta_migrate_")) == 0;
 }
 
+static bool userdata_is_of_history(const char *name)
+{
+    return userdata_is_of_migration(name) || strcmp(name, HISTORY_RELOADS_PROMOTED) == 0;
+}
+
 bool userdata_keeps(const char *name)
 {
     return !operation_is_meta(name) || strcmp(name, "CRM_meta_requires") == 0 ||
-           strcmp(name, "CRM_meta_promoted_max") == 0 || userdata_is_of_migration(name);
+           strcmp(name, "CRM_meta_promoted_max") == 0 || userdata_is_of_history(name);
 }
 
 void userdata_pack(struct operation *op)
@@ -24,8 +31,9 @@ void userdata_pack(struct operation *op)
 
     if (op->leased && op->interval_ms == 0)
         operation_copy_with(&kept, op, userdata_keeps);
-    else if (operation_param(op, "CRM_meta_migrate_target") != NULL)
-        operation_copy_with(&kept, op, userdata_is_of_migration);
+    else if (operation_param(op, "CRM_meta_migrate_target") != NULL ||
+             operation_param(op, HISTORY_RELOADS_PROMOTED) != NULL)
+        operation_copy_with(&kept, op, userdata_is_of_history);
     hf_put_u8(&out, USERDATA_VERSION);
     hf_put_string(&out, op->transition_key);
     hf_put_string(&out, op->digests.all);
