@@ -314,7 +314,7 @@ static void add_steps(struct plan *plan)
     plan->load[LOAD_VIP_PAIR] |= one_in(&plotter, 4);
 }
 
-struct plotter plots_begin(int64_t seed, bool wide, struct plan *plan)
+struct plotter plots_begin(int64_t seed, struct plan *plan)
 {
     static const int64_t sizes[] = {2, 2, 2, 2, 2, 2, 2, 2, 2, 3, 3, 3, 3, 3, 3, 3, 4, 5, 6, 7};
     static const int64_t leases[] = {100, 300, 300, 300, 1000, 1000, 1000, 1000, 1000, 1000};
@@ -346,7 +346,7 @@ struct plotter plots_begin(int64_t seed, bool wide, struct plan *plan)
     plan->all_trials = plotter.lasting && plan->nodes <= 3;
     add_gates(plotter, plan);
     add_steps(plan);
-    if (wide && seed % PLAIN_EVERY != 0) {
+    if (seed % PLAIN_EVERY != 0) {
         settings_draw(&plotter, plan);
         takeover_plots_begin(&plotter, plan);
     }

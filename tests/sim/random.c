@@ -12,12 +12,11 @@
 enum { REPLAY_EVERY = 20, SKIP_MOST = 100000 }; /* seeds */
 
 static const char usage_text[] =
-    "usage: random [--seed N] [--runs N] [--only WORDS] [--wide] [--unexcused NAME]\n"
+    "usage: random [--seed N] [--runs N] [--only WORDS] [--unexcused NAME]\n"
     "              [--first] [--no-shrink] [--print] [STORY...]\n"
     "  --seed N     begin with this seed [1, or the story's]\n"
     "  --runs N     so many seeds [1]\n"
     "  --only WORDS only the seeds of such clusters, as a story's first line has it: 'nodes=2 vip=1'\n"
-    "  --wide       also draw options, operation settings, operators' actions and more kinds of fault\n"
     "  --unexcused NAME\n"
     "               a run fails if it needs this excuse of the judge\n"
     "  --first      end with the first run that fails\n"
@@ -29,7 +28,7 @@ struct campaign {
     int64_t seed, runs; /* seed 0: not given */
     const char *only;
     enum excuse unexcused;
-    bool wide, first, no_shrink, print;
+    bool first, no_shrink, print;
     uint64_t passed, failed, replayed, faults, acknowledged;
     uint64_t excused[EXCUSES]; /* runs */
     struct verdict_counts checked;
@@ -76,7 +75,7 @@ static bool random_is_wanted(const struct campaign *campaign, int64_t seed)
 {
     struct plan plan;
 
-    plots_begin(seed, campaign->wide, &plan);
+    plots_begin(seed, &plan);
     return plan_is(&plan, campaign->only);
 }
 
@@ -90,7 +89,7 @@ static struct hf_error *random_seeds(struct campaign *campaign)
         for (int skipped = 0; !random_is_wanted(campaign, seed); skipped++, seed++)
             if (skipped == SKIP_MOST)
                 return hf_error_new(HF_USAGE, "--only: no cluster has '%s'", campaign->only);
-        plotter = plots_begin(seed, campaign->wide, &plan);
+        plotter = plots_begin(seed, &plan);
         plan.unexcused = campaign->unexcused;
         random_judge(campaign, &plan, run_drawn(&plan, plotter, campaign->print));
     }
@@ -147,7 +146,6 @@ int main(int argc, char **argv)
         {.name = "runs", .text = &runs},
         {.name = "only", .text = &campaign.only},
         {.name = "unexcused", .text = &unexcused},
-        {.name = "wide", .flag = &campaign.wide},
         {.name = "first", .flag = &campaign.first},
         {.name = "no-shrink", .flag = &campaign.no_shrink},
         {.name = "print", .flag = &campaign.print},

@@ -32,7 +32,7 @@ struct plotter {
     int64_t pause_ms;
     int64_t draws; /* remaining draws; limited because later faults may hide earlier damage */
 };
-struct plotter plots_begin(int64_t seed, bool wide, struct plan *plan);
+struct plotter plots_begin(int64_t seed, struct plan *plan);
 int64_t plots_draw(struct plotter *plotter, struct plan *plan, const struct cluster *cluster);
 
 /* run.c: run_drawn() draws faults as it goes, aims them at the current owners, and records them in plan.
