@@ -8,6 +8,8 @@
  * With -DSWITCH, node 0 begins without a lease, as after an upgrade, and may take and drop it while the resource runs.
  * The timed wait for a node without a claim is assumed to be right, because nothing can show that it is.
  *
+ * With three nodes, each view starts the resource on only one of its members, which keeps the search small.
+ *
  * The model assumes exact clocks, truthful agents, and that every coordinator knows the committed parking records.
  * copies.pml covers the last of these.
  *
@@ -47,6 +49,7 @@ byte claimed = ALL; /* the nodes whose last report says so */
 byte at[N];         /* the view that a node is in */
 byte views;
 byte members[VIEWS + 1];
+byte targets[VIEWS + 1];   /* the members that may be told to start the resource */
 byte clear[VIEWS + 1];     /* members that have reported in this view that they do not run the resource */
 byte confirmed[VIEWS + 1]; /* members whose present token all members have acknowledged */
 byte order[VIEWS + 1];     /* start orders on their way, with the node's present token */
@@ -114,7 +117,13 @@ active proctype world()
 #ifndef SWITCH
            if :: views == 0 -> others = (BIT(others % N + 1)) - 1 :: else fi; /* the nodes are alike, so only the size matters */
 #endif
-           views++; members[views] = others; others = 0 }
+           views++; members[views] = others; targets[views] = others;
+#if N > 2
+           select (i : 0 .. N - 1);
+           targets[views] = others & BIT(i);
+           if :: targets[views] == 0 -> targets[views] = others & ~(others - 1) :: else fi;
+#endif
+           others = 0; i = 0 }
     :: atomic { select (i : 0 .. N - 1); /* the steps of one node */
            if
            :: HAS(leased, i) -> held[i] = HOLD; valid = valid | BIT(i) /* it acquires or renews its lock */
@@ -149,11 +158,17 @@ active proctype world()
            i = 0; k = 0 }
     :: atomic { views > 0 -> select (i : 0 .. N - 1); select (v : 1 .. views); /* the steps of a view */
            if
-           :: HAS(members[v], i) && at[i] < v -> at[i] = v
+           :: HAS(members[v], i) && at[i] < v ->
+#ifndef BROKEN_VIEW
+              for (k : 1 .. v - 1) { /* it will obey no order of an earlier view */
+                  confirmed[k] = confirmed[k] & ~BIT(i); seen[k] = seen[k] & ~BIT(i)
+              }
+#endif
+              at[i] = v
            :: at[i] == v && !HAS(runs | order[v], i) -> /* a member reports that it is idle */
               clear[v] = clear[v] | BIT(i)
-           :: at[i] == v && HAS(runs & valid & claimed, i) && !HAS(parked, i) -> seen[v] = members[v] & valid
-           :: at[i] == v && HAS(valid, i) -> /* all members acknowledge its token */
+           :: at[i] == v && HAS(runs & valid & claimed, i) && !HAS(parked, i) -> seen[v] = targets[v] & valid
+           :: at[i] == v && HAS(targets[v] & valid, i) -> /* all members acknowledge its token */
               others = BIT(i);
               for (k : 0 .. N - 1) {
 #ifdef BROKEN_ACKNOWLEDGE
@@ -163,7 +178,7 @@ active proctype world()
 #endif
               }
               if :: (members[v] & ~others) == 0 -> confirmed[v] = confirmed[v] | BIT(i) :: else fi
-           :: HAS(members[v] & valid, i) -> /* the coordinator orders a start */
+           :: HAS(targets[v] & valid, i) -> /* the coordinator orders a start */
               rule_out(v, i);
               if :: others == ALL -> order[v] = order[v] | BIT(i); clear[v] = clear[v] & ~BIT(i) :: else fi
            :: HAS(order[v] & confirmed[v] & valid, i) && IS_ARMED(i) && IS_AT(i, v) -> /* the runner admits the start */
