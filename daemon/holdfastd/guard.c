@@ -52,6 +52,7 @@ struct guard_side {
     char *facts; /* of the last NODE_FACTS event */
     uint32_t notice_ms; /* corosync's, or 0 until it is known */
     bool has_cgroup2;
+    bool is_hold_short; /* in those facts */
     qb_loop_timer_handle beat, silence, absence, new_timing, renewal;
 };
 
@@ -238,6 +239,9 @@ static void tell_facts(struct guard_side *side)
         FACT_WRITE(&text, FACT_DAEMON, "holdfast-guard", "stopped");
     if (status->attached)
         facts_of_steps(status, &text);
+    side->is_hold_short = facts_max_hold_is_short(status);
+    if (side->is_hold_short)
+        FACT_WRITE(&text, FACT_SHORT_MAX_HOLD, "yes");
     FACT_WRITE(&text, FACT_SERVICE_GATE, service_gate_support(side));
     if (side->notice_ms > 0)
         FACT_WRITE(&text, FACT_TIMING, FACT_NUMBER(side->notice_ms), FACT_NUMBER(side->locks ? side->lease_ms : 0),
@@ -321,7 +325,11 @@ static void tell_node_lease(struct guard_side *side, bool is_first)
 
 static void on_node_lease(void *context)
 {
-    tell_node_lease(context, false);
+    struct guard_side *side = context;
+
+    tell_node_lease(side, false);
+    if (side->is_hold_short != facts_max_hold_is_short(guard_client_status(side->client)))
+        tell_facts(side);
 }
 
 static void on_attached(void *context, bool same)

@@ -63,6 +63,7 @@ enum fact_source {
     X(PROXY_REFUSED, "haproxy", 0)                                                                           \
     X(RIVAL, "rival", 0)                                                                                     \
     X(SERVICE_GATE, "service-gate", 0)                                                                       \
+    X(SHORT_MAX_HOLD, "short-max-hold", 0)                                                                   \
     X(STEP, "step", 0)                                                                                       \
     X(TIMEKEEPER, "timekeeper", 0)                                                                           \
     X(TIMING, "timing", 0)                                                                                   \

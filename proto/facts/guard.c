@@ -19,6 +19,13 @@ void facts_of_lock_servers(const struct guard_status *status, struct hf_buf *tex
     }
 }
 
+bool facts_max_hold_is_short(const struct guard_status *status)
+{
+    const struct node_lease *lease = &status->node_lease;
+
+    return status->attached && (lease->is_impossible || (lease->token != 0 && !lease->is_sufficient));
+}
+
 void facts_of_steps(const struct guard_status *status, struct hf_buf *text)
 {
     for (size_t i = 0; i < status->steps_count; i++) {

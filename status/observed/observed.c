@@ -115,6 +115,7 @@ static void observed_judge(struct observed *observed)
     observed_find_network(observed);
     observed_find_lock_servers(observed);
     observed_find_watchdogs(observed);
+    observed_find_short_holds(observed);
     observed_find_files(observed);
     observed_find_managed_files(observed);
     observed_find_services(observed);

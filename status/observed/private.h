@@ -62,5 +62,6 @@ void observed_find_software(const struct observed *observed);
 void observed_find_steps(const struct observed *observed);
 void observed_find_unmonitored(const struct observed *observed);
 void observed_find_watchdogs(const struct observed *observed);
+void observed_find_short_holds(const struct observed *observed);
 
 #endif

@@ -1,4 +1,4 @@
-/* watchdogs.c - the finding about nodes that have neither fencing nor a watchdog. */
+/* watchdogs.c - the findings about nodes without fencing that lack a watchdog or a node lease. */
 #include <strings.h>
 
 #include "daemon/cib/shared_storage.h"
@@ -72,4 +72,24 @@ void observed_find_watchdogs(const struct observed *observed)
     finding->fails_check = observed->report != NULL;
     if (guards)
         finding_set_remedy(finding, "holdfast watchdog on");
+}
+
+void observed_find_short_holds(const struct observed *observed)
+{
+    HF_CLEANUP(hf_buf_free) struct hf_buf ids = {0}, nodes = {0};
+    struct finding *finding;
+
+    EACH_MACHINE (machine, observed)
+        if (facts_next(&machine->facts, FACT_SHORT_MAX_HOLD, NULL) != NULL)
+            observed_list(&nodes, machine->name);
+    if (nodes.length == 0 || observed->report == NULL || observed->report->model->fencing_enabled)
+        return;
+    list_exclusive(cib_section(observed->cib, "resources"), &ids);
+    if (ids.length == 0)
+        return;
+    finding = findings_add(observed->findings, FINDING_SHORT_MAX_HOLD, SEVERITY_INFO, "", NULL,
+                           "%s cannot rely on the node lease, because the stop timeouts or the watchdog's "
+                           "timeout exceed max-hold in a lock server's arbiter.conf",
+                           nodes.data);
+    finding->nodes = hf_buf_take(&nodes);
 }

@@ -42,6 +42,7 @@ static const char *check_group(const struct finding *finding)
         [FINDING_NO_FENCE_DEVICE] = "fencing",
         [FINDING_FENCING_DISABLED] = "fencing",
         [FINDING_NO_WATCHDOG] = "fencing",
+        [FINDING_SHORT_MAX_HOLD] = "fencing",
         [FINDING_UNIT_ALSO_ENABLED] = "service",
         [FINDING_STARTED_BY_SYSTEMD] = "service",
         [FINDING_NODE_OFFLINE] = "node",
