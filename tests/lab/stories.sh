@@ -83,6 +83,9 @@ online() { # ASKED NODE...: does ASKED, itself in sync, see these, and only thes
     names=$(hf "$1" cluster status | awk '/^Member:/ { print $2 } /^Joined:/ { print "synced:" $2 }' | sort | xargs)
     [ "$names" = "${*:2} synced:yes" ] || { echo "members and in sync: $names"; return 1; }
 }
+claims_lease() { # NODE [HOLD-MS]
+    on "$1" /usr/libexec/holdfast/compat/cibadmin -Q | grep "<node_state .*uname=\"$1\".* node-lease-ms=\"${2:-[0-9]*}\""
+}
 arbiter_has_copy() { on arb find /var/lib/holdfast-arbiter/copies/lab.copy -size +100c | grep .; } # more than a head
 same_configuration() { # NODE...: all members have the same configuration, byte by byte
     local n

@@ -134,6 +134,10 @@ static void messages_of_nodes(void **state)
                                           .text = "vip "},
                    BYTES("\2\x28\0\0\0\2\0\0\0\0\0\0\0\5start\0\0\0\0\0\0\0\3web\0\0\0\0\0\0\0\0\0\0\0\0"
                          "\0\0\0\0\0\0\0\x09\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\4vip "));
+    expect_message(
+        &(struct node_message){
+            .kind = NODE_MESSAGE_TERMS, .to = 2, .ticket = 7, .key = "db", .rc = 1, .text = "web"},
+        BYTES("\2\x32\0\0\0\2\0\0\0\0\0\0\0\7\0\0\0\2db\0\0\0\1\0\0\0\0\0\0\0\3web"));
     expect_message(&(struct node_message){.kind = NODE_MESSAGE_BUNDLE, .bytes = "messages", .length = 8},
                    BYTES("\2\x1emessages"));
 }

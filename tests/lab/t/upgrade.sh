@@ -120,7 +120,8 @@ talk new n2
 
 story "the other is upgraded, while its resource runs"
 check "left alone" hf n1 --wait=60 node maintenance n1
-started=$(on n1 stat -c %Z /var/lib/dummies/a)
+started=$(on n1 stat -c %Z /var/lib/dummies/a) other_started=$(on n2 stat -c %Z /var/lib/dummies/b)
+refute "n2 claims no node lease yet" claims_lease n2
 check "n1 is upgraded" replaced n1
 sleep 4
 check "what runs there runs once meanwhile" is_here n1:a n2:b
@@ -128,7 +129,9 @@ check "n1 starts" lab start n1
 within 60 "and a member again" online n1 n1 n2
 check "and used again" hf n1 --wait=60 node ready n1
 check "all is where it was" is_here n1:a n2:b
+for n in n1 n2; do within 20 "$n switches to the node lease" claims_lease $n; done
 equal "and ran on" "$started" "$(on n1 stat -c %Z /var/lib/dummies/a)"
+equal "so did the resource on n2" "$other_started" "$(on n2 stat -c %Z /var/lib/dummies/b)"
 [ "$arbiter" = first ] || upgrade_arbiter
 equal "both have the new programs" "$(program n1)" "$(program n2)"
 refute "status no longer lists versions" eval 'hf n1 status | grep "Node Versions"'

@@ -18,7 +18,7 @@ pause() { # SECONDS MACHINE...
     for machine in "${@:2}"; do lab cont "$machine"; done
 }
 
-check "the lab is up" lab up --nodes 2 --arbiter --lease 1000 --token 5000
+check "the lab is up" lab up --nodes 2 --arbiter --lease 1000 --token 5000 --max-hold 1000
 [ "$failed" = 0 ] || finish
 check "without fencing" hf n1 configure property stonith-enabled=false
 check "with a VIP" hf n1 --wait=30 configure vip "$vip/24"
