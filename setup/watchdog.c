@@ -305,6 +305,22 @@ static struct hf_error *watchdog_undo_off(const struct watchdog_state *state, st
     return hf_error_wrap(error, "the watchdog is still armed, and may reset this node");
 }
 
+/* The guard may have armed the device after state was read.  A device that another program has open is that
+ * program's business. */
+static bool watchdog_is_left_armed(const struct watchdog_state *state)
+{
+    HF_CLEANUP(hf_error_freep) struct hf_error *unavailable = NULL;
+
+    if (state->device == NULL)
+        return false;
+    if (watchdog_is_armed(state))
+        return true;
+    if (!watchdog_may_be_armed(state->device, state->mark))
+        return false;
+    unavailable = watchdog_check_device(state->device, 0);
+    return unavailable == NULL;
+}
+
 static struct hf_error *watchdog_turn_off(const struct watchdog_state *state)
 {
     struct watchdog_release release;
@@ -320,9 +336,7 @@ static struct hf_error *watchdog_turn_off(const struct watchdog_state *state)
     if (error != NULL)
         return error;
     error = watchdog_restart_guard();
-    /* The guard may have armed the device since it was asked. */
-    if (error == NULL && state->device != NULL &&
-        (watchdog_is_armed(state) || watchdog_may_be_armed(state->device, state->mark)))
+    if (error == NULL && watchdog_is_left_armed(state))
         error = watchdog_release_finish(&release, state->device);
     if (error != NULL)
         return state->device != NULL ? watchdog_undo_off(state, error) : error;
