@@ -210,8 +210,12 @@ char *watchdog_adapt(void)
 
 /* --- on and off --- */
 
+/* The guard's unit would start holdfast-softdog.service itself, but only after the old guard has stopped.
+ * That would lengthen the time without a guard. */
 static struct hf_error *watchdog_restart_guard(void)
 {
+    if (access(WATCHDOG_SOFTDOG_FILE, F_OK) == 0)
+        hf_error_free(machine_run("systemctl", "start", "holdfast-softdog", NULL));
     return machine_run("systemctl", "restart", "holdfast-guard", NULL);
 }
 

@@ -10,9 +10,11 @@
 #include "daemon/cib/query.h"
 #include "lib/clock.h"
 #include "lib/control.h"
+#include "lib/file.h"
 #include "lib/xml.h"
 #include "proto/attributes.h"
 #include "proto/guard/watchdog_sysfs.h"
+#include "proto/node_lease.h"
 #include "setup/watchdog_devices.h"
 
 enum {
@@ -74,24 +76,33 @@ struct hf_error *watchdog_release_prepare(struct watchdog_release *release, cons
     return NULL;
 }
 
+static struct node_lease release_read_lease(void)
+{
+    HF_CLEANUP(hf_buf_free) struct hf_buf bytes = {0};
+
+    if (hf_read_file(NODE_LEASE_FILE, NODE_LEASE_FILE_MAX, &bytes) != 0)
+        return (struct node_lease){0};
+    return node_lease_decode_file(bytes.data, bytes.length);
+}
+
+/* The lease is read second.  Once the claim is gone, the file is that of the guard without a watchdog. */
 static struct hf_error *release_await_withdrawal(const struct watchdog_release *release, int fd)
 {
-    int64_t end = hf_monotonic_ms() + WITHDRAWAL_MS;
-
-    for (;;) {
+    for (int64_t end = hf_monotonic_ms() + WITHDRAWAL_MS; hf_monotonic_ms() < end; hf_sleep_ms(POLL_MS)) {
         struct standing standing = {0};
         struct hf_error *error = release_look(&standing);
+        struct node_lease lease = release_read_lease();
 
         if (error != NULL)
             return error;
-        if (!standing.quorate || standing.members < release->members || hf_monotonic_ms() >= end)
-            return hf_error_new(HF_FAILED, "the other nodes may still rely on it\n"
-                                           "hint: repeat the command when the cluster is stable");
-        if (!standing.claims)
+        if (standing.quorate && standing.members >= release->members && !standing.claims &&
+            (!lease.is_bound || lease.is_settled))
             return NULL;
-        ioctl(fd, WDIOC_KEEPALIVE, NULL);
-        hf_sleep_ms(POLL_MS);
+        if (!lease.is_bound || hf_boottime_ns() < lease.valid_until)
+            ioctl(fd, WDIOC_KEEPALIVE, NULL);
     }
+    return hf_error_new(HF_FAILED, "the other nodes may still rely on it\n"
+                                   "hint: repeat the command when the cluster is stable");
 }
 
 struct hf_error *watchdog_release_finish(const struct watchdog_release *release, const char *device)

@@ -1,7 +1,8 @@
 /* watchdog_release.h - stops an armed watchdog that the guard has given up.
  *
- * The other nodes rely on the watchdog until this node has withdrawn its claim in the CIB.  The device
- * therefore stays armed and fed until the same members, with quorum, have that change. */
+ * The other nodes rely on the watchdog until this node has withdrawn its claim in the CIB, and until the lock
+ * servers hold its node lease for long enough to stop its resources.  The device stays armed until then.  It
+ * is fed only while the node lease is valid. */
 #ifndef SETUP_WATCHDOG_RELEASE_H
 #define SETUP_WATCHDOG_RELEASE_H
 
