@@ -2,6 +2,7 @@
 #include "daemon/holdfastd/corosync_calls.h"
 
 #include <errno.h>
+#include <poll.h>
 #include <signal.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -12,6 +13,7 @@ enum {
     LIMIT_MIN_MS = 3000,
     SECOND_LOOK_MS = 500,
     DESCRIPTORS_MAX = 65536,
+    BATCH = 512,
 };
 
 static uint32_t limit_ms = LIMIT_MIN_MS;
@@ -35,12 +37,20 @@ static bool is_corosync_socket(int fd)
     return false;
 }
 
-/* The libraries reveal a descriptor only after its handshake, which may be the call that hangs. */
+/* The libraries reveal a descriptor only after its handshake, which may be the call that hangs.  poll()
+ * finds the open descriptors, because one system call for each number can take seconds. */
 void corosync_calls_disconnect(void)
 {
-    for (int fd = 0; fd < DESCRIPTORS_MAX; fd++)
-        if (is_corosync_socket(fd))
-            shutdown(fd, SHUT_RDWR);
+    struct pollfd batch[BATCH];
+
+    for (int first = 0; first < DESCRIPTORS_MAX; first += BATCH) {
+        for (int i = 0; i < BATCH; i++)
+            batch[i] = (struct pollfd){.fd = first + i};
+        poll(batch, BATCH, 0); /* after an error, all of them are examined */
+        for (int i = 0; i < BATCH; i++)
+            if ((batch[i].revents & POLLNVAL) == 0 && is_corosync_socket(batch[i].fd))
+                shutdown(batch[i].fd, SHUT_RDWR);
+    }
 }
 
 /* The first signal may only mean that this process was paused, so it takes a second one. */
