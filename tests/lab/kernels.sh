@@ -48,9 +48,10 @@ leave_softdog_unloaded() { # NODE: before its kernel boots
     printf 'options softdog soft_panic=1\nblacklist softdog\n' | put "$1" /etc/modprobe.d/lab-softdog.conf
 }
 
-# The machines of a cluster without fence devices, not yet booted.
+# The machines of a cluster without fence devices, not yet booted.  max-hold allows the node lease with a watchdog.
 unfenced_kernels_lab() { # LAB-OPTION...
     local n
-    lab up --nodes 2 --arbiter --no-start "$@" && truncate -s 32M "$share/disk" && forget_resets || return 1
+    lab up --nodes 2 --arbiter --no-start --max-hold 20000 "$@" || return 1
+    truncate -s 32M "$share/disk" && forget_resets || return 1
     for n in n1 n2; do agent $n && install_system $n && leave_softdog_unloaded $n || return 1; done
 }

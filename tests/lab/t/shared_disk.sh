@@ -76,8 +76,9 @@ set_up() {
         mkdir "$share/disks" && prepare_node n1 && prepare_node n2 && lab start arb
 }
 
-# Each node answers, and the owner's watchdog is armed.
+# Each node answers, and the owner has the node lease and an armed watchdog.
 is_protected() {
+    claims_lease "$(last_mounter)" || return 1
     hf n1 --json watchdog status | jq -e --arg owner "$(last_mounter)" \
         '.nodes | all(.problem == null and .driver == "softdog") and any(.node == $owner and .armed)'
 }
