@@ -24,6 +24,8 @@
 #include "setup/watchdog_devices.h"
 #include "setup/watchdog_release.h"
 
+#define RESULT_FILE HF_RUNDIR "/watchdog.result"
+
 enum { GUARD_MS = 2000, RESTART_MS = 10000, POLL_MS = 50, LEAST_SILENCE_MS = 1000 };
 
 /* --- the present state --- */
@@ -351,6 +353,7 @@ static struct hf_error *watchdog_turn_off(const struct watchdog_state *state)
 /* --- the request --- */
 
 struct watchdog_request {
+    const char *id;      /* the same in a repetition of the request */
     const char *device;  /* NULL turns the watchdog off */
     uint32_t timeout_ms; /* 0 keeps the configured timeout */
     char *nodes;         /* separated by spaces; NULL for all */
@@ -358,11 +361,12 @@ struct watchdog_request {
 
 static bool watchdog_parse(char *text, struct watchdog_request *request)
 {
-    const char *verb = strsep(&text, " ");
+    const char *id = strsep(&text, " "), *verb = text != NULL ? strsep(&text, " ") : "";
     bool on = strcmp(verb, "on") == 0;
     const char *timeout = on ? strsep(&text, " ") : "0";
 
     request->device = on ? strsep(&text, " ") : NULL;
+    request->id = id;
     request->nodes = text;
     return (on ? request->device != NULL : strcmp(verb, "off") == 0) &&
            hf_ini_number(timeout, false, 0, GUARD_WATCHDOG_MAX_MS, &request->timeout_ms);
@@ -389,9 +393,34 @@ static struct hf_error *watchdog_await_turn(void)
                : hf_error_errno(errno, "cannot lock " HF_RUNDIR "/watchdog.lock");
 }
 
-static struct hf_error *watchdog_obey(char *text)
+static struct hf_error *watchdog_change(const struct watchdog_request *request)
 {
     HF_CLEANUP(watchdog_state_clear) struct watchdog_state state = {0};
+    struct hf_error *error = watchdog_state_read(&state);
+
+    if (error != NULL)
+        return error;
+    return request->device != NULL ? watchdog_turn_on(&state, request->device, request->timeout_ms)
+                                   : watchdog_turn_off(&state);
+}
+
+/* RESULT_FILE has the id of the last request, a space, and the text of its error, if any. */
+static struct hf_error *watchdog_change_once(const struct watchdog_request *request)
+{
+    HF_CLEANUP(hf_freep) char *last = files_read(RESULT_FILE), *result = NULL;
+    char *failure = last;
+    struct hf_error *error;
+
+    if (last != NULL && strcmp(strsep(&failure, " "), request->id) == 0)
+        return failure == NULL || *failure == '\0' ? NULL : hf_error_new(HF_FAILED, "%s", failure);
+    error = watchdog_change(request);
+    result = hf_asprintf("%s %s", request->id, hf_error_text(error));
+    hf_error_free(files_write(RESULT_FILE, result, strlen(result), 0600));
+    return error;
+}
+
+static struct hf_error *watchdog_obey(char *text)
+{
     struct watchdog_request request;
     struct hf_error *error;
     bool addressed;
@@ -402,12 +431,7 @@ static struct hf_error *watchdog_obey(char *text)
     if (error != NULL || !addressed)
         return error;
     error = watchdog_await_turn();
-    if (error == NULL)
-        error = watchdog_state_read(&state);
-    if (error != NULL)
-        return error;
-    return request.device != NULL ? watchdog_turn_on(&state, request.device, request.timeout_ms)
-                                  : watchdog_turn_off(&state);
+    return error != NULL ? error : watchdog_change_once(&request);
 }
 
 /* holdfastd kills the process group of a slow answer.  The work has a session of its own, because an

@@ -7,6 +7,7 @@
 #include "cli/shell/command.h"
 #include "lib/error_hint.h"
 #include "lib/ini.h"
+#include "lib/random.h"
 #include "lib/xml.h"
 #include "proto/conf/guard_conf.h"
 #include "proto/delays.h"
@@ -16,7 +17,7 @@
 
 #define PATH_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789/._-:"
 
-enum { TRIES = 3 };
+enum { TRIES = 5 };
 
 struct watchdog_order {
     const char *device; /* NULL for `off' and `status' */
@@ -182,12 +183,14 @@ static struct hf_error *watchdog_send(struct session *session, const struct watc
     HF_CLEANUP(hf_buf_free) struct hf_buf request = {0};
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;
     struct hf_error *error = watchdog_check_nodes(session, order);
+    uint64_t id;
 
+    hf_random(&id, sizeof(id));
+    hf_buf_printf(&request, "<ask what=\"write-watchdog %" PRIx64, id);
     if (order->device != NULL)
-        hf_buf_printf(&request, "<ask what=\"write-watchdog on %" PRIu32 " %s", order->timeout_ms,
-                      order->device);
+        hf_buf_printf(&request, " on %" PRIu32 " %s", order->timeout_ms, order->device);
     else
-        hf_buf_puts(&request, "<ask what=\"write-watchdog off");
+        hf_buf_puts(&request, " off");
     for (size_t i = 0; i < order->count; i++) {
         hf_buf_putc(&request, ' ');
         hf_buf_xml(&request, order->nodes[i]);
