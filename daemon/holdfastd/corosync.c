@@ -695,7 +695,7 @@ static void on_pinged(void *context, bool accepted)
 
 void corosync_ping(struct corosync *link)
 {
-    corosync_probe(link->prober, on_pinged);
+    corosync_probe_again(link->prober, on_pinged);
 }
 
 const uint32_t *corosync_heard(const struct corosync *link, int *count)

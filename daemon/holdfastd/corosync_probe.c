@@ -16,22 +16,45 @@ struct corosync_prober {
     struct hf_worker *worker; /* NULL until the first probe */
     unsigned n_waiting;
     int64_t waiting_since; /* ms */
+
+    /* Only the thread uses these while it runs. */
+    cmap_handle_t handle;
+    bool is_connected;
 };
 
 struct probe {
     struct hf_job head;
     corosync_probe_handler *done;
-    bool accepted;
+    bool keeps_connection, accepted;
 };
+
+static void prober_disconnect(struct corosync_prober *prober)
+{
+    if (prober->is_connected)
+        cmap_finalize(prober->handle);
+    prober->is_connected = false;
+}
+
+static bool prober_gets_answer(const struct corosync_prober *prober)
+{
+    uint32_t token_ms;
+
+    return prober->is_connected &&
+           cmap_get_uint32(prober->handle, "runtime.config.totem.token", &token_ms) == CS_OK;
+}
 
 static void probe_run(void *context, struct hf_job *job)
 {
+    struct corosync_prober *prober = context;
     struct probe *probe = (struct probe *)job;
-    cmap_handle_t handle;
 
-    probe->accepted = cmap_initialize(&handle) == CS_OK;
+    probe->accepted = probe->keeps_connection && prober_gets_answer(prober);
     if (probe->accepted)
-        cmap_finalize(handle);
+        return;
+    prober_disconnect(prober);
+    probe->accepted = prober->is_connected = cmap_initialize(&prober->handle) == CS_OK;
+    if (!probe->keeps_connection)
+        prober_disconnect(prober);
 }
 
 static void probe_done(void *context, struct hf_job *job)
@@ -48,7 +71,7 @@ static void probe_free(struct hf_job *job)
     free(job);
 }
 
-void corosync_probe(struct corosync_prober *prober, corosync_probe_handler *done)
+static void probe_add(struct corosync_prober *prober, corosync_probe_handler *done, bool keeps_connection)
 {
     static const struct hf_worker_hooks hooks = {.run = probe_run, .done = probe_done, .free = probe_free};
     struct probe *probe = hf_calloc(1, sizeof(*probe));
@@ -58,7 +81,18 @@ void corosync_probe(struct corosync_prober *prober, corosync_probe_handler *done
     if (prober->worker == NULL)
         prober->worker = hf_worker_start(prober->loop, QB_LOOP_HIGH, &hooks, prober);
     probe->done = done;
+    probe->keeps_connection = keeps_connection;
     hf_worker_add(prober->worker, &probe->head);
+}
+
+void corosync_probe(struct corosync_prober *prober, corosync_probe_handler *done)
+{
+    probe_add(prober, done, false);
+}
+
+void corosync_probe_again(struct corosync_prober *prober, corosync_probe_handler *done)
+{
+    probe_add(prober, done, true);
 }
 
 bool corosync_prober_is_stuck(const struct corosync_prober *prober)
@@ -81,5 +115,6 @@ void corosync_prober_free(struct corosync_prober *prober)
     if (prober->n_waiting > 0)
         corosync_calls_disconnect();
     hf_worker_stop(prober->worker, false);
+    prober_disconnect(prober);
     free(prober);
 }

@@ -17,6 +17,9 @@ struct corosync_prober *corosync_prober_new(qb_loop_t *loop, void *context);
 void corosync_prober_free(struct corosync_prober *prober);
 /* The loop calls done when the attempt has ended, which it does not while corosync hangs. */
 void corosync_probe(struct corosync_prober *prober, corosync_probe_handler *done);
+/* Like corosync_probe(), but keeps the connection for the next call.  A new one costs corosync milliseconds.
+ */
+void corosync_probe_again(struct corosync_prober *prober, corosync_probe_handler *done);
 /* Whether a probe has been waiting for longer than a working corosync needs. */
 bool corosync_prober_is_stuck(const struct corosync_prober *prober);
 
