@@ -87,6 +87,7 @@ struct cib_replica {
     cib_member self;
     char *node_name;
     int64_t ack_limit;
+    bool relaxed;        /* see CIB_EVENT_PACE */
     bool hello_flying;   /* this member's last one has not come back */
     int64_t quiet_until; /* ms; 0: this member may speak */
     int64_t least_limit; /* what that is in a small group */
@@ -235,6 +236,7 @@ void cib_watch_stalled(struct cib_replica *replica, int64_t deadline);
 void cib_watch_renew(struct cib_replica *replica);
 /* The members are known. */
 void cib_watch_scale(struct cib_replica *replica);
+void cib_watch_pace(struct cib_replica *replica, bool relaxed);
 void cib_watch_tick(struct cib_replica *replica);
 int64_t cib_watch_deadline(const struct cib_replica *replica);
 /* When the last acknowledgement is to be repeated, to be heard of. */

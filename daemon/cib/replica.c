@@ -256,6 +256,9 @@ static void handle(struct cib_replica *replica, const struct cib_event *event)
     case CIB_EVENT_EXPEL:
         expel(replica, event->member);
         return;
+    case CIB_EVENT_PACE:
+        cib_watch_pace(replica, event->relaxed);
+        return;
     case CIB_EVENT_TICK:
         return;
     }

@@ -35,6 +35,7 @@ enum {
     CIB_MESSAGE_LIMIT = 60 * 1024, /* bytes of one multicast message */
     CIB_CHUNK = 32 * 1024,         /* bytes of state in one message */
     CIB_RELEASE_TEXT = 16,         /* bytes of a version such as "0.3.0" */
+    CIB_RELAXED_MS = 3000,         /* see CIB_EVENT_PACE */
 };
 
 struct cib_replica_options {
@@ -66,6 +67,7 @@ enum cib_event_type {
     CIB_EVENT_LEARN,          /* a keeper outside of the group has this: saved; the DC takes over what is newer
                                * than its own, and puts a snapshot on disk in any case */
     CIB_EVENT_EXPEL,          /* treat member as gone although the group still lists it: member */
+    CIB_EVENT_PACE,           /* how often an idle member repeats its ACK; all members must agree: relaxed */
     CIB_EVENT_TICK,           /* cib_replica_deadline() has come */
 };
 
@@ -87,6 +89,7 @@ struct cib_event {
 
     cib_member sender; /* MESSAGE */
     cib_member member; /* EXPEL */
+    bool relaxed;      /* PACE: every CIB_RELAXED_MS, unless the usual interval is longer */
     const void *bytes; /* MESSAGE, CHANGE, STATUS */
     size_t length;
 
@@ -175,6 +178,8 @@ enum cib_past_verdict cib_replica_past(const struct cib_replica *replica, uint64
                                        struct cib_digest change);
 /* Whether a member has sent nothing for so long that it would be expelled, if it were the only one. */
 bool cib_replica_member_is_silent(const struct cib_replica *replica, cib_member member);
+/* What the last CIB_EVENT_PACE said. */
+bool cib_replica_is_relaxed(const struct cib_replica *replica);
 /* Whether a member is of the first release. */
 bool cib_replica_first_release(const struct cib_replica *replica);
 /* Writes the version of Holdfast that a member runs; false until its HELLO for this view has arrived. */

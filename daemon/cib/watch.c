@@ -6,7 +6,10 @@
  * does not hear itself either).  In both cases everybody gets a new term.
  *
  * A busy machine is not silence either.  Who speaks and only does not acknowledge has a slow disk or much to
- * do; and where most are silent at once, something is in the way of all.  Both are given much longer. */
+ * do; and where most are silent at once, something is in the way of all.  Both are given much longer.
+ *
+ * At the relaxed pace, the repetitions are rarer while nothing happens.  A member returns to the usual interval
+ * as soon as an acknowledgement or a repetition is missing, so the rules above apply unchanged from then on. */
 #include "daemon/cib/release.h"
 #include "daemon/cib/replica-private.h"
 
@@ -31,6 +34,47 @@ static int64_t ping_interval(const struct cib_replica *replica)
     return replica->ack_limit / 2;
 }
 
+static int64_t idle_interval(const struct cib_replica *replica)
+{
+    return replica->relaxed && ping_interval(replica) < CIB_RELAXED_MS ? CIB_RELAXED_MS : ping_interval(replica);
+}
+
+bool cib_replica_is_relaxed(const struct cib_replica *replica)
+{
+    return replica->relaxed;
+}
+
+/* The time that a peer has spent waiting at the relaxed pace must not count as silence afterwards. */
+void cib_watch_pace(struct cib_replica *replica, bool relaxed)
+{
+    int64_t credit = idle_interval(replica) - ping_interval(replica);
+
+    replica->relaxed = relaxed;
+    for (struct peer *peer = replica->peers; !relaxed && peer < replica->peers + replica->n_peers; peer++)
+        if (peer->member != replica->self)
+            peer->spoke = peer->spoke + credit < replica->now ? peer->spoke + credit : replica->now;
+}
+
+/* Whether all members have acknowledged everything, and have joined this member's last ping. */
+static bool is_at_rest(const struct cib_replica *replica)
+{
+    for (const struct peer *peer = replica->peers; peer < replica->peers + replica->n_peers; peer++)
+        if (!peer->in_sync || peer->acked < replica->index ||
+            peer->spoke + idle_interval(replica) / 2 < replica->said_at)
+            return false;
+    return true;
+}
+
+/* When a peer's next message is due, ms.  A peer that owes an acknowledgement is no longer at rest. */
+static int64_t speaks_by(const struct cib_replica *replica, const struct peer *peer)
+{
+    int64_t usual = peer->spoke + ping_interval(replica), latest = peer->spoke + idle_interval(replica);
+
+    if (peer->since == 0 || peer->since > latest)
+        return latest;
+    return peer->since > usual ? peer->since : usual;
+}
+
 static bool works(const struct cib_replica *replica)
 {
     return replica->phase == PHASE_ACTIVE && replica->synced;
@@ -52,9 +96,8 @@ static int64_t due(const struct cib_replica *replica, const struct peer *peer)
 
     if (peer->since != 0)
         at = peer->since + term;
-    if (works(replica) && peer->in_sync && peer->member != replica->self &&
-        peer->spoke + ping_interval(replica) + term < at)
-        at = peer->spoke + ping_interval(replica) + term;
+    if (works(replica) && peer->in_sync && peer->member != replica->self && speaks_by(replica, peer) + term < at)
+        at = speaks_by(replica, peer) + term;
     return at;
 }
 
@@ -72,7 +115,8 @@ int64_t cib_watch_deadline(const struct cib_replica *replica)
  * token, which spins for a while after each message, rests in between. */
 int64_t cib_watch_ping_at(const struct cib_replica *replica)
 {
-    int64_t at = replica->said_at + ping_interval(replica), halfway = at - ping_interval(replica) / 2;
+    int64_t interval = replica->relaxed && is_at_rest(replica) ? idle_interval(replica) : ping_interval(replica);
+    int64_t at = replica->said_at + interval, halfway = at - interval / 2;
 
     if (!works(replica) || !replica->said_any || replica->ack_flying || replica->n_peers < 2)
         return INT64_MAX;
@@ -160,7 +204,7 @@ static bool most_are_silent(const struct cib_replica *replica)
 /* For so many limits nothing at all was heard of it. */
 static unsigned silence(const struct cib_replica *replica, const struct peer *peer)
 {
-    int64_t since = works(replica) && peer->in_sync ? peer->spoke + ping_interval(replica) : peer->since;
+    int64_t since = works(replica) && peer->in_sync ? speaks_by(replica, peer) : peer->since;
 
     return since == 0 || since > replica->now ? 0 : (unsigned)((replica->now - since) / replica->ack_limit);
 }

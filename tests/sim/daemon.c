@@ -99,6 +99,7 @@ static void daemon_send(struct machine *machine, const struct node_effect *effec
     if (kind != NODE_MESSAGE_REPLICA && kind != NODE_MESSAGE_ACTION && kind != NODE_MESSAGE_BUNDLE &&
         memmem(effect->bytes, effect->length, SIM_SECRET, strlen(SIM_SECRET)) != NULL)
         judge_fail(machine->cluster, "no password in an order", "there is one in a message of kind %d", kind);
+    machine->cluster->multicasts++;
     world_multicast(machine->cluster->world, machine->number, effect->bytes, effect->length);
 }
 

@@ -82,7 +82,7 @@ static void its_status_says_so_before_it_leaves(struct report *report)
         one_resource_cluster(report, (struct cluster_options){.nodes = 3, .configuration = UNFENCED});
 
     world_hang_corosync(cluster->world, N2, true);
-    cluster_elapse(cluster, 5000);
+    cluster_elapse(cluster, 5500);
     expect(report, one_resource_status_says(cluster, N2, "corosync is not responding on n2"),
            "n2 reports it");
     expect(report, !one_resource_status_says(cluster, N1, "corosync is not responding"), "n1 does not");

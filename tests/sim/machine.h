@@ -136,7 +136,7 @@ struct cluster {
     const char *rule; /* the first that was broken; NULL: none */
     struct hf_buf wrong, alerted;
     struct hf_buf calls; /* a line for each call to an agent, its operation */
-    unsigned transitions, exits, resets, failed_stops;
+    unsigned transitions, multicasts, exits, resets, failed_stops;
     bool fencing_broken;
     struct sim_switch power;
     bool is_split;     /* corosync has a fault */

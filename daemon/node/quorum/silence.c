@@ -8,19 +8,33 @@
  * That is too late for the lock `cluster'.  The other nodes form their new ring earlier, and would stop
  * everything for lack of the lock.  During a silence, the node therefore also pings its corosync.  One that
  * is forming a ring answers at once.  Otherwise the node leaves the lock to the others, which by itself stops
- * no resource. */
+ * no resource.
+ *
+ * If all members claim the node lease, messages are too rare for that.  The holder of the lock then also
+ * pings its corosync between them. */
 #include "daemon/node/quorum/private.h"
 
 enum {
-    IDLE_MIN_MS = 1250,   /* the members of a small group send a message every second anyway */
-    MARGIN_MIN_MS = 1000, /* for a busy machine */
+    IDLE_MIN_MS = 1250, /* the members of a small group send a message every second anyway */
+    IDLE_RELAXED_MS = CIB_RELAXED_MS + 250, /* they send less often if all claim the node lease */
+    MARGIN_MIN_MS = 1000,                   /* for a busy machine */
     SECOND_LOOK_MS = 100,
     PING_AFTER_MS = 500,
+    PING_IDLE_MS = CIB_RELAXED_MS / 2 + 100, /* once between two messages */
 };
 
 static int64_t silence_scaled(const struct node *node, int64_t least_ms)
 {
     return node->notice_ms / 4 > least_ms ? node->notice_ms / 4 : least_ms;
+}
+
+/* The limit of half of notice_ms keeps the delay in proportion if the token timeout is short. */
+static int64_t silence_idle_ms(const struct node *node)
+{
+    int64_t usual_ms = silence_scaled(node, IDLE_MIN_MS);
+    int64_t relaxed_ms = node->notice_ms / 2 < IDLE_RELAXED_MS ? node->notice_ms / 2 : IDLE_RELAXED_MS;
+
+    return cib_replica_is_relaxed(node->replica) && relaxed_ms > usual_ms ? relaxed_ms : usual_ms;
 }
 
 /* A healthy node receives nothing for drain_notice_ms() when another one fails, so the limit must be longer.
@@ -41,11 +55,25 @@ bool silence_is_hang(const struct node *node)
     return silence_is_unanswered(node) && node->quorum->lock.alone == NODE_NOT_ALONE;
 }
 
+/* A ping that is due earlier, or has been sent, is left as it is. */
+static void silence_plan_ping(struct node *node, int64_t ms)
+{
+    struct silence *silence = &node->quorum->silence;
+
+    if (silence->ping == PING_NONE || (silence->ping == PING_PLANNED && silence->ping_due > node->now + ms)) {
+        silence->ping = PING_PLANNED;
+        silence->ping_due = node->now + ms;
+    }
+}
+
 void silence_pinged(struct node *node)
 {
+    struct silence *silence = &node->quorum->silence;
     bool was_hang = silence_is_hang(node);
 
-    node->quorum->silence.ping = PING_NONE;
+    silence->ping = PING_NONE;
+    if (silence->state == SILENCE_IDLE && node->quorum->lock.owned && cib_replica_is_relaxed(node->replica))
+        silence_plan_ping(node, PING_IDLE_MS);
     if (was_hang)
         quorum_view(node);
 }
@@ -56,7 +84,7 @@ void silence_broken(struct node *node)
 
     silence->state = SILENCE_IDLE;
     silence->since = node->now;
-    silence->due = node->now + silence_scaled(node, IDLE_MIN_MS);
+    silence->due = node->now + silence_idle_ms(node);
     silence_pinged(node);
 }
 
@@ -112,8 +140,7 @@ void silence_settle(struct node *node)
         if (is_due || silence_step_sends(node)) {
             silence->state = SILENCE_AWAITING;
             silence->due = node->now + silence_limit_ms(node);
-            silence->ping = PING_PLANNED;
-            silence->ping_due = node->now + PING_AFTER_MS;
+            silence_plan_ping(node, PING_AFTER_MS);
         }
         break;
     case SILENCE_AWAITING:
