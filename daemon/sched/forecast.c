@@ -1,6 +1,6 @@
 /* forecast.c - see forecast.h.
  *
- * takeover.c knows how long each resource is held on a lost node.  A resource also cannot start elsewhere
+ * timed_wait.c knows how long each resource is held on a lost node.  A resource also cannot start elsewhere
  * before the resources that it depends on, so it inherits the longest of their waits. */
 #include "daemon/sched/forecast.h"
 

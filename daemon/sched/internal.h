@@ -332,18 +332,19 @@ void sc_build_model(struct run *run);
 const char *sc_rc_text(int rc);
 
 /* --- takeover.c --- */
+/* What may run on a lost node still counts as running there, and is left alone. */
+void sc_hold_lost(struct run *run);
+/* Whether the resource must not run on two nodes, in the promoted role or in the other. */
+bool sc_is_exclusive(const struct run *run, const struct resource *rsc, bool promoted);
+
+/* --- timed_wait.c --- */
 /* Reads whether the node is lost, and may run things still; after that is known of its being online. */
 void sc_unpack_lost(struct run *run, struct node *node);
-/* What may run there still counts as running there, and is left alone. */
-void sc_hold_lost(struct run *run);
 /* How long a lost node would be given to stop an instance that is active there, in ms, or SCHED_NO_WAIT or
  * SCHED_NO_END. */
 int64_t sc_takeover_stop_ms(struct run *run, const struct node *node, struct resource *rsc);
 /* Treats an online node as if it had just become unreachable. */
 void sc_rehearse_loss(struct node *node);
-
-/* Whether the resource must not run on two nodes, in the promoted role or in the other. */
-bool sc_is_exclusive(const struct run *run, const struct resource *rsc, bool promoted);
 
 /* --- lease_terms.c --- */
 /* Bans exclusive resources from the nodes that have no node lease, unless they are active there. */

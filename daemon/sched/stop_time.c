@@ -1,8 +1,8 @@
 /* stop_time.c - predicts what a node without quorum does with its resources: which of them it may be running,
  * how long it may take to stop each one, and whether it will stop it at all.
  *
- * The time is the sum of the stop timeouts of the resource and of those that must stop before it.  takeover.c
- * delays the takeover accordingly. */
+ * The time is the sum of the stop timeouts of the resource and of those that must stop before it.
+ * The timed wait and the hold time of the node lease both rest on it. */
 #include "daemon/sched/constraints.h"
 #include "daemon/sched/history.h"
 

@@ -1,61 +1,14 @@
 /* takeover.c - delays the takeover of a lost machine's resources when there is no fencing.
  *
- * The machine may only be cut off.  While it may be running a resource, the resource counts as running there,
- * and no other node starts it.  There are three reasons for such a hold:
+ * The machine may only be cut off.  While it may be running a resource, the resource is held: it counts as
+ * running there, and no other node starts it.  lease_holds.c and timed_wait.c decide for how long.
  *
- * - The coordinator does not own the node's lease yet.  Then any exclusive resource may be running there,
- * unless it is known to run elsewhere.
- * - The node has parked the resource.
- * - The node makes no claim to a lease, and the timed wait is not over.  It needs time to notice the loss and
- * to stop its resources (stop_time.c).  This is a precaution: the node has promised nothing.
- *
- * There is no wait for resources that may run on several nodes, or for VIPs and gated resources, which the
+ * There is no hold for resources that may run on several nodes, or for VIPs and gated resources, which the
  * kernel blocks when their own lease ends. */
-#include "daemon/sched/constraints.h"
+#include "daemon/sched/takeover.h"
+
 #include "daemon/sched/forecast.h"
 #include "daemon/sched/history.h"
-
-/* --- the machine --- */
-
-/* How long the node has been lost, in ms.  Prefers the coordinator's measurement, which clock steps do not
- * affect. */
-static int64_t lost_for(const struct run *run, const struct node *node, int64_t since)
-{
-    int64_t id = 0;
-
-    for (int i = 0; i < run->input->n_lost; i++)
-        if (hf_parse_int64(node->id, &id) && id == run->input->lost[i].node)
-            return run->input->lost[i].ms;
-    return run->now > since ? (run->now - since) * 1000 : 0;
-}
-
-void sc_unpack_lost(struct run *run, struct node *node)
-{
-    const char *text = sc_attr(&node->attrs, HISTORY_LOST), *end = text;
-    int64_t since;
-
-    if (text == NULL || run->fencing_enabled || !run->quorate || node->online || node->remote)
-        return;
-    since = sc_number(text, &end);
-    if (since <= 0)
-        return;
-    node->lost.is = node->lost.is_timed = true;
-    node->lost.notice_ms = sc_number(end, &end);
-    node->lost.limit_ms = sc_number(end, &end);
-    node->lost.unknown = strstr(end, HISTORY_LOST_UNKNOWN) != NULL;
-    node->lost.heard = strstr(end, HISTORY_LOST_HEARD) != NULL;
-    node->lost.joining = strstr(end, HISTORY_LOST_JOINING) != NULL;
-    node->lost.for_ms = lost_for(run, node, since);
-    sc_unpack_loss_record(run, node);
-}
-
-void sc_rehearse_loss(struct node *node)
-{
-    node->online = false;
-    node->base.score = -SC_INFINITY;
-    node->lost.is = node->lost.is_timed = true;
-    node->lost.notice_ms = 1; /* any wait has only just begun */
-}
 
 /* --- each resource --- */
 
@@ -116,40 +69,19 @@ static const struct resource *promoted_elsewhere(const struct node *node, const 
     return NULL;
 }
 
-/* Whether an online node has what the lost one may have had, so that there is no takeover to delay. */
-static bool is_taken_over(struct run *run, const struct node *node, const struct resource *rsc, bool promoted)
+bool sc_is_taken_over(struct run *run, const struct node *node, const struct resource *rsc, bool promoted)
 {
     const struct resource *rival = promoted ? promoted_elsewhere(node, rsc) : NULL;
 
     return runs_elsewhere(run, node, rsc) || (rival != NULL && rival->held_by == NULL);
 }
 
-/* The successor of such a resource waits for the lock instead. */
-static bool is_silenced(struct run *run, const struct node *node, const struct resource *rsc)
+bool sc_is_silenced(struct run *run, const struct node *node, const struct resource *rsc)
 {
     return !node->lost.unknown && sc_gate_on(run, node, rsc) == STATUS_GATE_VERIFIED;
 }
 
-int64_t sc_takeover_stop_ms(struct run *run, const struct node *node, struct resource *rsc)
-{
-    struct stop_time time;
-
-    if (!sc_is_exclusive(run, rsc, rsc->orig_role == ROLE_PROMOTED) || is_silenced(run, node, rsc))
-        return SCHED_NO_WAIT;
-    time = sc_stop_time(run, node, rsc);
-    return time.obstacle != STOP_UNHINDERED ? SCHED_NO_END : time.ms;
-}
-
 /* --- the resources that may run on a node --- */
-
-struct visit {
-    struct run *run;
-    struct node *node;
-    /* promoted says that the resource is promotable, and may be promoted there. */
-    void (*each)(const struct visit *visit, struct resource *rsc, bool promoted);
-    const struct sched_loss *loss; /* these two are for record() */
-    struct hf_buf *record;
-};
 
 static void visit_one(const struct visit *visit, struct resource *rsc, bool promoted)
 {
@@ -179,8 +111,7 @@ static void visit_instance(const struct visit *visit, const struct resource *fir
         visit_one(visit, resource_of(visit, first->xml_id), true);
 }
 
-/* The node's history is unknown, so any configured resource may be running there. */
-static void visit_configured(const struct visit *visit, const struct resources *list)
+void sc_visit_configured(const struct visit *visit, const struct resources *list)
 {
     for (int i = 0; i < list->n; i++) {
         struct resource *rsc = list->at[i];
@@ -190,11 +121,11 @@ static void visit_configured(const struct visit *visit, const struct resources *
         else if (rsc->kind == KIND_PRIMITIVE && !sc_is_disabled(rsc))
             visit_one(visit, rsc, false);
         else if (rsc->kind != KIND_BUNDLE)
-            visit_configured(visit, &rsc->children);
+            sc_visit_configured(visit, &rsc->children);
     }
 }
 
-static void visit_history(const struct visit *visit)
+void sc_visit_history(const struct visit *visit)
 {
     const struct histories *all = sc_histories(visit->run, visit->node);
     bool promoted = false;
@@ -204,18 +135,7 @@ static void visit_history(const struct visit *visit)
             visit_one(visit, resource_of(visit, all->at[i].id), promoted);
 }
 
-static void visit_lost(const struct visit *visit)
-{
-    if (!visit->run->orders_known)
-        sc_unpack_orders(visit->run);
-    if (visit->node->lost.unknown)
-        visit_configured(visit, &visit->run->resources);
-    else
-        visit_history(visit);
-}
-
-/* A node that is left alone also keeps the resources whose probes are pending there. */
-static void visit_probes(const struct visit *visit)
+void sc_visit_probes(const struct visit *visit)
 {
     const struct histories *all = sc_histories(visit->run, visit->node);
 
@@ -229,58 +149,20 @@ static void visit_probes(const struct visit *visit)
     }
 }
 
-/* --- recording a loss --- */
-
-static void record(const struct visit *visit, struct resource *rsc, bool promoted)
-{
-    const struct recorded_stop *earlier = sc_recorded_stop(visit->node, rsc);
-    struct stop_time time;
-
-    if (!sc_is_exclusive(visit->run, rsc, promoted) ||
-        is_taken_over(visit->run, visit->node, rsc, promoted) || is_silenced(visit->run, visit->node, rsc))
-        return;
-    time = sc_stop_time(visit->run, visit->node, rsc);
-    if (visit->loss->drains)
-        time.ms = 0;
-    if (visit->loss->was_down)
-        time.obstacle = STOP_UNHINDERED;
-    sc_put_recorded_stop(visit->record, rsc, earlier != NULL ? sc_longer_stop(earlier->time, time) : time);
-}
-
-char *sched_record_loss(struct sched_output *output, const struct sched_loss *loss)
-{
-    struct node *node = sc_node_find(&output->run, loss->node);
-    struct hf_buf text = {0};
-
-    if (node == NULL)
-        return NULL;
-    node->lost.is = true;
-    node->lost.unknown = loss->unknown;
-    visit_lost(&(struct visit){&output->run, node, record, loss, &text});
-    return text.length > 0 ? hf_buf_take(&text) : NULL;
-}
-
 /* --- holding --- */
 
-/* How much longer the takeover must wait, in ms: 0 if the wait is over, or SCHED_NO_END. */
-static int64_t time_left(struct run *run, const struct node *node, struct stop_time time)
+bool sc_is_listed(const char *list, const char *id)
 {
-    const struct lost *lost = &node->lost;
-    int64_t needed = time.obstacle != STOP_UNHINDERED ? SCHED_NO_END : time.ms, left;
+    size_t length = strlen(id);
 
-    if (lost->limit_ms > 0 && lost->limit_ms < needed)
-        needed = lost->limit_ms;
-    if (needed == SCHED_NO_END)
-        return SCHED_NO_END;
-    left = lost->notice_ms + needed - lost->for_ms;
-    if (left <= 0)
-        return 0;
-    sc_recheck(run, run->now + sc_seconds(left + 999));
-    return left;
+    for (const char *at = list; at != NULL && (at = strstr(at, id)) != NULL; at++)
+        if ((at == list || at[-1] == ' ') && (at[length] == ' ' || at[length] == '\0'))
+            return true;
+    return sc_eq(list, HISTORY_PARKED_ALL);
 }
 
-static void keep_on(struct run *run, struct node *node, struct resource *rsc, bool promoted, int64_t ms,
-                    enum hold_reason reason)
+void sc_keep_on(struct run *run, struct node *node, struct resource *rsc, bool promoted, int64_t ms,
+                enum hold_reason reason)
 {
     enum sched_hold hold = ms == SCHED_NO_END ? SCHED_HOLD_LEFT : SCHED_HOLD_AWAITED;
 
@@ -301,133 +183,11 @@ static void keep_on(struct run *run, struct node *node, struct resource *rsc, bo
     sc_add_running(run, rsc, node, false);
 }
 
-/* The time is computed here only if there is no record, for example under a coordinator of version 0.3.0. */
-static void hold(const struct visit *visit, struct resource *rsc, bool promoted)
-{
-    struct run *run = visit->run;
-    struct node *node = visit->node;
-    struct recorded_stop *recorded = sc_recorded_stop(node, rsc);
-    int64_t left = 0;
-
-    if (!sc_is_exclusive(run, rsc, promoted))
-        return;
-    if (recorded != NULL)
-        recorded->is_considered = true;
-    if (is_taken_over(run, node, rsc, promoted))
-        return;
-    if (node->maintenance || node->lost.heard)
-        left = SCHED_NO_END; /* nobody stops anything there */
-    else if (recorded != NULL)
-        left = time_left(run, node, recorded->time);
-    else if (!is_silenced(run, node, rsc))
-        left = time_left(run, node, (struct stop_time){.ms = sc_stop_time(run, node, rsc).ms});
-    if (left > 0)
-        keep_on(run, node, rsc, promoted, left, HELD_BY_TIME);
-}
-
-/* A resource that was deleted may be created again while the node still runs it. */
-static void remember_deleted(struct run *run, struct node *node)
-{
-    for (const struct recorded_stop *entry = node->lost.record; entry != NULL; entry = entry->next)
-        if (!entry->is_considered && time_left(run, node, entry->time) > 0 &&
-            node->lost.hold == SCHED_HOLD_NONE)
-            node->lost.hold = SCHED_HOLD_DELETED;
-}
-
-/* --- the node lease --- */
-
-/* A node without its daemon still counts as online, so what its history shows is already left alone. */
-static bool needs_hold(const struct visit *visit, const struct resource *rsc, bool promoted)
-{
-    return sc_is_exclusive(visit->run, rsc, promoted) &&
-           !is_taken_over(visit->run, visit->node, rsc, promoted) &&
-           !(visit->node->online && sc_nodes_have(&rsc->active, visit->node)) &&
-           !is_silenced(visit->run, visit->node, rsc);
-}
-
-static void hold_for_lease(const struct visit *visit, struct resource *rsc, bool promoted)
-{
-    const struct lost *lost = &visit->node->lost;
-    int64_t left = lost->free_at > visit->run->now ? (lost->free_at - visit->run->now) * 1000 : 1;
-
-    if (needs_hold(visit, rsc, promoted))
-        keep_on(visit->run, visit->node, rsc, promoted, lost->heard ? SCHED_NO_END : left, HELD_BY_LEASE);
-}
-
-/* A gated resource has a lock of its own.  It waits only if the history shows it on the node without a
- * verified gate. */
-static void hold_ungated_for_lease(const struct visit *visit, struct resource *rsc, bool promoted)
-{
-    if (!sc_is_gated(rsc))
-        hold_for_lease(visit, rsc, promoted);
-}
-
-static void hold_until_lease_ends(struct run *run, struct node *node)
-{
-    const char *mark = sc_attr(&node->attrs, HISTORY_LEASE_AWAITED), *end;
-
-    if (mark == NULL)
-        return;
-    node->lost.is = node->lost.is || !node->online;
-    node->lost.joining = node->lost.joining || sc_eq(mark, HISTORY_LOST_JOINING);
-    node->lost.heard = node->lost.heard || node->lost.joining || sc_eq(mark, HISTORY_LOST_HEARD);
-    node->lost.free_at = sc_number(mark, &end);
-    if (!node->online)
-        visit_history(&(struct visit){.run = run, .node = node, .each = hold_for_lease});
-    visit_configured(&(struct visit){.run = run, .node = node, .each = hold_ungated_for_lease},
-                     &run->resources);
-}
-
-static bool is_listed(const char *list, const char *id)
-{
-    size_t length = strlen(id);
-
-    for (const char *at = list; at != NULL && (at = strstr(at, id)) != NULL; at++)
-        if ((at == list || at[-1] == ' ') && (at[length] == ' ' || at[length] == '\0'))
-            return true;
-    return sc_eq(list, HISTORY_PARKED_ALL);
-}
-
-static void hold_if_parked(const struct visit *visit, struct resource *rsc, bool promoted)
-{
-    const struct attrs *attrs = &visit->node->attrs;
-
-    if ((is_listed(sc_attr(attrs, HISTORY_PARKED), rsc->xml_id) ||
-         is_listed(sc_attr(attrs, HISTORY_PARKED_AT_LOSS), rsc->xml_id)) &&
-        needs_hold(visit, rsc, promoted))
-        keep_on(visit->run, visit->node, rsc, promoted, SCHED_NO_END, HELD_BY_PARKING);
-}
-
-/* The history of a member is newer than its record. */
-static void hold_parked(struct run *run, struct node *node)
-{
-    const struct visit visit = {.run = run, .node = node, .each = hold_if_parked};
-
-    if ((node->online && sc_attr(&node->attrs, HISTORY_LEFT_ALONE) == NULL) ||
-        (sc_attr(&node->attrs, HISTORY_PARKED) == NULL &&
-         sc_attr(&node->attrs, HISTORY_PARKED_AT_LOSS) == NULL))
-        return;
-    node->lost.is = node->lost.is || !node->online;
-    if (!node->online)
-        visit_history(&visit);
-    visit_configured(&visit, &run->resources);
-}
-
 void sc_hold_lost(struct run *run)
 {
     for (int i = 0; i < run->nodes.n && !run->input->records_losses; i++) {
-        const struct visit visit = {.run = run, .node = run->nodes.at[i], .each = hold};
-
-        if (visit.node->maintenance && sc_attr(&visit.node->attrs, HISTORY_LEFT_ALONE) != NULL)
-            visit_probes(&visit);
-        if (visit.node->lost.is_timed) {
-            visit_lost(&visit);
-            remember_deleted(run, visit.node);
-        }
-        if (run->fencing_enabled || !run->quorate || visit.node->remote)
-            continue;
-        hold_parked(run, visit.node);
-        hold_until_lease_ends(run, visit.node);
+        sc_hold_for_time(run, run->nodes.at[i]);
+        sc_hold_for_lease(run, run->nodes.at[i]);
     }
 }
 

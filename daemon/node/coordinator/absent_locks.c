@@ -4,7 +4,7 @@
  * While this node owns the lock of an absent node, that node can run no exclusive resource unless it is
  * parked.  The coordinator therefore keeps such locks until their nodes are back.  A node whose lock it does
  * not own is marked in the CIB, and the scheduler holds back what may be running there
- * (daemon/sched/takeover.c).  The mark is only a record, so each start is checked against the locks again
+ * (daemon/sched/lease_holds.c).  The mark is only a record, so each start is checked against the locks again
  * when it is ordered. */
 #include "daemon/node/coordinator/private.h"
 

@@ -2,7 +2,7 @@
  *
  * Each member times the loss with its own monotonic clock, so a new coordinator need not restart the wait.
  * The node's state in the CIB also records it, for `status'.  The scheduler decides which resources start
- * elsewhere, and when (daemon/sched/takeover.c). */
+ * elsewhere, and when (daemon/sched/timed_wait.c). */
 #include "daemon/cib/query.h"
 #include "daemon/node/coordinator/private.h"
 #include "daemon/sched/history.h"

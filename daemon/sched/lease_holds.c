@@ -1,0 +1,82 @@
+/* lease_holds.c - holds the resources of an absent node in a cluster with node leases (doc/node-lease.md).
+ *
+ * Until the coordinator owns the node's lease, any exclusive resource may be running there, unless it is
+ * known to run elsewhere.  The resources that the node has parked stay there even after that. */
+#include "daemon/sched/forecast.h"
+#include "daemon/sched/history.h"
+#include "daemon/sched/takeover.h"
+
+/* A node without its daemon still counts as online, so what its history shows is already left alone. */
+static bool needs_hold(const struct visit *visit, const struct resource *rsc, bool promoted)
+{
+    return sc_is_exclusive(visit->run, rsc, promoted) &&
+           !sc_is_taken_over(visit->run, visit->node, rsc, promoted) &&
+           !(visit->node->online && sc_nodes_have(&rsc->active, visit->node)) &&
+           !sc_is_silenced(visit->run, visit->node, rsc);
+}
+
+static void hold_for_lease(const struct visit *visit, struct resource *rsc, bool promoted)
+{
+    const struct lost *lost = &visit->node->lost;
+    int64_t left = lost->free_at > visit->run->now ? (lost->free_at - visit->run->now) * 1000 : 1;
+
+    if (needs_hold(visit, rsc, promoted))
+        sc_keep_on(visit->run, visit->node, rsc, promoted, lost->heard ? SCHED_NO_END : left, HELD_BY_LEASE);
+}
+
+/* A gated resource has a lock of its own.  It waits only if the history shows it on the node without a
+ * verified gate. */
+static void hold_ungated_for_lease(const struct visit *visit, struct resource *rsc, bool promoted)
+{
+    if (!sc_is_gated(rsc))
+        hold_for_lease(visit, rsc, promoted);
+}
+
+static void hold_until_lease_ends(struct run *run, struct node *node)
+{
+    const char *mark = sc_attr(&node->attrs, HISTORY_LEASE_AWAITED), *end;
+
+    if (mark == NULL)
+        return;
+    node->lost.is = node->lost.is || !node->online;
+    node->lost.joining = node->lost.joining || sc_eq(mark, HISTORY_LOST_JOINING);
+    node->lost.heard = node->lost.heard || node->lost.joining || sc_eq(mark, HISTORY_LOST_HEARD);
+    node->lost.free_at = sc_number(mark, &end);
+    if (!node->online)
+        sc_visit_history(&(struct visit){.run = run, .node = node, .each = hold_for_lease});
+    sc_visit_configured(&(struct visit){.run = run, .node = node, .each = hold_ungated_for_lease},
+                        &run->resources);
+}
+
+static void hold_if_parked(const struct visit *visit, struct resource *rsc, bool promoted)
+{
+    const struct attrs *attrs = &visit->node->attrs;
+
+    if ((sc_is_listed(sc_attr(attrs, HISTORY_PARKED), rsc->xml_id) ||
+         sc_is_listed(sc_attr(attrs, HISTORY_PARKED_AT_LOSS), rsc->xml_id)) &&
+        needs_hold(visit, rsc, promoted))
+        sc_keep_on(visit->run, visit->node, rsc, promoted, SCHED_NO_END, HELD_BY_PARKING);
+}
+
+/* The history of a member is newer than its record. */
+static void hold_parked(struct run *run, struct node *node)
+{
+    const struct visit visit = {.run = run, .node = node, .each = hold_if_parked};
+
+    if ((node->online && sc_attr(&node->attrs, HISTORY_LEFT_ALONE) == NULL) ||
+        (sc_attr(&node->attrs, HISTORY_PARKED) == NULL &&
+         sc_attr(&node->attrs, HISTORY_PARKED_AT_LOSS) == NULL))
+        return;
+    node->lost.is = node->lost.is || !node->online;
+    if (!node->online)
+        sc_visit_history(&visit);
+    sc_visit_configured(&visit, &run->resources);
+}
+
+void sc_hold_for_lease(struct run *run, struct node *node)
+{
+    if (run->fencing_enabled || !run->quorate || node->remote)
+        return;
+    hold_parked(run, node);
+    hold_until_lease_ends(run, node);
+}

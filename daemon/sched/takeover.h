@@ -1,0 +1,37 @@
+/* takeover.h - what takeover.c shares with the two kinds of hold, lease_holds.c and timed_wait.c. */
+#ifndef HF_SCHED_TAKEOVER_H
+#define HF_SCHED_TAKEOVER_H
+
+#include "daemon/sched/model.h"
+
+/* A walk over the primitives that may be running on a node. */
+struct visit {
+    struct run *run;
+    struct node *node;
+    /* promoted says that the resource is promotable, and may be promoted there. */
+    void (*each)(const struct visit *visit, struct resource *rsc, bool promoted);
+    const struct sched_loss *loss; /* these two are for record() */
+    struct hf_buf *record;
+};
+
+/* Visits the resources that may be running according to the node's history. */
+void sc_visit_history(const struct visit *visit);
+/* Visits the resources whose probes are pending on the node. */
+void sc_visit_probes(const struct visit *visit);
+/* Visits all resources in the list, whatever the node's history says. */
+void sc_visit_configured(const struct visit *visit, const struct resources *list);
+
+/* Whether an online node has what the lost one may have had, so that there is no takeover to delay. */
+bool sc_is_taken_over(struct run *run, const struct node *node, const struct resource *rsc, bool promoted);
+/* Whether the resource is behind a verified gate there.  Its successor waits for the lock instead. */
+bool sc_is_silenced(struct run *run, const struct node *node, const struct resource *rsc);
+/* Whether a list in the format of HISTORY_PARKED, or NULL, includes the id. */
+bool sc_is_listed(const char *list, const char *id);
+/* Holds the resource on the node for ms, which may be SCHED_NO_END. */
+void sc_keep_on(struct run *run, struct node *node, struct resource *rsc, bool promoted, int64_t ms,
+                enum hold_reason reason);
+
+void sc_hold_for_lease(struct run *run, struct node *node);
+void sc_hold_for_time(struct run *run, struct node *node);
+
+#endif
