@@ -109,28 +109,27 @@ static struct failover without_fencing(const struct failover_context *context,
 {
     const struct status_report *report = context->report;
     const char *standby = find_standby(context, resource, node);
-    int64_t stop;
+    int64_t stop, ms;
 
     if (standby != NULL)
         return (struct failover){.wait = FAILOVER_LEASE, .ms = timing->lease, .standby = standby};
     stop = sched_forecast_stop_ms(report->plan, resource);
-    if (stop == SCHED_NO_END && (timing->watchdog == 0 || timing->hold > 0))
+    if (stop == SCHED_NO_END)
         return (struct failover){.wait = FAILOVER_OPERATOR};
+    ms = status_timing_takeover(timing, report->model->n_nodes, stop != SCHED_NO_WAIT ? stop : 0);
     if (timing->hold > 0 && stop != SCHED_NO_WAIT)
         return (struct failover){.wait = timing->watchdog > 0 ? FAILOVER_WATCHDOG
                                          : timing->drains     ? FAILOVER_DRAIN
                                                               : FAILOVER_STOP_TIMEOUT,
-                                 .ms = status_timing_takeover(timing, report->model->n_nodes, stop)};
-    if (timing->drains)
+                                 .ms = ms};
+    if (timing->drains && (stop == SCHED_NO_WAIT || ms == status_timing_drain(timing)))
         return (struct failover){.wait = FAILOVER_DRAIN,
-                                 .ms = status_timing_takeover(timing, report->model->n_nodes, 0)};
+                                 .ms = timing->hold > 0 ? ms : status_timing_drain(timing)};
     if (stop == SCHED_NO_WAIT && resource->is_gated && timing->lease > timing->detection)
         return (struct failover){.wait = FAILOVER_LEASE, .ms = timing->lease};
     if (stop == SCHED_NO_WAIT)
         return (struct failover){.wait = FAILOVER_DETECTION, .ms = timing->detection};
-    return (struct failover){.wait = timing->watchdog > 0 && timing->watchdog < stop ? FAILOVER_WATCHDOG
-                                                                                     : FAILOVER_STOP_TIMEOUT,
-                             .ms = status_timing_takeover(timing, report->model->n_nodes, stop)};
+    return (struct failover){.wait = FAILOVER_STOP_TIMEOUT, .ms = ms};
 }
 
 struct failover failover_estimate(const struct failover_context *context,

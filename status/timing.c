@@ -62,15 +62,18 @@ static int64_t status_timing_hold(const struct status_timing *timing, int64_t st
     return ms > timing->detection ? ms : timing->detection;
 }
 
+int64_t status_timing_drain(const struct status_timing *timing)
+{
+    return timing->drains ? timing->detection + timing->lease + timing->drain : 0;
+}
+
 int64_t status_timing_takeover(const struct status_timing *timing, int n_nodes, int64_t stop_ms)
 {
+    int64_t ms = status_timing_reaction(timing, n_nodes) + stop_ms;
+
     if (timing->hold > 0)
         return status_timing_hold(timing, stop_ms);
-    if (timing->drains)
-        return timing->detection + timing->lease + timing->drain;
-    if (timing->watchdog > 0 && timing->watchdog < stop_ms)
-        stop_ms = timing->watchdog;
-    return status_timing_reaction(timing, n_nodes) + stop_ms;
+    return ms > status_timing_drain(timing) ? ms : status_timing_drain(timing);
 }
 
 char *status_timing_text(int64_t ms)

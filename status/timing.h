@@ -13,7 +13,7 @@ struct status_timing {
     int64_t watchdog;  /* until the node's watchdog resets it; 0 if it has none */
     int64_t hold;      /* how long the lock servers hold its node lease; 0 if it makes no claim to one */
     int64_t drain;
-    bool drains; /* `drain' in guard.conf replaces the wait for stop timeouts */
+    bool drains; /* guard.conf sets `drain' */
 };
 
 /* Reads what the node has published in its <node_state>.  If it has published nothing, or state is NULL, the
@@ -23,6 +23,9 @@ struct status_timing status_timing_read(const xmlNode *state);
 /* The time from the loss of the node until a resource may start elsewhere in a cluster without fencing, if
  * the node needs stop_ms to stop the resource.  See "The stop timeout" in doc/timeouts.md. */
 int64_t status_timing_takeover(const struct status_timing *timing, int n_nodes, int64_t stop_ms);
+/* The time from the loss of the node until the coordinator has waited for `drain', or 0 if that is not set.
+ */
+int64_t status_timing_drain(const struct status_timing *timing);
 /* The time from the loss of the node until its watchdog must have reset it. */
 int64_t status_timing_reset(const struct status_timing *timing, int n_nodes);
 /* Formats an estimate, such as "0.3 s" or "35 s".  The caller frees the result. */

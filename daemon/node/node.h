@@ -118,7 +118,7 @@ struct node_lock {
     /* Without fencing: how long what a machine ran may run on once it has lost the lock, or the members that
      * have it.  Nothing is decided for so long. */
     uint32_t drain_ms;
-    bool drains;          /* guard.conf says so; else each resource is waited for by itself (lost_machines.c) */
+    bool drains;          /* guard.conf sets drain_ms explicitly */
 };
 
 /* The watchdog, as the guard of this node reported it last. */

@@ -124,19 +124,10 @@ static const struct resource *held_longest(const struct resource *rsc)
 /* Describes the lost node that holds a resource without a time limit. */
 static const char *why_it_stays(const struct resource *held)
 {
-    static const char *const obstacles[] = {
-        [STOP_FROZEN] = "is unreachable and keeps its resources because of no-quorum-policy=freeze",
-        [STOP_UNMANAGED] = "became unreachable while a resource there was unmanaged",
-        [STOP_MAINTENANCE] = "became unreachable during maintenance",
-        [STOP_BLOCKED] = "became unreachable while a failed resource there was blocked",
-    };
-
     if (held->held_by->maintenance)
         return "is in maintenance and unreachable";
-    if (held->held_for == HELD_BY_PARKING)
-        return "became unreachable while the resource was parked there (maintenance, unmanaged, blocked or "
-               "no-quorum-policy=freeze)";
-    return obstacles[sc_recorded_stop(held->held_by, held)->time.obstacle];
+    return "became unreachable while the resource was parked there (maintenance, unmanaged, blocked or "
+           "no-quorum-policy=freeze)";
 }
 
 static const char *lease_words(struct run *run, const struct resource *held)
@@ -199,9 +190,8 @@ bool sc_held_words(struct run *run, const struct resource *rsc, struct sched_rea
         reason->cause =
             hf_arena_printf(run->arena,
                             "%s may run on %s for another %lld s, because the node is unreachable and not "
-                            "fenced; a fence device%s or a shorter stop timeout would reduce the wait",
-                            what, where, (long long)((held->held_ms + 999) / 1000),
-                            held->held_by->lost.limit_ms > 0 ? "" : ", a watchdog");
+                            "fenced; a fence device or a shorter stop timeout would reduce the wait",
+                            what, where, (long long)((held->held_ms + 999) / 1000));
     }
     reason->remedy = sc_confirm_remedy(run, held->held_by);
     return true;

@@ -51,7 +51,7 @@ struct history_place {
 #define HISTORY_RELOADS_PROMOTED "CRM_meta_reloads_promoted"
 
 /* A transient attribute of a node that no device fences, and whose machine is not heard: since when (epoch seconds),
- * after how many ms it has noticed, and in how many more a watchdog has reset it at the latest (0: it has none).
+ * after how many ms it has noticed, and 0.  Up to version 0.3.0, the last is a watchdog's time that limits the wait.
  * HISTORY_LOST_UNKNOWN behind these: nobody knows what ran there.  HISTORY_LOST_OVER: what did must have stopped.
  * HISTORY_LOST_HEARD behind "unknown": only its daemon is lost, so that nothing stops there and no time counts.
  * HISTORY_LOST_JOINING after "heard": the daemon is a member again, but has not reported what runs there. */
@@ -65,7 +65,8 @@ struct history_place {
  * is how long it has to be stable, in ms, and a blank and the value that it then gets, or nothing if it goes. */
 #define HISTORY_PRIVATE "holdfast-private-"
 #define HISTORY_DAMPENED "holdfast-dampened-"
-/* Beside HISTORY_LOST: how long the node may take to stop each resource (loss_record.c). */
+/* Accompanies HISTORY_LOST: how long the node may take to stop its resources in ms, and the ids of those that it will
+ * not stop, separated by spaces (timed_wait.c). */
 #define HISTORY_LOST_STOPS HISTORY_PRIVATE "#lost-stops"
 /* The coordinator does not own the node lease of this absent node.  The value is HISTORY_LOST_HEARD,
  * HISTORY_LOST_JOINING, or the time at which the lock is expected to be free (epoch seconds; 0 if unknown). */

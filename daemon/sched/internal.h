@@ -354,17 +354,10 @@ void sc_find_lease_terms(struct run *run);
 /* Of files.c: bans a resource or its promoted role from a node, unless it has that role there already. */
 void sc_ban_new_role(struct run *run, const char *id, struct resource *rsc, struct node *node, bool promoted);
 
-/* --- loss_record.c --- */
-void sc_unpack_loss_record(struct run *run, struct node *node);
-/* The resource's entry in the record of a lost node, or NULL. */
-struct recorded_stop *sc_recorded_stop(const struct node *node, const struct resource *rsc);
-void sc_put_recorded_stop(struct hf_buf *record, const struct resource *rsc, struct stop_time time);
-
 /* --- stop_time.c --- */
 struct stop_time sc_stop_time(struct run *run, const struct node *node, struct resource *rsc);
 /* Whether a primitive is on the node before or after the transition, and whether it may be promoted there. */
 bool sc_is_planned_on(const struct resource *rsc, const struct node *node, bool *promoted);
-struct stop_time sc_longer_stop(struct stop_time a, struct stop_time b);
 /* Whether the resource runs according to this history, or may; a failed operation leaves that open. */
 bool sc_may_be_running(const struct history *history, bool *promoted);
 /* The history of rsc on the node, or NULL. */

@@ -55,7 +55,7 @@ static void hold_if_parked(const struct visit *visit, struct resource *rsc, bool
     if ((sc_is_listed(sc_attr(attrs, HISTORY_PARKED), rsc->xml_id) ||
          sc_is_listed(sc_attr(attrs, HISTORY_PARKED_AT_LOSS), rsc->xml_id)) &&
         needs_hold(visit, rsc, promoted))
-        sc_keep_on(visit->run, visit->node, rsc, promoted, SCHED_NO_END, HELD_BY_PARKING);
+        sc_keep_on(visit->run, visit->node, rsc, promoted, SCHED_NO_END, HELD_BY_LEASE);
 }
 
 /* The history of a member is newer than its record. */

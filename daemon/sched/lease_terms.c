@@ -62,7 +62,7 @@ static void survey_primitive(struct survey *survey, struct resource *rsc)
     if (!sc_is_planned_on(rsc, survey->node, &promoted) || !needs_lease(survey->run, rsc, promoted))
         return;
     time = sc_stop_time(survey->run, survey->node, rsc);
-    if (time.obstacle != STOP_UNHINDERED)
+    if (time.is_kept)
         add_to_list(survey, rsc);
     if (time.ms > survey->terms->stop_ms)
         survey->terms->stop_ms = time.ms;

@@ -113,20 +113,10 @@ struct name_slot {
     void *value;
 };
 
-/* Why a node without quorum leaves a resource running.  Of several, the last in this list is reported. */
-enum stop_obstacle { STOP_UNHINDERED, STOP_FROZEN, STOP_UNMANAGED, STOP_MAINTENANCE, STOP_BLOCKED };
-
 /* How a node without quorum stops a resource and those that must stop before it (stop_time.c). */
 struct stop_time {
     int64_t ms;
-    enum stop_obstacle obstacle;
-};
-
-/* An entry in the record of a lost node (loss_record.c). */
-struct recorded_stop {
-    struct recorded_stop *next;
-    struct stop_time time;
-    bool is_considered; /* this run has found an exclusive resource with that id */
+    bool is_kept; /* the node leaves it running */
 };
 
 /* An open hash of names; grows by doubling. */
@@ -252,14 +242,14 @@ struct node {
         bool is_timed;  /* the timed wait applies to it */
         int64_t free_at; /* when its node lease is expected to be free (epoch seconds); 0: not known */
         int64_t for_ms; /* since when */
-        int64_t notice_ms, limit_ms; /* as its node_state says (history.h) */
+        int64_t notice_ms, stop_ms;  /* as its node_state says (history.h) */
         bool unknown;                /* what ran there: anything may */
         bool heard;                  /* its machine is, after all, but has no daemon to stop anything */
         bool joining;                /* it has a daemon, which has not reported what runs there */
-        struct recorded_stop *record; /* a list; NULL if none was stored */
-        struct names recorded;        /* its entries by resource */
+        const char *kept;            /* the ids in its record; NULL if there is no record */
         enum sched_hold hold;
     } lost;
+    int64_t slowest_stop_ms; /* for the forecast (timed_wait.c); 0: not computed yet */
     struct sched_lease_terms *lease_terms;
     const xmlNode *state;       /* its node_state in status */
     struct histories histories; /* what that says of resources */
@@ -630,7 +620,7 @@ struct resource {
     bool params_have_rules, params_checked;
     bool blocks_known, blocks; /* an operation has on-fail=block */
     const struct node *held_by; /* may still run there, until it must have stopped (takeover.c) */
-    enum hold_reason { HELD_BY_TIME, HELD_BY_LEASE, HELD_BY_PARKING } held_for;
+    enum hold_reason { HELD_BY_TIME, HELD_BY_LEASE } held_for;
     int64_t held_ms;            /* for so long, or SCHED_NO_END */
     const struct node *stops_on; /* the node for which stop_time was computed */
     bool stops_as_planned;       /* and whether run->is_planned was set then */

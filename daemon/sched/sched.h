@@ -216,8 +216,7 @@ const struct sched_barred *sched_barred(struct sched_output *output, int *count)
 /* If several apply to a node, the last one counts. */
 enum sched_hold {
     SCHED_HOLD_NONE,
-    SCHED_HOLD_DELETED, /* only resources that were deleted would be held */
-    SCHED_HOLD_LEFT,    /* until the node is back, because it does not stop the resource */
+    SCHED_HOLD_LEFT,    /* no start is due: the node keeps the resource, or the resource was deleted */
     SCHED_HOLD_AWAITED, /* until it must have stopped there */
 };
 
@@ -225,7 +224,6 @@ struct sched_loss {
     const char *node;
     bool unknown;  /* any resource may be running there */
     bool was_down; /* it was last known to run nothing, so nothing is held without a time limit */
-    bool drains;   /* the coordinator waits for guard.conf's `drain' instead of the stop timeouts */
 };
 
 /* Returns the value of HISTORY_LOST_STOPS for a lost node, or NULL if it holds nothing.  The caller frees it.

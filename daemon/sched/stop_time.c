@@ -113,28 +113,24 @@ static bool is_end(enum task task)
     return task == TASK_STOP || task == TASK_DEMOTE;
 }
 
-struct stop_time sc_longer_stop(struct stop_time a, struct stop_time b)
+static struct stop_time longer_stop(struct stop_time a, struct stop_time b)
 {
-    return (struct stop_time){.ms = a.ms > b.ms ? a.ms : b.ms,
-                              .obstacle = a.obstacle > b.obstacle ? a.obstacle : b.obstacle};
+    return (struct stop_time){.ms = a.ms > b.ms ? a.ms : b.ms, .is_kept = a.is_kept || b.is_kept};
 }
 
 /* A node stops a resource with requires=lease when it loses the lock, whatever the scheduler says.  It parks
  * an unmanaged one all the same, because its daemon may be stopped next. */
-static enum stop_obstacle obstacle_of(const struct run *run, const struct node *node,
-                                      const struct resource *rsc)
+static bool is_kept(const struct run *run, const struct node *node, const struct resource *rsc)
 {
     bool has_own_lock = sc_ieq(sc_attr(&rsc->meta, "requires"), "lease");
 
     if ((rsc->flags & RSC_BLOCKED) && rsc->held_by == NULL)
-        return STOP_BLOCKED;
+        return true;
     if (has_own_lock && !run->is_planned)
-        return STOP_UNHINDERED;
-    if (node->maintenance || run->maintenance_mode || (rsc->flags & RSC_MAINTENANCE))
-        return STOP_MAINTENANCE;
-    if (!(rsc->flags & RSC_MANAGED) && rsc->held_by == NULL)
-        return STOP_UNMANAGED;
-    return run->no_quorum_policy == QUORUM_FREEZE && !has_own_lock ? STOP_FROZEN : STOP_UNHINDERED;
+        return false;
+    return node->maintenance || run->maintenance_mode || (rsc->flags & RSC_MAINTENANCE) ||
+           (!(rsc->flags & RSC_MANAGED) && rsc->held_by == NULL) ||
+           (run->no_quorum_policy == QUORUM_FREEZE && !has_own_lock);
 }
 
 /* The resources that must stop before rsc: those that are ordered so, the next in its group, and its members.
@@ -149,13 +145,13 @@ static struct stop_time stop_time_before(struct run *run, const struct node *nod
         for (int i = 0; i < at->orderings.n; i++) {
             const struct ordering *order = &run->orderings.at[at->orderings.at[i]];
             if (order->first_rsc != NULL && is_end(order->then_task) && is_end(order->first_task))
-                time = sc_longer_stop(time, sc_stop_time(run, node, order->first_rsc));
+                time = longer_stop(time, sc_stop_time(run, node, order->first_rsc));
         }
     for (int i = 0; group != NULL && i + 1 < group->children.n; i++)
         if (group->children.at[i] == rsc)
-            time = sc_longer_stop(time, sc_stop_time(run, node, group->children.at[i + 1]));
+            time = longer_stop(time, sc_stop_time(run, node, group->children.at[i + 1]));
     for (int i = 0; i < rsc->children.n; i++)
-        time = sc_longer_stop(time, sc_stop_time(run, node, rsc->children.at[i]));
+        time = longer_stop(time, sc_stop_time(run, node, rsc->children.at[i]));
     return time;
 }
 
@@ -171,8 +167,7 @@ struct stop_time sc_stop_time(struct run *run, const struct node *node, struct r
     rsc->stop_time = (struct stop_time){0}; /* breaks cycles in the orderings */
     time = stop_time_before(run, node, rsc);
     if (rsc->kind == KIND_PRIMITIVE && may_run(run, node, rsc, &promoted)) {
-        time =
-            sc_longer_stop(time, (struct stop_time){busy_for(run, node, rsc), obstacle_of(run, node, rsc)});
+        time = longer_stop(time, (struct stop_time){busy_for(run, node, rsc), is_kept(run, node, rsc)});
         time.ms += timeout_of(run, rsc, TASK_STOP) + (promoted ? timeout_of(run, rsc, TASK_DEMOTE) : 0);
     }
     rsc->stop_time = time;

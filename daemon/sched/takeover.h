@@ -10,8 +10,7 @@ struct visit {
     struct node *node;
     /* promoted says that the resource is promotable, and may be promoted there. */
     void (*each)(const struct visit *visit, struct resource *rsc, bool promoted);
-    const struct sched_loss *loss; /* these two are for record() */
-    struct hf_buf *record;
+    void *context;
 };
 
 /* Visits the resources that may be running according to the node's history. */

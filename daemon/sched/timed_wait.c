@@ -1,11 +1,21 @@
 /* timed_wait.c - a precaution for a lost node that is not fenced and makes no claim to a node lease.
  *
  * The node has promised nothing.  Its resources are held until it should have noticed the loss and stopped
- * them (stop_time.c).  The coordinator marks such a node and measures the time (lost_machines.c). */
+ * the slowest of them (stop_time.c).  A resource that it will not stop is held without a time limit.
+ *
+ * The node acts on the configuration that it had.  The coordinator therefore records the time and those
+ * resources when it marks the node (lost_machines.c), so that later changes cannot shorten the wait. */
+#include <inttypes.h>
+
 #include "daemon/sched/constraints.h"
 #include "daemon/sched/forecast.h"
 #include "daemon/sched/history.h"
 #include "daemon/sched/takeover.h"
+
+static int64_t longer(int64_t a, int64_t b)
+{
+    return a > b ? a : b;
+}
 
 /* --- the machine --- */
 
@@ -21,6 +31,14 @@ static int64_t lost_for(const struct run *run, const struct node *node, int64_t 
     return run->now > since ? (run->now - since) * 1000 : 0;
 }
 
+static void unpack_record(struct node *node)
+{
+    const char *text = sc_attr(&node->attrs, HISTORY_LOST_STOPS);
+    int64_t ms = text != NULL ? sc_number(text, &node->lost.kept) : 0;
+
+    node->lost.stop_ms = ms < 0 || ms > INT32_MAX ? INT32_MAX : ms;
+}
+
 void sc_unpack_lost(struct run *run, struct node *node)
 {
     const char *text = sc_attr(&node->attrs, HISTORY_LOST), *end = text;
@@ -33,12 +51,11 @@ void sc_unpack_lost(struct run *run, struct node *node)
         return;
     node->lost.is = node->lost.is_timed = true;
     node->lost.notice_ms = sc_number(end, &end);
-    node->lost.limit_ms = sc_number(end, &end);
     node->lost.unknown = strstr(end, HISTORY_LOST_UNKNOWN) != NULL;
     node->lost.heard = strstr(end, HISTORY_LOST_HEARD) != NULL;
     node->lost.joining = strstr(end, HISTORY_LOST_JOINING) != NULL;
     node->lost.for_ms = lost_for(run, node, since);
-    sc_unpack_loss_record(run, node);
+    unpack_record(node);
 }
 
 void sc_rehearse_loss(struct node *node)
@@ -59,21 +76,19 @@ static void visit_lost(const struct visit *visit)
         sc_visit_history(visit);
 }
 
-int64_t sc_takeover_stop_ms(struct run *run, const struct node *node, struct resource *rsc)
-{
-    struct stop_time time;
-
-    if (!sc_is_exclusive(run, rsc, rsc->orig_role == ROLE_PROMOTED) || sc_is_silenced(run, node, rsc))
-        return SCHED_NO_WAIT;
-    time = sc_stop_time(run, node, rsc);
-    return time.obstacle != STOP_UNHINDERED ? SCHED_NO_END : time.ms;
-}
-
 /* --- recording a loss --- */
 
-static void record(const struct visit *visit, struct resource *rsc, bool promoted)
+struct loss_record {
+    const struct sched_loss *loss;
+    int64_t stop_ms;
+    struct hf_buf kept;
+};
+
+/* A node can be marked again while an earlier record still applies. */
+static void record_one(const struct visit *visit, struct resource *rsc, bool promoted)
 {
-    const struct recorded_stop *earlier = sc_recorded_stop(visit->node, rsc);
+    struct loss_record *record = visit->context;
+    const struct lost *earlier = &visit->node->lost;
     struct stop_time time;
 
     if (!sc_is_exclusive(visit->run, rsc, promoted) ||
@@ -81,87 +96,105 @@ static void record(const struct visit *visit, struct resource *rsc, bool promote
         sc_is_silenced(visit->run, visit->node, rsc))
         return;
     time = sc_stop_time(visit->run, visit->node, rsc);
-    if (visit->loss->drains)
-        time.ms = 0;
-    if (visit->loss->was_down)
-        time.obstacle = STOP_UNHINDERED;
-    sc_put_recorded_stop(visit->record, rsc, earlier != NULL ? sc_longer_stop(earlier->time, time) : time);
+    record->stop_ms = longer(record->stop_ms, longer(time.ms, earlier->stop_ms));
+    if ((time.is_kept && !record->loss->was_down) || sc_is_listed(earlier->kept, rsc->xml_id))
+        hf_buf_printf(&record->kept, " %s", rsc->xml_id);
 }
 
 char *sched_record_loss(struct sched_output *output, const struct sched_loss *loss)
 {
     struct node *node = sc_node_find(&output->run, loss->node);
-    struct hf_buf text = {0};
+    struct loss_record record = {.loss = loss};
+    char *text = NULL;
 
     if (node == NULL)
         return NULL;
     node->lost.is = true;
     node->lost.unknown = loss->unknown;
-    visit_lost(&(struct visit){&output->run, node, record, loss, &text});
-    return text.length > 0 ? hf_buf_take(&text) : NULL;
+    visit_lost(&(struct visit){&output->run, node, record_one, &record});
+    if (record.stop_ms > 0 || record.kept.length > 0)
+        text = hf_asprintf("%" PRId64 "%s", record.stop_ms, hf_buf_text(&record.kept));
+    hf_buf_free(&record.kept);
+    return text;
 }
 
 /* --- holding --- */
 
-/* How much longer the takeover must wait, in ms: 0 if the wait is over, or SCHED_NO_END. */
-static int64_t time_left(struct run *run, const struct node *node, struct stop_time time)
+/* How much longer the takeover must wait, in ms, if the node needs stop_ms after it has noticed the loss. */
+static int64_t time_left(struct run *run, const struct node *node, int64_t stop_ms)
 {
-    const struct lost *lost = &node->lost;
-    int64_t needed = time.obstacle != STOP_UNHINDERED ? SCHED_NO_END : time.ms, left;
+    int64_t left = node->lost.notice_ms + stop_ms - node->lost.for_ms;
 
-    if (lost->limit_ms > 0 && lost->limit_ms < needed)
-        needed = lost->limit_ms;
-    if (needed == SCHED_NO_END)
-        return SCHED_NO_END;
-    left = lost->notice_ms + needed - lost->for_ms;
     if (left <= 0)
         return 0;
     sc_recheck(run, run->now + sc_seconds(left + 999));
     return left;
 }
 
-/* The time is computed here only if there is no record, for example under a coordinator of version 0.3.0. */
+/* The present stop time counts too, because a coordinator of version 0.3.0 or older records none. */
 static void hold(const struct visit *visit, struct resource *rsc, bool promoted)
 {
     struct run *run = visit->run;
     struct node *node = visit->node;
-    struct recorded_stop *recorded = sc_recorded_stop(node, rsc);
     int64_t left = 0;
 
-    if (!sc_is_exclusive(run, rsc, promoted))
+    if (!sc_is_exclusive(run, rsc, promoted) || sc_is_taken_over(run, node, rsc, promoted))
         return;
-    if (recorded != NULL)
-        recorded->is_considered = true;
-    if (sc_is_taken_over(run, node, rsc, promoted))
-        return;
-    if (node->maintenance || node->lost.heard)
-        left = SCHED_NO_END; /* nobody stops anything there */
-    else if (recorded != NULL)
-        left = time_left(run, node, recorded->time);
+    if (node->maintenance || node->lost.heard || sc_is_listed(node->lost.kept, rsc->xml_id))
+        left = SCHED_NO_END; /* the node does not stop it */
     else if (!sc_is_silenced(run, node, rsc))
-        left = time_left(run, node, (struct stop_time){.ms = sc_stop_time(run, node, rsc).ms});
+        left = time_left(run, node, longer(node->lost.stop_ms, sc_stop_time(run, node, rsc).ms));
     if (left > 0)
         sc_keep_on(run, node, rsc, promoted, left, HELD_BY_TIME);
 }
 
-/* A resource that was deleted may be created again while the node still runs it. */
-static void remember_deleted(struct run *run, struct node *node)
+static bool is_record_in_force(struct run *run, const struct node *node)
 {
-    for (const struct recorded_stop *entry = node->lost.record; entry != NULL; entry = entry->next)
-        if (!entry->is_considered && time_left(run, node, entry->time) > 0 &&
-            node->lost.hold == SCHED_HOLD_NONE)
-            node->lost.hold = SCHED_HOLD_DELETED;
+    return node->lost.kept != NULL &&
+           (*node->lost.kept != '\0' || time_left(run, node, node->lost.stop_ms) > 0);
 }
 
-/* A node that is left alone also keeps the resources whose probes are pending there. */
 void sc_hold_for_time(struct run *run, struct node *node)
 {
     const struct visit visit = {.run = run, .node = node, .each = hold};
 
+    /* A node that is left alone also keeps the resources whose probes are pending there. */
     if (node->maintenance && sc_attr(&node->attrs, HISTORY_LEFT_ALONE) != NULL)
         sc_visit_probes(&visit);
-    if (node->lost.is_timed) {
-        visit_lost(&visit);
-        remember_deleted(run, node);
-    }
+    if (!node->lost.is_timed)
+        return;
+    visit_lost(&visit);
+    /* A resource that was deleted may be created again while the node still runs it. */
+    if (node->lost.hold == SCHED_HOLD_NONE && is_record_in_force(run, node))
+        node->lost.hold = SCHED_HOLD_LEFT;
+}
+
+/* --- the forecast for a node that is still online --- */
+
+static bool would_wait(struct run *run, const struct node *node, const struct resource *rsc)
+{
+    return sc_is_exclusive(run, rsc, rsc->orig_role == ROLE_PROMOTED) && !sc_is_silenced(run, node, rsc);
+}
+
+static int64_t slowest_stop_ms(struct run *run, const struct node *node)
+{
+    int64_t ms = 0;
+
+    for (int i = 0; i < node->running.n; i++)
+        if (node->running.at[i]->kind == KIND_PRIMITIVE && would_wait(run, node, node->running.at[i]))
+            ms = longer(ms, sc_stop_time(run, node, node->running.at[i]).ms);
+    return ms;
+}
+
+int64_t sc_takeover_stop_ms(struct run *run, const struct node *node, struct resource *rsc)
+{
+    int64_t *slowest_ms = &run->nodes.at[node->index]->slowest_stop_ms;
+    struct stop_time time;
+
+    if (!would_wait(run, node, rsc))
+        return SCHED_NO_WAIT;
+    if (*slowest_ms == 0)
+        *slowest_ms = slowest_stop_ms(run, node);
+    time = sc_stop_time(run, node, rsc);
+    return time.is_kept ? SCHED_NO_END : longer(time.ms, *slowest_ms);
 }

@@ -45,9 +45,7 @@ Protection:
 Expected Failover Time (until the start on another node):
   * 0.3 s (lease; n2 is ready to take over): [ web ]
   * 2.2 s (detection by corosync): [ api cache ]
-  * 11 s (stop timeouts): [ ip mail ]
-  * 26 s (stop timeouts): [ new ]
-  * 56 s (stop timeouts): [ late db ]
+  * 56 s (stop timeouts): [ new late db ip mail ]
   * no automatic failover: [ kept ]
 $ holdfast --json status | sed -n '/"protection"/,/^    }/p'
   "protection": [
@@ -68,8 +66,7 @@ $ sed -i 's/uname="n1" in_ccm/watchdog-ms="10000" &/' cib.xml; times
 Expected Failover Time (until the start on another node):
   * 0.3 s (lease; n2 is ready to take over): [ web ]
   * 2.2 s (detection by corosync): [ api cache ]
-  * 11 s (stop timeouts): [ ip mail ]
-  * 16 s (watchdog): [ new late db ]
+  * 56 s (stop timeouts): [ new late db ip mail ]
   * no automatic failover: [ kept ]
 $ holdfast configure property stonith-enabled=true stonith-watchdog-timeout=15s have-watchdog=true >/dev/null 2>&1; times
 Expected Failover Time (until the start on another node):
@@ -88,7 +85,12 @@ Expected Failover Time (until the start on another node):
   * no automatic failover: [ kept ]
 $ cp bare.xml cib.xml; facts 1 yes 8000; times
 Expected Failover Time (until the start on another node):
-  * 11 s (drain): [ web api new late db cache ip mail ]
+  * 11 s (drain): [ web api cache ]
+  * 56 s (stop timeouts): [ new late db ip mail ]
+  * no automatic failover: [ kept ]
+$ cp bare.xml cib.xml; facts 1 yes 60000; times
+Expected Failover Time (until the start on another node):
+  * 63 s (drain): [ web api new late db cache ip mail ]
   * no automatic failover: [ kept ]
 $ ungated() { holdfast --json status | grep -A5 '"not-gated"' | grep -E 'severity|message|remedy'; }
 $ cp usual.xml cib.xml; ! ungated

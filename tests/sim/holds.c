@@ -107,12 +107,14 @@ static void a_new_coordinator_keeps_to_the_record(struct report *report)
     expect_takeover(report, cluster);
 }
 
-/* The wait for "quick" ends first, and its start is still running when the wait for r ends. */
+/* "quick" does not wait, and its start is still running when the wait for r ends. */
 static void a_slow_start_does_not_prolong_another_wait(struct report *report)
 {
     static const char quick[] =
         "<change><create into='resources'><primitive id='quick' class='ocf' provider='heartbeat' "
         "type='Dummy'>"
+        "<meta_attributes id='quick-meta'><nvpair id='quick-requires' name='requires' value='quorum'/>"
+        "</meta_attributes>"
         "<operations><op id='quick-start' name='start' interval='0' timeout='90s'/>"
         "<op id='quick-stop' name='stop' interval='0' timeout='2s'/></operations></primitive></create>"
         "<create into='constraints'><rsc_location id='quick-on' rsc='quick' node='n2' score='100'/>"
@@ -128,16 +130,27 @@ static void a_slow_start_does_not_prolong_another_wait(struct report *report)
     expect_takeover(report, cluster);
 }
 
+/* The stop takes longer than the drain time, but keeps to its timeout. */
+static void drain_does_not_shorten_the_timed_wait(struct report *report)
+{
+    struct cluster *cluster;
+
+    if (with_node_lease)
+        return;
+    cluster =
+        make_with(report, (struct cluster_options){.configuration = UNFENCED(R("20s")), .drain_ms = 500});
+    cluster_slow(cluster, N2, "r", "stop", SLOW_STOP_MS);
+    lose_n2(cluster);
+    expect_takeover(report, cluster);
+}
+
 /* --- resources that the lost node does not stop --- */
 
 /* r stays on n2 until an operator has switched n2 off and confirmed that. */
-static void expect_held(struct report *report, struct cluster *cluster, const char *cause)
+static void expect_held(struct report *report, struct cluster *cluster)
 {
     one_resource_expect(report, cluster, N2);
-    expect(report,
-           one_resource_status_says(cluster, N1, cause) ||
-               (with_node_lease && one_resource_status_says(cluster, N1, "was parked there")),
-           cause);
+    expect(report, one_resource_status_says(cluster, N1, "was parked there"), "status names the cause");
     cluster_power_off(cluster, N2);
     change(report, cluster, "<confirm-off node='n2'/>");
     expect(report, cluster_where(cluster, "r") == N1, "r starts after the confirmation");
@@ -150,7 +163,7 @@ static void a_frozen_node_keeps_its_resources(struct report *report)
 
     lose_n2(cluster);
     change(report, cluster, "<change><delete id='no-quorum-policy-set'/></change>");
-    expect_held(report, cluster, "no-quorum-policy=freeze");
+    expect_held(report, cluster);
 }
 
 static void drain_does_not_end_a_freeze(struct report *report)
@@ -159,19 +172,24 @@ static void drain_does_not_end_a_freeze(struct report *report)
         make_with(report, (struct cluster_options){.configuration = FROZEN, .drain_ms = 5000});
 
     lose_n2(cluster);
-    expect_held(report, cluster, "no-quorum-policy=freeze");
+    expect_held(report, cluster);
 }
 
-static void a_watchdog_ends_a_freeze_unless_it_is_parked(struct report *report)
+static void a_watchdog_does_not_end_a_freeze(struct report *report)
 {
     struct cluster *cluster =
         make_with(report, (struct cluster_options){.configuration = FROZEN, .watchdog_ms = WATCHDOG_MS});
 
     lose_n2(cluster);
-    if (with_node_lease)
-        expect_held(report, cluster, "was parked there");
-    else
-        expect_takeover(report, cluster);
+    if (with_node_lease) {
+        expect_held(report, cluster);
+        return;
+    }
+    cluster_elapse(cluster, TAKEOVER_MS);
+    expect(report, cluster_resets(cluster) == 1 && cluster_where(cluster, "r") == -1,
+           "r is held although n2 was reset");
+    change(report, cluster, "<confirm-off node='n2'/>");
+    expect_takeover(report, cluster);
 }
 
 static void a_survivor_that_reboots_remembers_the_frozen_node(struct report *report)
@@ -181,7 +199,7 @@ static void a_survivor_that_reboots_remembers_the_frozen_node(struct report *rep
     lose_n2(cluster);
     cluster_power_off(cluster, N1);
     cluster_power_on(cluster, N1);
-    expect_held(report, cluster, "no-quorum-policy=freeze");
+    expect_held(report, cluster);
 }
 
 static void a_confirmed_node_is_not_held_again(struct report *report)
@@ -217,7 +235,7 @@ static void a_blocked_resource_stays(struct report *report)
     cluster_sicken(cluster, N2, "r");
     cluster_elapse(cluster, 5000);
     lose_n2(cluster);
-    expect_held(report, cluster, "was blocked");
+    expect_held(report, cluster);
 }
 
 static void a_resource_stays_after_a_failed_stop(struct report *report)
@@ -227,7 +245,7 @@ static void a_resource_stays_after_a_failed_stop(struct report *report)
     cluster->machines[N2].ailments.stop_percent = 100;
     change(report, cluster, "<attribute node='n2' name='standby' value='on' lifetime='forever'/>");
     lose_n2(cluster);
-    expect_held(report, cluster, "was blocked");
+    expect_held(report, cluster);
 }
 
 static void maintenance_until_the_reboot_outlasts_the_loss(struct report *report)
@@ -236,7 +254,7 @@ static void maintenance_until_the_reboot_outlasts_the_loss(struct report *report
 
     change(report, cluster, "<attribute node='n2' name='maintenance' value='true' lifetime='reboot'/>");
     lose_n2(cluster);
-    expect_held(report, cluster, "during maintenance");
+    expect_held(report, cluster);
 }
 
 static void a_lost_node_misses_the_end_of_maintenance(struct report *report)
@@ -254,7 +272,7 @@ static void a_lost_node_misses_the_end_of_maintenance(struct report *report)
         change(report, cluster, requests[i][0]);
         one_resource_cut(cluster, N2);
         change(report, cluster, requests[i][1]);
-        expect_held(report, cluster, "during maintenance");
+        expect_held(report, cluster);
     }
 }
 
@@ -266,7 +284,7 @@ static void a_lost_node_does_not_manage_a_resource_again(struct report *report)
     lose_n2(cluster);
     cluster_elapse(cluster, TAKEOVER_MS);
     change(report, cluster, "<change><delete id='is-managed-set'/></change>");
-    expect_held(report, cluster, "was unmanaged");
+    expect_held(report, cluster);
 }
 
 static void a_promoted_instance_is_held_too(struct report *report)
@@ -310,9 +328,10 @@ static const struct story stories[] = {
     STORY(a_failed_probe_on_the_survivor_proves_nothing),
     STORY(a_new_coordinator_keeps_to_the_record),
     STORY(a_slow_start_does_not_prolong_another_wait),
+    STORY(drain_does_not_shorten_the_timed_wait),
     STORY(a_frozen_node_keeps_its_resources),
     STORY(drain_does_not_end_a_freeze),
-    STORY(a_watchdog_ends_a_freeze_unless_it_is_parked),
+    STORY(a_watchdog_does_not_end_a_freeze),
     STORY(a_survivor_that_reboots_remembers_the_frozen_node),
     STORY(a_confirmed_node_is_not_held_again),
     STORY(a_hold_ends_when_the_node_returns),

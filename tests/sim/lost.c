@@ -149,7 +149,7 @@ static void who_begins_anew_waits_for_what_may_run(struct report *report)
     cluster_power_off(cluster, other);
     cluster_power_on(cluster, other);
     cluster_elapse(cluster, 8000);
-    expect(report, cluster_where(cluster, "quick") >= 0, "what stops soon runs again");
+    expect(report, cluster_where(cluster, "quick") < 0, "every resource waits as long as the slowest");
     expect(report, cluster_where(cluster, "slow") < 0, "the other machine may run what stops slowly");
     expect_settled(report, cluster);
     expect_all_but_on(report, cluster, where);

@@ -861,7 +861,7 @@ static void members_that_may_not_know_all_start_nothing(void **state)
 }
 
 /* web ran on n2, which was lost a minute ago and needed 10 s to notice.  stops is in the stored format. */
-static enum sched_hold hold_after_a_minute(const char *stops)
+static enum sched_hold hold_after_a_minute(const char *stops, bool *starts)
 {
     xmlDoc *cib = cluster(dummy, "");
     xmlNode *root = xmlDocGetRootElement(cib);
@@ -875,7 +875,7 @@ static enum sched_hold hold_after_a_minute(const char *stops)
     history_attribute(root, "2", "n2", "holdfast-private-#lost-stops", stops);
     output = run(cib);
     hold = sched_holds(output, "n2");
-    assert_int_equal(find(output, "web_start_0", "n1") != NULL, hold <= SCHED_HOLD_DELETED);
+    *starts = find(output, "web_start_0", "n1") != NULL;
     sched_output_free(output);
     xmlFreeDoc(cib);
     return hold;
@@ -883,18 +883,26 @@ static enum sched_hold hold_after_a_minute(const char *stops)
 
 static void the_record_of_a_lost_node_decides_the_wait(void **state)
 {
+    static const struct {
+        const char *stops;
+        enum sched_hold hold;
+        bool starts;
+    } cases[] = {
+        {NULL, SCHED_HOLD_NONE, true},
+        {"50000", SCHED_HOLD_NONE, true},
+        {"51000", SCHED_HOLD_AWAITED, false},
+        {"20000 db web", SCHED_HOLD_LEFT, false},
+        {"20000 webmail", SCHED_HOLD_LEFT, true},
+        {"9999999999999", SCHED_HOLD_AWAITED, false},
+    };
     (void)state;
 
-    assert_int_equal(hold_after_a_minute(NULL), SCHED_HOLD_NONE);
-    assert_int_equal(hold_after_a_minute("web=50000"), SCHED_HOLD_NONE);
-    assert_int_equal(hold_after_a_minute("db:1=20000 web=51000"), SCHED_HOLD_AWAITED);
-    assert_int_equal(hold_after_a_minute("web=20000 old=51000"), SCHED_HOLD_DELETED);
-    assert_int_equal(hold_after_a_minute("web=20000,freeze"), SCHED_HOLD_LEFT);
-    assert_int_equal(hold_after_a_minute("web=20000,unmanaged"), SCHED_HOLD_LEFT);
-    assert_int_equal(hold_after_a_minute("web=20000,maintenance"), SCHED_HOLD_LEFT);
-    assert_int_equal(hold_after_a_minute("web=20000,blocked"), SCHED_HOLD_LEFT);
-    assert_int_equal(hold_after_a_minute("a-later-word web=0,a-later-obstacle"), SCHED_HOLD_LEFT);
-    assert_int_equal(hold_after_a_minute("web=soon"), SCHED_HOLD_AWAITED);
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(cases); i++) {
+        bool starts;
+
+        assert_int_equal(hold_after_a_minute(cases[i].stops, &starts), cases[i].hold);
+        assert_int_equal(starts, cases[i].starts);
+    }
 }
 
 static void a_new_name_waits_for_the_old_one(void **state)

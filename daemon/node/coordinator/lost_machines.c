@@ -77,24 +77,15 @@ void lost_drop_attributes(struct node *node, const char *id, struct hf_buf *upda
         cib_status_set_attribute(update, id, pair.name, NULL);
 }
 
-static bool is_waited_for(const struct node *node)
-{
-    return !node_fencing_enabled(node) && !quorum_own_lock(node)->drains;
-}
-
 /* words is the text after the times (history.h). */
-static void put_mark(struct node *node, uint32_t number, const xmlNode *state, const char *words,
-                     struct hf_buf *update)
+static void put_mark(struct node *node, uint32_t number, const char *words, struct hf_buf *update)
 {
     HF_CLEANUP(hf_freep) char *text = NULL;
-    bool drains = quorum_own_lock(node)->drains && *words == '\0'; /* drain_is_awaited() covers the time */
-    int64_t watchdog_ms = 0;
     char id[12];
 
-    hf_parse_int64(hf_xml_get(state, NODE_WATCHDOG), &watchdog_ms);
-    text = hf_asprintf("%" PRId64 " %" PRId64 " %" PRId64 "%s",
-                       node->wall - (node->now - lost_since(node, number)) / 1000,
-                       drains ? 0 : drain_reaction_ms(node, number), watchdog_ms, words);
+    text =
+        hf_asprintf("%" PRId64 " %" PRId64 " 0%s", node->wall - (node->now - lost_since(node, number)) / 1000,
+                    drain_reaction_ms(node, number), words);
     cib_status_set_attribute(update, node_id_text(number, id), HISTORY_LOST, text);
     lost_find(node, number)->marked = words;
 }
@@ -110,8 +101,8 @@ void lost_mark(struct node *node, uint32_t number, const xmlNode *state, struct 
     if (node_fencing_enabled(node) || node_left_cleanly(node, number) ||
         (own_lease_is_configured(node) && hf_xml_get(state, NODE_LEASE_HOLD) != NULL)) /* its lock decides */
         return;
-    put_mark(node, number, state, "", update);
-    record_later(node, number, (struct sched_loss){.drains = quorum_own_lock(node)->drains});
+    put_mark(node, number, "", update);
+    record_later(node, number, (struct sched_loss){0});
 }
 
 /* Whether a node may run resources, although the status says nothing about it. */
@@ -123,9 +114,9 @@ static bool may_run_unnoticed(struct node *node, uint32_t id)
     return peers_has(node, id) || (copies_others_decided(node) && node->n_names == 2);
 }
 
-static void mark_unknown(struct node *node, uint32_t number, const xmlNode *state, struct hf_buf *update)
+static void mark_unknown(struct node *node, uint32_t number, struct hf_buf *update)
 {
-    put_mark(node, number, state, " " HISTORY_LOST_UNKNOWN, update);
+    put_mark(node, number, " " HISTORY_LOST_UNKNOWN, update);
     record_later(node, number,
                  (struct sched_loss){.unknown = true, .was_down = !may_run_unnoticed(node, number)});
 }
@@ -137,8 +128,8 @@ static void mark_anew(struct node *node, uint32_t number, const xmlNode *state, 
     if (cib_transient(state, NODE_LEFT_ALONE) != NULL)
         return;
     cib_status_set_node(update, hf_xml_get(state, "id"), "expected", "member");
-    if (is_waited_for(node))
-        mark_unknown(node, number, state, update);
+    if (!node_fencing_enabled(node))
+        mark_unknown(node, number, update);
 }
 
 static bool is_marked(const xmlNode *state, const char *word)
@@ -178,7 +169,7 @@ static void mark_unattended(struct node *node, const struct known_node *peer, co
              peer->name);
     cib_status_set_node(update, node_id_text(peer->id, id), "uname", peer->name);
     cib_status_set_node(update, id, "join", "down"); /* a daemon that joins meanwhile contradicts this */
-    put_mark(node, peer->id, state, " " HISTORY_LOST_UNKNOWN " " HISTORY_LOST_HEARD, update);
+    put_mark(node, peer->id, " " HISTORY_LOST_UNKNOWN " " HISTORY_LOST_HEARD, update);
 }
 
 /* A node that is a member again no longer stops its resources, and its watchdog no longer resets it.  If it
@@ -200,7 +191,7 @@ static void mark_joining(struct node *node, const struct known_node *peer, const
              "%s has not reported what it runs; its resources will not be started elsewhere", peer->name);
     cib_status_set_node(update, node_id_text(peer->id, id), "uname", peer->name);
     cib_status_set_node(update, id, "join", "down"); /* a node that reports meanwhile contradicts this */
-    put_mark(node, peer->id, state,
+    put_mark(node, peer->id,
              unknown ? " " HISTORY_LOST_UNKNOWN " " HISTORY_LOST_HEARD " " HISTORY_LOST_JOINING
                      : " " HISTORY_LOST_HEARD " " HISTORY_LOST_JOINING,
              update);
@@ -213,7 +204,7 @@ static void restore_mark(struct node *node, uint32_t number, const xmlNode *stat
     const struct lost_machine *lost = lost_find(node, number);
 
     if (lost != NULL && lost->marked != NULL && is_marked(state, HISTORY_LOST_OVER))
-        put_mark(node, number, state, lost->marked, update);
+        put_mark(node, number, lost->marked, update);
 }
 
 void lost_mark_unknown(struct node *node, struct hf_buf *update)
@@ -235,17 +226,17 @@ void lost_mark_unknown(struct node *node, struct hf_buf *update)
         }
         if (lost_is_unattended(state)) {
             lost_note(node, number);
-            mark_unknown(node, number, state, update);
+            mark_unknown(node, number, update);
         }
         if (state != NULL && copies_others_decided(node))
             mark_anew(node, number, state, update);
-        if (state != NULL || !is_waited_for(node))
+        if (state != NULL || node_fencing_enabled(node))
             continue;
         cib_status_set_node(update, id, "uname", node->names[i].name);
         cib_status_set_node(update, id, "in_ccm", "false");
         cib_status_set_node(update, id, "crmd", "offline");
         cib_status_set_node(update, id, "join", "down");
-        mark_unknown(node, number, NULL, update);
+        mark_unknown(node, number, update);
     }
     copies_clear_others_decided(node);
 }

@@ -51,7 +51,7 @@ struct lost_machine {
     uint32_t id;
     int64_t since;          /* ms */
     const char *marked;     /* the words of this node's mark, until it ends the wait; or NULL */
-    bool is_unrecorded;     /* this node has marked it, and has yet to record its stop times */
+    bool is_unrecorded;     /* this node has marked it, and has yet to record its stop time */
     struct sched_loss loss; /* for that record */
 };
 

@@ -1,9 +1,9 @@
 /* watchdog.c - tells the guard when the watchdog is needed, and tells the other nodes when it is armed.
  *
- * The other nodes shorten their wait for a lost node that claims a watchdog, or even regard it as fenced. The
- * claim therefore rests on the guard's reports, not on guard.conf.  It means: whatever must not outlive this
- * node's quorum runs under an armed watchdog.  A start waits until that is so (witness.c), and the claim is
- * withdrawn whenever it is not. */
+ * The other nodes may regard a lost node that claims a watchdog as fenced, and those of version 0.3.0 or
+ * older shorten their wait for it.  The claim therefore rests on the guard's reports, not on guard.conf.  It
+ * means: whatever must not outlive this node's quorum runs under an armed watchdog.  A start waits until that
+ * is so (witness.c), and the claim is withdrawn whenever it is not. */
 #include "daemon/node/local/private.h"
 
 #include "lib/error_hint.h"
