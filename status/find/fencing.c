@@ -46,12 +46,10 @@ static void find_frozen_among(const struct status_report *report, const struct f
             failover_estimate(failovers, resource, node).wait != FAILOVER_OPERATOR)
             continue;
         finding_set_remedy(
-            findings_add(
-                findings, FINDING_NO_FAILOVER, SEVERITY_DEGRADED, node->name, node->name,
-                "%s would not fail over from %s, because no-quorum-policy=freeze needs fencing or a watchdog",
-                resource->id, node->name),
-            "holdfast configure property no-quorum-policy=stop  # or configure fencing, or run 'holdfast "
-            "watchdog on'");
+            findings_add(findings, FINDING_NO_FAILOVER, SEVERITY_DEGRADED, node->name, node->name,
+                         "%s would not fail over from %s, because no-quorum-policy=freeze needs fencing",
+                         resource->id, node->name),
+            "holdfast configure property no-quorum-policy=stop  # or configure fencing");
     }
 }
 

@@ -209,7 +209,7 @@ says "holdfast tools on"
 situation "a resource is unmanaged" 'degraded resource-unmanaged' 'holdfast resource unmanage app'
 situation "a frozen node would keep its resources" 'degraded no-failover' 'holdfast configure property no-quorum-policy=freeze'
 says "would not fail over from n2, because no-quorum-policy=freeze"
-situation "a watchdog would reset it" healthy \
+situation "a watchdog does not change that" 'degraded no-failover' \
     'holdfast configure property no-quorum-policy=freeze && sed -i "s/<node_state /&watchdog-ms=\"10000\" /" cib.xml'
 situation "a gate that no monitor has confirmed" 'degraded not-gated' \
     'holdfast resource meta app set requires lease && holdfast resource meta app set gated true && fact n2 guard service-gate yes'
