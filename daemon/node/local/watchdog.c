@@ -163,9 +163,13 @@ bool watchdog_is_ready(const struct node *node)
 {
     const struct node_watchdog *reported = &node->local->watchdog->reported;
     int64_t in_cib = NO_WATCHDOG;
+    uint32_t term;
 
     if (!watchdog_is_expected(node))
         return true;
+    /* Arming it now would put the reset later than the other nodes expect. */
+    if (watchdog_fences(node) && quorum_now(node, &term) != CIB_QUORUM_YES)
+        return false;
     hf_parse_int64(hf_xml_get(node_cib_state(node, node->self), NODE_WATCHDOG), &in_cib);
     return reported->is_current && in_cib == watchdog_claimed_ms(node) &&
            (reported->state == NODE_WATCHDOG_ARMED || reported->state == NODE_WATCHDOG_MISSING);
