@@ -379,7 +379,7 @@ static void go(struct node *node, struct tenant *tenant)
 {
     struct operation *action = stop_waiting(tenant);
 
-    if (action->timeout_ms > 0)
+    if (action->timeout_ms > tenant->wait_until - node->now)
         action->timeout_ms = (uint32_t)(tenant->wait_until - node->now);
     executor_run(node, action);
     operation_free(action);
@@ -409,7 +409,9 @@ bool leases_take(struct node *node, const struct operation *action)
     learn(tenant, &op);
     file(node->local->leases, tenant);
     tenant->waiting = operation_dup(action);
-    tenant->wait_until = action->timeout_ms == 0 ? INT64_MAX : node->now + action->timeout_ms;
+    /* The servers keep the lock of a lost owner for the drain time. */
+    tenant->wait_until =
+        action->timeout_ms == 0 ? INT64_MAX : node->now + action->timeout_ms + quorum_own_lock(node)->drain_ms;
     executor_announce(node, action);
     leases_settle(node);
     return true;
