@@ -6,6 +6,7 @@
  * graph in hand ends its walk and asks for the next run.  Nothing of this is kept elsewhere: a new
  * coordinator starts from the CIB. */
 #include "daemon/node/coordinator/private.h"
+#include "proto/attributes.h"
 #include "proto/transition_log.h"
 
 enum {
@@ -92,14 +93,23 @@ static bool has_something_running(const struct status_resource *resources, int c
         const struct status_resource *one = &resources[i];
 
         if (one->n_children > 0 ? has_something_running(one->children, one->n_children)
-                                : one->active && (one->managed || one->blocked))
+                                : one->active && one->role != STATUS_UNPROMOTED && (one->managed || one->blocked))
             return true;
     }
     return false;
 }
 
+static bool all_claim_leases(const struct node *node)
+{
+    for (size_t i = 0; i < node->n_members; i++)
+        if (hf_xml_get(node_cib_state(node, node->members[i].id), NODE_LEASE_HOLD) == NULL)
+            return false;
+    return true;
+}
+
 /* Corosync has no quorum here, but the lock is, and while it is nobody else can go on.  With fencing they
- * make sure themselves that nothing runs here before they start it; without, it has to have stopped. */
+ * make sure themselves that nothing runs here before they start it; without, it has to have stopped,
+ * unless the node leases make them wait. */
 static void end_lock(struct node *node)
 {
     struct controller *controller = node->controller;
@@ -110,7 +120,7 @@ static void end_lock(struct node *node)
     status = sched_status(controller->plan);
     if (status->have_quorum)
         return;
-    if (!node_fencing_enabled(node)) {
+    if (!node_fencing_enabled(node) && !all_claim_leases(node)) {
         if (!controller_idle(node))
             return;
         if (sched_graph(controller->plan)->n_actions > 0) {
