@@ -10,7 +10,7 @@ import time
 from collections.abc import Callable
 
 from . import scenario
-from .machines import Machines
+from .machines import MAX_HOLD_S, Machines
 from .report import in_background, now
 
 NODE_DAEMONS = ["holdfastd", "holdfast-guard", "holdfast-runner"]
@@ -266,7 +266,7 @@ def arbiter_wiped(machines, rng):
     """The fault lasts until the nodes have filled the empty disk, because a second disk must not be lost before that."""
     machines.hold_off("arb")
     machines.lab("on", "arb", "--wipe")
-    return Fault("restart arb with an empty disk", 8, lambda: machines.release("arb"))
+    return Fault("restart arb with an empty disk", 8 + MAX_HOLD_S, lambda: machines.release("arb"))
 
 
 # --- gated services ---

@@ -13,6 +13,7 @@ LAB = Path(__file__).resolve().parent.parent / "lab/lab"
 PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 DISK_MB = 256
 EXTRA_DRAIN_MS = 4000  # longer than the slowest stop of the campaign's agent
+MAX_HOLD_S = 20  # enough for the node lease; a wiped lock server waits for this long
 
 
 class Result(typing.NamedTuple):
@@ -58,7 +59,7 @@ class Machines:
     def up(self):
         options = self.options
         arguments = ["--nodes", options.nodes, "--token", options.token, "--lease", options.lease, "--disk", DISK_MB,
-                     "--respawn", "--hours", 24, "--owner", os.getpid(), "--peer", options.peer]
+                     "--respawn", "--hours", 24, "--owner", os.getpid(), "--peer", options.peer, "--max-hold", MAX_HOLD_S * 1000]
         if options.health:
             arguments += ["--systemd", "--arbiter"] if options.locks else ["--systemd"]
         elif options.gated and not options.no_gate:

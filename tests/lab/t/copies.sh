@@ -7,7 +7,7 @@ alone() { online "$1" "$1" && quorate "$1"; } # a change sent before the node no
 knows() { hf "$1" configure show | grep -q "tag $2:"; } # NODE TAG
 
 story "two nodes and an arbiter"
-check "the lab is up" lab up --nodes 2 --arbiter --lease 1000 --token 1000
+check "the lab is up" lab up --nodes 2 --arbiter --lease 1000 --token 1000 --max-hold 1000
 put n1 /root/c.crm <<'CRM'
 property stonith-enabled=false no-quorum-policy=stop
 primitive d1 ocf:heartbeat:Dummy

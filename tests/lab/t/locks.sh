@@ -15,7 +15,7 @@ booted() { order_vip "$1"; }
 
 story "two nodes, an arbiter, a VIP; 2 s to drain for what no gate covers"
 # with a drain, which is not for what the gate covers: the VIP moves at the lease's speed all the same
-check "the lab is up, and one node owns the VIP" vip_lab --lease 300 --drain 2000
+check "the lab is up, and one node owns the VIP" vip_lab --lease 300 --drain 2000 --max-hold 2300
 [ $failed = 0 ] || finish
 story "the owner"
 fault off moves

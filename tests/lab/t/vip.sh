@@ -36,7 +36,7 @@ fault_daemons_killed() {
 mend_daemons_killed() { :; }
 
 story "two nodes, an arbiter, a VIP with haproxy"
-check "the lab is up" lab up --nodes 2 --arbiter --lease 300
+check "the lab is up" lab up --nodes 2 --arbiter --lease 300 --max-hold 300
 [ $failed = 0 ] || finish
 check "the service is configured" vip_service
 within 60 "it serves, on one node" healthy

@@ -12,7 +12,7 @@ same_servers() { [ "$(on n1 cat $arranged)" = "$(on "$1" cat $arranged)" ]; }
 all_answer() { [ "$(guard_says "$1" | grep -c '^server .*: answers')" = 3 ]; }
 
 story "three nodes, and nothing said of locks"
-check "the lab is up" lab up --nodes 3 --guard --token 1000
+check "the lab is up" lab up --nodes 3 --guard --token 1000 --max-hold 1000
 [ "$failed" = 0 ] || finish
 check "without fencing" hf n1 configure property stonith-enabled=false
 check "a VIP in one line" hf n1 --wait=30 configure vip "$vip/24"
