@@ -3,6 +3,8 @@
 
 #include <string.h>
 
+#include "daemon/cib/query.h"
+#include "proto/attributes.h"
 #include "tests/sim/machine.h"
 
 #define RECOVERY                                                                                             \
@@ -270,6 +272,16 @@ static bool excuses_holds(const struct takeover *takeover, enum excuse excuse)
     }
 }
 
+/* The starter relies on the owner's claim, unless it has never heard of it. */
+static bool excuses_is_admissible(const struct takeover *takeover, enum excuse excuse)
+{
+    const xmlNode *cib = cluster_cib(takeover->owner->cluster, takeover->starter->number);
+
+    return cib == NULL || hf_xml_get(cib_node_state(cib, takeover->owner->name), NODE_LEASE_HOLD) == NULL ||
+           excuse == EXCUSE_NO_DAEMON || excuse == EXCUSE_NO_RUNNER || excuse == EXCUSE_FAILED_STOP ||
+           excuse == EXCUSE_NOTIFICATION;
+}
+
 bool excuses_apply(struct machine *owner, const struct service *service, const struct machine *starter,
                    bool promotes)
 {
@@ -284,7 +296,8 @@ bool excuses_apply(struct machine *owner, const struct service *service, const s
         owner->evidence.unwatched_at < (takeover.since < recently ? takeover.since : recently))
         return false;
     for (enum excuse excuse = EXCUSE_NONE + 1; excuse < EXCUSES; excuse++) {
-        if (excuse == cluster->options.unexcused || !excuses_holds(&takeover, excuse))
+        if (excuse == cluster->options.unexcused || !excuses_is_admissible(&takeover, excuse) ||
+            !excuses_holds(&takeover, excuse))
             continue;
         machine_log(owner, "still has %s, which is excused: %s", service->id, excuse_names[excuse]);
         cluster->excused[excuse]++;
