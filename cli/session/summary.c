@@ -12,6 +12,7 @@
 #include "cli/crm/print.h"
 #include "daemon/cib/query.h"
 #include "daemon/sched/history.h"
+#include "daemon/sched/history.h"
 #include "lib/secret.h"
 #include "lib/xml.h"
 
@@ -298,6 +299,8 @@ static void write_settings(const struct inventory *inventory, const struct inven
     for (const struct item *item = inventory->first; item != NULL; item = item->next) {
         if (!is_setting(item) || (item->owner != NULL && is_absent(item->owner, other)))
             continue;
+        if (strcmp(hf_xml_get_or(item->element, "name", ""), HISTORY_PARKED) == 0)
+            continue; /* holdfastd keeps it as it is */
         if (!is_absent(item, other) && (removed || !is_changed(item, other)))
             continue;
         if (item->owner == NULL || count++ < MAX_SETTINGS)

@@ -6,7 +6,7 @@
 #include "daemon/cib/acl_path.h"
 #include "daemon/node/private.h"
 
-static struct hf_error *copy_of(const struct node *node, struct cib_document **copy)
+struct hf_error *access_copy_cib(const struct node *node, struct cib_document **copy)
 {
     HF_CLEANUP(hf_freep) char *text = hf_xml_text(node_cib(node), false);
 
@@ -24,7 +24,7 @@ struct hf_error *access_change(const struct node *node, const xmlNode *change)
         return NULL;
     error = cib_acl_check_targets(node->asker_acl, cib_replica_document(node->replica), change);
     if (error == NULL)
-        error = copy_of(node, &after);
+        error = access_copy_cib(node, &after);
     if (error != NULL)
         return error;
     invalid = cib_document_change(after, change);
@@ -39,7 +39,7 @@ struct hf_error *access_status(const struct node *node, const struct hf_buf *upd
 
     if (node->asker_acl == NULL)
         return NULL;
-    error = copy_of(node, &after);
+    error = access_copy_cib(node, &after);
     if (error == NULL)
         error = cib_document_status_update(after, update->data, update->length);
     return error != NULL ? error : cib_acl_check(node->asker_acl, node_cib(node), cib_document_root(after));
@@ -68,7 +68,7 @@ struct hf_error *access_attribute(const struct node *node, const char *node_id, 
     if (value == NULL && cib_acl_may_write(node->asker_acl, node_cib(node), pair))
         return NULL;
     cib_status_set_attribute(&update, node_id, name, value == NULL ? "" : value);
-    error = copy_of(node, &after);
+    error = access_copy_cib(node, &after);
     if (error == NULL)
         error = cib_document_status_update(after, update.data, update.length);
     if (error == NULL && !cib_acl_may_write(node->asker_acl, cib_document_root(after), pair))

@@ -9,6 +9,8 @@
 
 /* --- access.c --- */
 
+/* A copy on which a request can be tried. */
+struct hf_error *access_copy_cib(const struct node *node, struct cib_document **copy) HF_MUST_CHECK;
 /* Whether the user whose request is being handled may send this <change>, or this update of the status. */
 struct hf_error *access_change(const struct node *node, const xmlNode *change) HF_MUST_CHECK;
 struct hf_error *access_status(const struct node *node, const struct hf_buf *update) HF_MUST_CHECK;
@@ -34,6 +36,12 @@ void inquiries_tell(struct node *node, uint32_t asker, uint64_t ticket, const ch
 /* At the end of each step. */
 void inquiries_settle(struct node *node);
 int64_t inquiries_deadline(const struct node *node);
+
+/* --- kept_nodes.c --- */
+
+/* Extends *text, the text of a client's change, so that it leaves the parking records as they are.  Refuses to remove a
+ * node that may be running resources. */
+struct hf_error *kept_nodes_amend(const struct node *node, const xmlNode *change, char **text) HF_MUST_CHECK;
 
 /* --- replication.c --- */
 

@@ -97,6 +97,7 @@ static void query_node(struct node *node, uint64_t client)
     const cib_member *members = cib_replica_members(node->replica, &count);
     cib_member dc = cib_replica_dc(node->replica);
     char version[CIB_RELEASE_TEXT];
+    bool is_leaving = node->leaving || cib_transient(node_cib_state(node, node->self), "shutdown") != NULL;
 
     hf_buf_printf(&text, "<node id=\"%" PRIu32 "\" name=\"", node->self);
     hf_buf_xml(&text, node_name(node, node->self));
@@ -105,7 +106,7 @@ static void query_node(struct node *node, uint64_t client)
     hf_buf_printf(&text, "\" quorate=\"%s\" joined=\"%s\" runner=\"%s\" leaving=\"%s\"",
                   cib_replica_quorate(node->replica) ? "true" : "false",
                   cib_replica_in_sync(node->replica) ? "true" : "false",
-                  executor_is_attached(node) ? "true" : "false", node->leaving ? "true" : "false");
+                  executor_is_attached(node) ? "true" : "false", is_leaving ? "true" : "false");
     if (node->is_dc)
         hf_buf_printf(&text, " settled=\"%s\" transition=\"%d\"", node_settled(node) ? "true" : "false",
                       coordinator_last_transition(node));
@@ -201,11 +202,14 @@ static void client_change(struct node *node, uint64_t client, const xmlNode *cha
 
     if (error == NULL)
         error = access_change(node, change);
+    if (error == NULL) {
+        sent = sent_change(node, change, text, length);
+        error = kept_nodes_amend(node, change, &sent);
+    }
     if (error != NULL) {
         node_reply(node, client, error, NULL, NULL);
         return;
     }
-    sent = sent_change(node, change, text, length);
     origin = hf_xml_get(change, "origin") == NULL ? NULL : hf_secret_masked(hf_xml_get(change, "origin"));
     node_change(node, client, sent, strlen(sent), origin);
 }

@@ -109,6 +109,9 @@ int64_t own_lease_deadline(const struct node *node);
 
 /* The value of a node's parking record, or NULL. */
 const char *parking_record_of(const struct node *node, uint32_t id);
+/* Returns the <change> that sets the record, or removes it if ids is NULL. */
+struct cib_pair_place;
+char *parking_change(const struct cib_pair_place *place, const char *ids);
 /* Sends the change that sets the record, or removes it for "".  Returns false if there is nothing to send. */
 bool parking_write_record(struct node *node, uint32_t id, const char *ids, uint64_t client);
 /* The answer to OWN_PARKING. */

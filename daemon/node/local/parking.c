@@ -55,6 +55,16 @@ const char *parking_record_of(const struct node *node, uint32_t id)
     return place.owner == NULL ? NULL : hf_xml_get(cib_pair_find(&place), "value");
 }
 
+char *parking_change(const struct cib_pair_place *place, const char *ids)
+{
+    const xmlNode *set = hf_xml_child_by_id(place->owner, CIB_ATTRIBUTES, place->new_set);
+
+    if (ids == NULL && set != NULL && hf_xml_next(hf_xml_child(set, NULL), NULL) == NULL)
+        return hf_asprintf("<change origin=\"" CIB_ORIGIN_MEMBERS "\"><delete id=\"%s\"/></change>",
+                           place->new_set);
+    return cib_pair_change(place, ids, CIB_ORIGIN_MEMBERS);
+}
+
 bool parking_write_record(struct node *node, uint32_t id, const char *ids, uint64_t client)
 {
     char text[12];
@@ -67,11 +77,7 @@ bool parking_write_record(struct node *node, uint32_t id, const char *ids, uint6
     place.new_set = set;
     if (parking_record_of(node, id) == NULL)
         place.set = set;
-    if (*ids == '\0' && hf_xml_child_by_id(place.owner, CIB_ATTRIBUTES, set) != NULL &&
-        hf_xml_next(hf_xml_child(hf_xml_child_by_id(place.owner, CIB_ATTRIBUTES, set), NULL), NULL) == NULL)
-        change = hf_asprintf("<change origin=\"" CIB_ORIGIN_MEMBERS "\"><delete id=\"%s\"/></change>", set);
-    else
-        change = cib_pair_change(&place, *ids == '\0' ? NULL : ids, CIB_ORIGIN_MEMBERS);
+    change = parking_change(&place, *ids == '\0' ? NULL : ids);
     if (change != NULL)
         node_change(node, client, change, strlen(change), CIB_ORIGIN_MEMBERS);
     return change != NULL;
