@@ -474,25 +474,31 @@ static void withdraw(struct node *node, const struct tenant *tenant)
             executor_cancel(node, &(struct operation){.resource = tenant->last.resource, .task = tasks[i]});
 }
 
-/* Stops what the lock was for, now: not when the coordinator comes to it. */
-static void yield(struct node *node, struct tenant *tenant)
+void leases_run_at_once(struct node *node, const struct operation *start, const char *task)
 {
     HF_CLEANUP(hf_freep) char *key = node_key_make(0, 0, RUNNER_OCF_OK, node->config.uuid);
     HF_CLEANUP(operation_clear) struct operation action;
 
-    operation_copy(&action, &tenant->last);
-    operation_set(&action.task, action.promotable ? "demote" : "stop");
+    operation_copy_with(&action, start, learns);
+    operation_set(&action.task, task);
     operation_set(&action.transition_key, key);
+    action.interval_ms = 0;
     action.target_rc = RUNNER_OCF_OK;
     action.start_delay_ms = 0;
     action.no_record = false;
     if (action.timeout_ms < STOP_AT_LEAST_MS)
         action.timeout_ms = STOP_AT_LEAST_MS;
+    executor_run(node, &action);
+}
+
+/* Stops what the lock was for, now: not when the coordinator comes to it. */
+static void yield(struct node *node, struct tenant *tenant)
+{
     node_log(node, LOG_ERR, "%s: this node does not own the lock " LOCK_PREFIX "%s any more: %s at once",
-             tenant->last.resource, tenant->last.resource, action.promotable ? "demoting it" : "stopping it");
+             tenant->last.resource, tenant->last.resource, tenant->last.promotable ? "demoting it" : "stopping it");
     tenant->yielding = true;
     withdraw(node, tenant);
-    executor_run(node, &action);
+    leases_run_at_once(node, &tenant->last, tenant->last.promotable ? "demote" : "stop");
 }
 
 /* --- bringing all in line --- */

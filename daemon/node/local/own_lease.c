@@ -380,6 +380,16 @@ static void own_lease_interrupt(struct node *node, const struct operation *start
         executor_cancel(node, &(struct operation){.resource = start->resource, .task = RUNNER_INTERRUPT});
 }
 
+/* The scheduler leaves a blocked resource alone, but it is too late to park one. */
+static void own_lease_force_stop(struct node *node, const struct operation *start)
+{
+    if (!node->local->executor.attached || !own_lease_covers(node, *start))
+        return;
+    node_log(node, LOG_ERR, "%s is neither parked nor covered by the node lease: stopping it",
+             start->resource);
+    leases_run_at_once(node, start, "stop");
+}
+
 /* A node that cannot stop everything rejoins, so that the administrator can see why. */
 static void own_lease_follow_lapse(struct node *node, bool is_idle)
 {
@@ -389,6 +399,8 @@ static void own_lease_follow_lapse(struct node *node, bool is_idle)
 
     if (lease->lapse == LAPSE_STOPPING && (!has_lapsed || (is_alone && is_idle))) {
         lease->lapse = LAPSE_STUCK;
+        if (has_lapsed)
+            started_each(node, own_lease_force_stop);
         node_effect_add(node, NODE_REJOIN_GROUP);
     }
     if (!has_lapsed) {

@@ -150,6 +150,8 @@ bool leases_are_surveyed(const struct node *node);
 bool leases_any_active(const struct node *node, bool with_clones);
 /* Ends the starts and promotions that wait for their locks, without counting a failure. */
 void leases_refuse_waiting(struct node *node);
+/* Stops or demotes the resource that this operation has started, without an order from the coordinator. */
+void leases_run_at_once(struct node *node, const struct operation *start, const char *task);
 /* Whether a start or promotion waits for its lock. */
 bool leases_any_waiting(const struct node *node);
 /* Whether a resource is still active after the loss of its own lock. */
