@@ -29,6 +29,7 @@ struct started {
 
 /* A probe that is under way. */
 struct looking {
+    bool overtaken; /* a start has been ordered since, so the result says nothing about the record */
     struct looking *next;
     uint64_t call_id;
     struct operation *action; /* as it was asked for */
@@ -252,6 +253,9 @@ static void note_start(struct node *node, const struct operation *action, uint64
 {
     struct started *started = hf_calloc(1, sizeof(*started));
 
+    for (struct looking *looking = node->local->looking; looking != NULL; looking = looking->next)
+        if (strcmp(looking->action->resource, action->resource) == 0)
+            looking->overtaken = true;
     free_record(detach(node, action->resource));
     operation_copy_with(&started->start, action, is_of_start);
     started->start.call_id = call_id;
@@ -405,6 +409,8 @@ static void searched(struct node *node, const struct operation_result *result)
 /* Returns true if the result is internal and must not be reported. */
 static bool looked(struct node *node, const struct looking *looking, const struct operation_result *result)
 {
+    if (looking->overtaken && found_nothing(result))
+        return looking->search;
     if (looking->silent) {
         searched(node, result);
         return true;
