@@ -69,7 +69,8 @@ int64_t status_timing_drain(const struct status_timing *timing)
 
 int64_t status_timing_takeover(const struct status_timing *timing, int n_nodes, int64_t stop_ms)
 {
-    int64_t ms = status_timing_reaction(timing, n_nodes) + stop_ms;
+    int64_t ms =
+        status_timing_reaction(timing, n_nodes) + (stop_ms > timing->watchdog ? stop_ms : timing->watchdog);
 
     if (timing->hold > 0)
         return status_timing_hold(timing, stop_ms);

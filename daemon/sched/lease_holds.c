@@ -48,25 +48,58 @@ static void hold_until_lease_ends(struct run *run, struct node *node)
                         &run->resources);
 }
 
+static bool is_configured(const struct resources *list, const char *id, size_t length)
+{
+    for (int i = 0; i < list->n; i++) {
+        const struct resource *rsc = list->at[i];
+
+        if (!(rsc->flags & RSC_REMOVED) &&
+            ((strncmp(rsc->xml_id, id, length) == 0 && rsc->xml_id[length] == '\0') ||
+             is_configured(&rsc->children, id, length)))
+            return true;
+    }
+    return false;
+}
+
+/* A resource that was renamed, or deleted and created again, may now have any id. */
+static bool names_unknown_resource(const struct run *run, const char *record)
+{
+    for (const char *id = record; id != NULL && *id != '\0'; id += strspn(id, " ")) {
+        size_t length = strcspn(id, " ");
+
+        if (!is_configured(&run->resources, id, length))
+            return true;
+        id += length;
+    }
+    return false;
+}
+
+static void hold_as_parked(const struct visit *visit, struct resource *rsc, bool promoted)
+{
+    if (needs_hold(visit, rsc, promoted))
+        sc_keep_on(visit->run, visit->node, rsc, promoted, SCHED_NO_END, HELD_BY_LEASE);
+}
+
 static void hold_if_parked(const struct visit *visit, struct resource *rsc, bool promoted)
 {
     const struct attrs *attrs = &visit->node->attrs;
 
-    if ((sc_is_listed(sc_attr(attrs, HISTORY_PARKED), rsc->xml_id) ||
-         sc_is_listed(sc_attr(attrs, HISTORY_PARKED_AT_LOSS), rsc->xml_id)) &&
-        needs_hold(visit, rsc, promoted))
-        sc_keep_on(visit->run, visit->node, rsc, promoted, SCHED_NO_END, HELD_BY_LEASE);
+    if (sc_is_listed(sc_attr(attrs, HISTORY_PARKED), rsc->xml_id) ||
+        sc_is_listed(sc_attr(attrs, HISTORY_PARKED_AT_LOSS), rsc->xml_id))
+        hold_as_parked(visit, rsc, promoted);
 }
 
 /* The history of a member is newer than its record. */
 static void hold_parked(struct run *run, struct node *node)
 {
-    const struct visit visit = {.run = run, .node = node, .each = hold_if_parked};
+    struct visit visit = {.run = run, .node = node, .each = hold_if_parked};
 
     if ((node->online && sc_attr(&node->attrs, HISTORY_LEFT_ALONE) == NULL) ||
         (sc_attr(&node->attrs, HISTORY_PARKED) == NULL &&
          sc_attr(&node->attrs, HISTORY_PARKED_AT_LOSS) == NULL))
         return;
+    if (names_unknown_resource(run, sc_attr(&node->attrs, HISTORY_PARKED)))
+        visit.each = hold_as_parked;
     node->lost.is = node->lost.is || !node->online;
     if (!node->online)
         sc_visit_history(&visit);

@@ -11,6 +11,7 @@
 #include "daemon/sched/forecast.h"
 #include "daemon/sched/history.h"
 #include "daemon/sched/takeover.h"
+#include "proto/attributes.h"
 
 static int64_t longer(int64_t a, int64_t b)
 {
@@ -131,6 +132,15 @@ static int64_t time_left(struct run *run, const struct node *node, int64_t stop_
     return left;
 }
 
+/* If the stop fails, the resource ends only with the reset. */
+static int64_t reset_ms(const struct node *node)
+{
+    int64_t ms = 0;
+
+    hf_parse_int64(hf_xml_get(node->state, NODE_WATCHDOG), &ms);
+    return ms < INT32_MAX ? ms : INT32_MAX;
+}
+
 /* The present stop time counts too, because a coordinator of version 0.3.0 or older records none. */
 static void hold(const struct visit *visit, struct resource *rsc, bool promoted)
 {
@@ -143,7 +153,8 @@ static void hold(const struct visit *visit, struct resource *rsc, bool promoted)
     if (node->maintenance || node->lost.heard || sc_is_listed(node->lost.kept, rsc->xml_id))
         left = SCHED_NO_END; /* the node does not stop it */
     else if (!sc_is_silenced(run, node, rsc))
-        left = time_left(run, node, longer(node->lost.stop_ms, sc_stop_time(run, node, rsc).ms));
+        left = time_left(run, node,
+                         longer(longer(node->lost.stop_ms, reset_ms(node)), sc_stop_time(run, node, rsc).ms));
     if (left > 0)
         sc_keep_on(run, node, rsc, promoted, left, HELD_BY_TIME);
 }

@@ -91,5 +91,6 @@ void observed_find_short_holds(const struct observed *observed)
                            "%s cannot rely on the node lease, because the stop timeouts or the watchdog's "
                            "timeout exceed max-hold in a lock server's arbiter.conf",
                            nodes.data);
+    finding->fails_check = true;
     finding->nodes = hf_buf_take(&nodes);
 }

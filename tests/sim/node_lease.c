@@ -349,7 +349,28 @@ static void a_rollback_does_not_unpark_a_lost_node(struct report *report)
     cluster_elapse(cluster, 20000);
     expect_done(report, cluster, N1,
                 "<change><delete id='is-managed-set'/><delete id='" HISTORY_PARKED_SET "2'/></change>");
+    expect(report, is_parked(cluster, "n2"), "the record is still there");
+    expect(report, cluster_request(cluster, N1, "<change><delete id='2'/></change>", 10000) == HF_REFUSED,
+           "n2 cannot be deleted");
+    cluster_power_off(cluster, N1);
+    cluster_power_on(cluster, N1);
     one_resource_expect(report, cluster, N2);
+    cluster_free(cluster);
+}
+
+static void a_parked_resource_waits_under_another_id_too(struct report *report)
+{
+    struct cluster *cluster = make(report, WATCHDOG_MS);
+
+    expect_done(report, cluster, N1, "<change>" META("is-managed", "false") "</change>");
+    cluster_elapse(cluster, 1000);
+    one_resource_cut(cluster, N2);
+    cluster_elapse(cluster, 20000);
+    expect_done(report, cluster, N1,
+                "<change><delete id='r-on'/><delete id='r'/>" STORY_RESOURCE(
+                    DUMMY("s", "Dummy", "", "5s")) "</change>");
+    cluster_elapse(cluster, TAKEOVER_MS);
+    expect(report, cluster_where(cluster, "s") == -1, "s waits for n2");
     cluster_free(cluster);
 }
 
@@ -379,6 +400,17 @@ static void a_short_max_hold_leaves_the_timed_wait(struct report *report)
         one_resource_cut(cluster, N2);
         expect_takeover(report, cluster, 0);
     }
+}
+
+static void the_timed_wait_covers_a_slow_watchdog(struct report *report)
+{
+    struct cluster *cluster = make(report, 70000);
+
+    expect(report, !claims(cluster, "n2"), "the servers do not cover the watchdog");
+    cluster_crash(cluster, N2, 10 * TAKEOVER_MS);
+    one_resource_cut(cluster, N2);
+    one_resource_expect(report, cluster, N1);
+    cluster_free(cluster);
 }
 
 static void the_lease_follows_the_fencing_option(struct report *report)
@@ -419,8 +451,10 @@ static const struct story stories[] = {
     STORY(a_parked_resource_needs_no_lease),
     STORY(the_record_outlasts_all_daemons),
     STORY(a_rollback_does_not_unpark_a_lost_node),
+    STORY(a_parked_resource_waits_under_another_id_too),
     STORY(a_resource_is_bound_again_after_parking),
     STORY(a_short_max_hold_leaves_the_timed_wait),
+    STORY(the_timed_wait_covers_a_slow_watchdog),
     STORY(the_lease_follows_the_fencing_option),
     {NULL, NULL},
 };
