@@ -193,8 +193,11 @@ struct vote *vote_open(qb_loop_t *loop, const struct corosync *corosync,
     return vote;
 }
 
-bool vote_is_cast(const struct vote *vote)
+bool vote_is_cast(struct vote *vote)
 {
+    /* After a return to the group, the node would otherwise give up the lock for lack of its own vote. */
+    if (vote != NULL && !vote->connected && is_wanted(vote))
+        try_connect(vote);
     return vote != NULL && vote->connected && corosync_connected(vote->corosync);
 }
 

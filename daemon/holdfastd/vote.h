@@ -20,7 +20,7 @@ struct vote;
 struct vote *vote_open(qb_loop_t *loop, const struct corosync *corosync,
                        bool (*holds)(void *context, const uint32_t *nodes, size_t count), void *context);
 /* Whether corosync.conf has such a device. NULL is fine, here and below. */
-bool vote_is_cast(const struct vote *vote);
+bool vote_is_cast(struct vote *vote);
 /* The answer of holds() may have changed. */
 void vote_refresh(struct vote *vote);
 void vote_close(struct vote *vote);
