@@ -6,6 +6,7 @@
 #include "lib/xml.h"
 #include "status/find/evidence.h"
 #include "status/find/finders.h"
+#include "status/timing.h"
 
 enum { VIP_STALLED_S = 3 };
 
@@ -69,7 +70,8 @@ static bool is_served(const struct status_report *report, const struct sched_ser
 }
 
 static struct finding *add_outage(struct findings *findings, const struct sched_service *service,
-                                  const struct status_vip *vip, const struct sched_reason *reason)
+                                  const struct status_vip *vip, const struct sched_reason *reason,
+                                  bool is_blocked)
 {
     /* Without the ticket, another site is expected to serve. */
     bool clients_are_served =
@@ -78,6 +80,9 @@ static struct finding *add_outage(struct findings *findings, const struct sched_
 
     if (vip != NULL)
         return add_vip_outage(findings, vip, severity);
+    if (is_blocked)
+        return findings_add(findings, FINDING_RESOURCE_STOPPED, severity, service->id, NULL,
+                            "%s has failed, and may still be running", service->id);
     return findings_add(findings, FINDING_RESOURCE_STOPPED, severity, service->id, NULL, "%s is not %s",
                         service->id, service->is_promotable ? "promoted on any node" : "running");
 }
@@ -147,19 +152,35 @@ static bool may_lack_lock_majority(const struct status_report *report)
     return unreachable > 1;
 }
 
-/* An operation on a VIP takes milliseconds, unless the guard cannot get the lock. */
-static bool is_stalled_vip(const struct status_report *report, const struct sched_service *service)
+static bool is_stalled(const struct status_report *report, const struct sched_service *service)
 {
     const xmlNode *last;
     int64_t since;
 
-    if (service->coming_to == NULL || status_vips_find(&report->vips, service->primitive) == NULL)
+    if (service->coming_to == NULL)
         return false;
     last =
         history_last(history_resource(cib_node_state(report->root, service->coming_to), service->primitive));
     return strcmp(hf_xml_get_or(last, "op-status", ""), "-1") == 0 &&
            hf_parse_int64(hf_xml_get(last, "last-rc-change"), &since) &&
            report->input.now - since > VIP_STALLED_S;
+}
+
+/* An operation on a VIP takes milliseconds, unless the guard cannot get the lock. */
+static bool is_stalled_vip(const struct status_report *report, const struct sched_service *service)
+{
+    return status_vips_find(&report->vips, service->primitive) != NULL && is_stalled(report, service);
+}
+
+/* The drain time delays all starts after the loss of a node, and the start of a resource that has its own
+ * lock. */
+static bool may_await_drain(const struct status_report *report, const struct sched_service *service)
+{
+    if (service->coming_to == NULL ||
+        !status_timing_read(cib_node_state(report->root, service->coming_to)).drains)
+        return false;
+    return findings_find(&report->findings, FINDING_NODE_OFFLINE, NULL, NULL) != NULL ||
+           is_stalled(report, service);
 }
 
 /* Tells why a planned start is not an ordinary transition, or returns NULL if it is one. */
@@ -184,6 +205,8 @@ static const char *start_obstacle(const struct status_report *report, const stru
         return findings_find(&report->findings, FINDING_STEP_RUNNING, NULL, service->coming_to) != NULL
                    ? "its new owner is still running a prepare step"
                    : "its new owner is still waiting for the lock";
+    if (may_await_drain(report, service))
+        return "its start may have to wait for the drain time in guard.conf";
     if (may_lack_lock_majority(report))
         return "it is starting, but several lock servers are unreachable";
     return NULL;
@@ -212,7 +235,8 @@ static void find_outage(const struct status_report *report, const struct sched_s
             reason.cause = start_obstacle(report, service);
         else if (reason.cause == NULL && vip != NULL)
             reason.cause = "no node's guard owns the address";
-        finding = add_outage(findings, service, vip, &reason);
+        finding =
+            add_outage(findings, service, vip, &reason, own != NULL && own->kind == SCHED_TROUBLE_BLOCKED);
         if (report->model->have_quorum || reason.kind != SCHED_CAUSE_NO_QUORUM)
             evidence_explain(findings, finding, &reason);
         else
