@@ -135,9 +135,19 @@ static struct hf_error *bring_up(struct session *session, enum units_action acti
     return error != NULL ? error : session_settle(session, session->wait_ms);
 }
 
+static bool is_leaving(struct session *session)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;
+    HF_CLEANUP(hf_error_freep)
+    struct hf_error *error = session_call(session, "<query what=\"node\"/>", SESSION_CALL_MS, &reply);
+
+    return error == NULL && is_true(hf_xml_child(xmlDocGetRootElement(reply), "node"), "leaving");
+}
+
+/* A daemon that is shutting down still counts as active, so systemd would have nothing to start. */
 static struct hf_error *run_start(struct session *session, int argc, char **argv)
 {
-    return bring_up(session, UNITS_START, "Started");
+    return bring_up(session, !machine_is_arbiter() && is_leaving(session) ? UNITS_RESTART : UNITS_START, "Started");
 }
 
 static struct hf_error *shut_down(struct session *session, const char *node)

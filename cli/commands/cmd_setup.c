@@ -4,6 +4,8 @@
 
 #include "cli/shell/command.h"
 #include "cli/simulate/outage.h"
+#include "daemon/cib/query.h"
+#include "daemon/sched/history.h"
 #include "lib/process/program.h"
 #include "proto/conf/guard_conf.h"
 #include "lib/ini.h"
@@ -230,10 +232,33 @@ struct hf_error *run_address(struct session *session, int argc, char **argv)
     return error;
 }
 
+/* The node would not stop them, and the cluster would forget them. */
+static struct hf_error *check_nothing_is_parked(struct session *session)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL, *cib = NULL;
+    HF_CLEANUP(hf_error_freep)
+    struct hf_error *unknown = session_call(session, "<query what=\"node\"/>", SESSION_CALL_MS, &reply);
+    const char *self, *parked;
+
+    if (unknown != NULL || (unknown = session_cib(session, &cib)) != NULL)
+        return NULL;
+    self = hf_xml_get_or(hf_xml_child(xmlDocGetRootElement(reply), "node"), "name", "");
+    parked = cib_own_value(cib_node(xmlDocGetRootElement(cib), self), CIB_ATTRIBUTES, HISTORY_PARKED);
+    if (parked == NULL)
+        return NULL;
+    return hf_error_new(
+        HF_REFUSED,
+        "this node has resources that the cluster may not stop: %s\n"
+        "hint: put them under the cluster's control again, and run 'holdfast --wait node standby %s'",
+        parked, self);
+}
+
 struct hf_error *run_leave(struct session *session, int argc, char **argv)
 {
-    struct hf_error *error;
+    struct hf_error *error = argc > 1 || session->force ? NULL : check_nothing_is_parked(session);
 
+    if (error != NULL)
+        return error;
     outage_warn(session, ABSENCE_VOTE, argv + 1, argc - 1);
     error = command_confirm(session, "Remove %s from the cluster permanently?",
                             argc > 1 ? argv[1] : "this machine");

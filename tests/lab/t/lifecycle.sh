@@ -97,5 +97,9 @@ check "cluster stop warns" prints "$outage.*without n1.*vip" hf n1 cluster stop
 check "n1 starts" hf n1 --wait=120 cluster start
 within 60 "the VIP answers" on client ping -c 1 -W 1 10.77.0.100
 within 60 "and the cluster knows it" has_promoted n1
+check "a resource that is slow to stop" hf n1 --wait=120 configure primitive slow ocf:heartbeat:Delay params startdelay=0 stopdelay=5 mondelay=0
+check "n1 is asked to shut down" hf n1 cluster stop n1
+check "and is started before it has ended" hf n1 --wait=120 cluster start
+within 60 "it serves again" has_promoted n1
 check "leave warns" prints "$outage.*without n1.*vip" hf n1 leave
 finish

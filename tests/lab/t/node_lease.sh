@@ -6,10 +6,12 @@
 # shellcheck source=tests/lab/marker.sh
 . "$top/tests/lab/marker.sh"
 
+need jq
 hold_ms=9523 # 300 + (3300 + 5000) / 0.9
 
 changes() { wc -l <"$share/marker.log"; }
 is_parked() { hf "$1" configure show | grep 'holdfast-parked="\?m'; } # ASKED
+reports() { hf "$1" --json status | grep -F "$2"; } # ASKED TEXT
 last_time() { awk -v what="$1" '$2 == what { time = $1 } END { printf "%.0f\n", time * 1000 }' "$share/marker.log"; }
 stop_timeout() {
     hf n1 --wait=60 configure load update - <<<"primitive m ocf:lab:marker op monitor interval=1s timeout=10s op stop timeout=$1"
@@ -36,26 +38,33 @@ lab stop "$a" && sleep 2 && lab cont "$a"
 undisturbed
 
 story "restarts of the daemons, and the loss of a lock server"
-for daemon in holdfast-guard holdfastd holdfast-runner; do
+for daemon in holdfast-guard holdfastd; do
     check "$daemon is killed and started again" restart "$a" $daemon
     undisturbed
 done
+check "holdfast-runner is killed; holdfastd starts it again" on "$a" pkill -KILL -ox holdfast-runner
+undisturbed
 check "the arbiter loses power" lab off arb
 sleep 4
 undisturbed
 check "it boots" lab on arb
 
 story "the node is lost while the resource is unmanaged"
+revision=$(hf "$b" --json configure history | jq '[.revisions[].number | tonumber] | max')
 check "the resource is unmanaged" hf "$b" --wait=60 resource unmanage m
 within 10 "it is parked" is_parked "$b"
 check "it is managed again" hf "$b" --wait=60 resource manage m
 within 10 "the record goes" exits 1 is_parked "$b"
 check "the resource is unmanaged again" hf "$b" --wait=60 resource unmanage m
 within 10 "it is parked" is_parked "$b"
+check "the node cannot leave" says 'may not stop: m' hf "$a" leave
 lab cut "$a" all
 within 30 "$b is the only member" online "$b" "$b"
-within 20 "the resource is managed again" hf "$b" resource manage m
-within 20 "status says why it waits" says_any "$b" "parked there"
+within 20 "a rollback makes the resource managed again" hf "$b" configure rollback "$revision"
+check "but keeps the record" is_parked "$b"
+check "the node cannot be deleted" says 'may still be running resources' hf "$b" node delete "$a"
+check "holdfastd restarts on $b" restart "$b" holdfastd
+within 30 "status says that it waits" says_any "$b" "m is waiting"
 sleep 5
 check "it still runs on $a" marked "$a"
 check "never both" never_two
@@ -66,7 +75,7 @@ within 20 "$a claims its lease" claims_lease "$a" $hold_ms
 
 story "the stop timeout exceeds what the lock servers grant"
 check "the stop is given 2 min" stop_timeout 2min
-within 20 "status says so" says_any "$b" "$a cannot rely on the node lease"
+within 20 "a finding says so" reports "$b" "$a cannot rely on the node lease"
 refute "$a has withdrawn its claim" claims_lease "$a"
 check "the stop is given 5 s" stop_timeout 5s
 within 20 "$a claims its lease" claims_lease "$a" $hold_ms

@@ -128,6 +128,7 @@ power_on n1
 power_on n2
 within 120 "both are members" both_there
 check "the watchdogs are turned on" hf n1 watchdog on
+within 60 "the cluster accepts a change" hf n1 configure property no-quorum-policy=stop
 check "a file system, a writer, and no fence device" configure n1 <<'CRM'
 property stonith-enabled=false
 rsc_defaults resource-stickiness=100
