@@ -2,7 +2,9 @@
  *
  * The operator does not wait for answers while the faults last, so a request may be refused or lost. */
 #include <inttypes.h>
+#include <string.h>
 
+#include "lib/xml.h"
 #include "tests/sim/machine.h"
 #include "tests/sim/run.h"
 
@@ -80,6 +82,14 @@ static bool operator_must_clear(int64_t on_fail)
     return on_fail != ON_FAIL_RESTART && on_fail != ON_FAIL_DEMOTE;
 }
 
+/* A stop also fails if it times out in a runner that hangs. */
+static bool operator_sees_failed_stop(const struct cluster *cluster)
+{
+    HF_CLEANUP(hf_freep) char *status = hf_xml_text(hf_xml_child(cluster_cib(cluster, 0), "status"), false);
+
+    return strstr(status, "#stop_0\"") != NULL;
+}
+
 /* With on-fail=ignore, only a new probe makes the cluster notice a service that has ended. */
 static const char *operator_cleanup(const struct cluster *cluster, const struct plan *plan)
 {
@@ -88,7 +98,8 @@ static const char *operator_cleanup(const struct cluster *cluster, const struct 
     if (cluster->failed_stops > 0)
         return "<cleanup/>";
     return served_missing(cluster, plan) != NULL &&
-                   (operator_must_clear(plan->setting[SETTING_ON_FAIL]) ||
+                   (operator_sees_failed_stop(cluster) ||
+                    operator_must_clear(plan->setting[SETTING_ON_FAIL]) ||
                     operator_must_clear(plan->setting[SETTING_ON_START_FAIL]))
                ? "<cleanup/>"
                : NULL;

@@ -32,6 +32,9 @@ static void settings_draw_protection(struct plotter *plotter, struct plan *plan)
         plan->setting[SETTING_NO_WATCHDOG] = sometimes(plotter, 8, 1, plan->nodes);
         plan->setting[SETTING_SLOW_WATCHDOG] = sometimes(plotter, 6, 1, plan->nodes);
     }
+    /* For a node that it has never seen, the coordinator has only this option to go by. */
+    if (plan->setting[SETTING_SLOW_WATCHDOG] != 0 && plan->setting[SETTING_WATCHDOG_FENCING] != 0)
+        plan->setting[SETTING_WATCHDOG_FENCING] += 30000;
     plan->setting[SETTING_DRAIN] = plan->right != RIGHT_QUORUM && one_in(plotter, 8);
     plan->setting[SETTING_POLICY] = sometimes(plotter, 4, POLICY_FREEZE, POLICY_DEMOTE);
 }
