@@ -321,6 +321,11 @@ static void end_unrecorded(struct node *node, const struct operation_result *res
     leases_result(node, result);
     if (is_refused_reload(result))
         metadata_restart(node, &result->op);
+    /* Nothing recovers from a failed notification, so it would be repeated for ever, and block what follows it. */
+    if (strcmp(result->op.task, "notify") == 0 && status != RUNNER_NOT_CONNECTED && status != RUNNER_CANCELLED) {
+        rc = RUNNER_OCF_OK;
+        status = RUNNER_DONE;
+    }
     if (result->op.transition_key != NULL)
         executor_done(node, result->op.transition_key, rc, status, result->reason);
     if (result->sequence != 0)
