@@ -53,6 +53,7 @@ struct sched_graph {
     int64_t cluster_delay_ms;       /* added to every action's timer */
     int64_t stonith_timeout_ms;     /* of a fencing action */
     int batch_limit;                /* at most so many actions at once; 0 is no limit */
+    bool is_urgent;                 /* other nodes count on the stops, so neither that limit nor a start-delay holds them up */
     int migration_limit;            /* at most so many migrations per node; -1 is no limit */
     const char *failed_stop_offset; /* the failcount that a failed stop adds: "INFINITY" or "+1" */
     const char *failed_start_offset;

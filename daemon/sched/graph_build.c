@@ -471,6 +471,11 @@ static int64_t meta_ms(const struct action *action, const char *name)
     return sc_long(sc_action_meta(action, name), &value) ? value : 0;
 }
 
+static bool is_urgent(const struct run *run)
+{
+    return !run->quorate && !run->fencing_enabled && run->no_quorum_policy != QUORUM_IGNORE;
+}
+
 static void fill_action(struct run *run, struct graph_action *out, const struct action *action)
 {
     out->id = action->id;
@@ -495,7 +500,8 @@ static void fill_action(struct run *run, struct graph_action *out, const struct 
     out->op.interval_ms = (uint32_t)action->interval_ms;
     if (out->kind != GRAPH_PSEUDO && action->op != NULL) {
         out->op.timeout_ms = (uint32_t)meta_ms(action, "timeout");
-        out->op.start_delay_ms = (uint32_t)meta_ms(action, "start-delay");
+        if (!is_urgent(run) || (action->task != TASK_STOP && action->task != TASK_DEMOTE))
+            out->op.start_delay_ms = (uint32_t)meta_ms(action, "start-delay");
     } else if (out->kind == GRAPH_FENCE) {
         out->op.timeout_ms = (uint32_t)run->fencing_timeout_ms;
     }
@@ -540,6 +546,7 @@ void sc_build_graph(struct run *run)
     graph->stonith_timeout_ms = run->fencing_timeout_ms;
     graph->fencing_timeout = sc_option(run, "fencing-timeout");
     graph->batch_limit = sc_int(sc_option(run, "batch-limit"), 0, 0);
+    graph->is_urgent = is_urgent(run);
     graph->migration_limit = sc_int(sc_option(run, "migration-limit"), -1, -1);
     graph->failed_stop_offset = "INFINITY";
     graph->failed_start_offset = run->start_failure_fatal ? "INFINITY" : "1";

@@ -340,7 +340,7 @@ void transition_adopt(struct transition *t, int action, int64_t now)
 static void dispatch_ready(struct transition *t, int64_t now)
 {
     while (t->ready.count > 0) {
-        bool full = t->graph->batch_limit > 0 && t->executing.n >= t->graph->batch_limit;
+        bool full = !t->graph->is_urgent && t->graph->batch_limit > 0 && t->executing.n >= t->graph->batch_limit;
         if (full)
             return;
         int index = dequeue(t, &t->ready);

@@ -160,6 +160,54 @@ static void a_stop_does_not_wait_for_a_reload(struct report *report)
     expect_takeover(report, cluster, 0);
 }
 
+static void a_stop_does_not_wait_for_the_batch_limit(struct report *report)
+{
+    static const char *const ids[] = {"r", "s"};
+
+    for (size_t slow = 0; slow < HF_ARRAY_LENGTH(ids); slow++) {
+        struct cluster *cluster = make(report, 0);
+
+        expect_done(report, cluster, N1,
+                    "<change>" PROPERTY("batch-limit", "1") STORY_RESOURCE(DUMMY("s", "Dummy", "", "20s"))
+                        ON("s", "n2") "</change>");
+        expect_settled(report, cluster);
+        cluster_slow(cluster, N2, ids[slow], "stop", 19000);
+        one_resource_cut(cluster, N2);
+        cluster_elapse(cluster, 12000);
+        expect(report, cluster_where(cluster, ids[1 - slow]) != N2, "the other resource has stopped");
+        cluster_free(cluster);
+    }
+}
+
+static void a_stop_does_not_wait_for_its_start_delay(struct report *report)
+{
+    struct cluster *cluster = make(report, 0);
+
+    expect_done(report, cluster, N1,
+                "<change><set id='r-stop'><attr name='start-delay' value='40s'/></set></change>");
+    one_resource_cut(cluster, N2);
+    expect_takeover(report, cluster, 0);
+}
+
+static void a_stop_follows_a_failed_notification(struct report *report)
+{
+    struct cluster *cluster = make(report, 0);
+
+    expect_done(report, cluster, N1,
+                "<change>" STORY_RESOURCE("<clone id='c'>" NVPAIR("meta_attributes", "notify", "true") NVPAIR(
+                    "meta_attributes", "clone-max", "1") DUMMY("s", "Dummy", "", "20s") "</clone>")
+                    ON("c", "n2") "</change>");
+    expect_settled(report, cluster);
+    expect(report, cluster_where(cluster, "s") == N2, "s runs on n2");
+    cluster_slow(cluster, N2, "s", "notify", 10 * TAKEOVER_MS);
+    expect_done(
+        report, cluster, N1,
+        "<change><create into='c'>" NVPAIR("meta_attributes", "target-role", "Stopped") "</create></change>");
+    cluster_elapse(cluster, TAKEOVER_MS);
+    expect(report, cluster_where(cluster, "s") == -1, "s has stopped");
+    cluster_free(cluster);
+}
+
 static void a_stop_does_not_wait_for_a_probe(struct report *report)
 {
     struct cluster *cluster = make(report, 0);
@@ -440,6 +488,9 @@ static const struct story stories[] = {
     STORY(a_cut_off_node_that_stops_in_time_is_not_reset),
     STORY(a_rebooted_node_gets_nothing_until_it_has_its_lease),
     STORY(a_stop_does_not_wait_for_a_reload),
+    STORY(a_stop_does_not_wait_for_the_batch_limit),
+    STORY(a_stop_does_not_wait_for_its_start_delay),
+    STORY(a_stop_follows_a_failed_notification),
     STORY(a_stop_does_not_wait_for_a_probe),
     STORY(a_stop_does_not_wait_for_another_node),
     STORY(a_clone_of_one_is_exclusive),
