@@ -680,6 +680,11 @@ bool corosync_connected(const struct corosync *link)
     return link->connected;
 }
 
+bool corosync_stays_out(const struct corosync *link)
+{
+    return link->stays_out;
+}
+
 bool corosync_is_hung(const struct corosync *link)
 {
     return (link->connected && link->alone) || corosync_prober_is_stuck(link->prober);

@@ -69,9 +69,21 @@ static bool is_served(const struct status_report *report, const struct sched_ser
     return evidence_unmonitored_owner(report, vip) != NULL;
 }
 
-static struct finding *add_outage(struct findings *findings, const struct sched_service *service,
-                                  const struct status_vip *vip, const struct sched_reason *reason,
-                                  bool is_blocked)
+static const char *outage_words(const struct status_report *report, const struct sched_service *service)
+{
+    const struct sched_trouble *trouble = trouble_of(report, service->id);
+
+    if (trouble != NULL && trouble->kind == SCHED_TROUBLE_BLOCKED)
+        return "has failed, and may still be running";
+    if (!report->model->have_quorum) /* the other nodes may be running it */
+        return service->is_promotable ? "is not promoted in this partition"
+                                      : "is not running in this partition";
+    return service->is_promotable ? "is not promoted on any node" : "is not running";
+}
+
+static struct finding *add_outage(const struct status_report *report, struct findings *findings,
+                                  const struct sched_service *service, const struct status_vip *vip,
+                                  const struct sched_reason *reason)
 {
     /* Without the ticket, another site is expected to serve. */
     bool clients_are_served =
@@ -80,11 +92,8 @@ static struct finding *add_outage(struct findings *findings, const struct sched_
 
     if (vip != NULL)
         return add_vip_outage(findings, vip, severity);
-    if (is_blocked)
-        return findings_add(findings, FINDING_RESOURCE_STOPPED, severity, service->id, NULL,
-                            "%s has failed, and may still be running", service->id);
-    return findings_add(findings, FINDING_RESOURCE_STOPPED, severity, service->id, NULL, "%s is not %s",
-                        service->id, service->is_promotable ? "promoted on any node" : "running");
+    return findings_add(findings, FINDING_RESOURCE_STOPPED, severity, service->id, NULL, "%s %s", service->id,
+                        outage_words(report, service));
 }
 
 static void find_waiting(const struct sched_trouble *trouble, bool is_fence_device, struct findings *findings)
@@ -235,8 +244,7 @@ static void find_outage(const struct status_report *report, const struct sched_s
             reason.cause = start_obstacle(report, service);
         else if (reason.cause == NULL && vip != NULL)
             reason.cause = "no node's guard owns the address";
-        finding =
-            add_outage(findings, service, vip, &reason, own != NULL && own->kind == SCHED_TROUBLE_BLOCKED);
+        finding = add_outage(report, findings, service, vip, &reason);
         if (report->model->have_quorum || reason.kind != SCHED_CAUSE_NO_QUORUM)
             evidence_explain(findings, finding, &reason);
         else

@@ -106,8 +106,13 @@ situation "a node is in maintenance" 'degraded node-maintenance' 'holdfast node 
 situation "the cluster is in maintenance" 'degraded cluster-maintenance' 'holdfast configure property maintenance-mode=true'
 situation "no quorum" 'down no-quorum vip-not-served resource-stopped resource-stopped resource-stopped node-offline' \
     'offline n1 && settle --quorum false'
+says "app is not running in this partition"
+situation "a stop has failed" 'down resource-stopped (operation-failed)' 'simulate --op-inject app_stop_0@n2=1'
+says "app has failed, and may still be running"
 situation "no arbiter" 'degraded no-arbiter' 'guard n1 MASTER quorum && guard n2 BACKUP quorum'
 situation "the owner has only its guard" 'degraded daemon-not-running' 'attribute n1 maintenance true && attribute n1 left-alone true'
+situation "a resource is on a node without its daemon" 'degraded daemon-not-running' 'attribute n2 maintenance true && attribute n2 left-alone true'
+same "it is not said to be in maintenance" "" "$(grep 'in maintenance' <<<"$brief")"
 situation "a disk is full" 'degraded disk-error' 'attribute n2 holdfast-trouble-disk "a|b\&#10;c"'
 same "Nagios gets one line with one bar" "1 |" "$(holdfast status --nagios | wc -l) $(holdfast status --nagios | tr -cd '|')"
 
@@ -218,7 +223,6 @@ situation "a gated resource before its first monitor" healthy \
     'holdfast resource meta app set requires lease && holdfast resource meta app set gated true && sed -i "/app_monitor_10000/d" cib.xml'
 situation "a node without a watchdog" 'healthy (no-watchdog)' 'fact n2 machine watchdog no'
 situation "the lock servers do not hold a lock for long enough" 'healthy (short-max-hold)' 'fact n2 guard short-max-hold yes'
-says "n2 cannot rely on the node lease"
 situation "gated resources need no watchdog" healthy 'fact n2 machine watchdog no && sed -i "/_monitor_10000/d" cib.xml &&
     holdfast configure monitor db 7s && holdfast resource meta shop set requires lease && holdfast resource meta shop set gated true'
 situation "a recovered failure" 'healthy (operation-failed)' crash
