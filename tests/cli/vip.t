@@ -215,10 +215,10 @@ $ holdfast --file none.xml --json status | sed -n '/"vips"/,$p'
       "severity": "down",
       "subject": "haproxy",
       "node": null,
-      "message": "haproxy is not running: fencing is enabled (stonith-enabled) but there is no fence device",
+      "message": "haproxy is not running in this partition: fencing is enabled (stonith-enabled) but there is no fence device",
       "remedy": "holdfast configure property stonith-enabled=false # Or configure a fence device.",
       "caused-by": "no-fence-device",
-      "effect": "haproxy is not running"
+      "effect": "haproxy is not running in this partition"
     },
     {
       "code": "no-fence-device",
