@@ -240,7 +240,9 @@ static struct hf_error *check_nothing_is_parked(struct session *session)
     struct hf_error *unknown = session_call(session, "<query what=\"node\"/>", SESSION_CALL_MS, &reply);
     const char *self, *parked;
 
-    if (unknown != NULL || (unknown = session_cib(session, &cib)) != NULL)
+    if (unknown == NULL)
+        unknown = session_cib(session, &cib);
+    if (unknown != NULL)
         return NULL;
     self = hf_xml_get_or(hf_xml_child(xmlDocGetRootElement(reply), "node"), "name", "");
     parked = cib_own_value(cib_node(xmlDocGetRootElement(cib), self), CIB_ATTRIBUTES, HISTORY_PARKED);

@@ -17,7 +17,7 @@
 const char *const excuse_names[] = {"none", EXCUSE_KINDS(EXCUSE_NAME) NULL};
 
 #define EACH_MACHINE(each, of)                                                                               \
-    for (struct machine *each = (of)->machines; each < (of)->machines + (of)->options.nodes; each++)
+    for (struct machine * (each) = (of)->machines; (each) < (of)->machines + (of)->options.nodes; (each)++)
 
 static int64_t excuses_now(const struct machine *machine)
 {

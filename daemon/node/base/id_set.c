@@ -23,7 +23,8 @@ bool id_set_assign(struct id_set *set, const char *text)
         return true;
     *set = (struct id_set){
         .text = hf_strdup(text), .ids = xmlHashCreate(0), .has_all = strcmp(text, HISTORY_PARKED_ALL) == 0};
-    rest = words = hf_strdup(text);
+    words = hf_strdup(text);
+    rest = words;
     for (const char *id; (id = strsep(&rest, " ")) != NULL;)
         if (*id != '\0')
             xmlHashAddEntry(set->ids, BAD_CAST id, set->text);
@@ -38,8 +39,8 @@ bool id_set_has(const struct id_set *set, const char *resource)
     if (set->has_all || set->ids == NULL)
         return set->has_all;
     if (instance != NULL)
-        resource = id = hf_strndup(resource, (size_t)(instance - resource));
-    return xmlHashLookup(set->ids, BAD_CAST resource) != NULL;
+        id = hf_strndup(resource, (size_t)(instance - resource));
+    return xmlHashLookup(set->ids, BAD_CAST(id != NULL ? id : resource)) != NULL;
 }
 
 bool id_set_includes(const struct id_set *set, const struct id_set *other)

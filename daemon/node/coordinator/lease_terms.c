@@ -33,7 +33,8 @@ static void lease_terms_tell(struct node *node, uint32_t member, const struct sc
     bool is_new;
 
     node_message_encode(&message, &bytes);
-    is_new = bytes.length != last->length || memcmp(bytes.data, last->data, bytes.length) != 0;
+    is_new = last->data == NULL || bytes.length != last->length ||
+             memcmp(bytes.data, last->data, bytes.length) != 0;
     hf_buf_free(last);
     *last = bytes;
     if (is_new && member == node->self)
