@@ -20,7 +20,7 @@
 
 enum { DEFAULT_STOP_MS = 20000, SHORT_STOP_MS = 5000, VERIFICATION_MS = 5000 };
 
-/* What is known about the gate of a resource that has gated=true. */
+/* The known state of the gate of a resource that has gated=true. */
 enum coverage { COVERAGE_UNKNOWN, COVERAGE_BYPASSED, COVERAGE_VERIFIED };
 
 static int64_t stop_timeout_ms(const xmlNode *primitive)

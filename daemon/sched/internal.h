@@ -332,7 +332,7 @@ void sc_build_model(struct run *run);
 const char *sc_rc_text(int rc);
 
 /* --- takeover.c --- */
-/* What may run on a lost node still counts as running there, and is left alone. */
+/* A resource that may run on a lost node still counts as running there, and is left alone. */
 void sc_hold_lost(struct run *run);
 /* Whether the resource must not run on two nodes, in the promoted role or in the other. */
 bool sc_is_exclusive(const struct run *run, const struct resource *rsc, bool promoted);

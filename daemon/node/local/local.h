@@ -92,7 +92,7 @@ void own_lease_members_known(struct node *node);
 void own_lease_news(struct node *node, const struct node_event *event);
 /* Handles NODE_MESSAGE_TERMS. */
 void own_lease_terms(struct node *node, const struct node_message *message);
-/* What runs here, or what is parked, may have changed. */
+/* The set of running or parked resources may have changed. */
 void own_lease_stir(struct node *node);
 /* The answer to OWN_LEASE. */
 void own_lease_published(struct node *node, bool acknowledged);
