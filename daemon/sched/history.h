@@ -78,6 +78,8 @@ struct history_place {
 #define HISTORY_PARKED_ALL "*"
 /* What that attribute was when the node was lost. */
 #define HISTORY_PARKED_AT_LOSS HISTORY_PRIVATE "#parked"
+/* What the coordinator writes about an absent node. */
+#define HISTORY_ABSENCE_MARKS {HISTORY_LOST, HISTORY_LOST_STOPS, HISTORY_LEASE_AWAITED, HISTORY_PARKED_AT_LOSS}
 /* The gated resources that the node would take over without waiting for corosync, separated by spaces. */
 #define HISTORY_STANDBY HISTORY_PRIVATE "#standby-for"
 

@@ -14,6 +14,8 @@ enum { LEASE_MS = 1000, PAUSE_MS = 2500, LOOK_MS = 50 };
     "<primitive id='" id "' class='ocf' provider='heartbeat' type='" type "'>" more "<operations>"           \
     "<op id='" id "-monitor' name='monitor' interval='2s' timeout='20s'/>"                                   \
     "<op id='" id "-stop' name='stop' interval='0' timeout='" stop_timeout "'/></operations></primitive>"
+#define REQUIRES_QUORUM                                                                                      \
+    "<meta_attributes id='needs'><nvpair id='requires' name='requires' value='quorum'/></meta_attributes>"
 #define ON(id, node)                                                                                         \
     "<create into='constraints'><rsc_location id='" id "-on' rsc='" id "' node='" node                       \
     "' score='100'/></create>"
@@ -387,6 +389,22 @@ static void the_record_outlasts_all_daemons(struct report *report)
     cluster_free(cluster);
 }
 
+/* The request waits for corosync's new ring, and arrives while the coordinator is marking the node. */
+static void an_early_confirmation_ends_the_parking(struct report *report)
+{
+    struct cluster *cluster = make(report, 0);
+
+    expect_done(report, cluster, N1, "<change>" META("is-managed", "false") "</change>");
+    cluster_elapse(cluster, 1000);
+    cluster_request(cluster, N2, "<shutdown/>", 5000);
+    cluster_elapse(cluster, 1000);
+    expect_done(report, cluster, N1, "<change><delete id='is-managed-set'/></change>");
+    cluster_power_off(cluster, N2);
+    for (int i = 0; i < 100 && cluster_request(cluster, N1, "<confirm-off node='n2'/>", 20000) != HF_OK; i++)
+        continue;
+    expect_takeover(report, cluster, 0);
+}
+
 static void a_rollback_does_not_unpark_a_lost_node(struct report *report)
 {
     struct cluster *cluster = make(report, WATCHDOG_MS);
@@ -434,6 +452,22 @@ static void a_resource_is_bound_again_after_parking(struct report *report)
     cluster_slow(cluster, N2, "r", "stop", 19000);
     one_resource_cut(cluster, N2);
     expect_takeover(report, cluster, 1);
+}
+
+/* Each plan wants to cancel the monitor of r on n2, whose daemon is gone. */
+static void a_node_without_its_daemon_delays_no_other_resource(struct report *report)
+{
+    struct cluster *cluster = make_with(
+        report, (struct cluster_options){.configuration = UNFENCED(R("20s") STORY_RESOURCE(
+                                             "<group id='g'>" REQUIRES_QUORUM DUMMY("a", "Dummy", "", "5s")
+                                                 DUMMY("b", "Dummy", "", "5s") "</group>") ON("g", "n1"))});
+
+    cluster_kill(cluster, N2, 10 * TAKEOVER_MS);
+    cluster_elapse(cluster, 30000);
+    cluster_break(cluster, N1, "a");
+    cluster_elapse(cluster, 5000);
+    expect(report, cluster_where(cluster, "a") == N1 && cluster_where(cluster, "b") == N1, "g has recovered");
+    cluster_free(cluster);
 }
 
 /* --- nodes without a claim --- */
@@ -501,9 +535,11 @@ static const struct story stories[] = {
     STORY(restarts_and_a_lost_lock_server_stop_nothing),
     STORY(a_parked_resource_needs_no_lease),
     STORY(the_record_outlasts_all_daemons),
+    STORY(an_early_confirmation_ends_the_parking),
     STORY(a_rollback_does_not_unpark_a_lost_node),
     STORY(a_parked_resource_waits_under_another_id_too),
     STORY(a_resource_is_bound_again_after_parking),
+    STORY(a_node_without_its_daemon_delays_no_other_resource),
     STORY(a_short_max_hold_leaves_the_timed_wait),
     STORY(the_timed_wait_covers_a_slow_watchdog),
     STORY(the_lease_follows_the_fencing_option),

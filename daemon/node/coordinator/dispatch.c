@@ -121,6 +121,11 @@ void dispatch_action(struct node *node, const struct graph_action *action)
         fencing_request(node, action, (uint64_t)node->coordinator->transition << 32 | (uint32_t)action->id);
         return;
     }
+    if (!node_is_member(node, (uint32_t)to) && strcmp(action->op.task, "cancel") == 0) {
+        /* A failure would abort the other actions of each plan, for as long as the node is left alone. */
+        finish(node, action, action->op.target_rc, RUNNER_DONE);
+        return;
+    }
     if (!node_is_member(node, (uint32_t)to)) {
         node_log(node, LOG_WARNING, "cannot run %s: %s is not a member", action->op.key, action->node_name);
         node_record(node, (struct event_record){.kind = RECORD_DETAIL});

@@ -505,7 +505,7 @@ static void mark_fenced(struct node *node, const char *target, enum fence_action
     } else {
         node_send(node, &hint);
         absent_confirmed(node, node_id_by_name(node, target));
-        lost_drop_attributes(node, id, &update);
+        lost_confirmed(node, id, &update);
         cib_status_set_node(&update, id, "in_ccm", "false");
         cib_status_set_node(&update, id, "crmd", "offline");
         cib_status_set_node(&update, id, "join", "down");

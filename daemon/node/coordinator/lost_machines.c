@@ -77,6 +77,16 @@ void lost_drop_attributes(struct node *node, const char *id, struct hf_buf *upda
         cib_status_set_attribute(update, id, pair.name, NULL);
 }
 
+/* The marks are removed by name, because an update that sets one may still be on its way. */
+void lost_confirmed(struct node *node, const char *id, struct hf_buf *update)
+{
+    static const char *const marks[] = HISTORY_ABSENCE_MARKS;
+
+    lost_drop_attributes(node, id, update);
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(marks); i++)
+        cib_status_set_attribute(update, id, marks[i], NULL);
+}
+
 /* words is the text after the times (history.h). */
 static void put_mark(struct node *node, uint32_t number, const char *words, struct hf_buf *update)
 {

@@ -296,6 +296,8 @@ void lost_note(struct node *node, uint32_t id);
 void lost_forget(struct node *node, uint32_t id);
 /* Appends to update the removal of a node's transient attributes. */
 void lost_drop_attributes(struct node *node, const char *id, struct hf_buf *update);
+/* The same for a node that is known to be off. */
+void lost_confirmed(struct node *node, const char *id, struct hf_buf *update);
 /* Records in the CIB that the node may still run resources, unless fencing covers that. */
 void lost_mark(struct node *node, uint32_t id, const xmlNode *state, struct hf_buf *update);
 /* Whether the node's machine is reachable, but no member knows what it runs. */

@@ -649,8 +649,7 @@ static void put_remembered(struct node *node, struct hf_buf *update)
 static void put_state(struct node *node, struct operation_result *entries, size_t count,
                       struct hf_buf *update)
 {
-    static const char *const marks[] = {HISTORY_LOST, HISTORY_LOST_STOPS, HISTORY_LEASE_AWAITED,
-                                        HISTORY_PARKED_AT_LOSS};
+    static const char *const marks[] = HISTORY_ABSENCE_MARKS;
     char id[12];
     xmlDoc *scratch = scratch_new();
     xmlNode *root = xmlDocGetRootElement(scratch);
