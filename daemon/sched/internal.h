@@ -358,6 +358,7 @@ void sc_ban_new_role(struct run *run, const char *id, struct resource *rsc, stru
 struct stop_time sc_stop_time(struct run *run, const struct node *node, struct resource *rsc);
 /* Whether a primitive is on the node before or after the transition, and whether it may be promoted there. */
 bool sc_is_planned_on(const struct resource *rsc, const struct node *node, bool *promoted);
+bool sc_awaits_probe(const struct resource *rsc, const struct node *node);
 /* Whether the resource runs according to this history, or may; a failed operation leaves that open. */
 bool sc_may_be_running(const struct history *history, bool *promoted);
 /* The history of rsc on the node, or NULL. */

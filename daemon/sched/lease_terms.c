@@ -4,6 +4,7 @@
 
 #include "daemon/sched/history.h"
 #include "daemon/sched/model.h"
+#include "daemon/sched/takeover.h"
 #include "proto/attributes.h"
 
 /* Both lists travel in one message.  A resource that does not fit counts as exclusive, or all count as
@@ -13,14 +14,6 @@ enum { SHARED_BYTES_MAX = 32 * 1024, PARKED_BYTES_MAX = 4 * 1024 };
 static bool is_promotable(const struct resource *rsc)
 {
     return (sc_top(rsc)->flags & RSC_PROMOTABLE) != 0;
-}
-
-/* The node must still stop a resource that was deleted, and nothing says any more that it may run twice. */
-static bool needs_lease(const struct run *run, const struct resource *rsc, bool promoted)
-{
-    if ((rsc->flags & RSC_REMOVED) && rsc->parent == NULL)
-        return !(rsc->flags & RSC_FENCE_DEVICE) && !sc_is_vip(rsc);
-    return sc_is_exclusive(run, rsc, promoted && is_promotable(rsc));
 }
 
 /* --- the terms --- */
@@ -49,7 +42,7 @@ static void survey_shared(struct survey *survey, const struct resources *list)
         if (rsc->kind != KIND_PRIMITIVE)
             survey_shared(survey, &rsc->children);
         else if (!(rsc->flags & (RSC_REMOVED | RSC_FENCE_DEVICE)) && !sc_is_vip(rsc) &&
-                 !needs_lease(survey->run, rsc, true))
+                 !sc_must_stop(survey->run, rsc, true))
             add_to_list(survey, rsc);
     }
 }
@@ -59,7 +52,7 @@ static void survey_primitive(struct survey *survey, struct resource *rsc)
     bool is_active = sc_nodes_have(&rsc->active, survey->node), promoted;
     struct stop_time time;
 
-    if (!sc_is_planned_on(rsc, survey->node, &promoted) || !needs_lease(survey->run, rsc, promoted))
+    if (!sc_is_planned_on(rsc, survey->node, &promoted) || !sc_must_stop(survey->run, rsc, promoted))
         return;
     time = sc_stop_time(survey->run, survey->node, rsc);
     if (time.is_kept)
@@ -71,13 +64,29 @@ static void survey_primitive(struct survey *survey, struct resource *rsc)
         survey->terms->awaits_migration = true;
 }
 
+/* A resource may be running until its probe shows otherwise.  It stays parked, but does not become so. */
+static void survey_unprobed(struct survey *survey, struct resource *rsc)
+{
+    struct stop_time time;
+
+    if (!sc_awaits_probe(rsc, survey->node) || !sc_must_stop(survey->run, rsc, true))
+        return;
+    time = sc_stop_time(survey->run, survey->node, rsc);
+    if (time.is_kept && sc_is_listed(sc_attr(&survey->node->attrs, HISTORY_PARKED), rsc->xml_id))
+        add_to_list(survey, rsc);
+    if (time.ms > survey->terms->stop_ms)
+        survey->terms->stop_ms = time.ms;
+}
+
 static void survey_node(struct survey *survey, const struct resources *list)
 {
     for (int i = 0; i < list->n; i++) {
-        if (list->at[i]->kind == KIND_PRIMITIVE)
-            survey_primitive(survey, list->at[i]);
-        else
+        if (list->at[i]->kind != KIND_PRIMITIVE) {
             survey_node(survey, &list->at[i]->children);
+            continue;
+        }
+        survey_primitive(survey, list->at[i]);
+        survey_unprobed(survey, list->at[i]);
     }
 }
 

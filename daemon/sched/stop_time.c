@@ -72,11 +72,23 @@ bool sc_is_planned_on(const struct resource *rsc, const struct node *node, bool 
     return is_active || is_assigned;
 }
 
+bool sc_awaits_probe(const struct resource *rsc, const struct node *node)
+{
+    for (const struct action *at = rsc->actions_of[TASK_MONITOR]; at != NULL; at = at->next_of_key)
+        if (at->task == TASK_MONITOR && at->interval_ms == 0 && at->node == node)
+            return true;
+    return false;
+}
+
 static bool may_run(struct run *run, const struct node *node, const struct resource *rsc, bool *promoted)
 {
     const struct history *history;
     bool runs;
 
+    if (run->is_planned && sc_awaits_probe(rsc, node)) {
+        *promoted = (sc_top(rsc)->flags & RSC_PROMOTABLE) != 0;
+        return true;
+    }
     if (run->is_planned)
         return sc_is_planned_on(rsc, node, promoted);
     history = sc_instance_history(run, node, rsc);

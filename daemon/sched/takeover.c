@@ -31,6 +31,13 @@ bool sc_is_exclusive(const struct run *run, const struct resource *rsc, bool pro
     return promoted || !may_run_everywhere(run, sc_top(rsc));
 }
 
+bool sc_must_stop(const struct run *run, const struct resource *rsc, bool promoted)
+{
+    if ((rsc->flags & RSC_REMOVED) && rsc->parent == NULL)
+        return !(rsc->flags & RSC_FENCE_DEVICE) && !sc_is_vip(rsc);
+    return sc_is_exclusive(run, rsc, promoted && (sc_top(rsc)->flags & RSC_PROMOTABLE));
+}
+
 /* A failed or pending probe also makes a resource count as active, but shows nothing. */
 static bool is_known_to_run(struct run *run, const struct node *node, const struct resource *rsc)
 {

@@ -20,6 +20,9 @@ void sc_visit_probes(const struct visit *visit);
 /* Visits all resources in the list, whatever the node's history says. */
 void sc_visit_configured(const struct visit *visit, const struct resources *list);
 
+/* Whether a node without quorum must stop the resource.  That includes one that was deleted, because nothing
+ * says any more that it may run twice. */
+bool sc_must_stop(const struct run *run, const struct resource *rsc, bool promoted);
 /* Whether an online node has what the lost one may have had, so that there is no takeover to delay. */
 bool sc_is_taken_over(struct run *run, const struct node *node, const struct resource *rsc, bool promoted);
 /* Whether the resource is behind a verified gate there.  Its successor waits for the lock instead. */

@@ -90,11 +90,11 @@ static void record_one(const struct visit *visit, struct resource *rsc, bool pro
 {
     struct loss_record *record = visit->context;
     const struct lost *earlier = &visit->node->lost;
+    bool is_blocked_there = (rsc->flags & RSC_BLOCKED) && sc_nodes_have(&rsc->active, visit->node);
     struct stop_time time;
 
-    if (!sc_is_exclusive(visit->run, rsc, promoted) ||
-        sc_is_taken_over(visit->run, visit->node, rsc, promoted) ||
-        sc_is_silenced(visit->run, visit->node, rsc))
+    if (!sc_must_stop(visit->run, rsc, promoted) || sc_is_silenced(visit->run, visit->node, rsc) ||
+        (sc_is_taken_over(visit->run, visit->node, rsc, promoted) && !is_blocked_there))
         return;
     time = sc_stop_time(visit->run, visit->node, rsc);
     record->stop_ms = longer(record->stop_ms, longer(time.ms, earlier->stop_ms));

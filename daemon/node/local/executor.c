@@ -887,6 +887,10 @@ void executor_perform(struct node *node, const struct operation *action)
         metadata_reload(node, action);
         return;
     }
+    if (own_lease_refuses_probe(node, action)) {
+        executor_fail(node, action, "the node lease has lapsed, and a probe would delay the stops");
+        return;
+    }
     if (!witness_take(node, action))
         executor_begin(node, action);
 }

@@ -372,6 +372,13 @@ bool own_lease_is_stopping(const struct node *node)
     return node->local->lease->lapse == LAPSE_STOPPING;
 }
 
+/* A probe that fails is followed by a stop, for which the hold time allows. */
+bool own_lease_refuses_probe(const struct node *node, const struct operation *action)
+{
+    return own_lease_is_stopping(node) && strcmp(action->task, "monitor") == 0 && action->interval_ms == 0 &&
+           !parking_has(node, action->resource) && !vip_is(action->class, action->provider, action->type);
+}
+
 /* The hold time allows only for stops, which would wait for the operation that is running. */
 static void own_lease_interrupt(struct node *node, const struct operation *start)
 {
@@ -414,6 +421,7 @@ static void own_lease_follow_lapse(struct node *node, bool is_idle)
                  "the node lease was not renewed in time: leaving the group to stop the resources");
         node_effect_add(node, NODE_LEAVE_GROUP)->level = 1;
         started_each(node, own_lease_interrupt);
+        started_each_probe(node, own_lease_interrupt);
         leases_refuse_waiting(node);
     }
 }

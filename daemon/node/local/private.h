@@ -193,6 +193,7 @@ bool own_lease_protects_all(const struct node *node);
 bool own_lease_is_needed_by(const struct node *node, struct operation action);
 /* Whether an action that needs the lease may begin. */
 enum admission own_lease_admission(const struct node *node, const struct operation *action);
+bool own_lease_refuses_probe(const struct node *node, const struct operation *action);
 /* Adds the token and the claim to a <node_state> that is about to be published. */
 void own_lease_describe(struct node *node, xmlNode *state);
 struct own_lease *own_lease_new(void);
@@ -233,6 +234,7 @@ bool started_probes_in_bulk(const struct node *node, uint64_t call_id);
 /* Whether the test is true for the start of any recorded resource. */
 bool started_any_such(const struct node *node, bool (*test)(const struct node *node, struct operation start));
 void started_each(struct node *node, void (*each)(struct node *node, const struct operation *start));
+void started_each_probe(struct node *node, void (*each)(struct node *node, const struct operation *probe));
 /* Whether the scheduler ignores a recorded resource that is no longer configured, so that nothing will stop
  * it. */
 bool started_is_ignored(const struct node *node, const char *resource);

@@ -553,6 +553,12 @@ void started_each(struct node *node, void (*each)(struct node *node, const struc
         each(node, &started->start);
 }
 
+void started_each_probe(struct node *node, void (*each)(struct node *node, const struct operation *probe))
+{
+    for (const struct looking *looking = node->local->looking; looking != NULL; looking = looking->next)
+        each(node, looking->action);
+}
+
 bool started_has_orphans(const struct node *node)
 {
     for (const struct started *started = node->local->started; started != NULL; started = started->next)
