@@ -203,7 +203,8 @@ static bool excuses_awaits_neighbour(const struct takeover *takeover)
             continue;
         for (const struct service *service = other->services; service != NULL; service = service->next)
             for (enum excuse excuse = EXCUSE_NO_DAEMON; excuse <= EXCUSE_REMOTE_STOP; excuse++)
-                if (excuses_is_ordered(cluster, takeover->service->id, service->id) &&
+                if ((excuses_is_ordered(cluster, takeover->service->id, service->id) ||
+                     (excuse == EXCUSE_NOTIFICATION && strcmp(service->id, takeover->service->id) == 0)) &&
                     excuses_is_recent(takeover, service, excuse))
                     return true;
     }

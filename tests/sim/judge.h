@@ -28,7 +28,8 @@ void owners_resign(struct machine *machine, unsigned vip);
 
 struct promises *promises_new(void);
 /* A frame of the lock protocol reaches or leaves the server. */
-void promises_frame(const struct connection *connection, const void *bytes, size_t length);
+void promises_frame(const struct connection *connection, const struct table *table, const void *bytes,
+                    size_t length);
 /* A message about the copy and its answer, without their headers. */
 void promises_copy(const struct connection *connection, const void *message, const void *answer);
 void promises_restored(struct machine *server, const struct table *table);

@@ -16,7 +16,7 @@ struct promise {
     uint64_t term;
     int64_t until; /* true time, assuming the fastest server clock that is allowed */
     uint64_t boot; /* of the holder */
-    uint32_t drain_ms;
+    uint32_t lease_ms, drain_ms;
 };
 
 struct judged_lock {
@@ -37,6 +37,7 @@ struct judged_lock {
 struct promises {
     struct judged_lock locks[LOCKS];
     uint64_t boots[GUARD_SERVERS_MAX][WORLD_NODES]; /* in the last HELLO */
+    uint64_t sums[GUARD_SERVERS_MAX][WORLD_NODES];  /* in the last AGAIN */
     struct {
         uint64_t opening;
         const struct connection *writer;
@@ -123,6 +124,7 @@ static void promises_grant(const struct connection *connection, const struct fra
         SIM_US;
     promise->holder = connection->node;
     promise->term = item->term;
+    promise->lease_ms = item->lease_ms;
     promise->boot = cluster->promises->boots[connection->server->number][connection->node->number];
 }
 
@@ -140,7 +142,36 @@ static void promises_revoke(const struct machine *server, uint64_t boot)
             cluster->promises->locks[i].promises[server->number].until = 0;
 }
 
-void promises_frame(const struct connection *connection, const void *bytes, size_t length)
+static void promises_renew(void *context, const struct table_lock_status *status)
+{
+    const struct connection *connection = context;
+    struct promise *promise =
+        &promises_lock(connection->node->cluster, status->lock)->promises[connection->server->number];
+    struct frame_item item = {.op = FRAME_RENEWED, .term = status->term, .lease_ms = promise->lease_ms};
+
+    if (status->remaining == 0 || strcmp(status->holder, connection->node->name) != 0)
+        return;
+    guard_copy(item.lock, sizeof(item.lock), status->lock);
+    promises_grant(connection, &item, promise);
+    if (promises_is_own_lock(connection->node, item.lock))
+        lease_judge_promised(connection->node, false);
+}
+
+/* A node with many locks renews them all with one sum.  The answer does not name them. */
+static void promises_sum(const struct connection *connection, const struct table *table,
+                         const struct frame *frame)
+{
+    uint64_t *sum =
+        &connection->node->cluster->promises->sums[connection->server->number][connection->node->number];
+
+    if (frame->type == FRAME_AGAIN)
+        *sum = frame->sum;
+    else if (frame->type == FRAME_SUM && frame->sum == *sum)
+        table_walk(table, machine_now(connection->server), NULL, promises_renew, (void *)connection);
+}
+
+void promises_frame(const struct connection *connection, const struct table *table, const void *bytes,
+                    size_t length)
 {
     struct frame frame;
     struct frame_item items[FRAME_ITEMS_MAX];
@@ -154,6 +185,7 @@ void promises_frame(const struct connection *connection, const void *bytes, size
             boot;
     if (frame.type == FRAME_REVOKE)
         promises_revoke(connection->server, boot);
+    promises_sum(connection, table, &frame);
     for (const struct frame_item *item = items; item < items + frame.items; item++) {
         bool grants = frame.type == FRAME_REPLY && (item->op == FRAME_GRANTED || item->op == FRAME_RENEWED);
         bool releases = frame.type == FRAME_REQUEST && item->op == FRAME_RELEASE;

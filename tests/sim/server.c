@@ -107,7 +107,8 @@ static void server_perform(struct machine *machine, const struct table_update *u
     }
     connection = machine->cluster->connections[update->conn];
     if (connection->at_server && update->action == TABLE_SEND) {
-        promises_frame(connection, server->updates.bytes.data + update->offset, update->length);
+        promises_frame(connection, server->table, server->updates.bytes.data + update->offset,
+                       update->length);
         tcp_send(&connection->to_node, server->updates.bytes.data + update->offset, update->length);
     } else if (connection->at_server) {
         tcp_close(&connection->to_node);
@@ -159,7 +160,7 @@ static void server_take_frame(struct connection *connection, const void *bytes, 
         bytes = rest.bytes;
         length = rest.length;
     }
-    promises_frame(connection, bytes, length);
+    promises_frame(connection, connection->server->server->table, bytes, length);
     server_step(connection->server, (struct table_event){.type = TABLE_FRAME,
                                                          .conn = connection->number,
                                                          .node = connection->node->name,

@@ -30,6 +30,14 @@ static bool survival_is_latent(const struct fault *fault)
            fault->kind == FAULT_FULL_DISK;
 }
 
+/* A start that does not get its lock fails, and these settings forbid another attempt. */
+static bool survival_is_waived(const struct plan *plan)
+{
+    int64_t on_fail = plan->setting[SETTING_ON_START_FAIL];
+
+    return plan->load[LOAD_LEASED] && (on_fail == ON_FAIL_BLOCK || on_fail == ON_FAIL_STOP);
+}
+
 /* Keeps the plan's active faults for the whole trial, and drops the others. */
 static void survival_freeze(struct plan *plan, int64_t now)
 {
@@ -108,6 +116,8 @@ unsigned survival_check(struct cluster *cluster, const struct plan *plan, const 
     struct plan frozen = *plan;
     unsigned tried = 0;
 
+    if (survival_is_waived(plan))
+        return 0;
     survival_freeze(&frozen, world_now(cluster->world));
     if (frozen.count == 0 && !plan->all_trials && plan->seed % FAULTLESS_EVERY != 0)
         return 0;
