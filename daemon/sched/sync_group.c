@@ -9,6 +9,8 @@
 #include "daemon/sched/history.h"
 #include "daemon/sched/model.h"
 
+enum { FAULT_REPORT_S = 3 }; /* a guard's report of a fault arrives within this time */
+
 /* What one node offers to a group. */
 struct candidate {
     int instances;  /* members that are assigned to the node */
@@ -278,6 +280,9 @@ static void hold_back(struct run *run, struct sync_group *group)
         if (candidate->promoted && !candidate->owns && compare_candidates(candidate, owner) < 0) {
             /* This node has just lost the group, and its report of the cause is still on its way.  Or it has
              * lost the race for the lock.  Its guard may then be hung, so only a faulty owner gives way. */
+            if (!candidate->promoting && candidate->faults < owner->faults)
+                sc_recheck(run,
+                           run->now + FAULT_REPORT_S); /* if no report comes, the faulty owner gives way */
             if (!candidate->promoting)
                 candidate->faults = owner->faults;
             candidate->placed = owner->placed;
