@@ -45,7 +45,8 @@ static bool serves_on(const struct resource *rsc, const struct node *node, bool 
 
     if (rsc->kind == KIND_PRIMITIVE)
         return node->online && sc_nodes_have(&rsc->active, node) && !(rsc->flags & RSC_FAILED) &&
-               !sc_eq(rsc->pending_task, "start") && (!promoted || rsc->orig_role == ROLE_PROMOTED);
+               !(rsc->held_by == node && rsc->held_unseen) && !sc_eq(rsc->pending_task, "start") &&
+               (!promoted || (rsc->orig_role == ROLE_PROMOTED && !sc_eq(rsc->pending_task, "promote")));
     for (int i = 0; i < rsc->children.n; i++) {
         if (serves_on(rsc->children.at[i], node, promoted))
             serving++;
@@ -100,6 +101,7 @@ static void inspect_instances(struct run *run, struct resource *rsc, struct sche
         inspect_instances(run, rsc->children.at[i], service);
     if (rsc->kind != KIND_PRIMITIVE)
         return;
+    service->was_left_serving |= rsc->held_by != NULL && !rsc->held_unseen;
     for (int i = 0; run->failed.n > 0 && service->barred.cause == NULL && i < run->by_name.n; i++)
         if (run->by_name.at[i]->online && sc_threshold_reached(run, rsc, run->by_name.at[i], NULL))
             service->barred = failure_reason(run, rsc, run->by_name.at[i]);

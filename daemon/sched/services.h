@@ -19,6 +19,7 @@ struct sched_service {
     bool is_disabled;   /* target-role or stop-all-resources tells it not to serve */
     /* An online node where it has started, has not failed, and is promoted if it is promotable; or NULL. */
     const char *node;
+    bool was_left_serving; /* it is held for an absent node whose last report shows it serving */
     bool is_coming;        /* a start or promotion is planned or in progress */
     const char *coming_to; /* a node where that happens, or NULL */
     /* Each reason has a cause only if its condition holds. */

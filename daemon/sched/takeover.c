@@ -168,6 +168,15 @@ bool sc_is_listed(const char *list, const char *id)
     return sc_eq(list, HISTORY_PARKED_ALL);
 }
 
+static bool was_reported(struct run *run, const struct node *node, const struct resource *rsc, bool promoted)
+{
+    bool was_promoted = false;
+
+    return !node->lost.unknown && is_known_to_run(run, node, rsc) &&
+           sc_may_be_running(sc_instance_history(run, node, rsc), &was_promoted) &&
+           (was_promoted || !promoted);
+}
+
 void sc_keep_on(struct run *run, struct node *node, struct resource *rsc, bool promoted, int64_t ms,
                 enum hold_reason reason)
 {
@@ -183,6 +192,7 @@ void sc_keep_on(struct run *run, struct node *node, struct resource *rsc, bool p
     if (rsc->held_by != NULL || (promoted && promoted_elsewhere(node, rsc) != NULL))
         return;
     rsc->held_by = node;
+    rsc->held_unseen = !was_reported(run, node, rsc, promoted);
     rsc->held_ms = ms;
     rsc->held_for = reason;
     rsc->flags = (rsc->flags | RSC_BLOCKED) & ~(unsigned)RSC_MANAGED;

@@ -96,11 +96,24 @@ static struct finding *add_outage(const struct status_report *report, struct fin
                         outage_words(report, service));
 }
 
-static void find_waiting(const struct sched_trouble *trouble, bool is_fence_device, struct findings *findings)
+/* A node that has only lost its holdfastd keeps running the resources that it has reported. */
+static bool serves_unmonitored(const struct status_report *report, const struct sched_trouble *trouble)
 {
-    /* A node that has only lost its holdfastd keeps running its resources. */
-    bool may_serve = trouble->reason.kind == SCHED_CAUSE_NODE_ABSENT &&
-                     findings_find(findings, FINDING_DAEMON_NOT_RUNNING, "holdfastd", trouble->node) != NULL;
+    for (int i = 0; i < report->n_services; i++) {
+        const struct sched_service *service = &report->services[i];
+
+        if (strcmp(service->top, trouble->resource) == 0 && service->node == NULL && !service->is_disabled &&
+            !service->was_left_serving)
+            return false;
+    }
+    return trouble->reason.kind == SCHED_CAUSE_NODE_ABSENT &&
+           findings_find(&report->findings, FINDING_DAEMON_NOT_RUNNING, "holdfastd", trouble->node) != NULL;
+}
+
+static void find_waiting(const struct status_report *report, const struct sched_trouble *trouble,
+                         bool is_fence_device, struct findings *findings)
+{
+    bool may_serve = serves_unmonitored(report, trouble);
     struct finding *finding = findings_add(
         findings, FINDING_RESOURCE_WAITING, may_serve || is_fence_device ? SEVERITY_DEGRADED : SEVERITY_DOWN,
         trouble->resource, trouble->node, "%s is waiting for %s %s", trouble->resource,
@@ -161,18 +174,40 @@ static bool may_lack_lock_majority(const struct status_report *report)
     return unreachable > 1;
 }
 
+/* The service's operation that has not finished on the node, or NULL. */
+static const xmlNode *pending_operation(const struct status_report *report,
+                                        const struct sched_service *service, const char *node)
+{
+    const xmlNode *last =
+        history_last(history_resource(cib_node_state(report->root, node), service->primitive));
+
+    return strcmp(hf_xml_get_or(last, "op-status", ""), "-1") == 0 ? last : NULL;
+}
+
 static bool is_stalled(const struct status_report *report, const struct sched_service *service)
 {
-    const xmlNode *last;
     int64_t since;
 
-    if (service->coming_to == NULL)
-        return false;
-    last =
-        history_last(history_resource(cib_node_state(report->root, service->coming_to), service->primitive));
-    return strcmp(hf_xml_get_or(last, "op-status", ""), "-1") == 0 &&
-           hf_parse_int64(hf_xml_get(last, "last-rc-change"), &since) &&
+    return service->coming_to != NULL &&
+           hf_parse_int64(
+               hf_xml_get(pending_operation(report, service, service->coming_to), "last-rc-change"),
+               &since) &&
            report->input.now - since > VIP_STALLED_S;
+}
+
+/* A start needs the result of the stop on the previous node. A promotion waits for the starts of all
+ * instances. */
+static bool awaits_daemon(const struct status_report *report, const struct sched_service *service)
+{
+    for (int i = 0; i < report->model->n_nodes; i++) {
+        const char *node = report->model->nodes[i].name;
+
+        if (findings_find(&report->findings, FINDING_DAEMON_NOT_RUNNING, NULL, node) != NULL &&
+            pending_operation(report, service, node) != NULL)
+            return true;
+    }
+    return findings_find(&report->findings, FINDING_DAEMON_NOT_RUNNING, NULL,
+                         service->is_promotable ? NULL : service->coming_to) != NULL;
 }
 
 /* An operation on a VIP takes milliseconds, unless the guard cannot get the lock. */
@@ -199,9 +234,7 @@ static const char *start_obstacle(const struct status_report *report, const stru
         return "too few nodes run holdfastd";
     if (awaits_lost_node(report))
         return "it cannot start until a lost node has had time to stop it";
-    /* A promotion waits for the starts of all instances. */
-    if (findings_find(&report->findings, FINDING_DAEMON_NOT_RUNNING, NULL,
-                      service->is_promotable ? NULL : service->coming_to) != NULL)
+    if (awaits_daemon(report, service))
         return "its start waits for a daemon that is not running";
     if (service->failed.cause != NULL || evidence_is_retried(report, service->id) ||
         has_failed_recently(report, service))
@@ -234,7 +267,7 @@ static void find_outage(const struct status_report *report, const struct sched_s
                                "%s is %s", service->id, service->is_promotable ? "not promoted" : "stopped");
         evidence_explain(findings, finding, &reason);
     } else if (vip == NULL && is_waiting(top)) {
-        find_waiting(top, service->is_fence_device, findings);
+        find_waiting(report, top, service->is_fence_device, findings);
     } else if ((service->is_coming || awaits_promotion(report, &reason)) &&
                start_obstacle(report, service) == NULL) {
         findings_add(findings, FINDING_RESOURCE_STARTING, SEVERITY_INFO, service->id, NULL, "%s is starting",

@@ -23,6 +23,15 @@ static bool has_sound_node(const struct status_vip *vip)
     return false;
 }
 
+/* Failures, constraints or the faults of its sync group can keep a VIP off a node that has no fault. */
+static bool can_escape(const struct status_report *report, const struct status_vip *vip)
+{
+    for (int i = 0; i < report->n_services && !vip->is_anycast; i++)
+        if (strcmp(report->services[i].primitive, vip->id) == 0 && !report->services[i].is_coming)
+            return false;
+    return has_sound_node(vip);
+}
+
 static void set_fault_remedy(const struct status_report *report, struct finding *finding)
 {
     int count = 0;
@@ -83,7 +92,7 @@ static void find_on_node(const struct status_report *report, const struct status
 {
     /* An owner keeps the VIP despite a fault if no node is better, but something that clients need is
      * missing. */
-    bool stuck = node == vip->owner && !has_sound_node(vip);
+    bool stuck = node == vip->owner && !can_escape(report, vip);
 
     if (!find_bgp_fault(report, vip, node, findings) && node->unfit)
         set_fault_remedy(report,

@@ -31,6 +31,11 @@ fact() { attribute "$1" "holdfast-private-#facts-$2" "$(printf '%s\\&#9;' "${@:3
 constraint() { sed -i "s|</constraints>|<$1 id=\"extra\"/>&|" cib.xml; }
 forget() { sed -i "/<node_state id=\"${1#n}\"/,/<\/node_state>/{/<lrm_resource id=\"$2\"/,/<\/lrm_resource>/d}" cib.xml; }
 fail_start() { forget "$1" "$2" && settle --op-fail "$2_start_0@$1=1"; }
+pend() { # NODE RESOURCE OPERATION
+    sed -i "/<node_state id=\"${1#n}\"/,/<\/node_state>/{/id=\"$2_monitor_/d
+        /id=\"$2_last_0\"/{s/ operation=\"[a-z]*\"/ operation=\"$3\"/; s/op-status=\"0\"/op-status=\"-1\"/}}" cib.xml
+}
+left_alone() { attribute "$1" maintenance true && attribute "$1" left-alone true; }
 crash() { settle --op-inject app_monitor_10000@n2=7; }
 third_node() { sed -i 's|</nodes>|<node id="3" uname="n3"/>&|' cib.xml; }
 replicated() { # AGENT
@@ -110,9 +115,15 @@ says "app is not running in this partition"
 situation "a stop has failed" 'down resource-stopped (operation-failed)' 'simulate --op-inject app_stop_0@n2=1'
 says "app has failed, and may still be running"
 situation "no arbiter" 'degraded no-arbiter' 'guard n1 MASTER quorum && guard n2 BACKUP quorum'
-situation "the owner has only its guard" 'degraded daemon-not-running' 'attribute n1 maintenance true && attribute n1 left-alone true'
-situation "a resource is on a node without its daemon" 'degraded daemon-not-running' 'attribute n2 maintenance true && attribute n2 left-alone true'
+situation "the owner has only its guard" 'degraded daemon-not-running' 'left_alone n1'
+situation "a resource is on a node without its daemon" 'degraded daemon-not-running' 'left_alone n2'
 same "it is not said to be in maintenance" "" "$(grep 'in maintenance' <<<"$brief")"
+situation "a stopped resource is held for that node" 'down resource-waiting daemon-not-running' \
+    'left_alone n2 && forget n2 app && attribute n2 "holdfast-private-#lease-awaited" heard'
+situation "its stop is pending there" 'down resource-waiting daemon-not-running' 'left_alone n2 && pend n2 app stop'
+unattended() { offline n2 && attribute n2 machine-lost "$(date +%s) 0 0 $1"; } # WORDS
+situation "a node without its daemon has reported its resources" 'degraded daemon-not-running resource-waiting' 'unattended heard'
+situation "it has reported nothing" 'down resource-waiting daemon-not-running' 'unattended "unknown heard"'
 situation "a disk is full" 'degraded disk-error' 'attribute n2 holdfast-trouble-disk "a|b\&#10;c"'
 same "Nagios gets one line with one bar" "1 |" "$(holdfast status --nagios | wc -l) $(holdfast status --nagios | tr -cd '|')"
 
@@ -142,6 +153,8 @@ situation "conntrackd runs nowhere" 'degraded resource-stopped (table-not-receiv
 
 situation "the backup has a fault" 'degraded vip-fault no-failover' 'fault n2'
 situation "all nodes have a fault" 'down vip-not-served vip-fault vip-fault' 'fault n1 && fault n2 && settle'
+situation "the owner has a fault, and the backup is banned" 'down vip-fault no-failover' \
+    'holdfast resource ban vip-clone n2 && settle && attribute n1 holdfast-unfit-vip "poor eth1 has no carrier"'
 no_session() {
     local fault='no BGP session is established for IPv4'
     guard "$1" FAULT lock-missing "$fault" && attribute "$1" holdfast-unfit-vip "no $fault"
@@ -202,6 +215,7 @@ situation "a mandatory colocation" 'healthy (not-on-preferred-node)' \
     'constraint "rsc_colocation rsc=\"shop\" with-rsc=\"vip-clone\" with-rsc-role=\"Promoted\" score=\"INFINITY\"" &&
      holdfast configure set vip-on-n1.score 500 && settle'
 situation "a replica has no promotion score" 'degraded no-failover' 'replicated pgsql'
+situation "a promotion has not finished" 'healthy (resource-starting)' 'replicated mariadb && pend n1 sql promote'
 situation "MariaDB's replicas never have one" healthy 'replicated mariadb'
 situation "DRBD has outdated the replica" 'degraded no-failover' 'replicated pgsql && attribute n2 master-sql 10 && outdate'
 says "deleting the constraint can lose data"
