@@ -44,6 +44,7 @@ struct corosync {
     struct corosync_handlers on;
     bool connected;
     bool stays_out;
+    bool has_left; /* the daemon has closed the connection, and corosync has not refused a new one since */
     bool alone; /* the daemon's last view is that of be_alone(), so its messages come straight back */
     uint32_t self;
     struct corosync_settings settings;
@@ -487,10 +488,13 @@ static void retry_later(struct corosync *link);
 
 static void on_probed(void *context, bool accepted)
 {
-    if (accepted && !((struct corosync *)context)->stays_out)
-        try_connect(context);
+    struct corosync *link = context;
+
+    link->has_left = link->has_left && accepted;
+    if (accepted && !link->stays_out)
+        try_connect(link);
     else
-        retry_later(context);
+        retry_later(link);
 }
 
 static void retry(void *data)
@@ -544,6 +548,7 @@ static void leave(void *data)
     struct corosync *link = data;
 
     link->leave = 0;
+    link->has_left = true;
     corosync_calls_disconnect(); /* an orderly leave would wait for corosync's answer */
     disconnect(link, link->stays_out ? "holdfastd has left the group" : "the group does not deliver messages");
 }
@@ -616,6 +621,7 @@ static void try_connect(struct corosync *link)
     }
     hf_notice("corosync: connected, this is node %u", link->self);
     link->connected = true;
+    link->has_left = false;
     link->ring_changing = true; /* until libcpg's first ring callback */
     if (!read_settings(link) || !read_nodes(link)) {
         link->connected = false;
@@ -680,14 +686,15 @@ bool corosync_connected(const struct corosync *link)
     return link->connected;
 }
 
-bool corosync_stays_out(const struct corosync *link)
+bool corosync_is_stopped(const struct corosync *link)
 {
-    return link->stays_out;
+    return !link->connected && !link->has_left;
 }
 
 bool corosync_is_hung(const struct corosync *link)
 {
-    return (link->connected && link->alone) || corosync_prober_is_stuck(link->prober);
+    return (link->connected && link->alone) || (link->has_left && !link->stays_out) ||
+           corosync_prober_is_stuck(link->prober);
 }
 
 /* A refusal is an answer too. */

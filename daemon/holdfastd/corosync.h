@@ -72,8 +72,8 @@ void corosync_close(struct corosync *link);
 uint32_t corosync_self(const struct corosync *link);
 /* Whether corosync is there. */
 bool corosync_connected(const struct corosync *link);
-/* Whether the daemon has left the group on purpose, and does not try to return yet. */
-bool corosync_stays_out(const struct corosync *link);
+/* Whether corosync does not run.  The daemon may also be without a connection because it has left the group. */
+bool corosync_is_stopped(const struct corosync *link);
 /* Whether corosync runs, but does not answer or forms no group. */
 bool corosync_is_hung(const struct corosync *link);
 /* Asks corosync for a sign of life, which does not depend on the ring. */

@@ -278,7 +278,7 @@ static void observer_probe_daemons(struct observer *observer)
     daemon_probes_run(&observer->probes, &text);
     if (corosync_is_hung(observer->corosync))
         FACT_WRITE(&text, FACT_DAEMON, "corosync", "hung");
-    else if (!corosync_connected(observer->corosync) && !corosync_stays_out(observer->corosync))
+    else if (corosync_is_stopped(observer->corosync))
         FACT_WRITE(&text, FACT_DAEMON, "corosync", "stopped");
     if (tickle_process_is_failing(observer->tickle))
         FACT_WRITE(&text, FACT_DAEMON, "holdfast-tickle", "failing");
