@@ -17,6 +17,7 @@
 enum {
     NS_PER_MS = 1000000,
     RECONNECT_MS = 300,   /* after a pause, until the guard has reached the lock servers again */
+    PLANNING_MS = 5000,   /* after a lapse, in addition to the stop timeouts */
     SECOND_LOOK_MS = 100, /* if this daemon was paused, a renewal may be waiting in its socket */
 };
 
@@ -49,7 +50,7 @@ struct own_lease {
     bool is_outdated; /* the CIB may have something other than sent */
 
     enum lapse lapse;
-    int64_t lapse_due; /* ms: for LAPSE_SUSPECTED */
+    int64_t lapse_due; /* ms: the end of LAPSE_SUSPECTED or LAPSE_STOPPING */
 };
 
 struct own_lease *own_lease_new(void)
@@ -397,14 +398,15 @@ static void own_lease_force_stop(struct node *node, const struct operation *star
     leases_run_at_once(node, start, "stop");
 }
 
-/* A node that cannot stop everything rejoins, so that the administrator can see why. */
+/* A node that cannot stop everything, or not in time, rejoins, so that the administrator can see why. */
 static void own_lease_follow_lapse(struct node *node, bool is_idle)
 {
     struct own_lease *lease = node->local->lease;
     bool has_lapsed = own_lease_has_lapsed(node);
     bool is_alone = node->n_members == 1 && !node->corosync_quorate;
 
-    if (lease->lapse == LAPSE_STOPPING && (!has_lapsed || (is_alone && is_idle))) {
+    if (lease->lapse == LAPSE_STOPPING &&
+        (!has_lapsed || (is_alone && is_idle) || lease->lapse_due <= node->now)) {
         lease->lapse = LAPSE_STUCK;
         if (has_lapsed)
             started_each(node, own_lease_force_stop);
@@ -417,6 +419,7 @@ static void own_lease_follow_lapse(struct node *node, bool is_idle)
         lease->lapse_due = node->now + SECOND_LOOK_MS;
     } else if (lease->lapse == LAPSE_SUSPECTED && lease->lapse_due <= node->now) {
         lease->lapse = LAPSE_STOPPING;
+        lease->lapse_due = lease->has_terms ? node->now + lease->stop_ms + PLANNING_MS : INT64_MAX;
         node_log(node, LOG_ERR,
                  "the node lease was not renewed in time: leaving the group to stop the resources");
         node_effect_add(node, NODE_LEAVE_GROUP)->level = 1;
@@ -471,7 +474,8 @@ void own_lease_finish_step(struct node *node, bool is_idle)
 int64_t own_lease_deadline(const struct node *node)
 {
     const struct own_lease *lease = node->local->lease;
-    int64_t deadline = lease->lapse == LAPSE_SUSPECTED ? lease->lapse_due : INT64_MAX;
+    int64_t deadline =
+        lease->lapse == LAPSE_SUSPECTED || lease->lapse == LAPSE_STOPPING ? lease->lapse_due : INT64_MAX;
 
     if (own_lease_is_valid(node) && lease->report.valid_until / NS_PER_MS < deadline)
         deadline = lease->report.valid_until / NS_PER_MS;
