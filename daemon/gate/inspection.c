@@ -121,7 +121,7 @@ static char *find_stray_child(long long parent, const char *cgroup)
 
 /* --- open files --- */
 
-/* What the open files of one process show. */
+/* The findings from the open files of one process. */
 struct channels {
     struct numbers ip_sockets; /* their inodes */
     char *bypass;              /* describes the first one whose traffic the gate does not see, or NULL */

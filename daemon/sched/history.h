@@ -76,9 +76,9 @@ struct history_place {
 #define HISTORY_PARKED "holdfast-parked"
 #define HISTORY_PARKED_SET "holdfast-parked-"
 #define HISTORY_PARKED_ALL "*"
-/* What that attribute was when the node was lost. */
+/* A copy of that attribute, made when the node was lost. */
 #define HISTORY_PARKED_AT_LOSS HISTORY_PRIVATE "#parked"
-/* What the coordinator writes about an absent node. */
+/* The attributes that the coordinator sets on an absent node. */
 #define HISTORY_ABSENCE_MARKS {HISTORY_LOST, HISTORY_LOST_STOPS, HISTORY_LEASE_AWAITED, HISTORY_PARKED_AT_LOSS}
 /* The gated resources that the node would take over without waiting for corosync, separated by spaces. */
 #define HISTORY_STANDBY HISTORY_PRIVATE "#standby-for"

@@ -49,7 +49,7 @@ int64_t faults_next(const struct plan *plan, int64_t now);
 
 /* operator.c: does what an operator does when the fault begins or ends; most faults need nothing. */
 void operator_act(struct cluster *cluster, const struct plan *plan, const struct fault *fault, bool begins);
-/* What the operator has done since the end of the faults.  Zero-initialised is nothing. */
+/* The actions of the operator since the end of the faults.  All zero means none. */
 struct repairs {
     size_t taken_back; /* the number of faults */
     int64_t cleaned_at;
