@@ -27,6 +27,12 @@ bool operation_same(const struct operation *one, const struct operation *other)
            strcmp(one->task, other->task) == 0;
 }
 
+bool operation_is_reservation(const struct operation *op)
+{
+    return op->interval_ms == 0 && strcmp(op->task, "monitor") == 0 &&
+           operation_param(op, "CRM_meta_migrate_target") != NULL;
+}
+
 bool operation_accepts(const struct operation *op, int rc)
 {
     int target = op->target_rc < 0 ? RUNNER_OCF_OK : op->target_rc;

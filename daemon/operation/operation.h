@@ -121,6 +121,8 @@ const char *operation_param(const struct operation *op, const char *name);
 bool operation_is_meta(const char *name);
 /* Whether both have the same resource, task and interval. */
 bool operation_same(const struct operation *one, const struct operation *other);
+/* Whether it is the probe that reserves the target of a live migration (doc/live-migration.md). */
+bool operation_is_reservation(const struct operation *op);
 /* Whether this exit code counts as success.  The degraded codes do. */
 bool operation_accepts(const struct operation *op, int rc);
 

@@ -113,6 +113,14 @@ static void write_digests(xmlNode *xml, const struct operation *op)
     hf_xml_set(xml, HISTORY_DIGESTS, op->digests.of_start ? HISTORY_START : NULL);
 }
 
+static void write_migration(xmlNode *xml, const struct operation *op)
+{
+    bool has_nodes = is_migration(op->task) || operation_is_reservation(op);
+
+    hf_xml_set(xml, "migrate_source", has_nodes ? operation_param(op, "CRM_meta_migrate_source") : NULL);
+    hf_xml_set(xml, "migrate_target", has_nodes ? operation_param(op, "CRM_meta_migrate_target") : NULL);
+}
+
 static void write_move(xmlNode *xml, const struct operation_result *result)
 {
     hf_xml_set(xml, HISTORY_TERM, NULL);
@@ -142,10 +150,7 @@ static xmlNode *write_op(xmlNode *resource, const char *id, const struct history
     hf_xml_setf(xml, "op-status", "%d", result->status);
     hf_xml_setf(xml, "interval", "%u", op->interval_ms);
     write_times(xml, result);
-    if (is_migration(op->task)) {
-        hf_xml_set(xml, "migrate_source", operation_param(op, "CRM_meta_migrate_source"));
-        hf_xml_set(xml, "migrate_target", operation_param(op, "CRM_meta_migrate_target"));
-    }
+    write_migration(xml, op);
     write_digests(xml, op);
     write_move(xml, result);
     hf_xml_set(xml, HISTORY_GATE, result->gated ? "verified" : NULL);

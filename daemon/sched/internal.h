@@ -227,6 +227,17 @@ void sc_apply_locations(struct run *run);
 /* --- migration.c --- */
 bool sc_can_migrate(const struct resource *rsc, const struct node *current);
 void sc_create_migration(struct run *run, struct resource *rsc, struct node *current);
+/* Whether op is the probe that reserves the target of a migration. */
+bool sc_is_reservation(const struct past_op *op);
+/* Whether op, which may be NULL, is a migrate_to with this target. */
+bool sc_is_sent_to(const struct past_op *op, const struct node *target);
+/* Reads a migrate_to.  is_sent: it counts as a success. */
+void sc_note_sending(struct run *run, struct resource *rsc, struct node *source, const struct past_op *op,
+                     bool is_sent);
+/* Reads a node's last operation, in case it shows that the node is the target of a migration. */
+void sc_note_receiving(struct run *run, struct resource *rsc, struct node *target, const struct past_op *op);
+/* Stops what an interrupted migration may have left behind.  Clears *migrate if that rules out a new one. */
+void sc_clean_up_migration(struct run *run, struct resource *rsc, bool *migrate);
 void sc_order_migration(struct run *run, const struct ordering *ordering);
 
 /* --- notify.c --- */

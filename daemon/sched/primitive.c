@@ -210,6 +210,7 @@ static void create_primitive_actions(struct run *run, struct resource *rsc)
         moving = need_stop = true;
         migrate = sc_can_migrate(rsc, current);
     }
+    sc_clean_up_migration(run, rsc, &migrate);
     bool multiple = (rsc->flags & RSC_NEEDS_FENCING) ? n_active > 1 : n_clean > 1;
     if (continue_migration(rsc, current, &migrate, n_active, &need_stop))
         multiple = false;

@@ -41,6 +41,8 @@ bool sc_may_be_running(const struct history *history, bool *promoted)
     if (!sc_eq(sc_op_says(last, OP_STATUS), "-1"))
         sc_long(sc_op_says(last, OP_RC), &rc);
     *promoted = leaves_promoted(task, rc);
+    if (sc_is_reservation(last))
+        return true;
     if (sc_eq(task, "stop") || sc_eq(task, "migrate_to"))
         return rc != OCF_OK;
     return rc != OCF_NOT_RUNNING && (!sc_eq(task, "monitor") || rc != OCF_NOT_INSTALLED);
@@ -63,7 +65,8 @@ const struct history *sc_instance_history(struct run *run, const struct node *no
 
 bool sc_is_planned_on(const struct resource *rsc, const struct node *node, bool *promoted)
 {
-    bool is_active = sc_nodes_have(&rsc->active, node) && rsc->held_by != node;
+    bool is_left = sc_nodes_have(&rsc->receivers, node) || sc_nodes_have(&rsc->dangling_sources, node);
+    bool is_active = (sc_nodes_have(&rsc->active, node) || is_left) && rsc->held_by != node;
     bool is_assigned = rsc->assigned == node && rsc->held_by == NULL;
 
     *promoted = (sc_top(rsc)->flags & RSC_PROMOTABLE) &&
@@ -108,7 +111,8 @@ static int64_t timeout_of(struct run *run, struct resource *rsc, enum task task)
     return ms;
 }
 
-/* A stop waits for the start or promotion that is under way.  A node with a lease interrupts it. */
+/* A stop waits for the start, promotion or migration that is under way.  A node with a lease interrupts it.
+ */
 static int64_t busy_for(struct run *run, const struct node *node, struct resource *rsc)
 {
     const struct past_op *last = run->is_planned ? NULL : sc_last_change(sc_instance_history(run, node, rsc));
@@ -117,6 +121,8 @@ static int64_t busy_for(struct run *run, const struct node *node, struct resourc
         return 0;
     if (sc_eq(sc_op_says(last, OP_TASK), "start"))
         return timeout_of(run, rsc, TASK_START);
+    if (last->task == TASK_MIGRATE_TO || last->task == TASK_MIGRATE_FROM)
+        return timeout_of(run, rsc, last->task);
     return sc_eq(sc_op_says(last, OP_TASK), "promote") ? timeout_of(run, rsc, TASK_PROMOTE) : 0;
 }
 

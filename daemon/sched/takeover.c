@@ -57,6 +57,7 @@ static bool runs_elsewhere(struct run *run, const struct node *node, const struc
 {
     for (int i = 0; i < rsc->active.n; i++)
         if (rsc->active.at[i] != node && rsc->active.at[i]->online &&
+            !sc_is_sent_to(sc_last_change(sc_instance_history(run, rsc->active.at[i], rsc)), node) &&
             is_known_to_run(run, rsc->active.at[i], rsc))
             return true;
     return false;

@@ -121,6 +121,15 @@ static bool migration_nodes(struct event *event, bool at_source, const char **so
     return *source != NULL && *target != NULL && sc_ieq(at_source ? *source : *target, event->node->name);
 }
 
+/* Pacemaker's rules for migrate_to apply only to a simulation.  A cluster has stricter ones. */
+static bool read_by_own_rules(struct event *event, bool is_sent)
+{
+    if (event->run->input->all_features)
+        return false;
+    sc_note_sending(event->run, event->rsc, event->node, event->op, is_sent);
+    return true;
+}
+
 static void add_dangling(struct event *event)
 {
     SC_PUSH(event->run, &event->rsc->dangling_sources, event->node);
@@ -135,7 +144,7 @@ static void migrate_to_succeeded(struct event *event)
     const char *source, *target;
     int64_t from_rc = OCF_OK, from_status = EXEC_PENDING;
 
-    if (!migration_nodes(event, true, &source, &target))
+    if (read_by_own_rules(event, true) || !migration_nodes(event, true, &source, &target))
         return;
     bool source_newer = state_op_after(event, source, event->op->xml);
     const xmlNode *from = find_op(event, "migrate_from", target, "migrate_source", source, -1);
@@ -184,7 +193,7 @@ static void migrate_to_failed(struct event *event)
 {
     const char *source, *target;
 
-    if (!migration_nodes(event, true, &source, &target))
+    if (read_by_own_rules(event, false) || !migration_nodes(event, true, &source, &target))
         return;
     event->rsc->orig_role = ROLE_STARTED;
     const xmlNode *from = find_op(event, "migrate_from", target, "migrate_source", source, OCF_OK);
@@ -201,7 +210,7 @@ static void migrate_from_failed(struct event *event)
 {
     const char *source, *target;
 
-    if (!migration_nodes(event, false, &source, &target))
+    if (!event->run->input->all_features || !migration_nodes(event, false, &source, &target))
         return;
     event->rsc->orig_role = ROLE_STARTED;
     const xmlNode *to = find_op(event, "migrate_to", source, "migrate_target", target, OCF_OK);
@@ -564,7 +573,7 @@ static void pending(struct event *event, const struct past_op *last_failure)
         set_active(rsc);
     } else if (event->task == TASK_PROMOTE) {
         rsc->orig_role = ROLE_PROMOTED;
-    } else if (event->task == TASK_MIGRATE_TO && event->node->unclean) {
+    } else if (event->task == TASK_MIGRATE_TO && !read_by_own_rules(event, false) && event->node->unclean) {
         struct node *target = sc_node_find(event->run, sc_get(event->op->xml, "migrate_target"));
         if (target != NULL)
             sc_action(event->run, rsc, TASK_STOP, target, false);
@@ -1024,6 +1033,8 @@ static struct resource *unpack_resource_history(struct run *run, struct node *no
     rsc->orig_role = ROLE_UNKNOWN;
     for (int i = 0; i < history->n; i++)
         unpack_op(run, rsc, node, &history->ops[i], &last_failure, &on_fail);
+    if (!run->input->all_features && sc_last_change(history) != NULL)
+        sc_note_receiving(run, rsc, node, sc_last_change(history));
     process_recurring(run, rsc, node, history);
     process_state(run, rsc, node, on_fail);
     if (sc_target_role(rsc, &wanted) && (rsc->next_role == ROLE_UNKNOWN || wanted < rsc->next_role))

@@ -254,7 +254,7 @@ bool absent_authorize(struct node *node, uint32_t to, struct operation *action)
 
     if (!own_lease_is_configured(node) || vip_is(action->class, action->provider, action->type) ||
         (strcmp(action->task, "start") != 0 && strcmp(action->task, "promote") != 0 &&
-         strcmp(action->task, "migrate_from") != 0))
+         strcmp(action->task, "migrate_from") != 0 && !operation_is_reservation(action)))
         return true;
     if (cib_replica_quorate(node->replica) && !absent_are_accounted_for(node))
         return false;

@@ -237,6 +237,7 @@ void controller_free(struct controller *controller)
     lease_terms_forget(controller);
     free(controller->joiners);
     free(controller->adopted);
+    free(controller->reserving);
     free(controller->why);
     free(controller->warned);
     free(controller->waiters);

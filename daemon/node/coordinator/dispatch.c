@@ -104,7 +104,7 @@ static void perform_event(struct node *node, const struct graph_action *action, 
     }
 }
 
-void dispatch_action(struct node *node, const struct graph_action *action)
+void dispatch_order(struct node *node, const struct graph_action *action)
 {
     const char *id = action->router_node != NULL ? NULL : action->node_id;
     struct controller *controller = node->controller;
@@ -137,6 +137,12 @@ void dispatch_action(struct node *node, const struct graph_action *action)
         send_action(node, action, (uint32_t)to);
     else
         perform_event(node, action, (uint32_t)to);
+}
+
+void dispatch_action(struct node *node, const struct graph_action *action)
+{
+    if (!reservation_begin(node, action))
+        dispatch_order(node, action);
 }
 
 static bool too_many(const struct node *node, int failures)

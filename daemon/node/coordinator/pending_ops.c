@@ -177,8 +177,21 @@ static void await(struct node *node, const struct pending *one)
         (struct adopted){hf_strdup(one->key), hf_strdup(one->resource), one->same->id};
 }
 
+/* A migration does not begin while its target is busy with the resource. */
+static void place_migration(struct node *node, const struct pendings *all, const struct graph_action *action)
+{
+    const struct graph_action *arrival = reservation_target(node, action);
+
+    if (arrival == NULL)
+        return;
+    for (struct pending *one = find_first(all, arrival); one != NULL; one = next_of(all, one))
+        if (!is_lost(node, one, arrival) && !is_next(one) && one->interval_ms == 0)
+            transition_hold(node->controller->walk, action->id);
+}
+
 static void place(struct node *node, const struct pendings *all, const struct graph_action *action)
 {
+    place_migration(node, all, action);
     for (struct pending *one = find_first(all, action); one != NULL; one = next_of(all, one)) {
         if (is_lost(node, one, action))
             continue;
@@ -245,7 +258,7 @@ static bool is_seen(const struct node *node, const struct graph_action *action)
     int64_t id = 0;
 
     if (action->kind != GRAPH_RSC_OP || action->op.interval_ms > 0 || !hf_parse_int64(action->node_id, &id) ||
-        !node_is_member(node, (uint32_t)id))
+        !node_is_member(node, (uint32_t)id) || reservation_is_awaited(node, action))
         return true;
     HF_XML_EACH (
         op, cib_document_history(cib_replica_document(node->replica), action->node_id, action->op.resource),

@@ -19,6 +19,7 @@ void planning_drop(struct controller *controller)
     controller->plan = NULL;
     free(HF_STEAL(controller->handed));
     controller->stale_since = 0;
+    controller->n_reserving = 0;
     controller->awaits_takeover = false;
     controller->acted = controller->progressed = controller->gave_up = controller->drained = false;
     pending_ops_forget(controller);

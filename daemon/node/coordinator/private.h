@@ -184,6 +184,8 @@ struct controller {
     bool *handed;              /* per action: delegated to another VIP's agent; may be NULL */
     struct adopted *adopted;
     size_t n_adopted, adopted_capacity;
+    int *reserving; /* the migrate_to actions that wait for the reservation of their target */
+    size_t n_reserving, reserving_capacity;
 
     /* Within one event */
     int depth;  /* nesting depth of the walk's steps */
@@ -243,6 +245,8 @@ void controller_free(struct controller *controller);
 /* --- dispatch.c --- */
 
 void dispatch_action(struct node *node, const struct graph_action *action);
+/* Like dispatch_action(), but does not reserve the target of a migration. */
+void dispatch_order(struct node *node, const struct graph_action *action);
 /* Handles the result of a fencing request.  failures counts consecutive failures, including this one.
  * retry_at is the earliest time for another attempt, or 0. */
 void controller_fenced(struct node *node, uint64_t request, bool done, int failures, int64_t retry_at);
@@ -373,6 +377,16 @@ void planning_release(struct node *node);
 /* Clears the failures that block resources and are due for a retry (recovery.h). */
 void planning_forget_failures(struct node *node);
 void planning_run(struct node *node);
+
+/* --- reservations.c --- */
+
+/* If the action is a migrate_to, returns its migrate_from; otherwise NULL. */
+const struct graph_action *reservation_target(const struct node *node, const struct graph_action *action);
+/* If the action is a migrate_to, orders the reservation of its target and returns true. */
+bool reservation_begin(struct node *node, const struct graph_action *action);
+bool reservation_is_awaited(const struct node *node, const struct graph_action *action);
+/* If the result belongs to a reservation, orders or fails its migrate_to and returns true. */
+bool reservation_ended(struct node *node, const struct node_key *key, int rc, int status);
 
 /* --- settle.c --- */
 

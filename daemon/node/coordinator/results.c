@@ -104,6 +104,8 @@ static void operation_seen(struct node *node, const char *node_id, const char *r
         controller_want(node, "an operation outside the current transition finished");
         return;
     }
+    if (reservation_ended(node, &key, (int)rc, (int)status))
+        return;
 
     struct transition_event event = {.type = TRANSITION_RESULT,
                                      .now = node->now,
@@ -209,7 +211,8 @@ void controller_done(struct node *node, const struct node_message *message)
     struct node_key key;
 
     if (node->controller == NULL || !node_key_parse(message->key, &key) ||
-        !is_mine(node, message->key, NULL, &key))
+        !is_mine(node, message->key, NULL, &key) ||
+        reservation_ended(node, &key, message->rc, message->status))
         return;
 
     struct transition_event event = {.type = TRANSITION_RESULT,

@@ -171,12 +171,15 @@ static bool changes_state(const char *operation, uint32_t interval_ms)
     return interval_ms == 0;
 }
 
-static void note_order(struct tenant *tenant, const char *operation)
+static void note_order(struct tenant *tenant, const struct operation *op)
 {
+    const char *operation = op->task;
+
     tenant->serving = false;
     if (starts(operation) || strcmp(operation, "promote") == 0)
         tenant->gain_id = tenant->state_id;
-    tenant->active = tenant->active || starts(operation) || strcmp(operation, "promote") == 0;
+    tenant->active = tenant->active || starts(operation) || strcmp(operation, "promote") == 0 ||
+                     operation_is_reservation(op);
     tenant->using = tenant->using || gains(&tenant->last, operation);
 }
 
@@ -190,7 +193,7 @@ static void note_end(struct tenant *tenant, const struct operation_result *resul
 {
     bool monitor = strcmp(result->op.task, "monitor") == 0;
 
-    if (result->status != RUNNER_DONE)
+    if (result->status != RUNNER_DONE || operation_is_reservation(&result->op))
         return;
     if (gains(&tenant->last, result->op.task))
         tenant->serving = result->rc == RUNNER_OCF_OK;
@@ -216,7 +219,7 @@ static void note(struct tenant *tenant, const struct operation_result *result)
         return; /* overtaken by a later order */
     if (changes_state(result->op.task, result->op.interval_ms)) {
         tenant->state_id = result->op.call_id;
-        note_order(tenant, result->op.task);
+        note_order(tenant, &result->op);
     }
     note_end(tenant, result);
 }
@@ -304,7 +307,7 @@ void leases_ran(struct node *node, const struct operation *call)
     tenant->ordered_id = call->call_id;
     if (changes_state(call->task, call->interval_ms)) {
         tenant->state_id = call->call_id;
-        note_order(tenant, call->task);
+        note_order(tenant, call);
     }
     file(node->local->leases, tenant);
 }

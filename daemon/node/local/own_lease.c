@@ -340,7 +340,8 @@ void own_lease_published(struct node *node, bool acknowledged)
 bool own_lease_is_needed_by(const struct node *node, struct operation action)
 {
     leases_classify(&action);
-    return own_lease_takes_part(node) && leases_is_gain(&action) && own_lease_is_exclusive(node, &action);
+    return own_lease_takes_part(node) && (leases_is_gain(&action) || operation_is_reservation(&action)) &&
+           own_lease_is_exclusive(node, &action);
 }
 
 enum admission own_lease_admission(const struct node *node, const struct operation *action)

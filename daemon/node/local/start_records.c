@@ -313,7 +313,7 @@ static void note_probe(struct node *node, const struct operation *action, uint64
 
 void started_ran(struct node *node, const struct operation *action, uint64_t call_id)
 {
-    if (starts(action->task))
+    if (starts(action->task) || operation_is_reservation(action))
         note_start(node, action, call_id);
     else if (reloads(action->task))
         note_reload(node, action);

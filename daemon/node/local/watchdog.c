@@ -180,7 +180,7 @@ bool watchdog_delays(const struct node *node, const struct operation *action)
     static const char *const tasks[] = {"start", "migrate_from", "promote"};
 
     for (size_t i = 0; i < HF_ARRAY_LENGTH(tasks); i++)
-        if (strcmp(action->task, tasks[i]) == 0)
+        if (strcmp(action->task, tasks[i]) == 0 || operation_is_reservation(action))
             return watchdog_is_expected(node) && watchdog_covers(node, *action) &&
                    !(watchdog_is_needed(node) && watchdog_is_ready(node));
     return false;

@@ -102,8 +102,9 @@ static bool witness_is_needed(const struct node *node, struct operation action)
     if (watchdog_delays(node, &action))
         return true;
     leases_classify(&action);
-    return !action.everywhere && strcmp(action.task, action.promotable ? "promote" : "start") == 0 &&
-           !node_fencing_enabled(node);
+    return !action.everywhere && !node_fencing_enabled(node) &&
+           (strcmp(action.task, action.promotable ? "promote" : "start") == 0 ||
+            operation_is_reservation(&action));
 }
 
 bool witness_holds_any(const struct node *node)

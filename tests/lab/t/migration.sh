@@ -35,9 +35,11 @@ disturb() { # NODE TASK: forces a new transition while NODE runs TASK
 migrate() { # FROM TO TASK: TASK is the step to disturb
     story "from $1 to $2, with a new transition during $3"
     on "$1" sh -c ': >/run/calls; touch /run/slow-migrate_to'
-    on "$2" sh -c ': >/run/calls; touch /run/guest /run/slow-migrate_from'
+    on "$2" sh -c ': >/run/calls; touch /run/slow-migrate_from'
     check "$2 may have it" hf n1 --wait=60 node online "$2"
     check "$1 is to be emptied" hf n1 node standby "$1"
+    within 30 "$1 begins to send it" on "$1" grep -qx migrate_to /run/calls
+    on "$2" touch /run/guest
     [ "$3" != migrate_to ] || disturb "$1" migrate_to
     on "$1" rm /run/slow-migrate_to
     [ "$3" != migrate_from ] || disturb "$2" migrate_from
@@ -58,4 +60,19 @@ check "it is configured" hf n1 --wait=60 configure primitive vm ocf:lab:guest me
 check "it runs on n1" on n1 test -e /run/guest
 migrate n1 n2 migrate_to
 migrate n2 n1 migrate_from
+
+story "the migration is called off after the resource has reached the target"
+on n1 sh -c ': >/run/calls; touch /run/slow-migrate_to'
+on n2 sh -c ': >/run/calls'
+check "n2 may have it" hf n1 --wait=60 node online n2
+check "n1 is to be emptied" hf n1 node standby n1
+within 30 "n1 begins to send it" on n1 grep -qx migrate_to /run/calls
+on n2 touch /run/guest
+check "n2 may no longer have it" hf n1 node standby n2
+check "n1 may keep it" hf n1 node online n1
+on n1 rm /run/slow-migrate_to
+check "the cluster settles" settled n1
+equal "n2 stopped it" "stop" "$(calls n2)"
+equal "n1 restarted it" "migrate_to stop start" "$(calls n1)"
+check "the cluster knows where it is" located n1 vm n1
 finish
