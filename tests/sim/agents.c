@@ -158,8 +158,46 @@ static int stop(struct machine *machine, struct service *service, const struct o
     return RUNNER_OCF_OK;
 }
 
+/* The target, if the operation migrates the service like a virtual machine; otherwise NULL. */
+static struct machine *transfer_target(const struct machine *machine, const struct operation *operation)
+{
+    struct cluster *cluster = machine->cluster;
+
+    if (!cluster->options.transfers || agent_work(operation) != WORK_MIGRATE ||
+        strcmp(agent_param(operation, "CRM_meta_requires"), "lease") == 0)
+        return NULL;
+    for (unsigned i = 0; i < cluster->options.nodes; i++)
+        if (strcmp(cluster->machines[i].name, agent_param(operation, "CRM_meta_migrate_target")) == 0)
+            return &cluster->machines[i];
+    return NULL;
+}
+
+/* The service runs on the target when migrate_to ends, even if the agent then reports a failure. */
+static int transfer(struct machine *machine, struct service *service, const struct operation *operation,
+                    struct machine *target)
+{
+    struct service *arrived;
+
+    if (service->state == SERVICE_STOPPED || !target->kernel.runs ||
+        target->kernel.life != service->target_life ||
+        !world_share_ring(machine->cluster->world, machine->number, target->number))
+        return RUNNER_OCF_ERROR;
+    service->state = service->claim = SERVICE_STOPPED;
+    service->sick = false;
+    arrived = service_get(target, service->id);
+    arrived->state = arrived->claim = SERVICE_STARTED;
+    owners_claim(target, operation, SERVICE_STARTED);
+    return machine_chance(machine, machine->ailments.stop_percent) ? RUNNER_OCF_ERROR : RUNNER_OCF_OK;
+}
+
 static int act(struct machine *machine, struct service *service, const struct operation *operation)
 {
+    struct machine *target = transfer_target(machine, operation);
+
+    if (target == machine)
+        return service->state == SERVICE_STOPPED ? RUNNER_OCF_ERROR : RUNNER_OCF_OK;
+    if (target != NULL)
+        return transfer(machine, service, operation, target);
     if (is(operation, "monitor"))
         return monitor(machine, service, operation);
     if (is_start(operation))
@@ -254,6 +292,8 @@ void agent_begin(struct machine *machine, uint64_t run, const struct operation *
         process_post(&machine->runner_process, SIM_MS, refuse, machine, &refusal, sizeof(refusal));
         return;
     }
+    if (transfer_target(machine, operation) != NULL)
+        service->target_life = transfer_target(machine, operation)->kernel.life;
     excuses_agent_begins(machine, service, agent_work(operation), allowed);
     if (service->slow != NULL && is(operation, service->slow))
         time += service->slow_ms * SIM_MS;

@@ -289,6 +289,7 @@ struct service {
     char *runs_with;
     char *slow; /* this operation takes slow_ms longer; NULL: none */
     int64_t slow_ms;
+    unsigned target_life; /* of the kernel of the target, when the last migrate_to began */
     struct service_gate gate;
     struct service_evidence evidence;
 };

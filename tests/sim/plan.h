@@ -133,7 +133,7 @@ enum plan_setting {
     SETTING_APP_TIMEOUT, /* of the stop of `app' */
     SETTING_COLOCATED,   /* 1: `app' runs on the same node as the resource that it needs */
     SETTING_NOTIFY,      /* 1: clones other than VIPs get notifications */
-    SETTING_MIGRATE,     /* 1: `plain' and `leased' migrate live */
+    SETTING_MIGRATE,     /* 1: `plain' and `leased' migrate live; 2: `plain' does so like a virtual machine */
     SETTING_RELOAD,      /* 1: agents other than the VIP's can reload */
     SETTINGS
 };

@@ -54,6 +54,7 @@ static struct cluster *run_set_up(const struct plan *plan, bool print)
         .no_watchdog = (unsigned)plan->setting[SETTING_NO_WATCHDOG],
         .slow_watchdog = {(unsigned)plan->setting[SETTING_SLOW_WATCHDOG], SLOW_WATCHDOG_MS},
         .token_ms = plan->token_ms,
+        .transfers = plan->setting[SETTING_MIGRATE] == 2,
         .print = print,
     });
 }

@@ -16,7 +16,7 @@ static void settings_draw_resources(struct plotter *plotter, struct plan *plan)
     plan->load[LOAD_PROMOTABLE] |= one_in(plotter, 10);
     plan->setting[SETTING_COLOCATED] = plan->load[LOAD_APP] && one_in(plotter, 4);
     plan->setting[SETTING_NOTIFY] = one_in(plotter, 2);
-    plan->setting[SETTING_MIGRATE] = one_in(plotter, 4);
+    plan->setting[SETTING_MIGRATE] = one_in(plotter, 4) ? 1 + plan->seed % 2 : 0;
     plan->setting[SETTING_RELOAD] = one_in(plotter, 2);
     /* Two ordered resources on different nodes can be in a minority only in a large cluster. */
     if (plan->load[LOAD_APP] && plan->lease_ms == 1000 && !plotter->lasting && one_in(plotter, 2))

@@ -170,13 +170,19 @@ void takeover_plots_draw(struct scene *scene, const struct cluster *cluster)
         plot_loss(scene, cluster);
 }
 
+static void provide_migration(struct plan *plan)
+{
+    plan->setting[SETTING_MIGRATE] = 1 + plan->seed % 2;
+    plan->load[LOAD_PLAIN] = 1;
+}
+
 /* A slow operation needs a resource that has the operation, and a timeout that lets it be slow. */
 static void provide_for(struct plotter *plotter, struct plan *plan, enum fault_kind kind)
 {
     if (kind == FAULT_SLOW_RELOADS)
         plan->setting[SETTING_RELOAD] = plan->load[LOAD_PLAIN] = 1;
     else if (kind == FAULT_SLOW_MIGRATION)
-        plan->setting[SETTING_MIGRATE] = plan->load[LOAD_PLAIN] = 1;
+        provide_migration(plan);
     else if (kind == FAULT_SLOW_NOTIFY)
         plan->setting[SETTING_NOTIFY] = plan->load[LOAD_PROMOTABLE] = 1;
     else
