@@ -236,6 +236,8 @@ void sc_note_sending(struct run *run, struct resource *rsc, struct node *source,
                      bool is_sent);
 /* Reads a node's last operation, in case it shows that the node is the target of a migration. */
 void sc_note_receiving(struct run *run, struct resource *rsc, struct node *target, const struct past_op *op);
+/* Whether the resource became unmanaged between migrate_to and migrate_from. */
+bool sc_is_migration_paused(const struct run *run, const struct resource *rsc);
 /* Stops what an interrupted migration may have left behind.  Clears *migrate if that rules out a new one. */
 void sc_clean_up_migration(struct run *run, struct resource *rsc, bool *migrate);
 void sc_order_migration(struct run *run, const struct ordering *ordering);

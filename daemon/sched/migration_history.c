@@ -116,6 +116,12 @@ void sc_note_receiving(struct run *run, struct resource *rsc, struct node *targe
 
 /* --- cleaning up --- */
 
+/* A restart could not be carried out, but would stop the resources that are ordered after this one. */
+bool sc_is_migration_paused(const struct run *run, const struct resource *rsc)
+{
+    return !run->input->all_features && rsc->migration_target != NULL && !(rsc->flags & RSC_MANAGED);
+}
+
 /* A stop there would hit the other instance of the same anonymous clone. */
 static bool is_taken_by_sibling(struct run *run, const struct resource *rsc, const struct node *node)
 {

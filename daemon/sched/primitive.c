@@ -212,7 +212,7 @@ static void create_primitive_actions(struct run *run, struct resource *rsc)
     }
     sc_clean_up_migration(run, rsc, &migrate);
     bool multiple = (rsc->flags & RSC_NEEDS_FENCING) ? n_active > 1 : n_clean > 1;
-    if (continue_migration(rsc, current, &migrate, n_active, &need_stop))
+    if (sc_is_migration_paused(run, rsc) || continue_migration(rsc, current, &migrate, n_active, &need_stop))
         multiple = false;
     handle_multiple(rsc, multiple, &need_stop);
     if (rsc->flags & RSC_START_PENDING)
