@@ -133,12 +133,14 @@ static bool is_taken_by_sibling(struct run *run, const struct resource *rsc, con
     return sc_nodes_have(&assigned, node);
 }
 
-/* A source that has not been fenced yet could still deliver the resource after the stop. */
+/* The source could still deliver the resource after the stop, unless it has been fenced.  After a cleanup,
+ * only its probe shows that migrate_to has ended. */
 static void stop_receiver(struct run *run, struct resource *rsc, struct node *node)
 {
     struct action *stop = sc_action(run, rsc, TASK_STOP, node, false);
 
     stop->flags |= ACT_MIGRATION_ABORT;
+    sc_order(run, rsc, TASK_MONITOR, rsc, TASK_STOP, AR_ORDERED);
     for (int i = 0; i < rsc->active.n; i++)
         if (rsc->active.at[i]->unclean)
             sc_order_actions(run, sc_action(run, rsc, TASK_STOP, rsc->active.at[i], false), stop,
