@@ -67,6 +67,13 @@ static bool absent_is_ruled_out(const struct node *node, uint32_t id)
            (absent != NULL && (absent->is_confirmed || absent->owned_until > node->now));
 }
 
+bool absent_lock_is_owned(const struct node *node, uint32_t id)
+{
+    const struct absent_node *absent = absent_find(node, id);
+
+    return absent != NULL && absent->owned_until > node->now;
+}
+
 static const char *absent_mark_of(const struct node *node, uint32_t id)
 {
     return cib_transient(node_cib_state(node, id), HISTORY_LEASE_AWAITED);

@@ -15,6 +15,7 @@ void coordinator_free(struct node *node)
     free(node->coordinator->absences.away);
     hf_buf_free(&node->coordinator->journal);
     hf_buf_free(&node->coordinator->peers);
+    hf_buf_free(&node->coordinator->leased_peers);
     free(node->coordinator->lost);
     free(node->coordinator->absent.list);
     fencing_end(node);

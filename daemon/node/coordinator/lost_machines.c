@@ -182,6 +182,24 @@ static void mark_unattended(struct node *node, const struct known_node *peer, co
     put_mark(node, peer->id, " " HISTORY_LOST_UNKNOWN " " HISTORY_LOST_HEARD, update);
 }
 
+/* After an orderly stop, a free lock shows that the node runs no exclusive resource, except what it has
+ * parked. */
+static void end_unattended(struct node *node, const struct known_node *peer, const xmlNode *state,
+                           struct hf_buf *update)
+{
+    struct lost_machine *lost = lost_find(node, peer->id);
+
+    if (!lost_is_unattended(state) || !peers_parted_under_lease(node, peer->id) || !own_lease_applies(node) ||
+        !absent_lock_is_owned(node, peer->id))
+        return;
+    node_log(node, LOG_NOTICE, "%s has no node lease, so only resources that are parked there wait for it",
+             peer->name);
+    cib_status_set_attribute(update, hf_xml_get(state, "id"), HISTORY_LOST, HISTORY_LOST_OVER);
+    cib_status_set_attribute(update, hf_xml_get(state, "id"), HISTORY_LOST_STOPS, NULL);
+    if (lost != NULL)
+        lost->marked = NULL;
+}
+
 /* A node that is a member again no longer stops its resources, and its watchdog no longer resets it.  If it
  * cannot report its state, for example because its agent runner is dead, it keeps what it may be running. */
 static void mark_joining(struct node *node, const struct known_node *peer, const xmlNode *state,
@@ -232,6 +250,7 @@ void lost_mark_unknown(struct node *node, struct hf_buf *update)
         }
         if (node_is_heard(node, number)) {
             mark_unattended(node, &node->names[i], state, update);
+            end_unattended(node, &node->names[i], state, update);
             continue;
         }
         if (lost_is_unattended(state)) {

@@ -3,24 +3,32 @@
  *
  * The CIB's status is lost when the last daemon exits, so this list is kept on disk.  It lets a new daemon
  * distinguish a machine whose daemon died from one that left or never joined.  These look the same to
- * corosync (lost_machines.c). */
+ * corosync (lost_machines.c).
+ *
+ * A second list has the nodes that relied on the node lease when they or this node left cleanly.  This node
+ * has not seen them fail, so their locks and parking records show what they may be running. */
 #include "daemon/node/coordinator/private.h"
 
 #include "daemon/cib/query.h"
 
-#define PEERS_RECORD "#peers" /* not a valid resource name */
+/* These are not valid resource names. */
+#define PEERS_RECORD "#peers"
+#define LEASED_RECORD "#leased-peers"
 enum { PEERS_VERSION = 128 }; /* differs from the record versions of start_records.c */
 
 void peers_load(struct node *node, const struct node_kept *kept, size_t count)
 {
-    for (size_t i = 0; i < count; i++)
+    for (size_t i = 0; i < count; i++) {
         if (strcmp(kept[i].resource, PEERS_RECORD) == 0)
             hf_buf_add(&node->coordinator->peers, kept[i].bytes, kept[i].length);
+        else if (strcmp(kept[i].resource, LEASED_RECORD) == 0)
+            hf_buf_add(&node->coordinator->leased_peers, kept[i].bytes, kept[i].length);
+    }
 }
 
-bool peers_has(const struct node *node, uint32_t id)
+static bool peers_record_has(const struct hf_buf *record, uint32_t id)
 {
-    struct hf_reader in = hf_reader(node->coordinator->peers.data, node->coordinator->peers.length);
+    struct hf_reader in = hf_reader(record->data, record->length);
 
     if (hf_get_u8(&in) != PEERS_VERSION)
         return false;
@@ -28,6 +36,16 @@ bool peers_has(const struct node *node, uint32_t id)
         if (hf_get_u32(&in) == id)
             return true;
     return false;
+}
+
+bool peers_has(const struct node *node, uint32_t id)
+{
+    return peers_record_has(&node->coordinator->peers, id);
+}
+
+bool peers_parted_under_lease(const struct node *node, uint32_t id)
+{
+    return peers_record_has(&node->coordinator->leased_peers, id);
 }
 
 static bool peers_in_maintenance(const struct cib_document *cib, const char *id)
@@ -54,24 +72,44 @@ static bool peers_may_run(const struct node *node, uint32_t id)
            peers_has(node, id);
 }
 
-void peers_status_applied(struct node *node)
+static bool peers_parts_under_lease(const struct node *node, uint32_t id)
+{
+    const xmlNode *state = node_cib_state(node, id);
+    bool claims = hf_xml_get(state, NODE_LEASE_HOLD) != NULL;
+
+    if (node_left_cleanly(node, id))
+        return claims;
+    if (node_is_member(node, id))
+        return claims && node->farewell;
+    return strcmp(hf_xml_get_or(state, "join", ""), "member") != 0 && peers_parted_under_lease(node, id);
+}
+
+static void peers_keep(struct node *node, const char *name, struct hf_buf *kept,
+                       bool (*is_listed)(const struct node *node, uint32_t id))
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf record = {0};
     struct node_effect *effect;
 
-    if (node->n_names == 0)
-        return;
     hf_put_u8(&record, PEERS_VERSION);
     for (size_t i = 0; i < node->n_names; i++)
-        if (node->names[i].id != node->self && peers_may_run(node, node->names[i].id))
+        if (node->names[i].id != node->self && is_listed(node, node->names[i].id))
             hf_put_u32(&record, node->names[i].id);
-    if (record.length == node->coordinator->peers.length &&
-        memcmp(record.data, node->coordinator->peers.data, record.length) == 0)
+    if (kept->length == 0
+            ? record.length == 1
+            : record.length == kept->length && memcmp(record.data, kept->data, record.length) == 0)
         return;
-    hf_buf_free(&node->coordinator->peers);
-    hf_buf_add(&node->coordinator->peers, record.data, record.length);
+    hf_buf_free(kept);
+    hf_buf_add(kept, record.data, record.length);
     effect = node_effect_add(node, NODE_KEEP);
-    effect->resource = hf_strdup(PEERS_RECORD);
+    effect->resource = hf_strdup(name);
     effect->length = record.length;
     effect->bytes = hf_buf_take(&record);
+}
+
+void peers_status_applied(struct node *node)
+{
+    if (node->n_names == 0)
+        return;
+    peers_keep(node, PEERS_RECORD, &node->coordinator->peers, peers_may_run);
+    peers_keep(node, LEASED_RECORD, &node->coordinator->leased_peers, peers_parts_under_lease);
 }

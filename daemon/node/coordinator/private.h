@@ -85,6 +85,7 @@ struct coordinator {
     size_t n_lost, lost_capacity;
     int64_t lost_tracked_since; /* ms: a missing machine without an entry was lost before this time */
     struct hf_buf peers;        /* the record of peers.c, as it is on disk */
+    struct hf_buf leased_peers; /* its second record */
 
     /* Fencing */
     struct fencing *fencing;
@@ -229,6 +230,8 @@ struct controller {
 
 /* The node was fenced, or an operator has confirmed that it is off. */
 void absent_confirmed(struct node *node, uint32_t id);
+/* Whether this node owns the lock of that node now. */
+bool absent_lock_is_owned(const struct node *node, uint32_t id);
 /* Appends the marks of the nodes whose leases are awaited, and removes the others. */
 void absent_mark(struct node *node, struct hf_buf *update);
 /* Whether a plan should wait for a lock or a mark. */
@@ -354,6 +357,9 @@ void version_bans_put(struct node *node, struct hf_buf *change);
 void peers_load(struct node *node, const struct node_kept *kept, size_t count);
 /* Whether the node may be running resources, according to this daemon and earlier ones. */
 bool peers_has(const struct node *node, uint32_t id);
+/* Whether the node had a claim to the node lease when it or this node left cleanly, and has not been seen
+ * since. */
+bool peers_parted_under_lease(const struct node *node, uint32_t id);
 
 /* --- pending_ops.c --- */
 
