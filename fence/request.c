@@ -468,6 +468,8 @@ static enum going watch_target(struct fencing *fencing, struct operation *operat
     enum watch seen = fencing_is_member(fencing, operation->record->target) ? WATCH_MEMBER : WATCH_AWAY;
     int64_t timeout_ms = fencing->config->watchdog_timeout_ms;
 
+    if (operation->reset_ms == FENCE_RESET_PARKED)
+        return watchdog_failed(fencing, operation, "the node has parked resources, so its watchdog does not reset it");
     if (operation->reset_ms < 0)
         return watchdog_failed(fencing, operation,
                                "the node has none: it needs lock servers and 'watchdog' in its guard.conf");

@@ -39,6 +39,9 @@ enum fence_input {
     FENCE_TICK,      /* time passed: call at fencing_deadline() */
 };
 
+/* A value of reset_ms: the target has parked resources, which its watchdog does not end. */
+enum { FENCE_RESET_PARKED = -2 };
+
 struct fence_event {
     enum fence_input type;
     int64_t now;  /* monotonic, ms */

@@ -9,7 +9,7 @@
 /* A node without its daemon still counts as online, so what its history shows is already left alone. */
 static bool needs_hold(const struct visit *visit, const struct resource *rsc, bool promoted)
 {
-    return sc_is_exclusive(visit->run, rsc, promoted) &&
+    return sc_visit_is_about(visit, rsc, promoted) &&
            !sc_is_taken_over(visit->run, visit->node, rsc, promoted) &&
            !(visit->node->online && sc_nodes_have(&rsc->active, visit->node)) &&
            !sc_is_silenced(visit->run, visit->node, rsc);
@@ -92,7 +92,7 @@ static void hold_if_parked(const struct visit *visit, struct resource *rsc, bool
 /* The history of a member is newer than its record. */
 static void hold_parked(struct run *run, struct node *node)
 {
-    struct visit visit = {.run = run, .node = node, .each = hold_if_parked};
+    struct visit visit = {.run = run, .node = node, .each = hold_if_parked, .is_for_parking = true};
 
     if ((node->online && sc_attr(&node->attrs, HISTORY_LEFT_ALONE) == NULL) ||
         (sc_attr(&node->attrs, HISTORY_PARKED) == NULL &&
@@ -106,10 +106,13 @@ static void hold_parked(struct run *run, struct node *node)
     sc_visit_configured(&visit, &run->resources);
 }
 
+/* An absent node does not learn of new cluster options, so its parking record holds under all of them. */
 void sc_hold_for_lease(struct run *run, struct node *node)
 {
-    if (run->fencing_enabled || !run->quorate || node->remote)
+    if (node->remote)
         return;
-    hold_parked(run, node);
-    hold_until_lease_ends(run, node);
+    if (run->quorate || run->no_quorum_policy == QUORUM_IGNORE)
+        hold_parked(run, node);
+    if (run->quorate && !run->fencing_enabled)
+        hold_until_lease_ends(run, node);
 }

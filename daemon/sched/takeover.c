@@ -20,12 +20,12 @@ static bool may_run_everywhere(const struct run *run, const struct resource *top
 }
 
 /* requires=quorum and requires=nothing waive the guarantee. */
-bool sc_is_exclusive(const struct run *run, const struct resource *rsc, bool promoted)
+static bool is_single(const struct run *run, const struct resource *rsc, bool promoted)
 {
     const char *required = sc_attr(&rsc->meta, "requires");
 
     if ((rsc->flags & (RSC_FENCE_DEVICE | RSC_REMOTE_CONNECTION | RSC_REMOVED)) ||
-        !(rsc->flags & (RSC_NEEDS_QUORUM | RSC_NEEDS_FENCING)) || sc_ieq(required, "quorum") ||
+        sc_ieq(required, "nothing") || sc_ieq(required, "quorum") ||
         (sc_eq(rsc->provider, "holdfast") && sc_eq(rsc->type, "VIP")))
         return false;
     return promoted || !may_run_everywhere(run, sc_top(rsc));
@@ -36,6 +36,18 @@ bool sc_must_stop(const struct run *run, const struct resource *rsc, bool promot
     if ((rsc->flags & RSC_REMOVED) && rsc->parent == NULL)
         return !(rsc->flags & RSC_FENCE_DEVICE) && !sc_is_vip(rsc);
     return sc_is_exclusive(run, rsc, promoted && (sc_top(rsc)->flags & RSC_PROMOTABLE));
+}
+
+/* So does no-quorum-policy=ignore, which changes the default of `requires'. */
+bool sc_is_exclusive(const struct run *run, const struct resource *rsc, bool promoted)
+{
+    return (rsc->flags & (RSC_NEEDS_QUORUM | RSC_NEEDS_FENCING)) && is_single(run, rsc, promoted);
+}
+
+bool sc_visit_is_about(const struct visit *visit, const struct resource *rsc, bool promoted)
+{
+    return visit->is_for_parking ? is_single(visit->run, rsc, promoted)
+                                 : sc_is_exclusive(visit->run, rsc, promoted);
 }
 
 /* A failed or pending probe also makes a resource count as active, but shows nothing. */
@@ -115,7 +127,7 @@ static void visit_instance(const struct visit *visit, const struct resource *fir
     for (int i = 0; i < first->children.n; i++)
         visit_instance(visit, first->children.at[i]);
     if (first->kind == KIND_PRIMITIVE &&
-        sc_is_exclusive(visit->run, first, (sc_top(first)->flags & RSC_PROMOTABLE) != 0))
+        sc_visit_is_about(visit, first, (sc_top(first)->flags & RSC_PROMOTABLE) != 0))
         visit_one(visit, resource_of(visit, first->xml_id), true);
 }
 

@@ -11,7 +11,11 @@ struct visit {
     /* promoted says that the resource is promotable, and may be promoted there. */
     void (*each)(const struct visit *visit, struct resource *rsc, bool promoted);
     void *context;
+    bool is_for_parking; /* no-quorum-policy=ignore exempts no resource */
 };
+
+/* Whether the resource is exclusive for the purpose of this walk. */
+bool sc_visit_is_about(const struct visit *visit, const struct resource *rsc, bool promoted);
 
 /* Visits the resources that may be running according to the node's history. */
 void sc_visit_history(const struct visit *visit);

@@ -112,7 +112,7 @@ char *sched_record_loss(struct sched_output *output, const struct sched_loss *lo
         return NULL;
     node->lost.is = true;
     node->lost.unknown = loss->unknown;
-    visit_lost(&(struct visit){&output->run, node, record_one, &record});
+    visit_lost(&(struct visit){.run = &output->run, .node = node, .each = record_one, .context = &record});
     if (record.stop_ms > 0 || record.kept.length > 0)
         text = hf_asprintf("%" PRId64 "%s", record.stop_ms, hf_buf_text(&record.kept));
     hf_buf_free(&record.kept);

@@ -470,6 +470,122 @@ static void a_node_without_its_daemon_delays_no_other_resource(struct report *re
     cluster_free(cluster);
 }
 
+/* Leaves r parked on n2, which is cut off, but managed again. */
+static void lose_with_parked_resource(struct report *report, struct cluster *cluster)
+{
+    expect_done(report, cluster, N1, "<change>" META("is-managed", "false") "</change>");
+    cluster_elapse(cluster, 1000);
+    one_resource_cut(cluster, N2);
+    cluster_elapse(cluster, 20000);
+    expect_done(report, cluster, N1, "<change><delete id='is-managed-set'/></change>");
+}
+
+#define FENCING_ON "<set id='o1'><attr name='value' value='true'/></set>"
+
+static void no_cluster_option_unparks_a_lost_node(struct report *report)
+{
+    static const char *const changes[] = {"<change>" PROPERTY("no-quorum-policy", "ignore") "</change>",
+                                          "<change>" FENCING_ON STORY_FENCING "</change>",
+                                          "<change>" FENCING_ON PROPERTY("have-watchdog", "true")
+                                              PROPERTY("stonith-watchdog-timeout", "20s") "</change>"};
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(changes); i++) {
+        struct cluster *cluster = make(report, WATCHDOG_MS);
+
+        cluster_break_fencing(cluster, true);
+        lose_with_parked_resource(report, cluster);
+        expect_done(report, cluster, N1, changes[i]);
+        one_resource_expect(report, cluster, N2);
+        cluster_power_off(cluster, N1);
+        cluster_power_on(cluster, N1);
+        one_resource_expect(report, cluster, N2);
+        cluster_power_off(cluster, N2);
+        expect_done(report, cluster, N1, "<confirm-off node='n2'/>");
+        expect_takeover(report, cluster, 0);
+    }
+}
+
+static void a_fence_device_unparks_a_lost_node(struct report *report)
+{
+    struct cluster *cluster = make(report, 0);
+
+    lose_with_parked_resource(report, cluster);
+    expect_done(report, cluster, N1, "<change>" FENCING_ON STORY_FENCING "</change>");
+    expect_takeover(report, cluster, 0);
+}
+
+/* --- a stop of all daemons, while corosync keeps running --- */
+
+/* n2 leaves first, so that n1 is the only member for a while. */
+static void stop_all(struct report *report, struct cluster *cluster)
+{
+    expect_done(report, cluster, N1, "<shutdown node='n1'/>");
+    expect_done(report, cluster, N2, "<shutdown node='n2'/>");
+    cluster_elapse(cluster, 15000);
+    expect(report, cluster_exits(cluster) == 2, "both daemons have ended");
+}
+
+/* r runs on n2, and s on n1.  s stops slowly. */
+static struct cluster *make_with_two(struct report *report)
+{
+    struct cluster *cluster = make(report, 0);
+
+    expect_done(report, cluster, N1,
+                "<change>" STORY_RESOURCE(DUMMY("s", "Dummy", "", "20s")) ON("s", "n1") "</change>");
+    expect_settled(report, cluster);
+    cluster_slow(cluster, N1, "s", "stop", 5000);
+    return cluster;
+}
+
+static void either_node_can_start_alone(struct report *report)
+{
+    for (unsigned node = N1; node <= N2; node++) {
+        struct cluster *cluster = make_with_two(report);
+
+        stop_all(report, cluster);
+        world_start(cluster_world(cluster), node);
+        expect(report, time_until_on(cluster, node) < 6000, "r starts without a wait");
+        one_resource_expect(report, cluster, node);
+        cluster_free(cluster);
+    }
+}
+
+static void only_what_was_left_running_waits(struct report *report)
+{
+    struct cluster *cluster = make_with_two(report);
+
+    expect_done(report, cluster, N1, "<change>" META("is-managed", "false") "</change>");
+    cluster_elapse(cluster, 1000);
+    stop_all(report, cluster);
+    world_start(cluster_world(cluster), N1);
+    cluster_elapse(cluster, 6000);
+    expect(report, cluster_where(cluster, "s") == N1, "s starts");
+    expect_done(report, cluster, N1, "<change><delete id='is-managed-set'/></change>");
+    one_resource_expect(report, cluster, N2);
+    cluster_free(cluster);
+}
+
+static void a_node_that_has_started_again_is_waited_for(struct report *report)
+{
+    for (int parks = 0; parks <= 1; parks++) {
+        struct cluster *cluster = make_with_two(report);
+
+        stop_all(report, cluster);
+        world_start(cluster_world(cluster), N1);
+        one_resource_expect(report, cluster, N1);
+        if (parks)
+            expect_done(report, cluster, N1, "<change>" META("is-managed", "false") "</change>");
+        cluster_elapse(cluster, 1000);
+        cluster_crash(cluster, N1, 10 * TAKEOVER_MS);
+        world_start(cluster_world(cluster), N2);
+        cluster_elapse(cluster, 30000);
+        if (parks)
+            expect_done(report, cluster, N2, "<change><delete id='is-managed-set'/></change>");
+        one_resource_expect(report, cluster, N1);
+        cluster_free(cluster);
+    }
+}
+
 /* --- nodes without a claim --- */
 
 static void a_short_max_hold_leaves_the_timed_wait(struct report *report)
@@ -540,6 +656,11 @@ static const struct story stories[] = {
     STORY(a_parked_resource_waits_under_another_id_too),
     STORY(a_resource_is_bound_again_after_parking),
     STORY(a_node_without_its_daemon_delays_no_other_resource),
+    STORY(no_cluster_option_unparks_a_lost_node),
+    STORY(a_fence_device_unparks_a_lost_node),
+    STORY(either_node_can_start_alone),
+    STORY(only_what_was_left_running_waits),
+    STORY(a_node_that_has_started_again_is_waited_for),
     STORY(a_short_max_hold_leaves_the_timed_wait),
     STORY(the_timed_wait_covers_a_slow_watchdog),
     STORY(the_lease_follows_the_fencing_option),

@@ -126,11 +126,6 @@ static void absent_order_lock(struct node *node, struct absent_node *absent, boo
     absent->is_taken = false;
 }
 
-void absent_confirmed(struct node *node, uint32_t id)
-{
-    absent_get(node, id)->is_confirmed = true;
-}
-
 static void absent_unpark(struct node *node, struct absent_node *absent)
 {
     if (absent->unpark_at > node->now || !cib_replica_open(node->replica) ||
@@ -138,6 +133,14 @@ static void absent_unpark(struct node *node, struct absent_node *absent)
         return;
     absent->unpark_at = node->now + RETRY_MS;
     parking_write_record(node, absent->id, "", TICKET_OWN | OWN_UNANSWERED);
+}
+
+/* A fence device may report success before corosync has noticed the loss. */
+void absent_confirmed(struct node *node, uint32_t id)
+{
+    absent_get(node, id)->is_confirmed = true;
+    if (node_fencing_enabled(node))
+        absent_unpark(node, absent_get(node, id));
 }
 
 void absent_settle(struct node *node)

@@ -17,12 +17,20 @@ static const char *or_empty(const char *text)
     return text == NULL ? "" : text;
 }
 
+/* A node that was lost with parked resources does not know that the others now rely on its watchdog. */
+static int64_t reset_ms(const struct node *node, uint32_t target)
+{
+    if (!node_is_member(node, target) && parking_record_of(node, target) != NULL)
+        return FENCE_RESET_PARKED;
+    return selffence_reset_ms(node, target);
+}
+
 static void step(struct node *node, struct fence_event *event)
 {
     event->now = node->now;
     event->wall = node->wall;
     if (event->type == FENCE_REQUEST)
-        event->reset_ms = selffence_reset_ms(node, node_id_by_name(node, or_empty(event->target)));
+        event->reset_ms = reset_ms(node, node_id_by_name(node, or_empty(event->target)));
 
     struct fence_updates updates = fencing_step(node->coordinator->fencing, event);
 
