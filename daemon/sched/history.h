@@ -80,6 +80,8 @@ struct history_place {
 #define HISTORY_PARKED_AT_LOSS HISTORY_PRIVATE "#parked"
 /* The attributes that the coordinator sets on an absent node. */
 #define HISTORY_ABSENCE_MARKS {HISTORY_LOST, HISTORY_LOST_STOPS, HISTORY_LEASE_AWAITED, HISTORY_PARKED_AT_LOSS}
+/* The stop timeouts that deleted resources had, for as long as they may be running: ID=MS, separated by spaces. */
+#define HISTORY_STOP_TIMEOUTS HISTORY_PRIVATE "#stop-timeouts"
 /* The gated resources that the node would take over without waiting for corosync, separated by spaces. */
 #define HISTORY_STANDBY HISTORY_PRIVATE "#standby-for"
 

@@ -369,6 +369,8 @@ void sc_ban_new_role(struct run *run, const char *id, struct resource *rsc, stru
 
 /* --- stop_time.c --- */
 struct stop_time sc_stop_time(struct run *run, const struct node *node, struct resource *rsc);
+/* Gives the stand-in for a deleted primitive the stop timeout that it had, if that is recorded. */
+void sc_recall_stop_timeout(const struct run *run, xmlNode *primitive, const char *id);
 /* Whether a primitive is on the node before or after the transition, and whether it may be promoted there. */
 bool sc_is_planned_on(const struct resource *rsc, const struct node *node, bool *promoted);
 bool sc_awaits_probe(const struct resource *rsc, const struct node *node);

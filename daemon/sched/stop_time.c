@@ -3,6 +3,8 @@
  *
  * The time is the sum of the stop timeouts of the resource and of those that must stop before it.
  * The timed wait and the hold time of the node lease both rest on it. */
+#include <inttypes.h>
+
 #include "daemon/sched/constraints.h"
 #include "daemon/sched/history.h"
 
@@ -109,6 +111,56 @@ static int64_t timeout_of(struct run *run, struct resource *rsc, enum task task)
 
     sc_long(sc_attr(&sc_op_config(run, rsc, task, sc_task_name(task), 0)->meta, "timeout"), &ms);
     return ms;
+}
+
+static void list_stop_timeouts(struct run *run, const struct resources *list, struct hf_buf *text)
+{
+    for (int i = 0; i < list->n; i++) {
+        struct resource *rsc = list->at[i];
+
+        list_stop_timeouts(run, &rsc->children, text);
+        if (rsc->kind == KIND_PRIMITIVE && (rsc->active.n > 0 || rsc->assigned != NULL))
+            hf_buf_printf(text, "%.*s=%" PRId64 " ", (int)strcspn(rsc->xml_id, ":"), rsc->xml_id,
+                          timeout_of(run, rsc, TASK_STOP));
+    }
+}
+
+char *sched_stop_timeouts(struct sched_output *output)
+{
+    HF_CLEANUP(hf_buf_free) struct hf_buf text = {0};
+
+    list_stop_timeouts(&output->run, &output->run.resources, &text);
+    return hf_strdup(hf_buf_text(&text));
+}
+
+/* The entry of HISTORY_STOP_TIMEOUTS for the resource, or 0.  An instance has the entry of its primitive. */
+static int64_t recorded_stop_ms(const char *record, const char *id)
+{
+    size_t length = strcspn(id, ":");
+    const char *end;
+
+    for (; record != NULL && *record != '\0'; record += strspn(record, " ")) {
+        if (strncmp(record, id, length) == 0 && record[length] == '=')
+            return sc_number(record + length + 1, &end);
+        record += strcspn(record, " ");
+    }
+    return 0;
+}
+
+void sc_recall_stop_timeout(const struct run *run, xmlNode *primitive, const char *id)
+{
+    int64_t ms = 0;
+    xmlNode *op;
+
+    for (int i = 0; i < run->nodes.n && ms <= 0; i++)
+        ms = recorded_stop_ms(sc_attr(&run->nodes.at[i]->attrs, HISTORY_STOP_TIMEOUTS), id);
+    if (ms <= 0)
+        return;
+    op = hf_xml_add(hf_xml_add(primitive, "operations"), "op");
+    hf_xml_setf(op, "id", "%s-stop", id);
+    hf_xml_set(op, "name", "stop");
+    hf_xml_set(op, "interval", "0");
+    hf_xml_setf(op, "timeout", "%" PRId64 "ms", ms);
 }
 
 /* A stop waits for the start, promotion or migration that is under way.  A node with a lease interrupts it.

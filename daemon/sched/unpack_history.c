@@ -883,6 +883,7 @@ static xmlNode *fake_xml(struct run *run, const char *id, const xmlNode *entry)
     HF_XML_EACH_ATTRIBUTE (attr, entry)
         hf_xml_set(xml, attr.name, attr.value);
     hf_xml_set(xml, "id", id);
+    sc_recall_stop_timeout(run, xml, id);
     return xml;
 }
 

@@ -51,6 +51,14 @@ static bool claims(const struct cluster *cluster, const char *name)
     return hf_xml_get(cib_node_state(cluster_cib(cluster, N1), name), NODE_LEASE_HOLD) != NULL;
 }
 
+static int64_t claimed_ms(const struct cluster *cluster, const char *name)
+{
+    int64_t ms = 0;
+
+    hf_parse_int64(hf_xml_get(cib_node_state(cluster_cib(cluster, N1), name), NODE_LEASE_HOLD), &ms);
+    return ms;
+}
+
 static bool is_parked(const struct cluster *cluster, const char *name)
 {
     const xmlNode *configuration = hf_xml_child(cluster_cib(cluster, N1), "configuration");
@@ -250,6 +258,29 @@ static void a_clone_of_one_is_exclusive(struct report *report)
     cluster_slow(cluster, N2, "r", "stop", 15000);
     one_resource_cut(cluster, N2);
     expect_takeover(report, cluster, 0);
+}
+
+static void a_deleted_resource_keeps_its_stop_timeout(struct report *report)
+{
+    for (int is_cut = 0; is_cut <= 1; is_cut++) {
+        struct cluster *cluster =
+            make_with(report, (struct cluster_options){.configuration = UNFENCED(R("45s"))});
+        unsigned stops = cluster_count(cluster, "stop");
+
+        cluster_slow(cluster, N2, "r", "stop", 35000);
+        expect_done(report, cluster, N1, "<change><delete id='r-on'/><delete id='r'/></change>");
+        cluster_elapse(cluster, 2000);
+        expect(report, claimed_ms(cluster, "n2") > 45000, "the hold time allows for the stop");
+        if (is_cut)
+            one_resource_cut(cluster, N2);
+        cluster_elapse(cluster, 40000);
+        expect(report, cluster_where(cluster, "r") == -1, "r has stopped");
+        expect(report, cluster_count(cluster, "stop") == stops + 1, "one stop was enough");
+        expect(report,
+               cib_transient(cib_node_state(cluster_cib(cluster, N1), "n1"), HISTORY_STOP_TIMEOUTS) == NULL,
+               "the record is gone");
+        cluster_free(cluster);
+    }
 }
 
 /* --- starts --- */
@@ -644,6 +675,7 @@ static const struct story stories[] = {
     STORY(a_stop_does_not_wait_for_a_probe),
     STORY(a_stop_does_not_wait_for_another_node),
     STORY(a_clone_of_one_is_exclusive),
+    STORY(a_deleted_resource_keeps_its_stop_timeout),
     STORY(the_runner_checks_the_lease),
     STORY(a_resource_under_another_id_waits_too),
     STORY(a_pause_stops_nothing),

@@ -128,6 +128,7 @@ static void adopt(struct node *node, struct sched_output *plan, struct hf_error 
              sched_graph(controller->plan)->n_actions,
              controller->why == NULL ? "the previous transition was aborted" : controller->why);
     note_failures(node);
+    stop_timeouts_planned(controller);
     lost_planned(node, controller->plan);
     controller->awaits_takeover = lost_awaited(node);
     vip_distribute(node, controller->plan);
@@ -242,8 +243,10 @@ void controller_applied(struct node *node, const struct cib_update *update)
          rename_wanted(cib_document_configuration(cib_replica_document(node->replica)), node->names,
                        node->n_names)))
         controller->nodes_written = false;
-    if (update->configuration)
+    if (update->configuration) {
         recovery_changed(controller->recovery, node->now);
+        controller->stop_timeouts_due = true;
+    }
 }
 
 void controller_replaced(struct node *node)

@@ -200,11 +200,13 @@ struct controller {
     int64_t join_by;   /* ms: deadline for members to publish their state; 0: all have */
     uint32_t *joiners; /* members whose status may stem from their previous daemon */
     size_t n_joiners;
-    int64_t joiners_by;   /* ms: they are waited for until then */
-    bool marking;         /* an update that marks lost nodes is not applied yet */
-    bool recording_fence; /* nor is the result of fencing that the previous coordinator ordered */
-    bool nodes_written;   /* <nodes> has them all, or is about to */
-    int64_t nodes_retry;  /* ms: retry time after a refused write of <nodes> */
+    int64_t joiners_by;     /* ms: they are waited for until then */
+    char *stop_timeouts;    /* sched_stop_timeouts() of the last plan, or NULL */
+    bool stop_timeouts_due; /* they or the configuration have changed since stop_timeouts_mark() */
+    bool marking;           /* an update that marks lost nodes is not applied yet */
+    bool recording_fence;   /* nor is the result of fencing that the previous coordinator ordered */
+    bool nodes_written;     /* <nodes> has them all, or is about to */
+    int64_t nodes_retry;    /* ms: retry time after a refused write of <nodes> */
     /* What version_bans.c has examined last. */
     struct cib_digest bans_configuration;
     uint64_t bans_members;
@@ -289,6 +291,13 @@ void fencing_end(struct node *node);
 
 /* If the action demotes a VIP, adds the handover parameters to its call. */
 void handover_complete(struct node *node, const struct graph_action *action, struct operation *call);
+
+/* --- stop_timeouts.c --- */
+
+/* Remembers the stop timeouts of the plan that was just adopted. */
+void stop_timeouts_planned(struct controller *controller);
+/* Adds to the update what the next plan must know about the resources that were deleted since. */
+void stop_timeouts_mark(struct node *node, struct hf_buf *update);
 
 /* --- lease_terms.c --- */
 
