@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "cli/commands/cmd_serve_alone.h"
+#include "cli/commands/failed_stops.h"
 #include "cli/session/result.h"
 #include "cli/shell/command.h"
 #include "lib/clock.h"
@@ -86,8 +87,10 @@ enum { START_MS = 60000 };
 static struct hf_error *change_units(struct session *session, enum units_action action, const char *done)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf names = {0};
+    pid_t watcher = action == UNITS_STOP || action == UNITS_RESTART ? failed_stops_watch(session) : -1;
     struct hf_error *error = units_apply(action, &names);
 
+    failed_stops_end(watcher);
     if (error == NULL)
         hf_write_line(session->writer, "%s %s.", done, hf_buf_text(&names));
     return error;

@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "cli/commands/failed_stops.h"
 #include "cli/shell/command.h"
 #include "cli/simulate/outage.h"
 #include "daemon/cib/query.h"
@@ -255,6 +256,15 @@ static struct hf_error *check_nothing_is_parked(struct session *session)
         parked, self);
 }
 
+static struct hf_error *leave_here(const struct session *session)
+{
+    pid_t watcher = failed_stops_watch(session);
+    struct hf_error *error = leave_cluster(session->force);
+
+    failed_stops_end(watcher);
+    return error;
+}
+
 struct hf_error *run_leave(struct session *session, int argc, char **argv)
 {
     struct hf_error *error = argc > 1 || session->force ? NULL : check_nothing_is_parked(session);
@@ -265,7 +275,7 @@ struct hf_error *run_leave(struct session *session, int argc, char **argv)
     error = command_confirm(session, "Remove %s from the cluster permanently?",
                             argc > 1 ? argv[1] : "this machine");
     if (error == NULL)
-        error = argc > 1 ? leave_for(argv[1], session->force) : leave_cluster(session->force);
+        error = argc > 1 ? leave_for(argv[1], session->force) : leave_here(session);
     if (error == NULL && argc > 1)
         hf_write_line(session->writer, "Removed node %s from the cluster.", argv[1]);
     else if (error == NULL)

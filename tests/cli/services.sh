@@ -177,8 +177,11 @@ check "and can be deleted" hf --wait=30 --force configure delete v u
 within 10 "which stops it" dead napper
 
 story "restart"
+check "a unit whose stop systemd orders after that of holdfastd" hf --wait=30 configure primitive w systemd:napper
+before_nap=$(nap)
 before=$(daemon)
 check "cluster restart --wait" hf cluster restart --wait=60
+refute "the unit was stopped, too" [ "$(nap)" = "$before_nap" ]
 refute "the daemon is another one" [ "$(daemon)" = "$before" ]
 equal "the resource runs" solo "$(hf resource locate d)"
 
@@ -198,7 +201,23 @@ check "disable" hf cluster disable
 equal "holdfastd is not" disabled "$(on systemctl is-enabled holdfastd)"
 
 story "what cannot be started"
-check "stop" hf cluster stop
+on mkdir -p /usr/lib/ocf/resource.d/test
+on tee /usr/lib/ocf/resource.d/test/Stuck >/dev/null <<'AGENT'
+#!/bin/sh
+[ "$1" = stop ] && [ -e /run/stuck ] && echo "ocf-exit-reason:the disk is busy" >&2 && exit 1
+exec /usr/lib/ocf/resource.d/heartbeat/Dummy "$@"
+AGENT
+on chmod +x /usr/lib/ocf/resource.d/test/Stuck
+on touch /run/stuck
+check "a resource that cannot stop" hf --wait=30 configure primitive stuck ocf:test:Stuck
+hf cluster stop >"$dir/stop.out" 2>&1 &
+stopping=$!
+within 20 "cluster stop names the failed stop" grep -q 'stop of stuck failed on solo: the disk is busy' "$dir/stop.out"
+check "and the remedy" grep -q 'holdfast resource cleanup stuck' "$dir/stop.out"
+on rm /run/stuck
+hf resource cleanup stuck
+wait "$stopping"
+equal "after which it ends" 0 $?
 on sh -c 'echo nonsense >/etc/corosync/corosync.conf'
 check "fails" exits 1 hf cluster start
 check "and says what" says 'systemctl' hf cluster start
