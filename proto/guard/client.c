@@ -26,6 +26,7 @@ struct ownership {
     uint64_t token;
     int64_t until;
     bool carried; /* an earlier life of the guard owned it: the lease goes on, and the next one takes it up */
+    bool ended;   /* the guard has reported its loss, and the hooks have not heard of that yet */
 };
 
 /* A lock that was taken back before the guard was first reached: not adopted. */
@@ -247,8 +248,9 @@ static size_t collect_owned(const struct guard_client *client, bool restarted, s
 
     for (size_t i = 0; i < client->status.lock_count; i++) {
         const struct guard_lock *lock = &client->status.locks[i];
+        const struct ownership *before = find_owned(client->owned, client->owned_count, lock->want.lock);
 
-        if (!lock_owned(client, lock, now))
+        if (!lock_owned(client, lock, now) || (before != NULL && before->ended))
             continue;
         guard_copy(owned[count].lock, sizeof(owned[count].lock), lock->want.lock);
         owned[count].token = lock->token;
@@ -328,20 +330,36 @@ static void extend_owned(struct guard_client *client, const struct guard_frame *
 }
 
 /* Whether a lease only seems to have run out: frames that waited while this daemon was busy are old, and
- * the renewals may be behind them.  Not if the guard has said that a lock is lost. */
+ * the renewals may be behind them.  The loss of one lock says nothing about the others. */
 static bool is_behind(const struct guard_client *client)
 {
     int64_t now = hf_boottime_ns();
-    bool behind = false;
 
-    for (size_t i = 0; i < client->owned_count; i++)
-        behind = behind || now >= client->owned[i].until;
-    for (size_t i = 0; i < client->owned_count && behind; i++) {
-        const struct guard_lock *lock = status_lock(&client->status, client->owned[i].lock);
+    for (size_t i = 0; i < client->owned_count; i++) {
+        const struct guard_lock *lock =
+            now < client->owned[i].until ? NULL : status_lock(&client->status, client->owned[i].lock);
 
-        behind = lock != NULL && lock->state == LEASE_OWNING;
+        if (lock != NULL && lock->state == LEASE_OWNING)
+            return true;
     }
-    return behind;
+    return false;
+}
+
+/* The hooks must hear of a loss even if a later frame of the backlog says that the lock is owned again. */
+static void note_loss(struct guard_client *client, const struct guard_lock *lock)
+{
+    struct ownership *owned = find_owned(client->owned, client->owned_count, lock->want.lock);
+
+    if (owned != NULL && !owned->carried && lock->state != LEASE_OWNING)
+        owned->ended = true;
+}
+
+static bool has_untold_loss(const struct guard_client *client)
+{
+    for (size_t i = 0; i < client->owned_count; i++)
+        if (client->owned[i].ended)
+            return true;
+    return false;
 }
 
 static void tell_changes(struct guard_client *client)
@@ -349,6 +367,8 @@ static void tell_changes(struct guard_client *client)
     bool unsettled = client->unsettled, changed = client->changed;
 
     client->unsettled = client->changed = false;
+    if (unsettled && has_untold_loss(client))
+        settle_ownership(client, false);
     if (unsettled)
         settle_ownership(client, false);
     if (changed && client->hooks->changed != NULL)
@@ -670,8 +690,10 @@ static bool take_frame(struct guard_client *client, const struct guard_frame *fr
     if (!take_state(client, frame))
         return false;
     if (client->synced) {
-        if (frame->type == GUARD_LOCK)
+        if (frame->type == GUARD_LOCK) {
+            note_loss(client, &frame->lock);
             client->unsettled = true;
+        }
         if (frame->type == GUARD_VIP_STATE)
             follow_vip(client, &frame->vip_state, known);
         client->changed = true;

@@ -12,7 +12,9 @@
 #include <signal.h>
 #include <sys/mount.h>
 #include <sys/prctl.h>
+#include <sys/socket.h>
 #include <sys/stat.h>
+#include <sys/un.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -26,6 +28,7 @@
 #include "daemon/guardd/gate_tcx.h"
 #include "proto/guard/report.h"
 #include "daemon/holdfastd/guard.h"
+#include "lib/clock.h"
 #include "tests/guard/netlab.h"
 
 #define MS INT64_C(1000000)
@@ -417,6 +420,63 @@ static void test_news_in_backlog(void **state)
     guard_client_unwant(holdfastd.client, "rsc/other");
     spin(&holdfastd, 200);
     assert_int_equal(holdfastd.lost, lost);
+}
+
+static void play(int fd, const struct guard_frame *frame)
+{
+    HF_CLEANUP(hf_buf_free) struct hf_buf bytes = {0};
+
+    assert_null(guard_encode(frame, &bytes));
+    assert_int_equal(send(fd, bytes.data, bytes.length, 0), bytes.length);
+}
+
+/* until is 0 for a lock that is lost. */
+static void play_lock(int fd, const char *name, int64_t until)
+{
+    struct guard_frame frame = {.type = GUARD_LOCK};
+
+    frame.lock = (struct guard_lock){
+        .wanted = until != 0, .state = until != 0 ? LEASE_OWNING : LEASE_IDLE, .token = 1, .until = until};
+    guard_copy(frame.lock.want.lock, sizeof(frame.lock.want.lock), name);
+    play(fd, &frame);
+}
+
+/* One lock is lost and regained while the client reads nothing, and the other is renewed.  Returns how often the
+ * client reports the loss of LOCK. */
+static unsigned losses_in_backlog(const char *lost, const char *renewed)
+{
+    struct sockaddr_un address = {.sun_family = AF_UNIX};
+    const struct guard_client_settings settings = {.socket = address.sun_path, .observer = true};
+    struct news news = {.loop = qb_loop_create()};
+    int listener = socket(AF_UNIX, SOCK_SEQPACKET, 0), fd;
+
+    snprintf(address.sun_path, sizeof(address.sun_path), "%s/played", work);
+    assert_true(bind(listener, (struct sockaddr *)&address, sizeof(address)) == 0 && listen(listener, 1) == 0);
+    news.client = guard_client_new(news.loop, &settings, &hooks, &news);
+    spin(&news, 20);
+    fd = accept(listener, NULL, NULL);
+    play_lock(fd, lost, hf_boottime_ns() + 700 * MS);
+    play_lock(fd, renewed, hf_boottime_ns() + 700 * MS);
+    play(fd, &(struct guard_frame){.type = GUARD_SYNCED});
+    spin_until(&news, &news.owned, 1, 3000);
+    play_lock(fd, lost, 0);
+    play_lock(fd, lost, hf_boottime_ns() + 60000 * MS);
+    play_lock(fd, renewed, hf_boottime_ns() + 60000 * MS);
+    netlab_sleep(700);
+    spin(&news, 50);
+    assert_true(guard_client_owns(news.client, LOCK, NULL));
+    close_client(&news);
+    close(fd);
+    close(listener);
+    unlink(address.sun_path);
+    return news.lost;
+}
+
+/* A guard gives up the lock `cluster' while holdfastd hangs.  The test plays the guard, which would wait 10 s. */
+static void test_loss_in_backlog(void **state)
+{
+    assert_int_equal(losses_in_backlog("cluster", LOCK), 0);
+    assert_int_equal(losses_in_backlog(LOCK, "cluster"), 1);
 }
 
 static void test_holdfastd_restarts(void **state)
@@ -937,6 +997,7 @@ int main(void)
         cmocka_unit_test(test_keep),
         cmocka_unit_test(test_holdfastd_busy),
         cmocka_unit_test(test_news_in_backlog),
+        cmocka_unit_test(test_loss_in_backlog),
         cmocka_unit_test(test_holdfastd_restarts),
         cmocka_unit_test(test_guard_restarts),
         cmocka_unit_test(test_shorter_lease),
