@@ -29,6 +29,10 @@
 /* Takes the place of an exit code if systemd did not answer, which says nothing about the unit. */
 enum { ASK_AGAIN = -1 };
 enum { DEFAULT_TIMEOUT_MS = 20000, RETRY_MS = 200, SIGNAL_WAIT_US = 30 * 1000 * 1000 };
+enum {
+    STOP_BEGINS_MS = 200,            /* a stop job that has not begun by then is waiting for another job */
+    LAST_RELOAD_US = 500 * 1000, /* how long a finished stop waits for the reload */
+};
 
 static const char drop_in[] = "[Unit]\n"
                               "Description=Cluster Controlled %s\n"
@@ -174,17 +178,28 @@ static int put_drop_in(sd_bus *bus, const char *unit)
     return ASK_AGAIN;
 }
 
-static void remove_drop_in(sd_bus *bus, const char *unit)
+/* Returns whether there was one. */
+static bool remove_drop_in(const char *unit)
 {
     HF_CLEANUP(hf_freep) char *folder = drop_in_path(unit, "");
     HF_CLEANUP(hf_freep) char *path = drop_in_path(unit, DROP_IN), *last = drop_in_path(unit, LAST_DROP_IN);
 
     unlink(last);
     if (unlink(path) != 0)
-        return;
+        return false;
     if (rmdir(folder) != 0 && errno != ENOTEMPTY && errno != EEXIST)
         fprintf(stderr, "%s: %s\n", folder, strerror(errno));
-    reload(bus);
+    return true;
+}
+
+/* systemd completes the reload even if nobody waits for the answer. */
+static void reload_briefly(sd_bus *bus)
+{
+    sd_bus_message *call = NULL;
+
+    if (sd_bus_message_new_method_call(bus, &call, MANAGER, "Reload") >= 0)
+        sd_bus_call(bus, call, LAST_RELOAD_US, NULL, NULL);
+    sd_bus_message_unref(call);
 }
 
 /* --- the unit's state --- */
@@ -290,6 +305,24 @@ static int job_removed(sd_bus_message *message, void *data, sd_bus_error *error)
     return 0;
 }
 
+/* The drop-in orders a stop after that of holdfastd, which in turn waits for the stop if it is shutting down.  A job
+ * that does not begin therefore needs the reload first. */
+static void unblock_stop(sd_bus *bus, const char *unit, const struct job *job)
+{
+    for (int64_t until = hf_monotonic_ms() + STOP_BEGINS_MS; hf_monotonic_ms() < until;) {
+        HF_CLEANUP(hf_freep) char *path = systemd_unit_path(unit);
+        HF_CLEANUP(hf_freep) char *state = systemd_get_text(bus, path, SYSTEMD_UNIT, "ActiveState");
+
+        while (sd_bus_process(bus, NULL) > 0)
+            ;
+        if (job->result != NULL || (state != NULL && strcmp(state, "deactivating") == 0))
+            return;
+        sd_bus_wait(bus, STOP_BEGINS_MS * 1000 / 10);
+    }
+    if (remove_drop_in(unit))
+        reload(bus);
+}
+
 /* Begins a job ("StartUnit", "StopUnit") and waits for its end.  0 if it was done, or an exit code. */
 static int run_job(sd_bus *bus, const char *method, const char *unit, struct job *job)
 {
@@ -309,6 +342,8 @@ static int run_job(sd_bus *bus, const char *method, const char *unit, struct job
     if (number >= 0)
         job->path = hf_strdup(path);
     sd_bus_message_unref(reply);
+    if (number >= 0 && strcmp(method, "StopUnit") == 0)
+        unblock_stop(bus, unit, job);
     /* Signals that came meanwhile are kept by the library until they are processed, here. */
     while (number >= 0 && job->result == NULL) {
         number = sd_bus_process(bus, NULL);
@@ -358,9 +393,8 @@ static void remove_slice(sd_bus *bus)
         sd_bus_call_method(bus, MANAGER, "StopUnit", NULL, NULL, "ss", slice, "replace");
 }
 
-static int stop(sd_bus *bus, const char *unit, struct job *job)
+static int stop_unit(sd_bus *bus, const char *unit, struct job *job)
 {
-    remove_drop_in(bus, unit);
     if (getenv(UNIT_STRAY_VARIABLE) != NULL)
         unit_triggers_stop(bus, unit_root(), unit);
 
@@ -373,6 +407,16 @@ static int stop(sd_bus *bus, const char *unit, struct job *job)
     return code == RUNNER_OCF_NOT_RUNNING ? RUNNER_OCF_OK
            : code == RUNNER_OCF_OK        ? complain(RUNNER_OCF_ERROR, unit, "is still active")
                                           : code;
+}
+
+/* A reload can take seconds, so it comes after the stop. */
+static int stop(sd_bus *bus, const char *unit, struct job *job)
+{
+    int code = stop_unit(bus, unit, job);
+
+    if (code != ASK_AGAIN && remove_drop_in(unit))
+        reload_briefly(bus);
+    return code;
 }
 
 static int attempt(const char *action, const char *unit)

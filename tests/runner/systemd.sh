@@ -33,6 +33,7 @@ equal "and what it asked of systemd" "Reload AddMatch Subscribe StartUnit LoadUn
 check "the drop-in keeps systemd's hands off" grep -qx 'Restart=no' "$dir/web.service.d/50-holdfast.conf"
 equal "a start that fails says how" "1 ocf-exit-reason:web.service: failed" "$(with inactive failed start web)"
 equal "a stop that succeeds" "0 " "$(with active done stop web)"
+equal "the reload does not delay it" "StopUnit Reload" "$(grep -x 'StopUnit\|Reload' "$dir/calls" | xargs)"
 refute "the drop-in is gone" test -e "$dir/web.service.d"
 equal "a stop that times out says so" "1 ocf-exit-reason:web.service: timeout" "$(with active timeout stop web)"
 equal "a timer starts" "0 " "$(with inactive done start job.timer)"
