@@ -666,7 +666,7 @@ static void read_frames(struct server *server, struct conn *conn)
             set_limit(server, conn, LIMIT_FRAME); /* part of a TLS record is part of a frame */
         break;
     case SSL_ERROR_SSL:
-        conn_close(server, conn->number, REFUSED_BAD_FRAME);
+        conn_close(server, conn->number, tls_peer_vanished() ? REFUSED_NOTHING : REFUSED_BAD_FRAME);
         break;
     default:
         conn_close(server, conn->number, REFUSED_NOTHING);

@@ -120,6 +120,16 @@ void tls_forget_errors(void)
         ERR_clear_error();
 }
 
+/* OpenSSL 1.1 reports this as SSL_ERROR_SYSCALL. */
+bool tls_peer_vanished(void)
+{
+#ifdef SSL_R_UNEXPECTED_EOF_WHILE_READING
+    return ERR_GET_REASON(ERR_peek_last_error()) == SSL_R_UNEXPECTED_EOF_WHILE_READING;
+#else
+    return false;
+#endif
+}
+
 /* --- the server's side --- */
 
 struct tls_server {

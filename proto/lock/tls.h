@@ -54,6 +54,8 @@ bool tls_speaks_of_copies(const SSL *ssl);
 
 /* ERR_clear_error(), at a fraction of its cost if there is no error. */
 void tls_forget_errors(void);
+/* After SSL_ERROR_SSL: whether the peer has only closed its socket without ending TLS, as a killed process does. */
+bool tls_peer_vanished(void);
 
 /* --- the server's side --- */
 

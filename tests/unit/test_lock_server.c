@@ -608,6 +608,11 @@ static void bad_frames_end_their_connection_alone(void **state)
     assert_int_equal(SSL_write(ssl, junk, sizeof(junk)), sizeof(junk));
     assert_true(closed_after(fd, WAIT_MS) < WAIT_MS);
     hang_up(ssl, tls, fd);
+    ssl = dial_tls(&f, &tls, "n2", &fd);
+    say_hello(ssl);
+    shutdown(fd, SHUT_WR); /* a client that is killed has sent no bad frame */
+    assert_true(closed_after(fd, WAIT_MS) < WAIT_MS);
+    hang_up(ssl, tls, fd);
     assert_int_equal(refused(&f, "bad-frame"), 2);
     ssl = dial_tls(&f, &tls, "n2", &fd);
     say_hello(ssl);
