@@ -3,6 +3,8 @@
 
 #include <string.h>
 
+#include "daemon/cib/query.h"
+#include "daemon/sched/history.h"
 #include "lib/xml.h"
 #include "status/report.h"
 #include "tests/sim/judge.h"
@@ -138,6 +140,19 @@ static bool verdicts_any_is_suspect(const struct machine *machine, const struct 
     return false;
 }
 
+/* Whether a service runs that the member has not probed since it lost its history. */
+static bool verdicts_any_is_unprobed(const struct machine *machine, const struct status_report *report)
+{
+    const struct status_node *node = status_report_node(report, machine->name);
+    const xmlNode *state = cib_node_state(report->root, machine->name);
+
+    for (const struct service *service = machine->services; service != NULL; service = service->next)
+        if (service->state != SERVICE_STOPPED && node != NULL && node->online &&
+            history_resource(state, service->id) == NULL)
+            return true;
+    return false;
+}
+
 /* After a failed stop, nobody knows whether the resource still serves. */
 static bool verdicts_service_is_hidden(const struct cluster *cluster, const struct plan *plan,
                                        const struct status_report *report)
@@ -150,7 +165,8 @@ static bool verdicts_service_is_hidden(const struct cluster *cluster, const stru
              cluster_promoted(cluster, "gated-database") == (int)machine->number))
             return true;
     for (unsigned i = 0; i < plan->nodes; i++)
-        if (verdicts_any_is_suspect(&cluster->machines[i], plan))
+        if (verdicts_any_is_suspect(&cluster->machines[i], plan) ||
+            verdicts_any_is_unprobed(&cluster->machines[i], report))
             return true;
     return cluster->failed_stops > 0;
 }
