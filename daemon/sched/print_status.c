@@ -149,6 +149,8 @@ static void add_flags(const struct printer *p, const struct status_resource *rsc
         add_flag(&flags, "target-role:");
         hf_buf_puts(&flags, rsc->target_role);
     }
+    if (rsc->unseen)
+        add_flag(&flags, "assumed");
     if (rsc->waiting)
         add_flag(&flags, "waiting for takeover");
     else if (rsc->blocked)

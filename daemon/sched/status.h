@@ -66,6 +66,7 @@ struct status_resource {
     bool failed;
     bool blocked;
     bool waiting; /* for takeover from a lost node, where it may still run */
+    bool unseen;  /* it is waiting, although that node has not reported it in this role */
     bool managed;
     bool maintenance;
     bool removed; /* no longer in the configuration */

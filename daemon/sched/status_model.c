@@ -189,6 +189,7 @@ static void fill_common(struct run *run, struct status_resource *out, const stru
     out->partly_active = sc_active(rsc, false);
     out->failed = rsc->flags & RSC_FAILED;
     out->waiting = rsc->held_by != NULL; /* takeover.c sets the flags that keep the scheduler off it */
+    out->unseen = rsc->held_unseen;
     out->blocked = (rsc->flags & RSC_BLOCKED) && !out->waiting;
     out->managed = (rsc->flags & RSC_MANAGED) || (out->waiting && !(rsc->flags & RSC_MAINTENANCE));
     out->maintenance = rsc->flags & RSC_MAINTENANCE;

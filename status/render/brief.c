@@ -65,7 +65,7 @@ static void add_finding(struct brief *brief, const struct status_report *report,
 /* --- resources --- */
 
 struct places {
-    struct hf_buf promoted, other, ineligible;
+    struct hf_buf promoted, other, ineligible, unseen;
     const char *pending;
     bool failed, waiting;
 };
@@ -87,6 +87,8 @@ static struct hf_buf *list_for(const struct status_report *report, const struct 
 {
     const struct status_vip_node *vip = status_vip_on(status_vips_find(&report->vips, resource->id), node);
 
+    if (resource->unseen)
+        return &places->unseen;
     if (resource->role == STATUS_PROMOTED)
         return &places->promoted;
     return vip != NULL && vip->ineligible ? &places->ineligible : &places->other;
@@ -110,13 +112,18 @@ static void describe_places(const struct status_resource *resource, const struct
 {
     if (places->promoted.length > 0)
         hf_buf_printf(says, "promoted on %s", hf_buf_text(&places->promoted));
-    else if (resource->promotable)
+    else if (resource->promotable && places->unseen.length == 0)
         hf_buf_puts(says, "promoted nowhere");
+    if (resource->promotable && places->unseen.length > 0)
+        hf_buf_printf(says, "%smay be promoted on %s", says->length > 0 ? ", " : "",
+                      hf_buf_text(&places->unseen));
     if (places->other.length > 0)
         hf_buf_printf(says, "%s%s", says->length > 0 ? ", ready on " : "", hf_buf_text(&places->other));
     if (places->ineligible.length > 0)
         hf_buf_printf(says, "%snot ready on %s", says->length > 0 ? ", " : "",
                       hf_buf_text(&places->ineligible));
+    if (!resource->promotable && places->unseen.length > 0)
+        hf_buf_printf(says, "%smay run on %s", says->length > 0 ? ", " : "", hf_buf_text(&places->unseen));
 }
 
 static void add_resource(struct brief *brief, const struct status_report *report,
@@ -127,7 +134,7 @@ static void add_resource(struct brief *brief, const struct status_report *report
     bool runs, settled;
 
     find_places(report, resource, &places);
-    runs = places.promoted.length + places.other.length + places.ineligible.length > 0;
+    runs = places.promoted.length + places.other.length + places.ineligible.length + places.unseen.length > 0;
     if (runs)
         describe_places(resource, &places, &says);
     else
@@ -157,6 +164,7 @@ static void add_resource(struct brief *brief, const struct status_report *report
     hf_buf_free(&places.promoted);
     hf_buf_free(&places.other);
     hf_buf_free(&places.ineligible);
+    hf_buf_free(&places.unseen);
 }
 
 /* --- the list --- */

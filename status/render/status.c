@@ -383,7 +383,7 @@ static void line_resource(struct hf_writer *writer, const struct status_resource
     if (resource->failed)
         hf_buf_puts(&line, " FAILED");
     if (resource->waiting)
-        hf_buf_puts(&line, " (waiting for takeover)");
+        hf_buf_printf(&line, " (%swaiting for takeover)", resource->unseen ? "assumed, " : "");
     if (resource->blocked)
         hf_buf_puts(&line, " (blocked)");
     if (resource->disabled)

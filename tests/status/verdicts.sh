@@ -124,6 +124,9 @@ situation "its stop is pending there" 'down resource-waiting daemon-not-running'
 unattended() { offline n2 && attribute n2 machine-lost "$(date +%s) 0 0 $1"; } # WORDS
 situation "a node without its daemon has reported its resources" 'degraded daemon-not-running resource-waiting' 'unattended heard'
 situation "it has reported nothing" 'down resource-waiting daemon-not-running' 'unattended "unknown heard"'
+situation "it may have promoted a database" 'down resource-waiting resource-waiting daemon-not-running' \
+    'replicated pgsql && sed -i "/master-sql/d" cib.xml && settle && unattended "unknown heard"'
+says "may be promoted on n2"
 situation "a disk is full" 'degraded disk-error' 'attribute n2 holdfast-trouble-disk "a|b\&#10;c"'
 same "Nagios gets one line with one bar" "1 |" "$(holdfast status --nagios | wc -l) $(holdfast status --nagios | tr -cd '|')"
 
