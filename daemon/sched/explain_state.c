@@ -2,6 +2,7 @@
  * maintenance, quorum, tickets and clone limits. */
 #include "proto/attributes.h"
 #include "daemon/sched/explain.h"
+#include "daemon/sched/history.h"
 
 #include "daemon/cib/query.h"
 #include "daemon/cib/support.h"
@@ -148,6 +149,21 @@ static const char *lease_words(struct run *run, const struct resource *held)
         hf_xml_get(node->state, NODE_WATCHDOG) != NULL ? "" : ", a watchdog or a shorter stop timeout");
 }
 
+static const char *timed_words(struct run *run, const struct resource *held)
+{
+    const struct node *node = held->held_by;
+    /* A node without a claim has not published its hold time, so its lock may outlast the timed wait. */
+    bool is_open = sc_attr(&node->attrs, HISTORY_LEASE_AWAITED) != NULL && node->lost.free_at <= run->now;
+
+    return hf_arena_printf(
+        run->arena,
+        "%s may run on %s for %sanother %lld s, because the node is unreachable and not fenced; %s",
+        sc_printable_id(held), node->name, is_open ? "at least " : "",
+        (long long)((held->held_ms + 999) / 1000),
+        is_open ? "the takeover also waits until its node lease expires"
+                : "a fence device or a shorter stop timeout would reduce the wait");
+}
+
 bool sc_held_words(struct run *run, const struct resource *rsc, struct sched_reason *reason)
 {
     const struct resource *held = held_longest(rsc);
@@ -187,11 +203,7 @@ bool sc_held_words(struct run *run, const struct resource *rsc, struct sched_rea
         reason->cause = lease_words(run, held);
     } else {
         reason->kind = SCHED_CAUSE_TAKEOVER;
-        reason->cause =
-            hf_arena_printf(run->arena,
-                            "%s may run on %s for another %lld s, because the node is unreachable and not "
-                            "fenced; a fence device or a shorter stop timeout would reduce the wait",
-                            what, where, (long long)((held->held_ms + 999) / 1000));
+        reason->cause = timed_words(run, held);
     }
     reason->remedy = sc_confirm_remedy(run, held->held_by);
     return true;

@@ -252,6 +252,9 @@ situation "a retry on the backup" 'degraded instance-stopped' 'forget n2 proxy &
 situation "a takeover waits" 'down resource-waiting node-offline' 'offline n2 && attribute n2 machine-lost "$(date +%s) 3600000 0"'
 same "nothing is called failed, blocked or unmanaged" "" "$({ echo "$brief"; holdfast status; holdfast resource status
     holdfast --json status; holdfast metrics; } | grep -E 'FAILED|unmanaged|\(blocked|"blocked": true|"managed": false|managed="false"')"
+situation "the node also has a lease of unknown length" 'down resource-waiting node-offline' \
+    'offline n2 && attribute n2 machine-lost "$(date +%s) 3600000 0" && attribute n2 "holdfast-private-#lease-awaited" 0'
+says "for at least another"
 
 situation "fencing without a device" 'degraded no-fence-device' 'holdfast --force configure property stonith-enabled=true'
 situation "fencing works" healthy 'device "n1 n2"'

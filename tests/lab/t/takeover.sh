@@ -4,7 +4,7 @@
 . "$(dirname "$0")/../stories.sh"
 . "$top/tests/lab/marker.sh"
 
-says_when() { says_any "$1" "m is waiting: .*may run on $2 for another [0-9]+ s"; } # ASKED NODE
+says_when() { says_any "$1" "m is waiting: .*may run on $2 for (at least )?another [0-9]+ s"; } # ASKED NODE
 started_on() { grep -c " start $1" "$share/marker.log"; }
 
 marker_up --lease 1000 --token 1000
