@@ -30,11 +30,15 @@ static const char *score_words(int score)
     return score < 0 ? "should not" : "should";
 }
 
-static const char *place_of(struct run *run, const struct resource *primary)
+static const char *place_of(struct run *run, const struct resource *primary, bool promoted)
 {
     struct nodes places = {0};
 
-    sc_locations(run, primary, LOC_ASSIGNED, &places);
+    for (int i = 0; promoted && i < primary->children.n; i++)
+        if (sc_role(primary->children.at[i], false) == ROLE_PROMOTED)
+            sc_locations(run, primary->children.at[i], LOC_ASSIGNED, &places);
+    if (places.n == 0)
+        sc_locations(run, primary, LOC_ASSIGNED, &places);
     return places.n == 0   ? "is stopped"
            : places.n == 1 ? hf_arena_printf(run->arena, "is placed on %s", places.at[0]->name)
                            : "runs on several nodes";
@@ -54,7 +58,8 @@ void sc_note_with(struct run *run, const struct resource *dependent, const struc
     sc_note(run, dependent, node, score, SC_NOTE_COLOCATION, colocation->id);
     sc_last_note(run)->cause =
         hf_arena_printf(run->arena, "%s %s %s %s%s, which %s", dependent->xml_id,
-                        score_words(colocation->score), what, promoted, primary->id, place_of(run, primary));
+                        score_words(colocation->score), what, promoted, primary->id,
+                        place_of(run, primary, colocation->primary_role == ROLE_PROMOTED));
     sc_last_note(run)->on = colocation->score > 0 ? primary->id : NULL;
     sc_last_note(run)->on_promoted = colocation->primary_role == ROLE_PROMOTED;
 }

@@ -217,6 +217,11 @@ situation "the group is not critical" 'healthy (no-failover) (no-failover)' \
 situation "a mandatory colocation" 'healthy (not-on-preferred-node)' \
     'constraint "rsc_colocation rsc=\"shop\" with-rsc=\"vip-clone\" with-rsc-role=\"Promoted\" score=\"INFINITY\"" &&
      holdfast configure set vip-on-n1.score 500 && settle'
+situation "a service follows its VIP" 'healthy (not-on-preferred-node)' \
+    'holdfast --force configure primitive net Dummy && holdfast configure colocation with inf: net vip-clone:Promoted &&
+     holdfast configure location near net 1: n2 && settle'
+says "net must run with the promoted instance of vip-clone, which is placed on n1"
+says "hint: holdfast explain vip-clone"
 situation "a replica has no promotion score" 'degraded no-failover' 'replicated pgsql'
 situation "a promotion has not finished" 'healthy (resource-starting)' 'replicated mariadb && pend n1 sql promote'
 situation "MariaDB's replicas never have one" healthy 'replicated mariadb'
