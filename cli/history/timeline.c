@@ -50,6 +50,7 @@ struct service {
     const char *node;           /* where it last ran, or NULL */
     const struct logged *end;   /* the order to stop it, or the loss of its node */
     const struct logged *start; /* the order to start it again */
+    const struct logged *began; /* the result of its last start */
     bool failed;
 };
 
@@ -244,6 +245,8 @@ static bool decides(const struct service *service, const struct logged *line, co
 static bool ran_on_lost_node(const struct service *service, const struct logged *loss,
                              const struct logged *line)
 {
+    if (service->began != NULL && service->began > loss)
+        return false; /* that outage is over */
     return service->node != NULL ? strcmp(service->node, loss->record.node) == 0
                                  : loss->place[PLACE_EPOCH] == line->place[PLACE_EPOCH];
 }
@@ -273,8 +276,11 @@ static const char *outage_of(struct timeline *timeline, const struct service *se
 
     if (end == NULL || start == NULL || end->writer != start->writer || start->ms < end->ms)
         return "";
-    ms = start->ms - end->ms + start_ms;
     lost = end->record.kind == RECORD_LOST;
+    /* The resource was disabled or renamed, and a separate change has brought it back. */
+    if (!lost && !service->failed && end->place[PLACE_EPOCH] != start->place[PLACE_EPOCH])
+        return "";
+    ms = start->ms - end->ms + start_ms;
     return hf_arena_printf(timeline->arena, " (%s%soutage %s %" PRId64 ".%d s)", lost ? end->record.node : "",
                            lost ? " stopped responding; " : "",
                            lost || service->failed ? "at least" : "about", ms / 1000, (int)(ms % 1000 / 100));
@@ -334,7 +340,7 @@ static void describe_result(struct timeline *timeline, const struct logged *line
         if (service->node != NULL && service->end != NULL && strcmp(service->node, node) != 0)
             text = hf_arena_printf(timeline->arena, "moved from %s to %s", service->node, node);
         text = hf_arena_printf(timeline->arena, "%s%s", text, outage_of(timeline, service, record->ms));
-        *service = (struct service){.element = service->element, .node = node};
+        *service = (struct service){.element = service->element, .node = node, .began = line};
     } else if (decides(service, line, "stop", "demote") || strcmp(record->task, "migrate_from") == 0) {
         service->node = node;
     }

@@ -86,6 +86,25 @@ static void test_a_cause_appears_once(void **state)
                               "  00:00:20  c          cluster web is HEALTHY\n");
 }
 
+static void test_an_outage_does_not_count_from_an_earlier_one(void **state)
+{
+    const struct node_log logs[] = {{"b", "@lost\t\t\tb\n5 0 3 10 1000 5 -\n"
+                                          "@ordered\tdb\tstart\tb\n5 0 3 11 2000 6 -\n"
+                                          "@done\tdb\tstart\n5 0 3 12 2000 6 -\n"
+                                          "@ordered\tdb\tstart\tb\n5 0 3 13 20000 6 -\n"
+                                          "@done\tdb\tstart\n5 0 3 14 20000 6 -\n"
+                                          "@ordered\tdb\tstop\tb\n5 0 4 15 30000 6 -\n"
+                                          "@ordered\tdb\tstart\tb\n5 0 5 16 50000 6 -\n"
+                                          "@done\tdb\tstart\n5 0 5 17 50000 6 -\n"}};
+    HF_CLEANUP(hf_freep) char *text = tell(logs, 1, NULL);
+
+    assert_string_equal(
+        text, "1970-01-01 00:00:01  b: b stopped responding\n"
+              "  00:00:02  b          db started on b (b stopped responding; outage at least 1.0 s)\n"
+              "  00:00:20  b          db started on b\n"
+              "  00:00:50  b          db started on b\n");
+}
+
 static void test_nobody_tells_anything(void **state)
 {
     const struct node_log logs[] = {{"n1", "5 0 x\n\n5 0 3 10 7200000000 5\n"}, {"n2", NULL}};
@@ -100,6 +119,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_the_order_is_the_clusters),
         cmocka_unit_test(test_a_cause_appears_once),
+        cmocka_unit_test(test_an_outage_does_not_count_from_an_earlier_one),
         cmocka_unit_test(test_nobody_tells_anything),
     };
 
