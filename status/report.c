@@ -45,7 +45,10 @@ static void read_state(struct status_report *report)
 
 struct hf_error *status_report_build(const struct status_input *input, struct status_report **result)
 {
-    struct sched_input request = {.now = input->now, .utc_offset = input->utc_offset, .show_scores = true};
+    struct sched_input request = {.now = input->now,
+                                  .utc_offset = input->utc_offset,
+                                  .show_scores = true,
+                                  .unreachable = hf_xml_get(input->node, "unreachable")};
     struct sched_output *plan;
     struct hf_error *error = sched_run(input->cib, &request, &plan);
     struct status_report *report;

@@ -51,6 +51,24 @@ static void test_members(void **state)
     assert_report("degraded daemon-not-running", true, ONLINE, MEMBER("1", "0.3.0"), NULL);
 }
 
+static void test_a_node_that_left_with_its_resources(void **state)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *node = parse("<node name='n1' unreachable='2'/>");
+    HF_CLEANUP(hf_xml_doc_freep)
+    xmlDoc *cib = parse("<cib have-quorum='1'><configuration><nodes><node id='1' uname='n1'/>"
+                        "<node id='2' uname='n2'/></nodes></configuration><status>"
+                        "<node_state id='1' uname='n1' " ONLINE "/><node_state id='2' uname='n2' " ONLINE ">"
+                        "<transient_attributes id='2'><instance_attributes id='s'>"
+                        "<nvpair id='l' name='left-alone' value='true'/>"
+                        "</instance_attributes></transient_attributes></node_state></status></cib>");
+    HF_CLEANUP(status_report_freep) struct status_report *report = NULL;
+    struct status_input input = {.cib = cib, .now = 1, .node = xmlDocGetRootElement(node)};
+
+    assert_null(status_report_build(&input, &report));
+    assert_int_equal(report->n_online, 1);
+    assert_non_null(findings_find(&report->findings, FINDING_NODE_OFFLINE, "n2", "n2"));
+}
+
 static void test_only_a_majority_proves_that_another_node_has_quorum(void **state)
 {
     struct guard_lock lock = {.want.lock = "cluster", .holder = "n2"};
@@ -92,6 +110,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_members),
+        cmocka_unit_test(test_a_node_that_left_with_its_resources),
         cmocka_unit_test(test_only_a_majority_proves_that_another_node_has_quorum),
         cmocka_unit_test(test_order_and_duplicates),
         cmocka_unit_test(test_a_message_is_one_line_without_secrets),
