@@ -9,7 +9,7 @@
 #include "status/observed/observed.h"
 #include "status/render/check.h"
 
-static void check_this_machine(struct session *session)
+static void check_this_machine(struct session *session, bool daemon_hangs)
 {
     HF_CLEANUP(survey_clear) struct survey survey = survey_begin(NULL, false);
     HF_CLEANUP(findings_clear) struct findings findings = {0};
@@ -18,6 +18,10 @@ static void check_this_machine(struct session *session)
 
     gethostname(host, sizeof(host) - 1);
     survey_machine(&survey, NULL);
+    if (daemon_hangs)
+        finding_set_remedy(findings_add(&findings, FINDING_DAEMON_NOT_RUNNING, SEVERITY_DEGRADED, "holdfastd",
+                                        host, "holdfastd is not responding on %s", host),
+                           "systemctl restart holdfastd");
     fresh.text = hf_buf_text(&survey.facts);
     observed_judge_without_cluster(&fresh, 1, &findings);
     check_write(session->writer, &findings, &fresh, 1, false);
@@ -34,7 +38,7 @@ struct hf_error *run_check(struct session *session, int argc, char **argv)
     if (snapshot_arbiter_instead(session, &error, ARBITER_VIEW_CHECK))
         return NULL;
     if (snapshot.cib == NULL) {
-        check_this_machine(session);
+        check_this_machine(session, hf_error_kind(error) == HF_TIMED_OUT);
         return NULL;
     }
     if (error != NULL)

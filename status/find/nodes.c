@@ -128,9 +128,29 @@ static void find_mixed_versions(const struct status_report *report, struct findi
     }
 }
 
+/* Nobody is asked while a member runs version 0.1.0. */
+static void find_unanswered(const struct status_report *report, struct findings *findings)
+{
+    const struct status_input *input = &report->input;
+
+    HF_XML_EACH (member, input->node, "member")
+        if (strcmp(hf_xml_get_or(member, "version", ""), "0.1.0") == 0)
+            return;
+    for (const struct status_fresh_facts *fresh = input->fresh;
+         fresh != NULL && fresh < input->fresh + input->fresh_count; fresh++)
+        if (fresh->text == NULL &&
+            findings_find(findings, FINDING_DAEMON_NOT_RUNNING, "holdfastd", fresh->node) == NULL)
+            finding_set_remedy(
+                findings_add(findings, FINDING_OBSERVATION_FAILED, SEVERITY_DEGRADED, "holdfastd",
+                             fresh->node, "the health of %s is not fully known: its holdfastd did not answer",
+                             fresh->node),
+                "run 'holdfast check' on %s", fresh->node);
+}
+
 void find_node_problems(const struct status_report *report, struct findings *findings)
 {
     find_states(report, findings);
+    find_unanswered(report, findings);
     for (size_t i = 0; i < report->problems.count; i++) {
         const struct status_problem *problem = &report->problems.item[i];
         bool fencing = problem->code == FINDING_FENCE_TEST_FAILED;

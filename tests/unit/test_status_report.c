@@ -69,6 +69,20 @@ static void test_a_node_that_left_with_its_resources(void **state)
     assert_non_null(findings_find(&report->findings, FINDING_NODE_OFFLINE, "n2", "n2"));
 }
 
+static void test_a_member_that_does_not_answer_a_check(void **state)
+{
+    HF_CLEANUP(hf_xml_doc_freep)
+    xmlDoc *cib = parse("<cib have-quorum='1'><configuration><nodes><node id='1' uname='n1'/></nodes>"
+                        "</configuration><status><node_state id='1' uname='n1' " ONLINE "/></status></cib>");
+    HF_CLEANUP(status_report_freep) struct status_report *report = NULL;
+    const struct status_fresh_facts silence = {.node = "n1"};
+    struct status_input input = {.cib = cib, .now = 1, .fresh = &silence, .fresh_count = 1};
+
+    assert_null(status_report_build(&input, &report));
+    assert_int_equal(report->verdict, VERDICT_DEGRADED);
+    assert_non_null(findings_find(&report->findings, FINDING_OBSERVATION_FAILED, "holdfastd", "n1"));
+}
+
 static void test_only_a_majority_proves_that_another_node_has_quorum(void **state)
 {
     struct guard_lock lock = {.want.lock = "cluster", .holder = "n2"};
@@ -111,6 +125,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_members),
         cmocka_unit_test(test_a_node_that_left_with_its_resources),
+        cmocka_unit_test(test_a_member_that_does_not_answer_a_check),
         cmocka_unit_test(test_only_a_majority_proves_that_another_node_has_quorum),
         cmocka_unit_test(test_order_and_duplicates),
         cmocka_unit_test(test_a_message_is_one_line_without_secrets),
