@@ -3,6 +3,7 @@
  * Never suggest extending pcmk_host_list.  A device that does not control the node might switch off a
  * different one, and the cluster would wrongly consider the node fenced. */
 #include "daemon/sched/explain.h"
+#include "daemon/sched/history.h"
 #include "proto/phrases.h"
 
 enum { LEAST_TIMEOUT_S = 60, TIMES_LONGER = 3 };
@@ -14,6 +15,7 @@ static const xmlNode *failed_fencing(const struct run *run, const struct node *n
 
     HF_XML_EACH (event, hf_xml_child(run->status, "fence-history"), "fence-event")
         if (sc_eq(hf_xml_get(event, "target"), node->name) &&
+            !history_fencing_is_outdated(node->state, event) &&
             (!sc_eq(hf_xml_get(event, "state"), "pending") || hf_xml_get(event, "last-reason") != NULL))
             last = event;
     return last != NULL && !sc_eq(hf_xml_get(last, "state"), "success") ? last : NULL;

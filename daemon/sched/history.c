@@ -45,6 +45,14 @@ const xmlNode *history_last(const xmlNode *lrm_resource)
     return hf_xml_child_by_id(lrm_resource, "lrm_rsc_op", id);
 }
 
+bool history_fencing_is_outdated(const xmlNode *node_state, const xmlNode *event)
+{
+    int64_t lost, time;
+
+    return hf_parse_int64(hf_xml_get(node_state, HISTORY_LOST_AT), &lost) &&
+           hf_parse_int64(hf_xml_get(event, "time"), &time) && time < lost;
+}
+
 static xmlNode *resource_entry(xmlNode *state, const struct history_place *place, const struct operation *op)
 {
     xmlNode *lrm = hf_xml_ensure(state, "lrm");

@@ -47,6 +47,9 @@ struct history_place {
  * since cannot run there. */
 #define HISTORY_LEFT_ALONE "left-alone"
 
+/* In a node_state: when the coordinator last found the node or its daemon lost, in epoch seconds. */
+#define HISTORY_LOST_AT "lost-at"
+
 /* A parameter that the node adds to the reload of a promoted instance. */
 #define HISTORY_RELOADS_PROMOTED "CRM_meta_reloads_promoted"
 
@@ -91,6 +94,8 @@ xmlNode *history_node_state(xmlNode *cib, const char *node_id, const char *node_
 const xmlNode *history_resource(const xmlNode *node_state, const char *resource);
 /* Its last operation that was not recurring; NULL: none (or lrm_resource is NULL). */
 const xmlNode *history_last(const xmlNode *lrm_resource);
+/* Whether a <fence-event> dates from before the latest loss of its target, whose state is node_state. */
+bool history_fencing_is_outdated(const xmlNode *node_state, const xmlNode *event);
 /* Records one operation in <status>: the entry is made or replaced as Pacemaker's executor would (one entry
  * per task and interval, failures beside it as rsc_last_failure_0). A call id or
  * transition key that is missing is made up.  Returns the <lrm_rsc_op>. */

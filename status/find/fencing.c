@@ -1,6 +1,8 @@
 /* fencing.c - findings about fencing that is impossible or has failed. */
 #include <string.h>
 
+#include "daemon/cib/query.h"
+#include "daemon/sched/history.h"
 #include "lib/xml.h"
 #include "status/failover.h"
 #include "status/find/finders.h"
@@ -13,7 +15,8 @@ static void find_failed_attempt(const struct status_report *report, const xmlNod
     const char *reason =
         failed ? hf_xml_get_or(event, "reason", "unknown error") : hf_xml_get(event, "last-reason");
 
-    if (node == NULL || reason == NULL || !status_fencing_is_open(event))
+    if (node == NULL || reason == NULL || !status_fencing_is_open(event) ||
+        history_fencing_is_outdated(cib_node_state(report->root, node->name), event))
         return;
     /* Once the node is back, the periodic fence test tells whether the device works. */
     finding_set_remedy(findings_add(findings, FINDING_FENCING_FAILED,

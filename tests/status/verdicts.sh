@@ -268,6 +268,10 @@ situation "the fence test failed" 'degraded fence-test-failed' \
     'device "n1 n2" && attribute n1 holdfast-trouble-fencing-n2 "cannot be fenced: pdu: no route"'
 situation "fencing fails" 'down resource-waiting node-unclean fencing-failed' 'device "n1 n2" && offline n2 &&
     sed -i "s|</status>|<fence-history><fence-event target=\"n2\" state=\"failed\" reason=\"pdu: no route\"/></fence-history>&|" cib.xml'
+situation "fencing failed before the latest loss" 'down resource-waiting node-unclean' 'device "n1 n2" && offline n2 &&
+    sed -i "s|<node_state id=\"2\"|& lost-at=\"9\"|
+        s|</status>|<fence-history><fence-event target=\"n2\" state=\"failed\" time=\"1\" reason=\"old\"/></fence-history>&|" cib.xml'
+says "must be fenced first, because its state is unknown"
 
 situation "a fence device is unused" 'degraded fencing-disabled' 'device "n1 n2" && holdfast configure property stonith-enabled=false'
 

@@ -4,8 +4,10 @@
  * The machine lives on the coordinator.  An agent runs where the machine says, which may be another member:
  * its order and result then travel as messages.  A node that was fenced is dead until it joins again: its
  * history and transient attributes go, and it is expected to be down. */
+#include "daemon/cib/query.h"
 #include "daemon/cib/release.h"
 #include "daemon/node/coordinator/private.h"
+#include "daemon/sched/history.h"
 #include "lib/xml_copy.h"
 
 static void perform(struct node *node, const struct fence_updates *updates);
@@ -609,6 +611,7 @@ static const xmlNode *failed_before(const struct node *node, const struct fence_
             continue;
         return is_mine(node, event) && is_same(event, "state", "failed") &&
                        is_same(event, "origin", record->origin) &&
+                       !history_fencing_is_outdated(cib_node_state(node_cib(node), record->target), event) &&
                        is_same(event, "action", fence_action_name(record->action))
                    ? event
                    : NULL;

@@ -120,6 +120,15 @@ bool members_expects(const struct node *node, uint32_t id)
     return away != NULL && away->awaited > node->now;
 }
 
+/* Earlier attempts to fence the node say nothing about the fencing that this loss requires. */
+static void note_time_of_loss(struct node *node, const char *id, struct hf_buf *update)
+{
+    HF_CLEANUP(hf_freep) char *now = hf_asprintf("%" PRId64, node->wall);
+
+    if (node_fencing_enabled(node))
+        cib_status_set_node(update, id, HISTORY_LOST_AT, now);
+}
+
 static void mark_machine_lost(struct node *node, const xmlNode *state, uint32_t number, struct hf_buf *update)
 {
     const char *id = hf_xml_get_or(state, "id", "");
@@ -127,6 +136,7 @@ static void mark_machine_lost(struct node *node, const xmlNode *state, uint32_t 
     cib_status_set_node(update, id, "in_ccm", "false");
     cib_status_set_node(update, id, "crmd", "offline");
     cib_status_set_node(update, id, "join", "down");
+    note_time_of_loss(node, id, update);
     lost_drop_attributes(node, id, update);
     lost_mark(node, number, state, update);
     node_log(node, LOG_NOTICE, "%s is marked as lost", hf_xml_get_or(state, "uname", id));
@@ -140,6 +150,7 @@ static void give_up_on(struct node *node, const char *name, const char *id, stru
         node_log(node, LOG_ERR, "%s: its daemon did not come back: it will be fenced", name);
         cib_status_set_node(update, id, "crmd", "offline");
         cib_status_set_node(update, id, "join", "down");
+        note_time_of_loss(node, id, update);
     } else {
         node_log(node, LOG_ERR,
                  "%s: its daemon did not come back; without fencing, its resources cannot be recovered until "
