@@ -62,6 +62,11 @@ static void excuses_look_at_runner(struct machine *machine)
     bool has_died = machine->evidence.runner_life != machine->runner_process.life;
 
     machine->evidence.runner_life = machine->runner_process.life;
+    if (machine->runner_process.stopped && !machine->evidence.runner_hang.lasts)
+        machine->evidence.runner_hang.began_at = excuses_now(machine);
+    if (machine->runner_process.stopped || machine->evidence.runner_hang.lasts)
+        machine->evidence.runner_hang.seen_at = excuses_now(machine);
+    machine->evidence.runner_hang.lasts = machine->runner_process.stopped;
     if (machine->runner == NULL || machine->runner_process.stopped || has_died)
         excuses_hinder_all(machine, EXCUSE_NO_RUNNER);
     for (struct service *service = machine->services; has_died && service != NULL; service = service->next) {
@@ -291,6 +296,9 @@ bool excuses_apply(struct machine *owner, const struct service *service, const s
     int64_t recently = excuses_now(owner) - IN_FLIGHT;
 
     excuses_look(cluster);
+    /* A start that has waited in a hung runner may have been ordered at any time during the hang. */
+    if (starter->evidence.runner_hang.seen_at > recently)
+        recently = starter->evidence.runner_hang.began_at - IN_FLIGHT;
     if (owner->evidence.partitions[starter->number].seen_at > recently)
         takeover.since = owner->evidence.partitions[starter->number].began_at - IN_FLIGHT;
     if (!cluster->options.unfenced ||

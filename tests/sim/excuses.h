@@ -53,7 +53,9 @@ struct machine_evidence {
     struct {
         int64_t began_at, seen_at;
         bool lasts;
-    } partitions[WORLD_NODES]; /* the latest one between this node and each other */
+    } partitions[WORLD_NODES], /* the latest one between this node and each other */
+        runner_hang;           /* the latest one */
+    int64_t renewed_at;        /* a majority of the lock servers extended its node lease */
     int64_t unwatched_at;      /* it had no watchdog or no lock servers */
     int64_t daemon_began_at, daemon_seen_at;
     unsigned daemon_life, runner_life;

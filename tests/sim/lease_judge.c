@@ -78,11 +78,13 @@ void lease_judge_agent_begins(struct machine *machine, const struct operation *o
                    operation->resource);
 }
 
+/* A watchdog that has appeared after the last renewal is too late. */
 static void lease_judge_expire(void *context)
 {
     struct machine *machine = context;
 
-    if (machine->cluster->options.watchdog_ms != 0 && !machine->lacks_watchdog)
+    excuses_look(machine->cluster);
+    if (machine->evidence.unwatched_at < machine->evidence.renewed_at)
         lease_judge_check_services(machine, "after its lock has expired");
 }
 
@@ -92,6 +94,8 @@ void lease_judge_promised(struct machine *machine, bool released)
 
     if (!machine->kernel.runs || !machine->cluster->options.always)
         return;
+    if (until > machine->cluster->events->now && until != machine->lease_expiry.at && !released)
+        machine->evidence.renewed_at = machine->cluster->events->now;
     if (released && machine->lease_expiry.at != SIM_NEVER)
         lease_judge_check_services(machine, "and releases its lock");
     alarm_set(&machine->lease_expiry, until > machine->cluster->events->now ? until : SIM_NEVER);
