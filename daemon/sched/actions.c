@@ -332,7 +332,7 @@ static void check_quorum(struct run *run, struct action *action)
         sc_reason(run, action, "no quorum", true);
         break;
     case QUORUM_FREEZE:
-        if (!sc_active(rsc, true) || rsc->next_role > rsc->orig_role ||
+        if (!sc_active(rsc, true) || rsc->next_role > rsc->orig_role || sc_is_only_suspected(run, rsc) ||
             (run->input->frozen && is_on_unclean_node(rsc))) {
             action->flags &= ~(unsigned)ACT_RUNNABLE;
             sc_reason(run, action, "quorum freeze", true);

@@ -52,6 +52,9 @@ struct history_place {
 
 /* A parameter that the node adds to the reload of a promoted instance. */
 #define HISTORY_RELOADS_PROMOTED "CRM_meta_reloads_promoted"
+/* The same for the stop of an instance that may be promoted, and the attribute of that stop's entry. */
+#define HISTORY_STOPS_PROMOTED "CRM_meta_stops_promoted"
+#define HISTORY_WAS_PROMOTED "was-promoted"
 
 /* A transient attribute of a node that no device fences, and whose machine is not heard: since when (epoch seconds),
  * after how many ms it has noticed, and 0.  Up to version 0.3.0, the last is a watchdog's time that limits the wait.

@@ -349,6 +349,8 @@ const char *sc_rc_text(int rc);
 void sc_hold_lost(struct run *run);
 /* Whether the resource must not run on two nodes, in the promoted role or in the other. */
 bool sc_is_exclusive(const struct run *run, const struct resource *rsc, bool promoted);
+/* Whether a primitive counts as active only because its probe has failed. */
+bool sc_is_only_suspected(struct run *run, const struct resource *rsc);
 
 /* --- timed_wait.c --- */
 /* Reads whether the node is lost, and may run things still; after that is known of its being online. */

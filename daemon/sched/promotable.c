@@ -2,6 +2,7 @@
  *
  * Agents say how much they want it (node attributes master-RESOURCE); location and colocation constraints
  * with a role add to that; the best promoted-max instances are promoted. */
+#include "daemon/sched/history.h"
 #include "daemon/sched/model.h"
 
 /* --- scores --- */
@@ -316,11 +317,12 @@ static void note_candidate(struct run *run, const struct resource *instance)
     SC_PUSH(run, &run->promotions, promotion);
 }
 
-/* Neither its demotion nor the stop after it succeeded, and nobody fences.  The history has only the last failure;
- * the failcount tells of the one before.  A VIP is silenced by its gate. */
+/* Its stop failed while it may have been promoted, and nobody fences.  A node before 0.4.0 does not mark such a stop;
+ * there the failcount tells of a failed demotion.  A VIP is silenced by its gate. */
 static bool may_be_promoted_still(struct run *run, struct resource *rsc)
 {
     struct node *node = sc_current(rsc);
+    const struct past_op *last;
 
     for (int i = 0; i < rsc->children.n; i++)
         if (may_be_promoted_still(run, rsc->children.at[i]))
@@ -329,11 +331,30 @@ static bool may_be_promoted_still(struct run *run, struct resource *rsc)
         (sc_eq(rsc->provider, "holdfast") && sc_eq(rsc->type, "VIP")) ||
         sc_failcount(run, node, rsc, NULL, FC_EFFECTIVE, NULL) == 0)
         return false;
+    last = sc_last_change(sc_instance_history(run, node, rsc));
+    if (last != NULL && sc_get(last->xml, HISTORY_WAS_PROMOTED) != NULL)
+        return true;
     for (int i = 0; i < node->failcounts.n; i++)
         if (sc_eq(node->failcounts.at[i].operation, "demote_0") &&
             sc_eq(node->failcounts.at[i].resource, (rsc->flags & RSC_UNIQUE) ? rsc->id : rsc->xml_id))
             return true;
     return false;
+}
+
+static bool is_held(const struct resource *rsc)
+{
+    for (int i = 0; i < rsc->children.n; i++)
+        if (is_held(rsc->children.at[i]))
+            return true;
+    return rsc->held_by != NULL;
+}
+
+/* An instance beyond clone-max gets no role, but may be promoted on the lost node that holds it. */
+static bool is_doubtful(struct run *run, struct resource *instance)
+{
+    if (sc_role(instance, true) != ROLE_PROMOTED)
+        return may_be_promoted_still(run, instance);
+    return (instance->flags & RSC_REMOVED) && is_held(instance);
 }
 
 /* doubtful: so many instances may be promoted still.  They stand against a promotion, and demote nobody. */
@@ -370,8 +391,7 @@ void sc_choose_promoted(struct run *run, struct resource *rsc)
     int promoted = 0, doubtful = 0;
 
     for (int i = 0; i < rsc->children.n; i++)
-        doubtful += sc_role(rsc->children.at[i], true) != ROLE_PROMOTED &&
-                    may_be_promoted_still(run, rsc->children.at[i]);
+        doubtful += is_doubtful(run, rsc->children.at[i]);
     for (int i = 0; i < rsc->allowed.n; i++)
         rsc->allowed.at[i].count = 0;
     for (int i = 0; i < rsc->children.n; i++)

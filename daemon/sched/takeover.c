@@ -19,12 +19,14 @@ static bool may_run_everywhere(const struct run *run, const struct resource *top
     return sc_is_anonymous_clone(top) && ((top->flags & RSC_PROMOTABLE) || top->clone->max >= run->nodes.n);
 }
 
-/* requires=quorum and requires=nothing waive the guarantee. */
+/* requires=quorum and requires=nothing waive the guarantee.  An instance beyond clone-max counts if it may be
+ * promoted. */
 static bool is_single(const struct run *run, const struct resource *rsc, bool promoted)
 {
     const char *required = sc_attr(&rsc->meta, "requires");
 
-    if ((rsc->flags & (RSC_FENCE_DEVICE | RSC_REMOTE_CONNECTION | RSC_REMOVED)) ||
+    if ((rsc->flags & (RSC_FENCE_DEVICE | RSC_REMOTE_CONNECTION)) ||
+        ((rsc->flags & RSC_REMOVED) && !(promoted && (sc_top(rsc)->flags & RSC_PROMOTABLE))) ||
         sc_ieq(required, "nothing") || sc_ieq(required, "quorum") ||
         (sc_eq(rsc->provider, "holdfast") && sc_eq(rsc->type, "VIP")))
         return false;
@@ -63,6 +65,14 @@ static bool is_known_to_run(struct run *run, const struct node *node, const stru
     if (sc_eq(sc_op_says(last, OP_STATUS), "0"))
         sc_long(sc_op_says(last, OP_RC), &rc);
     return rc == OCF_OK || rc == OCF_PROMOTED;
+}
+
+bool sc_is_only_suspected(struct run *run, const struct resource *rsc)
+{
+    for (int i = 0; i < rsc->active.n; i++)
+        if (is_known_to_run(run, rsc->active.at[i], rsc))
+            return false;
+    return rsc->kind == KIND_PRIMITIVE && (rsc->flags & RSC_FAILED);
 }
 
 static bool runs_elsewhere(struct run *run, const struct node *node, const struct resource *rsc)
@@ -109,17 +119,35 @@ static void visit_one(const struct visit *visit, struct resource *rsc, bool prom
         visit->each(visit, rsc, promoted && (sc_top(rsc)->flags & RSC_PROMOTABLE));
 }
 
+/* An instance of the clone that no member is known to run, although a failed or pending probe may have used
+ * it up. */
+static struct resource *unconfirmed_instance(const struct visit *visit, const struct resource *clone,
+                                             const char *id)
+{
+    for (int i = 0; i < clone->children.n; i++) {
+        struct resource *rsc = sc_find_in_instance(clone->children.at[i], id);
+
+        if (rsc != NULL && !(rsc->flags & RSC_REMOVED) && rsc->held_by == NULL &&
+            !runs_elsewhere(visit->run, visit->node, rsc))
+            return rsc;
+    }
+    return NULL;
+}
+
 /* If the node is still online, its instances of anonymous clones have been chosen already. */
 static struct resource *resource_of(const struct visit *visit, const char *id)
 {
     const struct resources *running = &visit->node->running;
-    struct resource *rsc = sc_rsc_find(visit->run, id);
+    struct resource *rsc = sc_rsc_find(visit->run, id), *stand_in = NULL;
 
     if (visit->node->online && (rsc == NULL || sc_is_anonymous_clone(sc_top(rsc))))
         for (int i = 0; i < running->n; i++)
             if (sc_eq(running->at[i]->id, id) || sc_eq(running->at[i]->history_id, id))
                 return running->at[i];
-    return sc_history_resource(visit->run, visit->node, id);
+    rsc = sc_history_resource(visit->run, visit->node, id);
+    if (rsc != NULL && (rsc->flags & RSC_REMOVED) && sc_is_anonymous_clone(sc_top(rsc)))
+        stand_in = unconfirmed_instance(visit, sc_top(rsc), rsc->xml_id);
+    return stand_in != NULL ? stand_in : rsc;
 }
 
 static void visit_instance(const struct visit *visit, const struct resource *first)

@@ -16,6 +16,9 @@ enum { LEASE_MS = 1000, PAUSE_MS = 2500, LOOK_MS = 50 };
     "<op id='" id "-stop' name='stop' interval='0' timeout='" stop_timeout "'/></operations></primitive>"
 #define REQUIRES_QUORUM                                                                                      \
     "<meta_attributes id='needs'><nvpair id='requires' name='requires' value='quorum'/></meta_attributes>"
+#define PROMOTED_ON(id, node, score)                                                                         \
+    "<create into='constraints'><rsc_location id='promoted-" node "' rsc='" id                               \
+    "' role='Promoted' node='" node "' score='" score "'/></create>"
 #define ON(id, node)                                                                                         \
     "<create into='constraints'><rsc_location id='" id "-on' rsc='" id "' node='" node                       \
     "' score='100'/></create>"
@@ -281,6 +284,31 @@ static void a_deleted_resource_keeps_its_stop_timeout(struct report *report)
                "the record is gone");
         cluster_free(cluster);
     }
+}
+
+/* The members use up all instances of the clone, so none is left to stand for the one on n3. */
+static void a_lower_clone_max_does_not_end_the_hold_of_a_promotion(struct report *report)
+{
+    struct cluster *cluster = one_resource_cluster(
+        report, (struct cluster_options){
+                    .nodes = 3,
+                    .configuration = UNFENCED(PROPERTY("no-quorum-policy", "freeze") STORY_RESOURCE(
+                        "<clone id='c'>" NVPAIR("meta_attributes", "promotable", "true")
+                            DUMMY("db", "Stateful", "", "20s") "</clone>") PROMOTED_ON("c", "n3", "1000")
+                                                  PROMOTED_ON("c", "n1", "10"))});
+
+    expect(report, cluster_promoted(cluster, "db") == N3, "db is promoted on n3");
+    one_resource_cut(cluster, N3);
+    cluster_elapse(cluster, 30000);
+    expect_done(report, cluster, N1,
+                "<change><create into='c'>" NVPAIR("meta_attributes", "clone-max", "2") "</create></change>");
+    cluster_elapse(cluster, TAKEOVER_MS);
+    expect(report, cluster_promoted(cluster, "db") == N3, "db is promoted on n3 only");
+    cluster_power_off(cluster, N3);
+    expect_done(report, cluster, N1, "<confirm-off node='n3'/>");
+    cluster_elapse(cluster, 5000);
+    expect(report, cluster_promoted(cluster, "db") == N1, "n1 is promoted after the confirmation");
+    cluster_free(cluster);
 }
 
 /* --- starts --- */
@@ -676,6 +704,7 @@ static const struct story stories[] = {
     STORY(a_stop_does_not_wait_for_another_node),
     STORY(a_clone_of_one_is_exclusive),
     STORY(a_deleted_resource_keeps_its_stop_timeout),
+    STORY(a_lower_clone_max_does_not_end_the_hold_of_a_promotion),
     STORY(the_runner_checks_the_lease),
     STORY(a_resource_under_another_id_waits_too),
     STORY(a_pause_stops_nothing),

@@ -784,6 +784,8 @@ static struct operation *complete(struct node *node, struct operation op, const 
     call = operation_dup(&op);
     call->call_id = ++node->local->executor.calls;
     leases_classify(call);
+    if (leases_stops_promoted(node, call))
+        operation_add_param(call, HISTORY_STOPS_PROMOTED, "true");
     add_digests(node, call, of);
     userdata_pack(call);
     return call;

@@ -31,6 +31,7 @@ struct tenant {
     uint64_t state_id;   /* the last of those that say or change whether it is active */
     uint64_t gain_id;    /* the last start or promotion among them */
     bool active;         /* it runs here, or may */
+    bool was_inactive;   /* an operation has shown that at least once */
     bool using;                  /* what its lock is for runs here, or may */
     bool ordered;                /* the guard was told to get the lock */
     bool reserved;               /* the node stands by for it, and so bids for the lock */
@@ -123,13 +124,14 @@ void leases_classify(struct operation *op)
 
 static bool learns(const char *name)
 {
-    return userdata_keeps(name) && strcmp(name, HISTORY_RELOADS_PROMOTED) != 0;
+    return userdata_keeps(name) && strcmp(name, HISTORY_RELOADS_PROMOTED) != 0 &&
+           strcmp(name, HISTORY_STOPS_PROMOTED) != 0;
 }
 
 /* A recurring operation does not say the parameters, so it teaches nothing new. */
 static void learn(struct tenant *tenant, const struct operation *op)
 {
-    if (op->interval_ms > 0 || (tenant->using && tenant->last.leased && !op->leased))
+    if (op->interval_ms > 0 || ((tenant->using || tenant->waiting != NULL) && tenant->last.leased && !op->leased))
         return;
     operation_clear(&tenant->last);
     operation_copy_with(&tenant->last, op, learns);
@@ -161,6 +163,18 @@ bool leases_may_be_promoted(const struct node *node, const char *resource)
     return tenant == NULL || tenant->using || !tenant->active;
 }
 
+/* If the probe of a recorded resource has failed, its role is unknown. */
+bool leases_stops_promoted(const struct node *node, const struct operation *op)
+{
+    const struct tenant *tenant = find(node, op->resource);
+
+    if (!op->promotable || strcmp(op->task, "stop") != 0)
+        return false;
+    if (tenant != NULL && (tenant->active || tenant->was_inactive))
+        return tenant->using;
+    return started_with(node, op->resource) != NULL;
+}
+
 static bool changes_state(const char *operation, uint32_t interval_ms)
 {
     static const char *const others[] = {"notify", "meta-data", "validate-all", "reload", "reload-agent"};
@@ -186,6 +200,7 @@ static void note_order(struct tenant *tenant, const struct operation *op)
 static void note_inactive(struct tenant *tenant)
 {
     tenant->active = tenant->using = tenant->yielding = tenant->serving = false;
+    tenant->was_inactive = true;
 }
 
 /* What a finished operation says; failures say nothing: the resource may be in any state. */

@@ -15,7 +15,8 @@ static bool userdata_is_of_migration(const char *name)
 
 static bool userdata_is_of_history(const char *name)
 {
-    return userdata_is_of_migration(name) || strcmp(name, HISTORY_RELOADS_PROMOTED) == 0;
+    return userdata_is_of_migration(name) || strcmp(name, HISTORY_RELOADS_PROMOTED) == 0 ||
+           strcmp(name, HISTORY_STOPS_PROMOTED) == 0;
 }
 
 bool userdata_keeps(const char *name)
@@ -32,7 +33,8 @@ void userdata_pack(struct operation *op)
     if (op->leased && op->interval_ms == 0)
         operation_copy_with(&kept, op, userdata_keeps);
     else if (operation_param(op, "CRM_meta_migrate_target") != NULL ||
-             operation_param(op, HISTORY_RELOADS_PROMOTED) != NULL)
+             operation_param(op, HISTORY_RELOADS_PROMOTED) != NULL ||
+             operation_param(op, HISTORY_STOPS_PROMOTED) != NULL)
         operation_copy_with(&kept, op, userdata_is_of_history);
     hf_put_u8(&out, USERDATA_VERSION);
     hf_put_string(&out, op->transition_key);
