@@ -150,6 +150,7 @@ equal "all faults were played" "$count" "$number"
 story "the file system"
 check "the service is stopped" hf n1 --wait=120 resource stop service
 check "the nodes never wrote at the same time" never_overlapped
+[ -z "${LAB_KEEP_LOGS:-}" ] || cp "$share/disk" "$LAB_KEEP_LOGS/$LAB-disk"
 check "fsck finds no damage" e2fsck -fn "$share/disk"
 check "each writer continued where the previous one had ended" lines_are_consecutive
 
