@@ -645,6 +645,19 @@ static void a_node_that_has_started_again_is_waited_for(struct report *report)
     }
 }
 
+/* The guard of the hung daemon keeps the lock `cluster' for 20 s. */
+static void a_hung_holder_stops_nothing_on_the_other_node(struct report *report)
+{
+    struct cluster *cluster = make(report, 0);
+    unsigned stops = cluster_count(cluster, "stop");
+
+    expect(report, cluster_decider(cluster) == N1, "n1 holds the lock 'cluster'");
+    process_stop(world_place(cluster_world(cluster), N1), true);
+    expect_undisturbed(report, cluster, stops);
+    expect(report, cluster_holder(cluster, "cluster") == N2, "n2 has the lock");
+    cluster_free(cluster);
+}
+
 /* --- nodes without a claim --- */
 
 static void a_short_max_hold_leaves_the_timed_wait(struct report *report)
@@ -722,6 +735,7 @@ static const struct story stories[] = {
     STORY(either_node_can_start_alone),
     STORY(only_what_was_left_running_waits),
     STORY(a_node_that_has_started_again_is_waited_for),
+    STORY(a_hung_holder_stops_nothing_on_the_other_node),
     STORY(a_short_max_hold_leaves_the_timed_wait),
     STORY(the_timed_wait_covers_a_slow_watchdog),
     STORY(the_lease_follows_the_fencing_option),

@@ -12,8 +12,8 @@ static bool has_servers(const struct node *node)
     return node->quorum->lock.configured || node->quorum->lock_new;
 }
 
-/* A guard keeps the lock for ten seconds without its daemon. */
-enum { HOLDER_AWAY_MS = 12 * 1000 };
+/* A guard keeps the lock for ten seconds without its daemon.  It notices a hung one up to ten seconds late. */
+enum { HOLDER_AWAY_MS = 12 * 1000, HOLDER_HUNG_MS = 22 * 1000 };
 
 static struct lock_holder *find_holder(struct node *node, uint32_t id)
 {
@@ -141,7 +141,7 @@ static int64_t grace_ms(const struct node *node)
     bool is_elsewhere = quorum->decider != 0 && !node_is_member(node, quorum->decider);
 
     if (quorum->holder_away)
-        return HOLDER_AWAY_MS;
+        return node->n_expelled > 0 ? HOLDER_HUNG_MS : HOLDER_AWAY_MS;
     return 2 * (int64_t)quorum->lock.lease_ms + (is_elsewhere ? 0 : quorum->pause_ms);
 }
 
