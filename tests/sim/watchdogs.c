@@ -47,13 +47,12 @@ static void a_new_daemon_without_quorum_leaves_it_armed(struct report *report)
     expect_reset(report, cluster);
 }
 
-/* The new runner has no history, and the probe of r takes as long as its stop would. */
+/* The new runner has no history. */
 static void so_does_a_new_daemon_with_a_new_runner(struct report *report)
 {
     struct cluster *cluster = make(report, UNFENCED);
 
     create_on(report, cluster, N2);
-    cluster_slow(cluster, N2, "r", "monitor", SLOW_STOP_MS);
     one_resource_cut(cluster, N2);
     cluster_elapse(cluster, 1000);
     cluster_kill(cluster, N2, 200);

@@ -347,6 +347,9 @@ bool members_awaited(const struct node *node)
 {
     const struct controller *controller = node->controller;
 
+    if (own_lease_is_stopping(node) &&
+        !cib_replica_quorate(node->replica)) /* the hold time allows for no wait */
+        return !cib_replica_agreed(node->replica) || controller->marking || controller->join_by > node->now;
     if (cib_replica_quorate(node->replica) &&
         node_list_is_incomplete(node)) /* without quorum nothing can be written */
         return true;

@@ -299,6 +299,13 @@ void leases_surveyed(struct node *node)
     leases_settle(node);
 }
 
+bool leases_is_active(const struct node *node, const char *resource)
+{
+    const struct tenant *tenant = find(node, resource);
+
+    return tenant != NULL && tenant->active;
+}
+
 bool leases_is_promoted(const struct node *node, const char *resource)
 {
     const struct tenant *tenant = find(node, resource);

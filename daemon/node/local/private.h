@@ -133,6 +133,8 @@ bool leases_take(struct node *node, const struct operation *action);
 bool leases_is_gain(const struct operation *op);
 /* Whether an instance that was started here may be promoted. */
 bool leases_may_be_promoted(const struct node *node, const char *resource);
+/* Whether this daemon knows that the resource was started and has not stopped. */
+bool leases_is_active(const struct node *node, const char *resource);
 /* Whether the operation stops an instance that may be promoted. */
 bool leases_stops_promoted(const struct node *node, const struct operation *op);
 /* Whether the runner got a start or promotion of the resource after op. */

@@ -596,10 +596,22 @@ static bool is_given_up(const struct node *node, const char *resource)
            hf_parse_int64(hf_xml_get(last, "rc-code"), &rc) && rc == RUNNER_OCF_NOT_INSTALLED;
 }
 
+static bool is_probed(const struct node *node, const char *resource)
+{
+    for (const struct looking *looking = node->local->looking; looking != NULL; looking = looking->next)
+        if (strcmp(looking->action->resource, resource) == 0)
+            return true;
+    return false;
+}
+
 bool started_is_ignored(const struct node *node, const char *resource)
 {
     HF_CLEANUP(hf_freep) char *id = hf_strndup(resource, strcspn(resource, ":"));
 
+    /* The next probe puts a running resource into the history again. */
+    if (executor_history_of(node, resource) == NULL &&
+        (leases_is_active(node, resource) || is_probed(node, resource)))
+        return false;
     return !is_configured(node, id) && is_given_up(node, resource);
 }
 
