@@ -328,12 +328,13 @@ static bool may_be_promoted_still(struct run *run, struct resource *rsc)
         if (may_be_promoted_still(run, rsc->children.at[i]))
             return true;
     if (rsc->children.n > 0 || node == NULL || !(rsc->flags & RSC_BLOCKED) || !(rsc->flags & RSC_FAILED) ||
-        (sc_eq(rsc->provider, "holdfast") && sc_eq(rsc->type, "VIP")) ||
-        sc_failcount(run, node, rsc, NULL, FC_EFFECTIVE, NULL) == 0)
+        (sc_eq(rsc->provider, "holdfast") && sc_eq(rsc->type, "VIP")))
         return false;
     last = sc_last_change(sc_instance_history(run, node, rsc));
     if (last != NULL && sc_get(last->xml, HISTORY_WAS_PROMOTED) != NULL)
         return true;
+    if (sc_failcount(run, node, rsc, NULL, FC_EFFECTIVE, NULL) == 0)
+        return false;
     for (int i = 0; i < node->failcounts.n; i++)
         if (sc_eq(node->failcounts.at[i].operation, "demote_0") &&
             sc_eq(node->failcounts.at[i].resource, (rsc->flags & RSC_UNIQUE) ? rsc->id : rsc->xml_id))
