@@ -52,6 +52,9 @@ outage() { # the longest pause between two writes since the fault, in seconds
         $2 == "writes" { if (last && $1 - last > longest) longest = $1 - last; last = $1 } END { printf "%.1f", longest }'
 }
 
+# The directory exists for as long as any mount namespace has the file system.
+is_unmounted() { on "$1" test ! -e /sys/fs/ext4/ubda; } # NODE
+
 lines_are_consecutive() {
     debugfs -R 'cat lines' "$share/disk" 2>/dev/null | awk '
         $1 + 0 != NR { print "line " NR " is " $0; exit bad = 1 } END { exit bad || NR == 0 }'
@@ -109,6 +112,7 @@ play() { # NUMBER FAULT holder|other
     repair
     within 120 "the cluster is whole again" is_whole
     check "the nodes never wrote at the same time" never_overlapped
+    check "the other node has no mount left" is_unmounted "$(other "$(last_mounter)")"
     ! since_fault | grep -q ' mounts ' || result="restarted on $(last_mounter)"
     reset=$(resets)
     echo "        the service $result; longest pause $(outage) s; reset: ${reset:-none}; $((SECONDS - began)) s in all"
