@@ -432,6 +432,7 @@ static void take_result(struct node *node, struct operation_result *result)
         return;
     }
     add_restart_digest(node, &result->op, started_with(node, result->op.resource));
+    vip_amend_probe(node, result);
     switch (vip_judge(node, result, false)) {
     case VIP_RECORD:
         end_result(node, result);
@@ -448,13 +449,14 @@ static void take_result(struct node *node, struct operation_result *result)
 }
 
 /* Copies a result of the runner, and decodes what the runner has only passed on. */
-static void unpack_result(struct operation_result *own, const struct operation_result *result)
+static void unpack_result(const struct node *node, struct operation_result *own, const struct operation_result *result)
 {
     operation_result_copy(own, result);
     userdata_unpack(&own->op);
     own->gated = own->status == RUNNER_DONE && own->reason != NULL && strcmp(own->reason, GATE_VERIFIED) == 0;
     if (own->gated)
         operation_set(&own->reason, "");
+    started_amend_probe(node, own);
 }
 
 void executor_result(struct node *node, const struct operation_result *result)
@@ -462,7 +464,7 @@ void executor_result(struct node *node, const struct operation_result *result)
     HF_CLEANUP(operation_result_clear) struct operation_result own;
 
     batching_ended(&node->local->executor.batching, result->op.call_id);
-    unpack_result(&own, result);
+    unpack_result(node, &own, result);
     take_result(node, &own);
 }
 
@@ -554,12 +556,12 @@ static int by_call(const void *one, const void *other)
 
 /* The runner's entries in the order in which their calls were made: a resource's last failure comes behind
  * what was done since. They are unpacked copies, the caller's. */
-static struct operation_result *in_order(const struct operation_result *entries, size_t count)
+static struct operation_result *in_order(const struct node *node, const struct operation_result *entries, size_t count)
 {
     struct operation_result *order = hf_calloc(count + 1, sizeof(*order));
 
     for (size_t i = 0; i < count; i++)
-        unpack_result(&order[i], &entries[i]);
+        unpack_result(node, &order[i], &entries[i]);
     qsort(order, count, sizeof(*order), by_call);
     return order;
 }
@@ -721,7 +723,7 @@ void executor_history(struct node *node, const struct operation_result *listed, 
     if (!executor->listing)
         return;
     executor->listing = false;
-    entries = in_order(listed, count);
+    entries = in_order(node, listed, count);
     survey(node, entries, count);
     if (cib_replica_in_sync(node->replica) && node->n_names > 0 && !node->farewell &&
         !vip_guard_awaited(node) && (!executor->published || audit_differs(node, entries, count))) {

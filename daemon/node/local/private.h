@@ -36,11 +36,18 @@ struct audit {
     uint64_t call;  /* the call that differed */
 };
 
+/* The latest boot in which a resource was started or found (this_boot.c). */
+struct this_boot {
+    struct node_boot boot;
+    uint64_t first_call;
+};
+
 struct local {
     struct executor executor;
     struct audit audit;
     struct started *started; /* how each resource was started */
     xmlHashTable *started_by_name;
+    struct this_boot this_boot;
     struct looking *looking; /* running probes */
     int64_t search_at;       /* ms: the next search for resources that are no longer configured; 0: none */
     struct reload *reloads;  /* waiting for their agents' meta-data */
@@ -238,6 +245,8 @@ bool started_probes_in_bulk(const struct node *node, uint64_t call_id);
 /* Whether the test is true for the start of any recorded resource. */
 bool started_any_such(const struct node *node, bool (*test)(const struct node *node, struct operation start));
 void started_each(struct node *node, void (*each)(struct node *node, const struct operation *start));
+/* Turns a probe without an agent into a failure, if the resource may be running. */
+void started_amend_probe(const struct node *node, struct operation_result *result);
 void started_each_probe(struct node *node, void (*each)(struct node *node, const struct operation *probe));
 /* Whether the scheduler ignores a recorded resource that is no longer configured, so that nothing will stop
  * it. */
@@ -256,6 +265,14 @@ void started_free(struct node *node);
 const xmlNode *units_primitive(struct node *node, const char *resource);
 struct units *units_new(void);
 void units_free(struct units *units);
+
+/* --- this_boot.c --- */
+
+void this_boot_load(struct node *node, const struct node_kept *kept, size_t count);
+/* Notes that the call of a new start record belongs to this boot. */
+void this_boot_add(struct node *node, uint64_t call_id);
+/* Whether the call of a start record is known to belong to this boot. */
+bool this_boot_has(const struct node *node, uint64_t call_id);
 
 /* --- vip.c --- */
 
@@ -279,6 +296,8 @@ enum vip_verdict vip_judge(struct node *node, const struct operation_result *res
 bool vip_monitors_anew(const struct node *node, const struct operation_result *result);
 /* Whether an entry of the runner's history may be published. */
 bool vip_judge_history(struct node *node, const struct operation_result *result);
+/* Corrects a probe that has missed the promotion of a VIP. */
+void vip_amend_probe(const struct node *node, struct operation_result *result);
 /* This node's status is being rebuilt. */
 void vip_publish_again(struct node *node);
 /* Whether the daemon maintains this attribute itself, so that a saved value must not be restored. */

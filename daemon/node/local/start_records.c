@@ -133,6 +133,7 @@ static void drop(struct node *node, const char *resource)
 void started_load(struct node *node, const struct node_kept *kept, size_t count)
 {
     node->local->started_by_name = xmlHashCreate(32);
+    this_boot_load(node, kept, count);
     for (size_t i = 0; i < count; i++) {
         struct started *started = get_record(&kept[i]);
 
@@ -260,6 +261,17 @@ static void note_start(struct node *node, const struct operation *action, uint64
     operation_copy_with(&started->start, action, is_of_start);
     started->start.call_id = call_id;
     attach(node, started);
+    this_boot_add(node, call_id);
+    keep(node, started);
+}
+
+/* The record may date from an earlier boot or version. */
+static void note_running(struct node *node, struct started *started, uint64_t call_id)
+{
+    if (this_boot_has(node, started->start.call_id))
+        return;
+    started->start.call_id = call_id;
+    this_boot_add(node, call_id);
     keep(node, started);
 }
 
@@ -429,9 +441,31 @@ static bool looked(struct node *node, const struct looking *looking, const struc
         node->local->looking->repeated = true;
         return true;
     }
-    if (!looking->search && found_something(result) && find(node, result->op.resource) == NULL)
+    if (looking->search || !found_something(result))
+        return false;
+    if (find(node, result->op.resource) == NULL)
         note_start(node, looking->action, result->op.call_id);
+    else if (result->rc != RUNNER_OCF_ERROR)
+        note_running(node, find(node, result->op.resource), result->op.call_id);
     return false;
+}
+
+/* If another agent is configured now, looked() repeats the probe with that one. */
+void started_amend_probe(const struct node *node, struct operation_result *result)
+{
+    const struct operation *op = &result->op;
+    const struct started *started = find(node, op->resource);
+    const xmlNode *configured = cib_document_find(cib_replica_document(node->replica), op->resource);
+
+    if (!has_no_agent(result) || strcmp(op->task, "monitor") != 0 || op->interval_ms > 0 || op->no_record ||
+        started == NULL || started->start.call_id > op->call_id ||
+        !this_boot_has(node, started->start.call_id) ||
+        strcmp(hf_xml_get_or(configured, "type", ""), started->start.type) != 0)
+        return;
+    result->status = RUNNER_DONE;
+    result->rc = RUNNER_OCF_ERROR;
+    operation_set(&result->reason,
+                  "its agent or program is not installed, but it was started here and may still be running");
 }
 
 static void reloaded(struct node *node, struct started *started, bool done)

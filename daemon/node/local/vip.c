@@ -583,6 +583,15 @@ static void drop_doubts(struct node *node, const struct operation_result *newer)
     vips->n_doubts = kept;
 }
 
+/* A new guard is a backup for a moment, until it has its lock again.  If the coordinator saw that, it would promote the VIP,
+ * and restart what is ordered after the promotion. */
+void vip_amend_probe(const struct node *node, struct operation_result *result)
+{
+    if (result->op.interval_ms == 0 && strcmp(result->op.task, "monitor") == 0 && result->status == RUNNER_DONE &&
+        result->rc == RUNNER_OCF_OK && vip_is_promoted(node, result->op.resource))
+        result->rc = RUNNER_OCF_RUNNING_PROMOTED;
+}
+
 enum vip_verdict vip_judge(struct node *node, const struct operation_result *result, bool again)
 {
     const struct vip *vip = find(node, result->op.resource);
