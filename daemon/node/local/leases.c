@@ -595,6 +595,7 @@ static void dismiss(struct node *node, struct own_lock *lock)
     const struct tenant *tenant = find(node, resource);
 
     if (lock->dismissed || !node->local->leases->surveyed || !cib_replica_in_sync(node->replica) ||
+        started_is_probed(node, resource) ||
         (tenant == NULL ? is_configured(node, resource) : tenant->ordered || tenant->using))
         return;
     lock->dismissed = true;

@@ -247,6 +247,8 @@ bool started_any_such(const struct node *node, bool (*test)(const struct node *n
 void started_each(struct node *node, void (*each)(struct node *node, const struct operation *start));
 /* Turns a probe without an agent into a failure, if the resource may be running. */
 void started_amend_probe(const struct node *node, struct operation_result *result);
+/* Whether a probe of the resource is running. */
+bool started_is_probed(const struct node *node, const char *resource);
 void started_each_probe(struct node *node, void (*each)(struct node *node, const struct operation *probe));
 /* Whether the scheduler ignores a recorded resource that is no longer configured, so that nothing will stop
  * it. */

@@ -630,7 +630,7 @@ static bool is_given_up(const struct node *node, const char *resource)
            hf_parse_int64(hf_xml_get(last, "rc-code"), &rc) && rc == RUNNER_OCF_NOT_INSTALLED;
 }
 
-static bool is_probed(const struct node *node, const char *resource)
+bool started_is_probed(const struct node *node, const char *resource)
 {
     for (const struct looking *looking = node->local->looking; looking != NULL; looking = looking->next)
         if (strcmp(looking->action->resource, resource) == 0)
@@ -644,7 +644,7 @@ bool started_is_ignored(const struct node *node, const char *resource)
 
     /* The next probe puts a running resource into the history again. */
     if (executor_history_of(node, resource) == NULL &&
-        (leases_is_active(node, resource) || is_probed(node, resource)))
+        (leases_is_active(node, resource) || started_is_probed(node, resource)))
         return false;
     return !is_configured(node, id) && is_given_up(node, resource);
 }

@@ -1,5 +1,5 @@
 #!/bin/bash
-# upgrade_restart.sh - the restart that follows a package upgrade probes every resource again, and must not disturb any of them.
+# upgrade_restart.sh - a restart of the daemons, as after a package upgrade, probes every resource again, and must disturb none.
 # shellcheck disable=SC2317 # the functions are called by check and within
 . "$(dirname "$0")/../stories.sh"
 . "$top/tests/lab/units.sh"
@@ -28,6 +28,14 @@ for round in {1..8}; do
     check "restart $round" restart_daemons
     equal "the service was not restarted" "$before" "$(invocation n1 shop)"
 done
+
+story "the cluster's services restart during maintenance"
+check "n1 is in maintenance" hf n1 --wait=30 node maintenance n1
+check "they restart" hf n1 --wait=60 cluster restart
+within 60 "n1 is back" online n1 n1 n2
+check "its probes end" settled n1 30
+check "the maintenance ends" hf n1 --wait=30 node ready n1
+equal "the service was not restarted" "$before" "$(invocation n1 shop)"
 
 story "the agent of a running resource is missing"
 on n1 mv $agent_file /root/marker
