@@ -1,6 +1,7 @@
 /* probes.c - one-time monitors that find out what is running where the state is not known. */
 #include "daemon/sched/history.h"
 #include "daemon/sched/model.h"
+#include "daemon/sched/takeover.h"
 
 bool sc_is_failed_remote(const struct node *node);
 
@@ -21,6 +22,13 @@ static void probe_then_start(struct run *run, struct resource *container, struct
         sc_order(run, container, TASK_MONITOR, rsc, TASK_START, AR_ORDERED);
 }
 
+static bool was_started_on(const struct resource *rsc, const struct node *node)
+{
+    const char *list = sc_attr(&node->attrs, HISTORY_STARTED_HERE);
+
+    return sc_is_listed(list, rsc->id) || sc_is_listed(list, rsc->xml_id);
+}
+
 /* No probe where it makes no sense: inside containers, where the state is known, where discovery is off. */
 static bool wants_probe(struct run *run, struct resource *rsc, struct node *node)
 {
@@ -29,6 +37,10 @@ static bool wants_probe(struct run *run, struct resource *rsc, struct node *node
 
     if ((rsc->launcher != NULL && !(rsc->flags & RSC_REMOTE_CONNECTION)) || (rsc->flags & RSC_REMOVED) ||
         sc_placement(&rsc->probed, node) != NULL || sc_node_attr(node, HISTORY_LEFT_ALONE, NULL, false) != NULL)
+        return false;
+    if (was_started_on(rsc, node))
+        return true;
+    if (!run->probe_resources)
         return false;
     if (((rsc->flags | top->flags) & RSC_EXCLUSIVE_PROBES) &&
         (allowed == NULL || allowed->probe != PROBE_EXCLUSIVE))
@@ -101,6 +113,8 @@ void sc_schedule_probes(struct run *run)
 {
     for (int n = 0; n < run->by_name.n; n++) {
         struct node *node = run->by_name.at[n];
+        if (!run->probe_resources && sc_attr(&node->attrs, HISTORY_STARTED_HERE) == NULL)
+            continue;
         if (!node->online) {
             if (sc_is_failed_remote(node))
                 sc_fence_node(run, node, "the connection is unrecoverable", false);

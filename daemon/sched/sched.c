@@ -52,8 +52,7 @@ static void decide(struct run *run)
         sc_record_eligible(run, &run->resources);
     sc_assign_resources(run);
     sc_do_param_checks(run);
-    if (run->probe_resources)
-        sc_schedule_probes(run);
+    sc_schedule_probes(run);
     sc_clear_removed_failures(run);
     for (int i = 0; i < run->resources.n; i++)
         sc_create_actions(run, run->resources.at[i]);

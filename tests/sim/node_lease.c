@@ -407,6 +407,27 @@ static void restarts_and_a_lost_lock_server_stop_nothing(struct report *report)
     cluster_free(cluster);
 }
 
+static void a_started_resource_is_probed_although_probes_are_off(struct report *report)
+{
+    static const char *const changes[] = {"<change>" PROPERTY("enable-startup-probes", "false") "</change>",
+                                          "<change><create into='constraints'>"
+                                          "<rsc_location id='unseen' rsc='r' node='n2' score='0' "
+                                          "resource-discovery='never'/></create></change>"};
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(changes); i++) {
+        struct cluster *cluster = make(report, 0);
+        unsigned starts = cluster_count(cluster, "start"), stops = cluster_count(cluster, "stop");
+
+        expect_done(report, cluster, N1, changes[i]);
+        cluster_runner(cluster, N2);
+        expect_undisturbed(report, cluster, stops);
+        expect_done(report, cluster, N1, "<cleanup refresh='true'/>");
+        expect_undisturbed(report, cluster, stops);
+        expect(report, cluster_count(cluster, "start") == starts, "r was not started again");
+        cluster_free(cluster);
+    }
+}
+
 /* --- parking --- */
 
 static void a_parked_resource_needs_no_lease(struct report *report)
@@ -723,6 +744,7 @@ static const struct story stories[] = {
     STORY(a_pause_stops_nothing),
     STORY(a_short_outage_of_the_network_stops_nothing),
     STORY(restarts_and_a_lost_lock_server_stop_nothing),
+    STORY(a_started_resource_is_probed_although_probes_are_off),
     STORY(a_parked_resource_needs_no_lease),
     STORY(the_record_outlasts_all_daemons),
     STORY(an_early_confirmation_ends_the_parking),

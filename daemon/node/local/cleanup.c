@@ -88,6 +88,7 @@ void node_cleanup(struct node *node, const char *resource, bool refresh)
     }
     if (update.length == 0)
         return;
+    forgotten_publish(node, &update);
     node_log(node, LOG_NOTICE, "cleanup: probing %s again", resource[0] == '\0' ? "all resources" : resource);
     node_status_update(node, &update, 0);
 }

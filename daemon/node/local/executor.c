@@ -674,6 +674,7 @@ static void put_state(struct node *node, struct operation_result *entries, size_
     problems_publish_again(node);
     cib_status_replace_node(update, state);
     put_remembered(node, update);
+    forgotten_publish(node, update);
     if (!node->leaving)
         cib_status_set_attribute(update, id, "shutdown", NULL);
     if (cib_transient(state, NODE_LEFT_ALONE) != NULL) {

@@ -249,6 +249,8 @@ void started_each(struct node *node, void (*each)(struct node *node, const struc
 void started_amend_probe(const struct node *node, struct operation_result *result);
 /* Whether a probe of the resource is running. */
 bool started_is_probed(const struct node *node, const char *resource);
+/* Appends the recorded resources, separated by spaces, until the list is longer than limit. */
+void started_list(const struct node *node, struct hf_buf *list, size_t limit);
 void started_each_probe(struct node *node, void (*each)(struct node *node, const struct operation *probe));
 /* Whether the scheduler ignores a recorded resource that is no longer configured, so that nothing will stop
  * it. */
@@ -267,6 +269,11 @@ void started_free(struct node *node);
 const xmlNode *units_primitive(struct node *node, const char *resource);
 struct units *units_new(void);
 void units_free(struct units *units);
+
+/* --- forgotten.c --- */
+
+/* Call for each update that removes history. */
+void forgotten_publish(struct node *node, struct hf_buf *update);
 
 /* --- this_boot.c --- */
 

@@ -587,6 +587,12 @@ void started_each(struct node *node, void (*each)(struct node *node, const struc
         each(node, &started->start);
 }
 
+void started_list(const struct node *node, struct hf_buf *list, size_t limit)
+{
+    for (const struct started *at = node->local->started; at != NULL && list->length <= limit; at = at->next)
+        hf_buf_printf(list, "%s%s", list->length > 0 ? " " : "", at->start.resource);
+}
+
 void started_each_probe(struct node *node, void (*each)(struct node *node, const struct operation *probe))
 {
     for (const struct looking *looking = node->local->looking; looking != NULL; looking = looking->next)
