@@ -375,6 +375,7 @@ struct stop_time sc_stop_time(struct run *run, const struct node *node, struct r
 void sc_recall_stop_timeout(const struct run *run, xmlNode *primitive, const char *id);
 /* Whether a primitive is on the node before or after the transition, and whether it may be promoted there. */
 bool sc_is_planned_on(const struct resource *rsc, const struct node *node, bool *promoted);
+void sc_list_stop_timeouts(struct run *run);
 bool sc_awaits_probe(const struct resource *rsc, const struct node *node);
 /* Whether the resource runs according to this history, or may; a failed operation leaves that open. */
 bool sc_may_be_running(const struct history *history, bool *promoted);

@@ -703,6 +703,7 @@ struct run {
         struct ordering *at;
         int n, capacity;
     } orderings;
+    const char *stop_timeouts; /* for sched_stop_timeouts() */
     bool is_planned;   /* stop times are for what the plan leaves on a node, not for what its history shows */
     bool orders_known; /* the orderings of the configuration are among them */
     bool orders_complete; /* further orderings are the scheduler's own */

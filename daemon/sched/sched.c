@@ -60,6 +60,8 @@ static void decide(struct run *run)
     sc_schedule_fencing(run);
     sc_apply_orderings(run);
     sc_build_graph(run);
+    if (run->input->executes)
+        sc_list_stop_timeouts(run);
     if (run->input->lease_terms)
         sc_find_lease_terms(run);
 }

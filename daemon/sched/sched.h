@@ -230,9 +230,9 @@ struct sched_loss {
 /* Returns the value of HISTORY_LOST_STOPS for a lost node, or NULL if it holds nothing.  The caller frees it.
  * The output needs records_losses, and a status that still shows the node as it was before the loss. */
 char *sched_record_loss(struct sched_output *output, const struct sched_loss *loss);
-/* Returns the stop timeouts of all primitives that run or are to run, in the format of HISTORY_STOP_TIMEOUTS.  The
- * caller frees the text. */
-char *sched_stop_timeouts(struct sched_output *output);
+/* Returns the stop timeouts of the primitives that run or are to run, in the format of HISTORY_STOP_TIMEOUTS.  The default
+ * may be left out.  The caller frees the text, which is NULL unless the input has executes. */
+char *sched_stop_timeouts(const struct sched_output *output);
 /* Whether something is not started elsewhere because it may still run on node, which is lost. */
 enum sched_hold sched_holds(const struct sched_output *output, const char *node);
 /* Epoch seconds at which to run again even if nothing happens (rules, failure-timeout), 0 for none. */

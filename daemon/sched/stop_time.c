@@ -113,24 +113,36 @@ static int64_t timeout_of(struct run *run, struct resource *rsc, enum task task)
     return ms;
 }
 
+/* Whether the resource would get another timeout if it were deleted. */
+static bool has_own_stop_timeout(struct run *run, struct resource *rsc)
+{
+    return run->op_defaults != NULL || timeout_of(run, rsc, TASK_STOP) != SC_DEFAULT_TIMEOUT_MS;
+}
+
 static void list_stop_timeouts(struct run *run, const struct resources *list, struct hf_buf *text)
 {
     for (int i = 0; i < list->n; i++) {
         struct resource *rsc = list->at[i];
 
         list_stop_timeouts(run, &rsc->children, text);
-        if (rsc->kind == KIND_PRIMITIVE && (rsc->active.n > 0 || rsc->assigned != NULL))
+        if (rsc->kind == KIND_PRIMITIVE && (rsc->active.n > 0 || rsc->assigned != NULL) &&
+            has_own_stop_timeout(run, rsc))
             hf_buf_printf(text, "%.*s=%" PRId64 " ", (int)strcspn(rsc->xml_id, ":"), rsc->xml_id,
                           timeout_of(run, rsc, TASK_STOP));
     }
 }
 
-char *sched_stop_timeouts(struct sched_output *output)
+void sc_list_stop_timeouts(struct run *run)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf text = {0};
 
-    list_stop_timeouts(&output->run, &output->run.resources, &text);
-    return hf_strdup(hf_buf_text(&text));
+    list_stop_timeouts(run, &run->resources, &text);
+    run->stop_timeouts = hf_arena_strdup(run->arena, hf_buf_text(&text));
+}
+
+char *sched_stop_timeouts(const struct sched_output *output)
+{
+    return hf_strdup(output->run.stop_timeouts);
 }
 
 /* The entry of HISTORY_STOP_TIMEOUTS for the resource, or 0.  An instance has the entry of its primitive. */
