@@ -562,13 +562,6 @@ static bool changes_state(const struct operation *call)
 static void asked(struct runner_queue *queue, const struct runner_event *event)
 {
     const struct operation *call = event->call;
-
-    if (queue->shutdown) {
-        report_simply(queue, call, event->wall, RUNNER_OCF_ERROR, RUNNER_INVALID,
-                      "the agent runner is shutting down");
-        return;
-    }
-
     struct resource *resource = resource_ensure(queue, call->resource);
 
     if (changes_state(call))
@@ -697,7 +690,7 @@ static int64_t backstop_delay(const struct runner_queue *queue, const struct job
 /* After a run: the next turn of a recurring operation, or its successor's, or its end. */
 static void after_run(struct runner_queue *queue, struct resource *resource, struct job *job, int64_t now)
 {
-    bool again = job->call.interval_ms > 0 && !job->cancelled && !queue->shutdown;
+    bool again = job->call.interval_ms > 0 && !job->cancelled;
 
     if (!again) {
         job_remove(queue, resource, job);
@@ -824,9 +817,19 @@ static void hurried(struct runner_queue *queue, const struct runner_event *event
     tick(queue, event);
 }
 
-static void begin_shutdown(struct runner_queue *queue, const struct runner_event *event)
+/* Whether an operation that does not recur is running, or waits for its turn. */
+static bool has_work(const struct runner_queue *queue)
 {
-    queue->shutdown = true;
+    for (size_t i = 0; i < queue->busy_count; i++)
+        for (size_t j = 0; j < queue->busy[i]->job_count; j++)
+            if (queue->busy[i]->jobs[j]->call.interval_ms == 0 && queue->busy[i]->jobs[j]->state != SLEEPING)
+                return true;
+    return false;
+}
+
+/* Ends the recurring and the delayed operations, which the daemon will order again from the next runner. */
+static void wind_down(struct runner_queue *queue, const struct runner_event *event)
+{
     for (size_t i = 0; i < queue->resource_count; i++) {
         struct resource *resource = queue->resources[i];
 
@@ -836,8 +839,8 @@ static void begin_shutdown(struct runner_queue *queue, const struct runner_event
             if (job->call.interval_ms > 0) {
                 if (!job->cancelled)
                     cancel(queue, resource, job, true, event);
-            } else if (!job_active(job)) {
-                report_simply(queue, &job->call, event->wall, RUNNER_OCF_ERROR, RUNNER_INVALID,
+            } else {
+                report_simply(queue, &job->call, event->wall, RUNNER_OCF_ERROR, RUNNER_NOT_CONNECTED,
                               "the agent runner is shutting down");
                 job_remove(queue, resource, job);
             }
@@ -872,9 +875,11 @@ struct runner_update runner_queue_step(struct runner_queue *queue, const struct 
         outbox_ack(queue, event->sequence);
         break;
     case RUNNER_SHUTDOWN:
-        begin_shutdown(queue, event);
+        queue->shutdown = true;
         break;
     }
+    if (queue->shutdown && !has_work(queue))
+        wind_down(queue, event);
     return (struct runner_update){.todo = queue->todo, .count = queue->todo_count};
 }
 

@@ -31,7 +31,7 @@ enum runner_event_type {
     RUNNER_ENDED,     /* run, end: its process is gone (or could not be started) */
     RUNNER_TICK,
     RUNNER_ACKED,    /* sequence */
-    RUNNER_SHUTDOWN, /* recurring operations end, nothing new is begun, what runs may finish */
+    RUNNER_SHUTDOWN, /* the queue works as usual until only recurring and delayed operations are left */
 };
 
 struct runner_event {

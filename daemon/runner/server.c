@@ -128,7 +128,11 @@ static void drop_broken(struct runner_server *server)
 
 static void last_words(void *data)
 {
-    qb_loop_stop(data);
+    struct runner_server *server = data;
+
+    server->leaving = false;
+    if (runner_queue_idle(runner_engine_queue(server->engine)))
+        qb_loop_stop(server->loop);
 }
 
 /* When everything ended: leave, but not before the owner had a moment to take the last results. */
@@ -142,8 +146,8 @@ static void leave_if_done(struct runner_server *server)
     if (server->owner == NULL || runner_queue_outbox(queue, 0) == NULL)
         qb_loop_stop(server->loop);
     else if (!server->leaving)
-        server->leaving = qb_loop_timer_add(server->loop, QB_LOOP_MED, LAST_WORDS_MS * 1000000ULL,
-                                            server->loop, last_words, &timer) == 0;
+        server->leaving = qb_loop_timer_add(server->loop, QB_LOOP_MED, LAST_WORDS_MS * 1000000ULL, server,
+                                            last_words, &timer) == 0;
 }
 
 static void engine_changed(void *context)

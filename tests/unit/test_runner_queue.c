@@ -533,26 +533,25 @@ static void degraded_is_no_failure_and_an_expected_stop_neither(void **state)
     HISTORY(story, "db monitor_10000=191; ip monitor_0=7; web monitor_10000=190");
 }
 
-static void shutdown_lets_finish_and_begins_nothing(void **state)
+static void shutdown_works_on_until_only_monitors_are_left(void **state)
 {
     struct story *story = *state;
 
     ask(story, "web", "start", 0);
-    ask(story, "web", "notify", 0);
     ask(story, "db", "monitor", 1000);
     end(story, 2, 0);
-    told(story, 3, RUNNER_DONE, 0);
+    told(story, 2, RUNNER_DONE, 0);
     step(story, (struct runner_event){.type = RUNNER_SHUTDOWN});
     WANTED(story, "");
-    told(story, 2, RUNNER_INVALID, 1);
+    assert_int_equal(runner_queue_deadline(story->queue), story->now + 1000);
+    ask(story, "ip", "stop", 0);
+    end(story, 3, 0);
+    told(story, 3, RUNNER_DONE, 0);
     assert_false(runner_queue_idle(story->queue));
     end(story, 1, 0);
     told(story, 1, RUNNER_DONE, 0);
     assert_true(runner_queue_idle(story->queue));
     assert_int_equal(runner_queue_deadline(story->queue), INT64_MAX);
-    ask(story, "web", "start", 0);
-    WANTED(story, "");
-    told(story, 4, RUNNER_INVALID, 1);
 }
 
 static void an_unknown_run_changes_nothing(void **state)
@@ -727,7 +726,7 @@ int main(void)
         STORY(a_flapping_monitor_does_not_fill_the_memory),
         STORY(too_many_waiting_is_refused),
         STORY(degraded_is_no_failure_and_an_expected_stop_neither),
-        STORY(shutdown_lets_finish_and_begins_nothing),
+        STORY(shutdown_works_on_until_only_monitors_are_left),
         STORY(an_unknown_run_changes_nothing),
         cmocka_unit_test(random_orders_keep_the_rules),
     };
