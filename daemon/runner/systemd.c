@@ -36,7 +36,7 @@ enum {
 
 static const char drop_in[] = "[Unit]\n"
                               "Description=Cluster Controlled %s\n"
-                              "Before=holdfastd.service holdfast-runner.service\n";
+                              "Before=holdfast-resources.target\n";
 /* For other kinds of units, systemd would log a warning about this section. */
 static const char service_drop_in[] = "\n[Service]\nRestart=no\n";
 
@@ -305,8 +305,8 @@ static int job_removed(sd_bus_message *message, void *data, sd_bus_error *error)
     return 0;
 }
 
-/* The drop-in orders a stop after that of holdfastd, which in turn waits for the stop if it is shutting down.  A job
- * that does not begin therefore needs the reload first. */
+/* At shutdown, the drop-in orders a stop after that of holdfastd, which in turn waits for the stop.  A job that does
+ * not begin therefore needs the reload first. */
 static void unblock_stop(sd_bus *bus, const char *unit, const struct job *job)
 {
     for (int64_t until = hf_monotonic_ms() + STOP_BEGINS_MS; hf_monotonic_ms() < until;) {

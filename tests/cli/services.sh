@@ -33,7 +33,7 @@ mount -t proc proc /proc
 mount -t sysfs sysfs /sys
 mount -t cgroup2 cgroup2 /sys/fs/cgroup
 mkdir "$dir/units" "$dir/no-units"
-for unit in holdfastd.service holdfast-runner.service; do find "$dir/root" -name "$unit" -exec cp {} "$dir/units" \;; done
+for unit in holdfastd.service holdfast-runner.service holdfast-resources.target; do find "$dir/root" -name "$unit" -exec cp {} "$dir/units" \;; done
 for unit in corosync.service systemd-journald.service systemd-journald.socket dbus.service dbus.socket basic.target \
     sysinit.target sockets.target shutdown.target multi-user.target network-online.target; do
     cp "/usr/lib/systemd/system/$unit" "$dir/units"
