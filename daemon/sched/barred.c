@@ -81,8 +81,18 @@ static void look_at(struct run *run, const struct failed_op *failed, struct barr
                list);
 }
 
-/* A failed stop, on-fail=block and on-fail=stop need an administrator. */
-static bool is_for_a_person(struct run *run, struct resource *rsc, const char *counted)
+static bool is_known_to_be_stopped(struct run *run, const struct resource *rsc, const struct node *node)
+{
+    const struct history *history = sc_instance_history(run, node, rsc);
+    bool promoted;
+
+    return sc_last_change(history) != NULL && !sc_may_be_running(history, &promoted);
+}
+
+/* on-fail=block and on-fail=stop need an administrator.  So does a failed stop, unless the resource has
+ * stopped since. */
+static bool is_for_a_person(struct run *run, struct resource *rsc, const struct node *node,
+                            const char *counted)
 {
     const char *interval = strrchr(counted, '_'), *name, *on_fail;
     int64_t ms = 0;
@@ -90,8 +100,10 @@ static bool is_for_a_person(struct run *run, struct resource *rsc, const char *c
     if (interval == NULL || !hf_parse_int64(interval + 1, &ms))
         return true;
     name = hf_arena_strndup(run->arena, counted, (size_t)(interval - counted));
+    if (sc_eq(name, "stop"))
+        return !is_known_to_be_stopped(run, rsc, node);
     on_fail = sc_attr(&sc_op_config(run, rsc, sc_task_parse(name), name, ms)->meta, "on-fail");
-    return sc_eq(name, "stop") || sc_ieq(on_fail, "block") || sc_ieq(on_fail, "stop");
+    return sc_ieq(on_fail, "block") || sc_ieq(on_fail, "stop");
 }
 
 static bool waits_for_a_person(struct run *run, struct resource *rsc, const struct node *node,
@@ -99,9 +111,14 @@ static bool waits_for_a_person(struct run *run, struct resource *rsc, const stru
 {
     for (int i = 0; i < node->failcounts.n; i++)
         if (sc_eq(node->failcounts.at[i].resource, resource) &&
-            is_for_a_person(run, rsc, node->failcounts.at[i].operation))
+            is_for_a_person(run, rsc, node, node->failcounts.at[i].operation))
             return true;
     return false;
+}
+
+bool sc_needs_cleanup(struct run *run, struct resource *rsc, const struct node *node)
+{
+    return sc_attr(&rsc->meta, "failure-timeout") == NULL && waits_for_a_person(run, rsc, node, rsc->xml_id);
 }
 
 /* Handles a failcount without a history entry.  A node that was cut off republishes only what its agents did,

@@ -118,14 +118,14 @@ void sc_failure_remedy(struct run *run, const struct resource *rsc, const struct
 /* --- counted failures --- */
 
 /* Describes the failcount, the time of the last failure, and its expiry. */
-static const char *count_words(struct run *run, const struct resource *rsc, int count, int64_t last,
-                               bool banned)
+static const char *count_words(struct run *run, struct resource *rsc, const struct node *node, int count,
+                               int64_t last, bool banned)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf text = {0};
 
     if (count < SC_INFINITY)
         hf_buf_printf(&text, "; %d failure%s", count, count == 1 ? "" : "s");
-    else
+    else if (!sc_needs_cleanup(run, rsc, node))
         hf_buf_puts(&text, "; it will be retried");
     if (last > 0)
         hf_buf_printf(&text, "%s at %s", count < SC_INFINITY ? ", last" : "; last failure",
@@ -164,7 +164,7 @@ static void explain_on(struct run *run, struct resource *rsc, struct node *there
                                   .root_resource = rsc->xml_id};
     sc_failure_remedy(run, rsc, there, &reason);
     reason.cause = hf_arena_printf(run->arena, "%s%s", how != NULL ? how : "the resource failed",
-                                   count > 0 ? count_words(run, rsc, count, last, banned) : "");
+                                   count > 0 ? count_words(run, rsc, there, count, last, banned) : "");
     sc_add_reason(list, reason);
 }
 

@@ -174,6 +174,11 @@ int sc_failcount(struct run *run, struct node *node, struct resource *rsc, int64
                  unsigned flags, const xmlNode *history);
 bool sc_threshold_reached(struct run *run, struct resource *rsc, struct node *node, struct resource **banned);
 
+/* --- barred.c --- */
+
+/* Whether a counted failure on the node stays until an administrator clears it. */
+bool sc_needs_cleanup(struct run *run, struct resource *rsc, const struct node *node);
+
 /* --- fencing.c --- */
 bool sc_can_fence(const struct run *run, const struct node *node);
 void sc_fence_node(struct run *run, struct node *node, const char *reason, bool priority_delay);

@@ -135,6 +135,23 @@ static void a_failed_stop_keeps_the_lock_or_ends_in_a_reset(struct report *repor
     }
 }
 
+static void a_failed_stop_is_forgiven_once_the_resource_has_stopped(struct report *report)
+{
+    struct cluster *cluster = make(report, 0);
+
+    cluster_failures(cluster, 0, 100);
+    expect_done(report, cluster, N1, "<change>" META("target-role", "Stopped") "</change>");
+    cluster_elapse(cluster, 5000);
+    cluster_failures(cluster, 0, 0);
+    cluster_runner(cluster, N2);
+    cluster_elapse(cluster, 5000);
+    expect_done(report, cluster, N1, "<change><delete id='target-role-set'/></change>");
+    one_resource_expect(report, cluster, N1);
+    cluster_power_off(cluster, N1);
+    one_resource_expect(report, cluster, N2);
+    cluster_free(cluster);
+}
+
 static void a_cut_off_node_that_stops_in_time_is_not_reset(struct report *report)
 {
     struct cluster *cluster = make(report, WATCHDOG_MS);
@@ -728,6 +745,7 @@ static const struct story stories[] = {
     STORY(a_power_cut_costs_one_hold_time),
     STORY(a_node_that_has_stopped_releases_its_lock),
     STORY(a_failed_stop_keeps_the_lock_or_ends_in_a_reset),
+    STORY(a_failed_stop_is_forgiven_once_the_resource_has_stopped),
     STORY(a_cut_off_node_that_stops_in_time_is_not_reset),
     STORY(a_rebooted_node_gets_nothing_until_it_has_its_lease),
     STORY(a_stop_does_not_wait_for_a_reload),
