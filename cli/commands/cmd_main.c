@@ -14,6 +14,7 @@
 #include "status/render/nagios.h"
 #include "status/render/locks.h"
 #include "cli/config/gated.h"
+#include "cli/config/shared_units.h"
 #include "cli/config/moves.h"
 #include "daemon/cib/support.h"
 #include "fence/unusable.h"
@@ -218,7 +219,7 @@ static void write_unsupported(void *context, const struct cib_unsupported_use *u
     write_warning(context, use->message);
 }
 
-static void write_gated(void *context, const char *message)
+static void write_warning_text(void *context, const char *message)
 {
     write_warning(context, message);
 }
@@ -251,7 +252,8 @@ static void write_doubts(struct hf_writer *writer, const xmlNode *configuration)
     cib_configuration_each_absent(configuration, write_absent, writer);
     cib_each_unsupported(configuration, write_unsupported, writer);
     fence_each_unusable(configuration, write_unsupported, writer);
-    gated_each_warning(NULL, configuration, write_gated, writer);
+    gated_each_warning(NULL, configuration, write_warning_text, writer);
+    shared_units_each_warning(NULL, configuration, write_warning_text, writer);
     crm_edit_end(&edit);
 }
 

@@ -9,6 +9,7 @@
 #include "proto/checkd/words.h"
 #include "cli/config/gated.h"
 #include "cli/config/resources.h"
+#include "cli/config/shared_units.h"
 #include "cli/crm/acl_rules.h"
 #include "cli/crm/edit.h"
 #include "proto/runner/protocol.h"
@@ -393,6 +394,7 @@ void review_warn(const xmlNode *before, const xmlNode *after)
     hf_error_free(each_primitive(before, hf_xml_child(after, "resources"), warn));
     warn_colocations(before, after);
     gated_each_warning(before, after, print_warning, NULL);
+    shared_units_each_warning(before, after, print_warning, NULL);
     HF_XML_EACH (alert, hf_xml_child(after, "alerts"), "alert")
         review_alert(before, alert);
 }

@@ -94,3 +94,10 @@ clone c g \
 group g a \
 	meta is-managed=false
 primitive a ocf:heartbeat:Dummy
+$ holdfast --force configure primitive again systemd:myapp.service
+holdfast: warning: myapp and again both control the unit myapp.service, so it can run on two nodes at once
+hint: keep only one resource for each unit
+Created resource again.
+$ holdfast resource stop again; holdfast configure verify | grep both
+Requested the stop of resource again (target-role=Stopped).
+warning: myapp and again both control the unit myapp.service, so it can run on two nodes at once
