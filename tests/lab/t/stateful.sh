@@ -73,6 +73,12 @@ check "a second network, and NAT" stateful_site
 check "a counter behind the gateway" add_counter
 machine_state n1 >"$scratch/before-n1"
 machine_state n2 >"$scratch/before-n2"
+# On a busy machine, the agent's child can take a while to become conntrackd.
+put n1 /usr/sbin/setsid <<'SCRIPT' && on n1 chmod 755 /usr/sbin/setsid
+#!/bin/sh
+[ "$1" != conntrackd ] || { rm "$0" && sleep 1; }
+exec /usr/bin/setsid "$@"
+SCRIPT
 check "the gateway is configured" stateful_gateway
 within 20 "one node has both addresses" gateway_owner
 [ "$failed" = 0 ] || finish
