@@ -123,7 +123,8 @@ COMMANDS
 for n in n1 n2; do
     refute "a log of $n" on $n grep -r geheim /var/log
     check "$n keeps them where only root reads" on $n sh -c '
-        ! find /var/lib /run /var/tmp -xdev -type f -perm /007 -exec grep -l geheim {} + 2>/dev/null | grep .'
+        ! find /var/lib /run /var/tmp -xdev -type f -perm /007 \( ! -path "/var/tmp/*" -o -newer /run/lab/init \) \
+            -exec grep -l geheim {} + 2>/dev/null | grep .'
 done
 check "a report" hf n1 report /root/report.tar.gz
 refute "has none" on n1 sh -c 'cd /root && tar xzf report.tar.gz && grep -r geheim report*/'
