@@ -35,7 +35,10 @@ static struct finding *find_state(const struct status_report *report, const stru
     } else if (evidence_daemon_is_gone(report, node)) {
         found = findings_add(findings, FINDING_DAEMON_NOT_RUNNING, SEVERITY_DEGRADED, "holdfastd", node->name,
                              "holdfastd is not running on %s", node->name);
-        finding_set_remedy(found, "run 'holdfast cluster start' on %s", node->name);
+        finding_set_remedy(
+            found,
+            "run 'holdfast cluster start' on %s; if holdfastd hangs there, run 'pkill -9 -x holdfastd'",
+            node->name);
     } else if (evidence_daemon_is_silent(report, node)) {
         found = findings_add(findings, FINDING_DAEMON_NOT_RUNNING, SEVERITY_DEGRADED, "holdfastd", node->name,
                              "holdfastd is not responding on %s", node->name);
