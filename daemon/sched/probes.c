@@ -2,6 +2,7 @@
 #include "daemon/sched/history.h"
 #include "daemon/sched/model.h"
 #include "daemon/sched/takeover.h"
+#include "proto/attributes.h"
 
 bool sc_is_failed_remote(const struct node *node);
 
@@ -29,6 +30,19 @@ static bool was_started_on(const struct resource *rsc, const struct node *node)
     return sc_is_listed(list, rsc->id) || sc_is_listed(list, rsc->xml_id);
 }
 
+/* The history does not show a unit that someone else has started.  A probe ends only after the node has stopped that
+ * unit, so it keeps the cluster from starting another instance meanwhile. */
+static bool has_stray(const struct resource *rsc, const struct node *node)
+{
+    HF_CLEANUP(hf_freep) char *name = NULL;
+
+    if ((!sc_eq(rsc->class_, "systemd") && !sc_eq(rsc->class_, "service")) || !(rsc->flags & RSC_MANAGED) ||
+        node->maintenance || sc_is_gated(rsc))
+        return false;
+    name = hf_asprintf(NODE_TROUBLE_ATTRIBUTE NODE_STRAY_TROUBLE "%s", rsc->id);
+    return sc_attr(&node->attrs, name) != NULL;
+}
+
 /* No probe where it makes no sense: inside containers, where the state is known, where discovery is off. */
 static bool wants_probe(struct run *run, struct resource *rsc, struct node *node)
 {
@@ -36,7 +50,8 @@ static bool wants_probe(struct run *run, struct resource *rsc, struct node *node
     const struct placement *allowed = sc_placement(&rsc->allowed, node);
 
     if ((rsc->launcher != NULL && !(rsc->flags & RSC_REMOTE_CONNECTION)) || (rsc->flags & RSC_REMOVED) ||
-        sc_placement(&rsc->probed, node) != NULL || sc_node_attr(node, HISTORY_LEFT_ALONE, NULL, false) != NULL)
+        (sc_placement(&rsc->probed, node) != NULL && !has_stray(rsc, node)) ||
+        sc_node_attr(node, HISTORY_LEFT_ALONE, NULL, false) != NULL)
         return false;
     if (was_started_on(rsc, node))
         return true;

@@ -54,6 +54,19 @@ bool id_set_includes(const struct id_set *set, const struct id_set *other)
     return true;
 }
 
+void id_set_add_all(struct id_set *set, const struct id_set *other)
+{
+    HF_CLEANUP(hf_buf_free) struct hf_buf text = {0};
+    HF_CLEANUP(hf_freep) char *words = hf_strdup(id_set_text(other));
+    char *rest = words;
+
+    hf_buf_puts(&text, id_set_text(set));
+    for (const char *id; (id = strsep(&rest, " ")) != NULL;)
+        if (*id != '\0' && !id_set_has(set, id))
+            hf_buf_printf(&text, "%s%s", text.length > 0 ? " " : "", id);
+    id_set_assign(set, other->has_all ? HISTORY_PARKED_ALL : hf_buf_text(&text));
+}
+
 void id_set_clear(struct id_set *set)
 {
     xmlHashFree(set->ids, NULL);

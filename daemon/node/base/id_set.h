@@ -18,6 +18,7 @@ const char *id_set_text(const struct id_set *set);
 /* An instance of a clone counts under the id of its primitive. */
 bool id_set_has(const struct id_set *set, const char *resource);
 bool id_set_includes(const struct id_set *set, const struct id_set *other);
+void id_set_add_all(struct id_set *set, const struct id_set *other);
 void id_set_clear(struct id_set *set);
 
 #endif

@@ -344,6 +344,8 @@ static bool is_overtaken(const struct node *node, const struct operation_result 
 static void end_result(struct node *node, const struct operation_result *result)
 {
     log_result(node, result);
+    if (stray_is_stop(&result->op))
+        units_stopping(node, result->op.resource, false);
     if (!executor_records(result) || is_overtaken(node, result)) {
         end_unrecorded(node, result, result->rc, result->status);
         if (result->status == RUNNER_NOT_CONNECTED && result->sequence != 0) /* the runner found no node lease */
@@ -658,15 +660,17 @@ static void put_state(struct node *node, struct operation_result *entries, size_
     xmlNode *state =
         history_node_state(root, node_id_text(node->self, id), node_name(node, node->self), false);
     xmlNode *attributes = hf_xml_child(own_state(node), "transient_attributes");
-    xmlHashTable *resources = xmlHashCreate(0);
+    xmlHashTable *resources = xmlHashCreate(0), *strays = stray_find_in_history(node, entries, count);
 
     describe_self(node, state);
     for (size_t i = 0; i < count; i++) {
         add_restart_digest(node, &entries[i].op, started_with(node, entries[i].op.resource));
-        if (executor_records(&entries[i]) && vip_judge_history(node, &entries[i]))
+        if (executor_records(&entries[i]) && vip_judge_history(node, &entries[i]) &&
+            xmlHashLookup(strays, BAD_CAST entries[i].op.resource) == NULL)
             record(node, scratch, resources, &entries[i]);
     }
     xmlHashFree(resources, NULL);
+    xmlHashFree(strays, NULL);
     vip_adopt_into(node, scratch);
     if (attributes != NULL)
         xmlAddChild(state, hf_xml_copy(attributes, scratch));

@@ -438,7 +438,10 @@ void own_lease_settle(struct node *node)
 
     if (!own_lease_applies(node))
         lease->has_terms = lease->awaits_migration = false;
-    parking_wanted(node, own_lease_governs(node) ? lease->to_park : NULL);
+    if (own_lease_governs(node))
+        parking_wanted(node, lease->to_park, units_left_running(node));
+    else
+        parking_wanted(node, NULL, NULL);
     own_lease_report_view(node);
     own_lease_publish(node);
     own_lease_send_order(node);

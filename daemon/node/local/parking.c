@@ -11,7 +11,9 @@
 enum { RETRY_MS = 2000, FAREWELL_LIMIT_MS = 5000 };
 
 struct parking {
-    struct id_set wanted;            /* by the coordinator's last plan */
+    struct id_set planned;           /* by the coordinator's last plan */
+    struct id_set strays;            /* units that someone else has started, which no plan shows */
+    struct id_set wanted;            /* both together */
     struct id_set recorded;          /* in the local CIB */
     struct id_set committed;         /* what was recorded when the record was last known to be durable */
     struct cib_digest configuration; /* from which recorded was read */
@@ -28,6 +30,8 @@ struct parking *parking_new(void)
 
 void parking_free(struct parking *parking)
 {
+    id_set_clear(&parking->planned);
+    id_set_clear(&parking->strays);
     id_set_clear(&parking->wanted);
     id_set_clear(&parking->recorded);
     id_set_clear(&parking->committed);
@@ -85,10 +89,16 @@ bool parking_write_record(struct node *node, uint32_t id, const char *ids, uint6
 
 /* --- this node --- */
 
-void parking_wanted(struct node *node, const char *ids)
+void parking_wanted(struct node *node, const char *planned, const char *strays)
 {
-    if (id_set_assign(&node->local->parking->wanted, ids))
-        own_lease_stir(node);
+    struct parking *parking = node->local->parking;
+    bool has_changed = id_set_assign(&parking->planned, planned);
+
+    if (!id_set_assign(&parking->strays, strays) && !has_changed)
+        return;
+    id_set_assign(&parking->wanted, planned);
+    id_set_add_all(&parking->wanted, &parking->strays);
+    own_lease_stir(node);
 }
 
 bool parking_has(const struct node *node, const char *resource)

@@ -213,7 +213,7 @@ void own_lease_free(struct own_lease *lease);
 /* --- parking.c --- */
 
 /* The resources that the node should park. */
-void parking_wanted(struct node *node, const char *ids);
+void parking_wanted(struct node *node, const char *planned, const char *strays);
 /* Whether the resource may stay without the lease. */
 bool parking_has(const struct node *node, const char *resource);
 struct parking *parking_new(void);
@@ -269,6 +269,10 @@ void started_free(struct node *node);
 const xmlNode *units_primitive(struct node *node, const char *resource);
 struct units *units_new(void);
 void units_free(struct units *units);
+/* The stop of a stray has begun or ended. */
+void units_stopping(struct node *node, const char *resource, bool is_stopping);
+/* The ids of the ungated strays that are left running, separated by spaces; or NULL. */
+const char *units_left_running(const struct node *node);
 
 /* --- forgotten.c --- */
 

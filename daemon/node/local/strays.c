@@ -177,6 +177,7 @@ void stray_stop(struct node *node, const xmlNode *primitive)
              stop.type);
     node_record(node, (struct event_record){.kind = RECORD_DETAIL});
     executor_run(node, &stop);
+    units_stopping(node, stop.resource, true);
 }
 
 bool stray_is_stop(const struct operation *op)
@@ -199,4 +200,41 @@ bool stray_found_by_probe(struct node *node, const char *resource)
         return false;
     stray_stop(node, primitive);
     return true;
+}
+
+/* --- rejoining --- */
+
+/* Whether this last operation leaves a unit active that the cluster has not started here, or is stopping. */
+static bool stray_is_doubtful(const struct operation_result *last)
+{
+    bool is_probe = strcmp(last->op.task, "monitor") == 0;
+
+    if (last->status == RUNNER_PENDING)
+        return is_probe || strcmp(last->op.task, "stop") == 0;
+    return is_probe && last->status == RUNNER_DONE &&
+           (last->rc == RUNNER_OCF_OK || last->rc == RUNNER_OCF_DEGRADED);
+}
+
+static bool stray_has_started_elsewhere(struct node *node, const char *resource)
+{
+    const xmlNode *primitive = units_primitive(node, resource);
+    bool started = false;
+
+    return primitive != NULL && stray_judge(node, primitive) == STRAY_SECOND &&
+           stray_owner(node, resource, &started) != 0 && started;
+}
+
+xmlHashTable *stray_find_in_history(struct node *node, const struct operation_result *entries, size_t count)
+{
+    xmlHashTable *found = xmlHashCreate(0);
+
+    for (const struct operation_result *entry = entries; entry < entries + count; entry++) {
+        if (entry->op.interval_ms > 0)
+            continue;
+        if (stray_is_doubtful(entry) && stray_has_started_elsewhere(node, entry->op.resource))
+            xmlHashAddEntry(found, BAD_CAST entry->op.resource, found);
+        else
+            xmlHashRemoveEntry(found, BAD_CAST entry->op.resource, NULL);
+    }
+    return found;
 }

@@ -23,5 +23,8 @@ void stray_stop(struct node *node, const xmlNode *primitive);
 bool stray_is_stop(const struct operation *op);
 /* Stops a unit that a probe has found running, if it is a second instance.  Returns whether it does. */
 bool stray_found_by_probe(struct node *node, const char *resource);
+/* Returns the set of second instances in the runner's history, which is ordered by call.  The node found them
+ * before it knew of the owner.  Their history is not published, so that they are probed again. */
+xmlHashTable *stray_find_in_history(struct node *node, const struct operation_result *entries, size_t count);
 
 #endif

@@ -9,14 +9,13 @@
 #include "proto/systemd/unit.h"
 #include "proto/systemd/watch.h"
 
-#define PROBLEM "stray-"
-
 enum {
     LOOK_MS = 250, /* changes within this time share one pass over the units */
     /* The report that a unit has ended may arrive after the result of its stop. */
     SECOND_GRACE_MS = 750,
     /* Another resource may have pulled the unit in, just before the cluster starts it here. */
     SOLE_GRACE_MS = 3000,
+    SLOW_STOP_MS = 3000, /* a stray that takes longer to stop is reported */
 };
 
 struct unit {
@@ -28,6 +27,7 @@ struct unit {
     bool handled;        /* something has been done since it became active */
     bool reported;       /* as a problem of this node */
     int64_t stray_since; /* ms, or 0 */
+    int64_t stop_since;  /* ms: when the stop of the stray began, or 0 */
 };
 
 struct units {
@@ -39,6 +39,7 @@ struct units {
     int64_t look_at;
     char *list;
     uint64_t generation;
+    char *left_running;
 };
 
 struct units *units_new(void)
@@ -60,6 +61,7 @@ void units_free(struct units *units)
 {
     units_clear(units);
     free(units->list);
+    free(units->left_running);
     free(units);
 }
 
@@ -82,7 +84,7 @@ static void units_report(struct node *node, struct unit *unit, const char *text)
     if (unit->reported == (text != NULL))
         return;
     unit->reported = text != NULL;
-    name = hf_asprintf(PROBLEM "%s", unit->resource);
+    name = hf_asprintf(NODE_STRAY_TROUBLE "%s", unit->resource);
     problems_take(node, name, text);
 }
 
@@ -156,6 +158,7 @@ static void units_configure(struct node *node, struct units *units)
         unit->handled = was->handled;
         unit->reported = was->reported;
         unit->stray_since = was->stray_since;
+        unit->stop_since = was->stop_since;
     }
     units_clear(&old);
 }
@@ -224,6 +227,33 @@ void units_changed(struct node *node, const char *resource, bool active)
     units_look_by(node->local->units, node->now + LOOK_MS);
 }
 
+/* The history does not show this stop, so nothing else would report the second instance. */
+static void units_report_stop(struct node *node, struct unit *unit)
+{
+    HF_CLEANUP(hf_freep)
+    char *text =
+        hf_asprintf("the unit %s was started outside the cluster and has not stopped yet, so %s may be "
+                    "running twice\nhint: to end it now, run 'systemctl kill --signal=KILL %s' on this node",
+                    unit->name, unit->resource, unit->name);
+
+    units_report(node, unit, text);
+}
+
+void units_stopping(struct node *node, const char *resource, bool is_stopping)
+{
+    struct unit *unit = units_find(node->local->units, resource);
+    bool was_reported;
+
+    if (unit == NULL)
+        return;
+    unit->stop_since = is_stopping ? node->now : 0;
+    was_reported = unit->reported;
+    units_report(node, unit, NULL);
+    if (is_stopping && was_reported)
+        units_report_stop(node, unit);
+    units_look_by(node->local->units, node->now + LOOK_MS);
+}
+
 /* A resource without a history is either about to be probed, or not the cluster's concern on this node. */
 static bool units_is_stray(const struct node *node, const struct unit *unit)
 {
@@ -271,6 +301,13 @@ static void units_look(struct node *node, struct unit *unit)
 {
     const xmlNode *primitive;
 
+    if (unit->stop_since != 0) {
+        if (node->now < unit->stop_since + SLOW_STOP_MS)
+            units_look_by(node->local->units, unit->stop_since + SLOW_STOP_MS);
+        else
+            units_report_stop(node, unit);
+        return;
+    }
     if (!units_is_stray(node, unit)) {
         unit->stray_since = 0;
         units_report(node, unit, NULL);
@@ -282,6 +319,22 @@ static void units_look(struct node *node, struct unit *unit)
         unit->stray_since = node->now;
     primitive = cib_document_find(cib_replica_document(node->replica), unit->resource);
     units_handle(node, unit, primitive, stray_judge(node, primitive));
+}
+
+static void units_list_left_running(struct units *units)
+{
+    struct hf_buf list = {0};
+
+    for (size_t i = 0; i < units->count; i++)
+        if (units->at[i].reported && !units->at[i].gated)
+            hf_buf_printf(&list, "%s%s", list.length > 0 ? " " : "", units->at[i].resource);
+    free(units->left_running);
+    units->left_running = hf_buf_take(&list);
+}
+
+const char *units_left_running(const struct node *node)
+{
+    return node->local->units->left_running;
 }
 
 static bool units_can_look(const struct node *node)
@@ -307,6 +360,7 @@ void units_settle(struct node *node)
     units_write_list(node, units);
     for (size_t i = 0; i < units->count; i++)
         units_look(node, &units->at[i]);
+    units_list_left_running(units);
 }
 
 int64_t units_deadline(const struct node *node)

@@ -49,7 +49,9 @@ done
 on n2 touch /run/slow-stop
 check "a unit whose stop is slow" start_on_backup start plain@1
 within 10 "is being stopped" unit_is n2 plain@1 deactivating
-check "the scheduler runs meanwhile" hf n1 --wait=60 node attribute n1 set colour red
+within 20 "status reports it" status_has 'plain may be running twice'
+check "the scheduler runs meanwhile" hf n1 node attribute n1 set colour red
+sleep 2
 on n2 rm /run/slow-stop
 stops_by_itself plain@1
 check "try-restart starts nothing" on n2 sh -c 'systemctl try-restart web plain@1 && ! systemctl is-active web plain@1'
@@ -140,6 +142,18 @@ check "the cluster starts on n2" on n2 sh -c 'systemctl disable web plain@1 && s
 for unit in web plain@1; do within 60 "$unit is stopped on n2" is_down n2 $unit; done
 owner_is_untouched
 
+story "the backup node finds the units while it is alone, and joins while it stops them"
+check "n2 leaves" on n2 sh -c 'systemctl stop holdfastd && systemctl stop holdfast-runner corosync'
+lab cut n2 all
+check "the units and the cluster start" on n2 sh -c 'touch /run/slow-stop && systemctl start web plain@1 holdfastd'
+for unit in web plain@1; do within 60 "$unit is being stopped" unit_is n2 $unit deactivating; done
+lab heal
+within 60 "both nodes are members" online n1 n1 n2
+sleep 3 # the scheduler runs
+on n2 rm /run/slow-stop
+for unit in web plain@1; do stops_by_itself $unit; done
+owner_is_untouched
+
 story "the cluster starts the unit on the node where its gate was closed"
 check "a start on n2" start_on_backup start web
 check "the VIP moves" hf n1 --wait=60 resource move vip n2
@@ -184,6 +198,35 @@ check "they are disabled" on n1 systemctl disable web plain@1
 check "the cluster settles" settled n2
 equal "the instances on n2 have kept running" "$before" "$(invocation n2 web) $(invocation n2 plain@1)"
 check "the VIP moves back" hf n1 --wait=60 resource move vip n1
+
+story "a unit is moved by hand during maintenance, and stops slowly afterwards"
+check "the maintenance begins" hf n1 --wait=60 configure property maintenance-mode=true
+check "the unit stops on n1" on n1 systemctl stop plain@1
+check "and starts on n2" start_on_backup start plain@1
+within 20 "status reports it" status_has "the cluster did not start it"
+on n2 touch /run/slow-stop
+check "the maintenance ends" hf n1 configure property maintenance-mode=false
+within 20 "n2 is stopping it" unit_is n2 plain@1 deactivating
+sleep 5
+check "n1 waits" is_down n1 plain@1
+on n2 rm /run/slow-stop
+within 30 "and then starts it" unit_is n1 plain@1 active
+check "the failure is cleared" hf n1 --wait=60 resource cleanup plain
+
+story "a unit is moved by hand during maintenance, and its new node is cut off"
+check "the resource is unmanaged" hf n1 --wait=60 resource unmanage plain
+check "the unit stops on n1" on n1 systemctl stop plain@1
+check "and starts on n2" start_on_backup start plain@1
+within 20 "n2 parks it" eval 'hf n1 node attribute n2 show holdfast-parked | grep -w plain'
+lab cut n2 all
+within 60 "n1 is alone" online n1 n1
+within 60 "the resource is managed again" hf n1 resource manage plain
+within 60 "it waits for n2" status_has 'plain.*parked'
+sleep 10 # longer than the lease of n2
+check "n1 has not started it" is_down n1 plain@1
+lab heal
+within 90 "it returns to n1" unit_is n1 plain@1 active
+within 30 "and does not run on n2" is_down n2 plain@1
 
 story "the gate is removed"
 check "the resource is unmanaged" hf n1 --wait=60 resource unmanage web
