@@ -332,11 +332,14 @@ static void end_unrecorded(struct node *node, const struct operation_result *res
         node_effect_add(node, NODE_ACK)->ticket = result->sequence;
 }
 
-/* It would take the place of a start that is pending behind it, and say that nothing runs here. */
+/* It would take the place of a start that is pending behind it, and say that nothing runs here.  A reload
+ * would take the place of a pending stop, which would then be ordered a second time. */
 static bool is_overtaken(const struct node *node, const struct operation_result *result)
 {
     const struct operation *op = &result->op;
 
+    if (is_reload(result) && leases_is_followed(node, op))
+        return true;
     return op->interval_ms == 0 && result->status == RUNNER_DONE && result->rc == op->target_rc &&
            !vip_is(op->class, op->provider, op->type) && leases_gains_after(node, op);
 }

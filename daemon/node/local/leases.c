@@ -442,6 +442,13 @@ bool leases_take(struct node *node, const struct operation *action)
     return true;
 }
 
+bool leases_is_followed(const struct node *node, const struct operation *op)
+{
+    const struct tenant *tenant = find(node, op->resource);
+
+    return tenant != NULL && tenant->state_id > op->call_id;
+}
+
 bool leases_gains_after(const struct node *node, const struct operation *op)
 {
     const struct tenant *tenant = find(node, op->resource);

@@ -144,6 +144,8 @@ bool leases_may_be_promoted(const struct node *node, const char *resource);
 bool leases_is_active(const struct node *node, const char *resource);
 /* Whether the operation stops an instance that may be promoted. */
 bool leases_stops_promoted(const struct node *node, const struct operation *op);
+/* Whether the runner got a later call that changes or probes the state of the resource. */
+bool leases_is_followed(const struct node *node, const struct operation *op);
 /* Whether the runner got a start or promotion of the resource after op. */
 bool leases_gains_after(const struct node *node, const struct operation *op);
 /* Whether an operation of this resource is announced, and waits for the lock. */
