@@ -43,7 +43,7 @@ static void fill_node(const struct run *run, struct status_node *out, const stru
                                   : STATUS_NODE_CLUSTER;
     out->online = is_shown_online(run, node);
     out->unclean = node->unclean;
-    out->pending = node->pending;
+    out->pending = node->pending && out->online == node->online;
     out->standby = node->standby;
     out->standby_onfail = node->standby_onfail;
     out->maintenance = node->maintenance;
