@@ -197,6 +197,13 @@ static bool excuses_is_hindered(const struct takeover *takeover, enum excuse exc
     return false;
 }
 
+/* A stop that failed before the partition is in the way too. */
+static bool excuses_is_blocked(const struct service *service)
+{
+    return service->evidence.failed_at != 0 &&
+           service->evidence.hindered_at[EXCUSE_FAILED_STOP] >= service->evidence.failed_at;
+}
+
 /* Whether the stop waits for another node that is cut off, for whatever reason that node is late. */
 static bool excuses_awaits_neighbour(const struct takeover *takeover)
 {
@@ -210,7 +217,7 @@ static bool excuses_awaits_neighbour(const struct takeover *takeover)
             for (enum excuse excuse = EXCUSE_NO_DAEMON; excuse <= EXCUSE_REMOTE_STOP; excuse++)
                 if ((excuses_is_ordered(cluster, takeover->service->id, service->id) ||
                      (excuse == EXCUSE_NOTIFICATION && strcmp(service->id, takeover->service->id) == 0)) &&
-                    excuses_is_recent(takeover, service, excuse))
+                    (excuses_is_recent(takeover, service, excuse) || excuses_is_blocked(service)))
                     return true;
     }
     return false;

@@ -45,6 +45,7 @@ int64_t promises_held_until(const struct machine *machine, const char *lock);
 /* --- lease_judge.c: nothing runs without the node lease --- */
 
 void lease_judge_boot(struct machine *machine);
+bool lease_judge_is_parked(const struct machine *machine, const char *resource);
 void lease_judge_agent_begins(struct machine *machine, const struct operation *operation);
 /* A server has granted the node its own lock, or the node has released it there. */
 void lease_judge_promised(struct machine *machine, bool released);

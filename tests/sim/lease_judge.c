@@ -35,7 +35,7 @@ static bool lease_judge_is_parked_in(const xmlNode *cib, const struct machine *m
 }
 
 /* Reads the node's own disk.  Whether the others have the record too shows when they start the resource. */
-static bool lease_judge_is_parked(const struct machine *machine, const char *resource)
+bool lease_judge_is_parked(const struct machine *machine, const char *resource)
 {
     struct cib_saved saved = {0};
     HF_CLEANUP(hf_error_freep)

@@ -37,7 +37,8 @@ static bool owners_is_gated(const struct service *service)
     return service->gate.installed && !service->gate.leaks;
 }
 
-/* The other nodes rely on this claim.  A gated resource is exempt, because its takeover cannot wait. */
+/* The other nodes rely on this claim.  A gated resource is exempt, because its takeover cannot wait.
+ * A parked one is not taken over at all. */
 static void owners_check_watchdog(struct machine *machine, const struct operation *operation)
 {
     const xmlNode *cib = cluster_cib(machine->cluster, machine->number);
@@ -46,7 +47,8 @@ static void owners_check_watchdog(struct machine *machine, const struct operatio
     if (cib != NULL)
         hf_parse_int64(hf_xml_get(cib_node_state(cib, machine->name), NODE_WATCHDOG), &claimed_ms);
     if (claimed_ms > 0 && machine->watchdog.at == SIM_NEVER &&
-        !service_find(machine, operation->resource)->gate.installed)
+        !service_find(machine, operation->resource)->gate.installed &&
+        !lease_judge_is_parked(machine, operation->resource))
         judge_fail(machine->cluster, "a claimed watchdog is armed", "%s begins to %s %s without it",
                    machine->name, operation->task, operation->resource);
 }

@@ -93,8 +93,9 @@ static bool verdicts_is_unobserved(const struct machine *machine, const struct p
 
     for (size_t i = 0; i < plan->count; i++)
         faults += plan->faults[i].at <= world_now(machine->cluster->world);
-    return faults > 1 && (node == NULL || !node->online || node->maintenance || !verdicts_answers(machine) ||
-                          machine->runner == NULL || machine->runner_process.stopped);
+    return faults > 1 &&
+           (node == NULL || !node->online || node->maintenance || report->model->maintenance_mode ||
+            !verdicts_answers(machine) || machine->runner == NULL || machine->runner_process.stopped);
 }
 
 static bool verdicts_is_assumed_on(const struct status_report *report, const char *id, const char *node)
