@@ -80,7 +80,8 @@ static void read_nodes(struct hf_arena *arena, const xmlNode *cib, const struct 
         const char *line = cib_transient(state, attribute), *fitness = cib_transient(state, unfit);
         struct status_vip_node *node;
 
-        if (line == NULL)
+        /* The report of a node that has left with its resources stays in the CIB after its machine is off. */
+        if (line == NULL || (!model->nodes[i].online && cib_transient(state, HISTORY_LEFT_ALONE) != NULL))
             continue;
         node = &nodes[vip->n_nodes++];
         *node = parse_line(arena, line);

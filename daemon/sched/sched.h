@@ -43,7 +43,7 @@ struct sched_input {
     bool lease_terms;           /* for sched_lease_terms() */
     bool records_losses;        /* with status_only: the output is for sched_record_loss() */
     const char *rehearsed_loss; /* decide as if this node had just become unreachable; or NULL */
-    const char *unreachable;    /* ids of nodes, separated by spaces; affects only the status model; or NULL */
+    const char *unreachable;    /* ids of nodes, separated by spaces; affects only what status shows; or NULL */
 };
 
 enum sched_score_kind {

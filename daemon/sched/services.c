@@ -44,8 +44,9 @@ static bool serves_on(const struct resource *rsc, const struct node *node, bool 
     int serving = 0, disabled = 0;
 
     if (rsc->kind == KIND_PRIMITIVE)
-        return node->online && sc_nodes_have(&rsc->active, node) && !(rsc->flags & RSC_FAILED) &&
-               !(rsc->held_by == node && rsc->held_unseen) && !sc_eq(rsc->pending_task, "start") &&
+        return node->online && !node->vanished && sc_nodes_have(&rsc->active, node) &&
+               !(rsc->flags & RSC_FAILED) && !(rsc->held_by == node && rsc->held_unseen) &&
+               !sc_eq(rsc->pending_task, "start") &&
                (!promoted || (rsc->orig_role == ROLE_PROMOTED && !sc_eq(rsc->pending_task, "promote")));
     for (int i = 0; i < rsc->children.n; i++) {
         if (serves_on(rsc->children.at[i], node, promoted))

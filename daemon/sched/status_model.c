@@ -2,8 +2,7 @@
 #include <strings.h>
 
 #include "daemon/cib/monitors.h"
-#include "daemon/sched/history.h"
-#include "daemon/sched/takeover.h"
+#include "daemon/sched/model.h"
 
 /* --- nodes --- */
 
@@ -25,13 +24,6 @@ static const char *node_state(const struct node *node)
     return node->online ? "online" : "OFFLINE";
 }
 
-/* A node that has left with running resources stays online for the scheduler, even if its machine is off. */
-static bool is_shown_online(const struct run *run, const struct node *node)
-{
-    return node->online && !(sc_attr(&node->attrs, HISTORY_LEFT_ALONE) != NULL &&
-                             sc_is_listed(run->input->unreachable, node->id));
-}
-
 static void fill_node(const struct run *run, struct status_node *out, const struct node *node)
 {
     const struct node *host = NULL;
@@ -41,9 +33,9 @@ static void fill_node(const struct run *run, struct status_node *out, const stru
     out->type = sc_is_guest(node) ? STATUS_NODE_GUEST
                 : node->remote    ? STATUS_NODE_REMOTE
                                   : STATUS_NODE_CLUSTER;
-    out->online = is_shown_online(run, node);
+    out->online = node->online && !node->vanished;
     out->unclean = node->unclean;
-    out->pending = node->pending && out->online == node->online;
+    out->pending = node->pending && !node->vanished;
     out->standby = node->standby;
     out->standby_onfail = node->standby_onfail;
     out->maintenance = node->maintenance;
@@ -51,7 +43,7 @@ static void fill_node(const struct run *run, struct status_node *out, const stru
     out->is_dc = node == run->dc;
     out->health = sc_node_health(run, node);
     out->n_resources = node->running.n;
-    out->state = out->online == node->online ? node_state(node) : "OFFLINE (maintenance)";
+    out->state = node->vanished ? "OFFLINE (maintenance)" : node_state(node);
     if (sc_is_guest(node))
         host = sc_current(node->connection->launcher);
     out->host = host == NULL ? NULL : host->name;

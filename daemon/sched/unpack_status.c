@@ -3,6 +3,7 @@
  * What ran where is in unpack_history.c.  Histories are read until nothing new becomes readable, as a guest's
  * can be read only once its host's has shown that the guest runs. */
 #include "daemon/sched/model.h"
+#include "daemon/sched/takeover.h"
 
 #include <stdlib.h>
 
@@ -216,6 +217,8 @@ static void unpack_state(struct run *run, const xmlNode *state)
     node->unclean = false;
     node->seen = true;
     node_online(run, state, node);
+    node->vanished = node->online && sc_attr(&node->attrs, HISTORY_LEFT_ALONE) != NULL &&
+                     sc_is_listed(run->input->unreachable, node->id);
     sc_unpack_lost(run, node);
     if (sc_eq(node->name, run->input->rehearsed_loss))
         sc_rehearse_loss(node);

@@ -56,9 +56,14 @@ static void test_a_node_that_left_with_its_resources(void **state)
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *node = parse("<node name='n1' unreachable='2'/>");
     HF_CLEANUP(hf_xml_doc_freep)
     xmlDoc *cib = parse("<cib have-quorum='1'><configuration><nodes><node id='1' uname='n1'/>"
-                        "<node id='2' uname='n2'/></nodes></configuration><status>"
+                        "<node id='2' uname='n2'/></nodes><resources>"
+                        "<primitive id='r' class='lsb' type='r'/></resources></configuration><status>"
                         "<node_state id='1' uname='n1' " ONLINE "/><node_state id='2' uname='n2' " ONLINE ">"
+                        "<lrm id='2'><lrm_resources><lrm_resource id='r' class='lsb' type='r'>"
+                        "<lrm_rsc_op id='r_last_0' operation_key='r_start_0' operation='start' call-id='1' "
+                        "rc-code='0' op-status='0' interval='0'/></lrm_resource></lrm_resources></lrm>"
                         "<transient_attributes id='2'><instance_attributes id='s'>"
+                        "<nvpair id='m' name='maintenance' value='true'/>"
                         "<nvpair id='l' name='left-alone' value='true'/>"
                         "</instance_attributes></transient_attributes></node_state></status></cib>");
     HF_CLEANUP(status_report_freep) struct status_report *report = NULL;
@@ -67,6 +72,8 @@ static void test_a_node_that_left_with_its_resources(void **state)
     assert_null(status_report_build(&input, &report));
     assert_int_equal(report->n_online, 1);
     assert_non_null(findings_find(&report->findings, FINDING_NODE_OFFLINE, "n2", "n2"));
+    assert_non_null(findings_find(&report->findings, FINDING_RESOURCE_WAITING, "r", "n2"));
+    assert_int_equal(report->verdict, VERDICT_DOWN);
 }
 
 static void test_a_member_that_does_not_answer_a_check(void **state)
