@@ -287,7 +287,7 @@ static const char *find_objection(struct launch *launch, bool in_slice)
         return "none of its processes is in the gate's cgroup; hint: restart the resource, or remove "
                "gated=true";
     if (!record->had_sockets)
-        return "none of its processes has a network socket; hint: remove gated=true";
+        return "none of its processes has a network socket yet; hint: if this lasts, remove gated=true";
     return NULL;
 }
 
