@@ -14,6 +14,7 @@
 #include "cli/shell/command.h"
 #include "daemon/cib/query.h"
 #include "daemon/cib/shared_storage.h"
+#include "daemon/sched/forecast.h"
 #include "lib/duration.h"
 #include "lib/print.h"
 #include "status/timing.h"
@@ -63,6 +64,23 @@ static const xmlNode *ordinary_address(const struct snapshot *snapshot, const st
     return address == NULL || resource_is_vip(address) ? NULL : address;
 }
 
+/* Returns the resource if it runs behind a verified gate, or else NULL. */
+static const struct status_resource *verified_instance(const struct status_model *model, const char *id)
+{
+    for (int i = 0; i < model->n_resources; i++)
+        if (strcmp(model->resources[i].id, id) == 0 && model->resources[i].gate == STATUS_GATE_VERIFIED)
+            return &model->resources[i];
+    return NULL;
+}
+
+/* A gated service still waits for the ungated resources that it depends on. */
+static bool awaits_others(const struct status_report *report, const char *id)
+{
+    const struct status_resource *instance = verified_instance(report->model, id);
+
+    return instance != NULL && sched_forecast_stop_ms(report->plan, instance) != SCHED_NO_WAIT;
+}
+
 static void write_estimate(struct hf_writer *writer, const char *id, int64_t ms, bool fences)
 {
     HF_CLEANUP(hf_freep) char *time = status_timing_text(ms);
@@ -90,7 +108,7 @@ static void write_failover(struct hf_writer *writer, const struct snapshot *snap
     struct status_timing timing = slowest_timing(snapshot->report, stop);
 
     if (gated && stops && address == NULL && !timing.drains &&
-        shared_storage_of(primitive, service->id) == NULL) {
+        shared_storage_of(primitive, service->id) == NULL && !awaits_others(snapshot->report, service->id)) {
         HF_CLEANUP(hf_freep)
         char *slow = status_timing_text(status_timing_takeover(&timing, model->n_nodes, stop));
 
@@ -190,14 +208,6 @@ static void write_gate(struct hf_writer *writer, const struct unit_service *serv
                       service->id);
 }
 
-static bool is_verified(const struct status_model *model, const char *id)
-{
-    for (int i = 0; i < model->n_resources; i++)
-        if (strcmp(model->resources[i].id, id) == 0)
-            return model->resources[i].gate == STATUS_GATE_VERIFIED;
-    return false;
-}
-
 /* Warns if something bypasses the gate.  An instance that predates gated=true says nothing about that. */
 static enum coverage write_coverage(struct hf_writer *writer, const struct status_report *report,
                                     const char *id, const struct outset *outset)
@@ -206,7 +216,7 @@ static enum coverage write_coverage(struct hf_writer *writer, const struct statu
                                         ? NULL
                                         : findings_find(&report->findings, FINDING_NOT_GATED, id, NULL);
     bool bypassed = finding != NULL || outset->bypass != NULL;
-    bool verified = !bypassed && is_verified(report->model, id);
+    bool verified = !bypassed && verified_instance(report->model, id) != NULL;
 
     if (finding != NULL)
         hf_print_message("holdfast: warning: %s\nhint: %s\n", finding->message, finding->remedy);

@@ -18,6 +18,8 @@ for n in n1 n2; do
 import os, socket, sys, time
 
 kind = sys.argv[1]
+if kind == "late":
+    time.sleep(6)
 kept = [open("/dev/null") for _ in range(400)] + [socket.socket(socket.AF_INET, socket.SOCK_DGRAM)]
 if kind == "child":
     while not os.path.exists("/run/now"):
@@ -40,7 +42,22 @@ check "it is configured" configure configure service opener@plain with vip
 check "the command promises the gate's failover time" promises_the_gate
 refute "without a reservation" said 'only once'
 check "status agrees" status_has 'service gate.*opener-plain'
+check "an ungated resource must start before it" hf n1 --wait=60 configure load update - <<'CRM'
+primitive first ocf:heartbeat:Dummy
+location first-here first 100: n1
+order first-then-opener Mandatory: first opener-plain
+CRM
+check "it is configured again" configure configure service opener@plain with vip
+check "the command allows for that resource" promises_the_wait
+check "that resource is removed" hf n1 --force --wait=60 configure delete first
 check "it is removed" remove opener-plain
+
+story "a service that is slow to open its socket"
+check "it is configured" configure --wait=60 configure service opener@late with vip
+check "the warning allows for that" said "if this lasts"
+within 30 "its gate is verified later" status_has 'service gate.*opener-late'
+check "the cluster is healthy" hf n1 cluster health
+check "it is removed" remove opener-late
 
 story "a packet socket or a tap device"
 check "a service with a packet socket" configure --wait=60 configure service opener@packet with vip
