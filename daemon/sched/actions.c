@@ -75,6 +75,8 @@ static void check_on_fail(struct run *run, struct resource *rsc, struct op_confi
     } else if (config->task == TASK_DEMOTE && value == NULL) {
         HF_XML_EACH (op, rsc->ops, "op") {
             const char *promoted = hf_xml_get(op, "on-fail");
+            if (sc_ieq(promoted, "ignore") && !run->input->all_features)
+                continue; /* after an ignored failure, a second instance would be promoted */
             if (promoted != NULL && is_promoted_monitor(op) && op_enabled(op) && !sc_ieq(promoted, "demote"))
                 sc_attr_set(run, &config->meta, "on-fail", promoted);
         }
