@@ -214,3 +214,5 @@ shop does not use the service gate, because it was created without the gate.
 hint: add gated=true to use the gate, which every node supports
 $ sed '/node_state id="2"/s/crmd="online"/crmd="offline"/' usual.xml >cib.xml; service shop with vip | grep gate
 shop does not use the service gate, because node n2 is offline and cannot confirm that it supports the gate.
+$ cp usual.xml cib.xml; attribute 1 holdfast-parked db parked; times | grep -w kept | grep -cw db
+1
