@@ -233,7 +233,7 @@ static void units_report_stop(struct node *node, struct unit *unit)
     HF_CLEANUP(hf_freep)
     char *text =
         hf_asprintf("the unit %s was started outside the cluster and has not stopped yet, so %s may be "
-                    "running twice\nhint: to end it now, run 'systemctl kill --signal=KILL %s' on this node",
+                    "running twice\nhint: to end it now, run 'systemctl kill --signal=KILL %s' on that node",
                     unit->name, unit->resource, unit->name);
 
     units_report(node, unit, text);
