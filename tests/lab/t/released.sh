@@ -77,7 +77,9 @@ counts_round_trips() { # NODE
 has_probed() { # NODE RESOURCE...
     local resource
     lab log "$1" >"$scratch/log"
-    for resource in "${@:2}"; do grep ": $resource: monitor every 0 ms: done" "$scratch/log" || return 1; done
+    for resource in "${@:2}"; do
+        grep -aq ": $resource: monitor every 0 ms: done" "$scratch/log" || { grep -a 'holdfast-runner\|warning' "$scratch/log"; return 1; }
+    done
 }
 # A record that the daemon cannot parse stays in the file. Every resource's record has the parameter crm_feature_set.
 has_no_start_records() { exits 1 on "$1" grep -c crm_feature_set /var/lib/holdfast/started; } # NODE
