@@ -271,7 +271,6 @@ static void take_message(struct node *node, const struct node_event *event)
             break;
         case NODE_MESSAGE_EXIT:
             node->dismissed = true;
-            node_farewell(node);
             break;
         case NODE_MESSAGE_DONE:
             controller_done(node, &message);

@@ -19,7 +19,7 @@ static const char *or_empty(const char *text)
     return text == NULL ? "" : text;
 }
 
-/* A node that was lost with parked resources does not know that the others now rely on its watchdog. */
+/* No watchdog resets a node that was lost with parked resources. */
 static int64_t reset_ms(const struct node *node, uint32_t target)
 {
     if (!node_is_member(node, target) && parking_record_of(node, target) != NULL)

@@ -84,7 +84,9 @@ int64_t leases_deadline(const struct node *node);
 
 /* Whether the cluster has lock servers and relies on quorum instead of fencing. */
 bool own_lease_is_configured(const struct node *node);
-/* Whether the members use node leases, which also requires that none of them is too old. */
+/* Whether all members run a version that has node leases and parking. */
+bool own_lease_is_supported(const struct node *node);
+/* Whether the members use node leases, which requires both of the above. */
 bool own_lease_applies(const struct node *node);
 /* The members of a new view are known. */
 void own_lease_members_known(struct node *node);

@@ -85,9 +85,14 @@ bool own_lease_is_configured(const struct node *node)
     return quorum_own_lock(node)->configured && !node_fencing_enabled(node) && !node->cached.ignores_quorum;
 }
 
+bool own_lease_is_supported(const struct node *node)
+{
+    return node->local->lease->members_support;
+}
+
 bool own_lease_applies(const struct node *node)
 {
-    return node->local->lease->members_support && own_lease_is_configured(node);
+    return own_lease_is_supported(node) && own_lease_is_configured(node);
 }
 
 bool own_lease_takes_part(const struct node *node)
@@ -441,7 +446,7 @@ void own_lease_settle(struct node *node)
     if (own_lease_governs(node))
         parking_wanted(node, lease->to_park, units_left_running(node));
     else
-        parking_wanted(node, NULL, NULL);
+        parking_wanted(node, watchdog_needs_parking(node) ? HISTORY_PARKED_ALL : NULL, NULL);
     own_lease_report_view(node);
     own_lease_publish(node);
     own_lease_send_order(node);

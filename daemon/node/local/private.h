@@ -335,6 +335,8 @@ void vip_placement_free(struct node *node);
 struct watchdog_claim *watchdog_claim_new(void);
 /* Adds the claim to a <node_state> that is about to be published. */
 void watchdog_describe(struct node *node, xmlNode *state);
+/* Whether the other nodes could count on a reset of this node that would not happen. */
+bool watchdog_needs_parking(const struct node *node);
 /* Whether a start may begin: the watchdog is armed or known to be missing, and the CIB says so. */
 bool watchdog_is_ready(const struct node *node);
 /* Whether the action must wait for watchdog_is_ready(). */

@@ -3,7 +3,10 @@
  * The other nodes may regard a lost node that claims a watchdog as fenced, and those of version 0.3.0 or
  * older shorten their wait for it.  The claim therefore rests on the guard's reports, not on guard.conf.  It
  * means: whatever must not outlive this node's quorum runs under an armed watchdog.  A start waits until that
- * is so (witness.c), and the claim is withdrawn whenever it is not. */
+ * is so (witness.c), and the claim is withdrawn whenever it is not.
+ *
+ * Claims are not on disk, and nodes that have forgotten one assume that it was made (selffence.c).  A node
+ * that would not be reset therefore also parks its resources. */
 #include "daemon/node/local/private.h"
 
 #include "lib/error_hint.h"
@@ -60,7 +63,8 @@ static bool watchdog_fences(const struct node *node)
 /* Whether a watchdog is what ends this node's resources after a partition. */
 static bool watchdog_applies(const struct node *node)
 {
-    if (!quorum_own_lock(node)->configured || node->excused)
+    if (!quorum_own_lock(node)->configured || node->excused ||
+        (node->farewell && parking_has(node, HISTORY_PARKED_ALL)))
         return false;
     return node_fencing_enabled(node) ? watchdog_fences(node) : !node->cached.ignores_quorum;
 }
@@ -152,6 +156,31 @@ void watchdog_settle(struct node *node)
     node_status_update(node, &update, 0);
 }
 
+/* --- parking --- */
+
+static bool watchdog_is_claimed_by_any(const struct node *node)
+{
+    for (size_t i = 0; i < node->n_names; i++)
+        if (hf_xml_get(node_cib_state(node, node->names[i].id), NODE_WATCHDOG) != NULL)
+            return true;
+    return false;
+}
+
+bool watchdog_needs_parking(const struct node *node)
+{
+    const struct watchdog_claim *claim = node->local->watchdog;
+    bool is_parked;
+
+    if (!own_lease_is_supported(node) || !quorum_own_lock(node)->configured || !selffence_is_relied_on(node))
+        return false;
+    if (!started_any(node) && !witness_holds_any(node) && !leases_any_waiting(node))
+        return false;
+    is_parked = parking_record_of(node, node->self) != NULL;
+    if (claim->reported.state == NODE_WATCHDOG_NONE)
+        return is_parked || watchdog_is_claimed_by_any(node);
+    return node->dismissed || claim->is_broken || (is_parked && claim->reported.state != NODE_WATCHDOG_ARMED);
+}
+
 /* --- starts --- */
 
 static bool watchdog_is_expected(const struct node *node)
@@ -169,6 +198,8 @@ bool watchdog_is_ready(const struct node *node)
         return true;
     /* Arming it now would put the reset later than the other nodes expect. */
     if (watchdog_fences(node) && quorum_now(node, &term) != CIB_QUORUM_YES)
+        return false;
+    if (watchdog_needs_parking(node) && !parking_has(node, HISTORY_PARKED_ALL))
         return false;
     hf_parse_int64(hf_xml_get(node_cib_state(node, node->self), NODE_WATCHDOG), &in_cib);
     return reported->is_current && in_cib == watchdog_claimed_ms(node) &&

@@ -15,7 +15,7 @@ bool selffence_is_relied_on(const struct node *node)
 }
 
 /* A node publishes its watchdog together with its history.  One that has published nothing since the cluster
- * started is taken to be equipped like this one. */
+ * started is taken to be equipped like this one.  If it is not, it has parked its resources (watchdog.c). */
 int64_t selffence_reset_ms(const struct node *node, uint32_t target)
 {
     const xmlNode *state = node_cib_state(node, target);
