@@ -66,6 +66,18 @@ static bool cleanup_has_failed(const xmlNode *entry)
     return false;
 }
 
+/* No probe can show that a running migrate_to is about to make the resource active on another node. */
+static bool cleanup_is_migrating(const xmlNode *entry)
+{
+    int64_t status;
+
+    HF_XML_EACH (op, entry, "lrm_rsc_op")
+        if (strcmp(hf_xml_get_or(op, "operation", ""), "migrate_to") == 0 &&
+            hf_parse_int64(hf_xml_get(op, "op-status"), &status) && status == RUNNER_PENDING)
+            return true;
+    return false;
+}
+
 void node_cleanup(struct node *node, const char *resource, bool refresh)
 {
     const struct wanted wanted = {.document = cib_replica_document(node->replica), .id = resource};
@@ -80,7 +92,8 @@ void node_cleanup(struct node *node, const char *resource, bool refresh)
     HF_XML_EACH (entry, lrm, "lrm_resource") {
         const char *name = hf_xml_get_or(entry, "id", "");
 
-        if (!cleanup_covers(&wanted, name, strlen(name)) || (!refresh && !cleanup_has_failed(entry)))
+        if (!cleanup_covers(&wanted, name, strlen(name)) || (!refresh && !cleanup_has_failed(entry)) ||
+            cleanup_is_migrating(entry))
             continue;
         node_effect_add(node, NODE_FORGET)->resource = hf_strdup(name);
         cib_status_remove_history(&update, id, name, NULL);
