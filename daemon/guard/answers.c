@@ -54,10 +54,21 @@ bool answers_overtaken(struct guard *guard, const struct vip *vip)
     return waits;
 }
 
+/* Returns a VIP that keeps the whole group from serving here, or NULL. */
+static const struct vip *answers_unfit_member(const struct group *group)
+{
+    const struct vip *vip = group->vips;
+
+    while (vip != NULL && (vip->health.fit || vip->role == ROLE_STOPPING))
+        vip = vip->next;
+    return vip;
+}
+
 static void answers_refuse_promotion(const struct guard *guard, struct request *request,
                                      const struct vip *vip)
 {
     const char *id = vip->config.id, *holder = locks_holder(guard, vip->group->lock);
+    const struct vip *unfit = answers_unfit_member(vip->group);
     char master[46];
 
     guard_address_text(&vip->state.master, master);
@@ -65,6 +76,9 @@ static void answers_refuse_promotion(const struct guard *guard, struct request *
         answers_refuse(request, "VIP %s is not MASTER yet: a prepare step is still running", id);
     else if (vip->health.fault[0] != '\0')
         answers_refuse(request, "VIP %s is not MASTER yet: %s", id, vip->health.fault);
+    else if (unfit != NULL)
+        answers_refuse(request, "VIP %s is not MASTER yet: VIP %s in its sync group has a fault: %s", id,
+                       unfit->config.id, unfit->health.fault);
     else if (vip->group->right == VRRP_RIGHT_LOCK)
         answers_refuse(request, "VIP %s is not MASTER yet: it has not acquired the lock %s%s%s", id,
                        vip->group->name, holder[0] == '\0' ? "" : ", which is held by ", holder);
@@ -89,7 +103,7 @@ static void answers_decide(const struct guard *guard, struct request *request)
         answers_refuse(request, "VIP %s was stopped in the meantime", request->vip);
     } else if (vip_serves(vip)) {
         answers_accept(request);
-    } else if (guard->now >= request->until || !vip->health.fit) {
+    } else if (guard->now >= request->until || answers_unfit_member(vip->group) != NULL) {
         answers_refuse_promotion(guard, request, vip);
     }
 }
