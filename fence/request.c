@@ -473,8 +473,9 @@ static enum going watch_target(struct fencing *fencing, struct operation *operat
     if (operation->reset_ms < 0)
         return watchdog_failed(fencing, operation,
                                "the node has none: it needs lock servers and 'watchdog' in its guard.conf");
-    if (seen == WATCH_MEMBER && operation->watch == WATCH_AWAY)
+    if (operation->watch != WATCH_NOT_YET && operation->rejoined)
         return watchdog_failed(fencing, operation, "the node rejoined before the timeout expired");
+    operation->rejoined = false;
     if (seen == WATCH_MEMBER && operation->watch == WATCH_NOT_YET)
         order_reset(fencing, operation->record);
     if (seen != operation->watch || right_is_new)
