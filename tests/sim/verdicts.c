@@ -247,10 +247,31 @@ static void verdicts_skip_alerts(struct verdict_judge *judge, const struct hf_bu
         judge->alert_offset = (size_t)(end + 1 - text);
 }
 
-static void verdicts_check_alert(struct verdict_judge *judge, struct cluster *cluster, const char *unserved)
+static bool verdicts_is_only_voice(const struct cluster *cluster, const char *name)
+{
+    for (unsigned i = 0; i < cluster->options.nodes; i++)
+        if (verdicts_answers(&cluster->machines[i]) && strcmp(cluster->machines[i].name, name) != 0)
+            return false;
+    return true;
+}
+
+/* A node that is cut off has said so once, and cannot know when the other nodes stop serving. */
+static bool verdicts_last_said_down(const struct cluster *cluster, const char *name)
+{
+    HF_CLEANUP(hf_freep) char *start = hf_asprintf("%s: [", name);
+    const char *last = "";
+
+    for (const char *at = hf_buf_text(&cluster->alerted); (at = strstr(at, start)) != NULL; at++)
+        last = at;
+    return memmem(last, strcspn(last, "\n"), "DOWN: no quorum", strlen("DOWN: no quorum")) != NULL;
+}
+
+static void verdicts_check_alert(struct verdict_judge *judge, struct cluster *cluster, const char *unserved,
+                                 const char *witness)
 {
     judge->counts.alerts++;
-    if (strstr(hf_buf_text(&cluster->alerted) + judge->alert_offset, "DOWN") == NULL)
+    if (strstr(hf_buf_text(&cluster->alerted) + judge->alert_offset, "DOWN") == NULL &&
+        !(verdicts_is_only_voice(cluster, witness) && verdicts_last_said_down(cluster, witness)))
         judge_fail(cluster, "an outage causes an alert", "%s is not served, and no alert has said so",
                    unserved);
 }
@@ -283,7 +304,7 @@ void verdicts_look(struct verdict_judge *judge, struct cluster *cluster, const s
         return;
     if (stable_ms >= STABLE_MS + AGAIN_MS && unserved != NULL && says[VERDICT_DOWN] != NULL &&
         plan->load[LOAD_ALERT])
-        verdicts_check_alert(judge, cluster, unserved);
+        verdicts_check_alert(judge, cluster, unserved, says[VERDICT_DOWN]);
     if (first && unserved == NULL && says[VERDICT_HEALTHY] != NULL)
         judge->counts.trials += survival_check(cluster, plan, says[VERDICT_HEALTHY]);
 }
