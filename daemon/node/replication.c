@@ -102,6 +102,7 @@ static void applied(struct node *node, const struct cib_update *update)
         fencing_reconfigure(node);
         fence_tests_configured(node);
         started_configured(node);
+        leases_settle(node);
         own_lease_stir(node);
         standby_cancel(node);
         controller_want(node, "the configuration changed");

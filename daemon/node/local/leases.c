@@ -10,6 +10,7 @@
  * order in which the guard, the runner and the coordinator speak. */
 #include "proto/lock/frame.h"
 #include "daemon/node/local/private.h"
+#include "daemon/node/local/strays.h"
 #include "daemon/sched/history.h"
 #include "daemon/node/local/userdata.h"
 
@@ -37,6 +38,7 @@ struct tenant {
     bool reserved;               /* the node stands by for it, and so bids for the lock */
     bool ordered_in_reserve;     /* ... and the guard was told that nothing runs under the lock */
     bool serving;                /* the operation that needs the lock has succeeded, and none followed */
+    bool paused;                 /* it stopped while unmanaged, and keeps its lock for a start by hand */
     bool yielding;               /* it was told to stop because the lock was lost */
     struct operation *waiting;   /* to be run once the lock is owned */
     int64_t wait_until;
@@ -189,7 +191,7 @@ static void note_order(struct tenant *tenant, const struct operation *op)
 {
     const char *operation = op->task;
 
-    tenant->serving = false;
+    tenant->serving = tenant->paused = false;
     if (starts(operation) || strcmp(operation, "promote") == 0)
         tenant->gain_id = tenant->state_id;
     tenant->active = tenant->active || starts(operation) || strcmp(operation, "promote") == 0 ||
@@ -199,7 +201,7 @@ static void note_order(struct tenant *tenant, const struct operation *op)
 
 static void note_inactive(struct tenant *tenant)
 {
-    tenant->active = tenant->using = tenant->yielding = tenant->serving = false;
+    tenant->active = tenant->using = tenant->yielding = tenant->serving = tenant->paused = false;
     tenant->was_inactive = true;
 }
 
@@ -228,10 +230,23 @@ static void note_end(struct tenant *tenant, const struct operation_result *resul
     }
 }
 
-static void note(struct tenant *tenant, const struct operation_result *result)
+static bool is_unmanaged(const struct node *node, const struct tenant *tenant)
+{
+    const xmlNode *primitive = cib_document_find(cib_replica_document(node->replica), tenant->last.resource);
+
+    return hf_xml_is(primitive, "primitive") && stray_is_unmanaged(node, primitive);
+}
+
+static void note(const struct node *node, struct tenant *tenant, const struct operation_result *result)
 {
     if (result->op.call_id < tenant->state_id)
         return; /* overtaken by a later order */
+    if (result->op.interval_ms > 0 && result->status == RUNNER_DONE) {
+        tenant->paused = result->rc == RUNNER_OCF_NOT_RUNNING && tenant->last.leased && tenant->using &&
+                         is_unmanaged(node, tenant);
+        if (tenant->paused)
+            return;
+    }
     if (changes_state(result->op.task, result->op.interval_ms)) {
         tenant->state_id = result->op.call_id;
         note_order(tenant, &result->op);
@@ -276,7 +291,7 @@ void leases_result(struct node *node, const struct operation_result *result)
     if (tenant == NULL || result->op.call_id > tenant->ordered_id)
         return; /* it never ran */
     learn(tenant, &result->op);
-    note(tenant, result);
+    note(node, tenant, result);
     file(node->local->leases, tenant);
     leases_settle(node);
 }
@@ -289,7 +304,7 @@ void leases_history(struct node *node, const struct operation_result *entry)
         tenant->ordered_id = entry->op.call_id;
     if (entry->op.call_id >= tenant->state_id) /* an older call may date from another configuration */
         learn(tenant, &entry->op);
-    note(tenant, entry);
+    note(node, tenant, entry);
     file(node->local->leases, tenant);
 }
 
@@ -554,6 +569,10 @@ static void settle_tenant(struct node *node, struct tenant *tenant)
 
     if (!tenant->last.leased && tenant->waiting == NULL && !tenant->ordered)
         return;
+    if (tenant->paused && !is_unmanaged(node, tenant)) {
+        note_inactive(tenant);
+        file(node->local->leases, tenant);
+    }
     if (tenant->waiting != NULL && own && node->local->executor.attached)
         go(node, tenant);
     else if (tenant->waiting != NULL && tenant->wait_until <= node->now)

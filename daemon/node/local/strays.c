@@ -81,7 +81,7 @@ static bool stray_node_is_in_maintenance(const struct node *node, uint32_t id)
            stray_rule_may_set(configured, CIB_ATTRIBUTES, "maintenance", true);
 }
 
-static bool stray_is_unmanaged(const struct node *node, const xmlNode *primitive)
+bool stray_is_unmanaged(const struct node *node, const xmlNode *primitive)
 {
     return stray_is(cib_property(primitive, "maintenance-mode"), true) ||
            stray_rule_may_set(cib_section(primitive, "crm_config"), CIB_PROPERTIES, "maintenance-mode",

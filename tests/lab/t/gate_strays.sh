@@ -228,6 +228,31 @@ lab heal
 within 90 "it returns to n1" unit_is n1 plain@1 active
 within 30 "and does not run on n2" is_down n2 plain@1
 
+story "an unmanaged gated unit is stopped and started on its owner"
+check "earlier failures are cleared" hf n1 --wait=60 resource cleanup
+check "the resource is unmanaged" hf n1 --wait=60 resource unmanage web
+check "the unit stops" on n1 systemctl stop web
+within 20 "its monitor notices" exits 1 has_no_failure
+sleep 5 # longer than the lease
+check "the unit starts" on n1 systemctl start web
+within 10 "it answers" answers n1
+before=$(invocation n1 web)
+check "the failure is cleared" hf n1 --wait=60 resource cleanup web
+check "the resource is managed again" hf n1 --wait=60 resource manage web
+equal "the instance has kept running" "$before" "$(invocation n1 web)"
+check "and answers" answers n1
+
+story "it is left stopped, and must then run on the other node"
+check "the resource is unmanaged" hf n1 --wait=60 resource unmanage web
+check "the unit stops" on n1 systemctl stop web
+within 20 "its monitor notices" exits 1 has_no_failure
+check "it is banned from n1" hf n1 resource ban web n1
+check "the VIP moves" hf n1 resource move vip n2
+check "the resource is managed again" hf n1 --wait=60 resource manage web
+within 20 "n2 answers" answers n2
+check "the ban is lifted" hf n1 resource clear web
+check "the VIP moves back" hf n1 --wait=60 resource move vip n1
+
 story "the gate is removed"
 check "the resource is unmanaged" hf n1 --wait=60 resource unmanage web
 check "the unit starts" start_on_backup start web
