@@ -137,9 +137,11 @@ struct failover failover_estimate(const struct failover_context *context,
 {
     const struct status_report *report = context->report;
     const struct status_timing *timing = &context->nodes[node - report->model->nodes].timing;
+    const struct status_vip *vip = status_vips_find(&report->vips, resource->id);
 
-    if (strcmp(resource->agent, "ocf:holdfast:VIP") == 0) /* the guards move it, even in maintenance */
-        return of_vip(status_vips_find(&report->vips, resource->id), node, timing);
+    /* The guards move a VIP even in maintenance, but only to a node where it has been started. */
+    if (strcmp(resource->agent, "ocf:holdfast:VIP") == 0 && (resource->managed || status_vip_has_backup(vip)))
+        return of_vip(vip, node, timing);
     if (!resource->managed || resource->blocked || node->maintenance)
         return (struct failover){.wait = FAILOVER_OPERATOR};
     if (report->model->fencing_enabled)

@@ -171,3 +171,14 @@ const struct status_vip_node *status_vip_on(const struct status_vip *vip, const 
             return &vip->nodes[i];
     return NULL;
 }
+
+bool status_vip_has_backup(const struct status_vip *vip)
+{
+    for (int i = 0; vip != NULL && i < vip->n_nodes; i++) {
+        const struct status_vip_node *node = &vip->nodes[i];
+
+        if (node->online && !node->guard_down && !node->ineligible && strcmp(node->state, "BACKUP") == 0)
+            return true;
+    }
+    return false;
+}

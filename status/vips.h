@@ -47,5 +47,7 @@ struct status_vips status_vips_read(struct hf_arena *arena, const xmlNode *cib,
 /* These return NULL if there is no match, and accept a NULL vip. */
 const struct status_vip *status_vips_find(const struct status_vips *vips, const char *id);
 const struct status_vip_node *status_vip_on(const struct status_vip *vip, const char *node);
+/* Whether another node's guard would take the address over by itself. */
+bool status_vip_has_backup(const struct status_vip *vip);
 
 #endif

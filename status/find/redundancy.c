@@ -92,7 +92,10 @@ static void find_for_service(const struct status_report *report, const struct sc
         evidence_explain(findings,
                          findings_add(findings, FINDING_RESOURCE_UNMANAGED,
                                       service->is_critical ? SEVERITY_DEGRADED : SEVERITY_INFO, service->id,
-                                      NULL, "%s would not be recovered after a failure", service->id),
+                                      NULL, "%s would not be %s", service->id,
+                                      status_vip_has_backup(vip)
+                                          ? "restarted, although its address still fails over"
+                                          : "recovered after a failure"),
                          &service->unmanaged);
     else
         find_no_spare(service, subject, name, findings);

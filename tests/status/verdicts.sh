@@ -234,6 +234,10 @@ situation "DRBD's handler lacks a command" 'degraded program-missing' \
     'fact n2 machine program-missing app /usr/sbin/cibadmin drbd-handler missing'
 says "holdfast tools on"
 situation "a resource is unmanaged" 'degraded resource-unmanaged' 'holdfast resource unmanage app'
+situation "an unmanaged VIP has a backup" 'degraded resource-unmanaged' 'holdfast resource unmanage vip'
+says "its address still fails over"
+situation "it has none" 'degraded resource-unmanaged' 'holdfast resource unmanage vip && guard n2 INIT lock-missing'
+same "no failover time is promised" 1 "$(holdfast status protection | grep -c 'no automatic failover.*vip')"
 situation "a frozen node would keep its resources" 'degraded no-failover' 'holdfast configure property no-quorum-policy=freeze'
 says "would not fail over from n2, because no-quorum-policy=freeze"
 situation "a watchdog does not change that" 'degraded no-failover' \
