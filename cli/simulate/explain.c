@@ -116,12 +116,21 @@ static void write_promotion(struct hf_writer *writer, const struct status_resour
                   others.length > 0 ? "; unpromoted on " : "", hf_buf_text(&others));
 }
 
+static bool is_online(const struct status_model *model, const char *name)
+{
+    for (int i = 0; i < model->n_nodes; i++)
+        if (strcmp(model->nodes[i].name, name) == 0)
+            return model->nodes[i].online;
+    return false;
+}
+
 /* Where it is now. */
 static void write_state(struct hf_writer *writer, const struct status_model *model, const char *resource)
 {
     const struct status_resource *rsc = find(model->resources, model->n_resources, resource);
     const struct status_resource *clone = promotable(model, resource);
     HF_CLEANUP(hf_buf_free) struct hf_buf nodes = {0};
+    bool is_certain = true;
 
     if (clone != NULL)
         write_promotion(writer, clone);
@@ -129,10 +138,13 @@ static void write_state(struct hf_writer *writer, const struct status_model *mod
     for (int i = 0; rsc != NULL && i < rsc->n_nodes; i++) {
         hf_write_string(writer, NULL, NULL, rsc->nodes[i]);
         hf_buf_printf(&nodes, "%s%s", i > 0 ? ", " : "", rsc->nodes[i]);
+        is_certain = is_certain && is_online(model, rsc->nodes[i]);
     }
     hf_write_end(writer);
-    if (clone == NULL)
-        hf_write_line(writer, nodes.length > 0 ? "  now: runs on %s" : "  now: stopped", hf_buf_text(&nodes));
+    if (clone == NULL && nodes.length > 0)
+        hf_write_line(writer, "  now: %s on %s", is_certain ? "runs" : "may run", hf_buf_text(&nodes));
+    else if (clone == NULL)
+        hf_write_line(writer, "  now: stopped");
 }
 
 /* What the scheduler would do with it. */

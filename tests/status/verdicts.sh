@@ -264,6 +264,7 @@ same "nothing is called failed, blocked or unmanaged" "" "$({ echo "$brief"; hol
 situation "the node also has a lease of unknown length" 'down resource-waiting node-offline' \
     'offline n2 && attribute n2 machine-lost "$(date +%s) 3600000 0" && attribute n2 "holdfast-private-#lease-awaited" 0'
 says "for at least another"
+same "explain does not claim that it runs" "  now: may run on n2" "$(holdfast explain db | grep now:)"
 
 situation "fencing without a device" 'degraded no-fence-device' 'holdfast --force configure property stonith-enabled=true'
 situation "fencing works" healthy 'device "n1 n2"'
