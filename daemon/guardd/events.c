@@ -252,6 +252,24 @@ static struct orders load_orders(const struct guardd *guardd)
     return orders;
 }
 
+static char *reset_record(const struct guardd *guardd)
+{
+    return hf_asprintf("%s.reset", guardd->config.orders);
+}
+
+static int64_t reset_deadline(const struct node_lease *lease)
+{
+    return lease->is_bound && lease->is_sufficient ? lease->held_until / (SECOND / 1000) : INT64_MAX;
+}
+
+void guardd_keep_reset(const struct guardd *guardd)
+{
+    char *record HF_CLEANUP(hf_freep) = reset_record(guardd);
+    const struct node_lease lease = node_lease_file_load();
+
+    watchdog_keep_deadline(guardd->config.orders, record, reset_deadline(&lease));
+}
+
 /* Starts with the state that the previous guard of this boot left: orders, open gates and a running
  * watchdog. */
 static void start_guard(struct guardd *guardd)
@@ -259,7 +277,7 @@ static void start_guard(struct guardd *guardd)
     struct orders orders HF_CLEANUP(orders_clear) = load_orders(guardd);
     struct survey survey HF_CLEANUP(survey_free) = {.network = guardd->network};
     int64_t *deadlines HF_CLEANUP(hf_freep) = NULL;
-    char *record HF_CLEANUP(hf_freep) = hf_asprintf("%s.reset", guardd->config.orders);
+    char *record HF_CLEANUP(hf_freep) = reset_record(guardd);
     const struct node_lease lease = node_lease_file_load();
     size_t count = 0, capacity = 0;
 
@@ -278,9 +296,7 @@ static void start_guard(struct guardd *guardd)
                             ? deadlines[count - 1]
                             : hf_boottime_ns() + guardd->config.lease_ms * (SECOND / 1000));
     }
-    if (watchdog_take_over(guardd->watchdog, record, orders.alive.needed,
-                           lease.is_bound && lease.is_sufficient ? lease.held_until / (SECOND / 1000)
-                                                                 : INT64_MAX))
+    if (watchdog_take_over(guardd->watchdog, record, orders.alive.needed, reset_deadline(&lease)))
         orders.alive.late = true; /* only a new heartbeat can call off the reset */
     /* See "Restarting with a shorter lease" in doc/protocol.md. */
     service_gates_shorten(guardd->service_gates,

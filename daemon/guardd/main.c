@@ -170,6 +170,8 @@ int main(int argc, char **argv)
 
     struct hf_error *error = guard_config_read(options.config, &guardd.config);
 
+    if (!options.check && !options.clear)
+        guardd_keep_reset(&guardd);
     if (error != NULL || options.check) {
         code = hf_program_fail(NAME, error);
     } else if (options.clear) {

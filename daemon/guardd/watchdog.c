@@ -3,7 +3,9 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <linux/watchdog.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/ioctl.h>
 #include <unistd.h>
@@ -12,8 +14,10 @@
 #include "lib/log.h"
 #include "proto/guard/watchdog_sysfs.h"
 
+#define NOTE_SUFFIX ".device"
+
 struct watchdog {
-    char *path, *record, *mark;
+    char *path, *record, *mark, *note;
     int64_t reset_at; /* CLOCK_BOOTTIME, ms: when the last feeding runs out */
     bool starved;
     bool has_timeout;    /* the device is set to timeout_ms */
@@ -37,6 +41,42 @@ struct watchdog *watchdog_new(const char *path, uint32_t timeout_ms)
 void watchdog_use_mark(struct watchdog *watchdog, const char *orders)
 {
     watchdog->mark = hf_asprintf("%s" WATCHDOG_MARK_SUFFIX, orders);
+    watchdog->note = hf_asprintf("%s" NOTE_SUFFIX, orders);
+}
+
+/* For watchdog_keep_deadline(). */
+static void write_note(const struct watchdog *watchdog)
+{
+    char text[PATH_MAX];
+    int file = open(watchdog->note, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
+
+    snprintf(text, sizeof(text), "%u %s", watchdog->timeout_ms, watchdog->path);
+    if (file < 0 || write(file, text, strlen(text)) < 0)
+        hf_warn("cannot write %s: %s", watchdog->note, strerror(errno));
+    if (file >= 0)
+        close(file);
+}
+
+static void remove_note(const struct watchdog *watchdog)
+{
+    if (watchdog->note != NULL)
+        unlink(watchdog->note);
+}
+
+/* Returns NULL if no guard has left a device running. */
+static struct watchdog *read_note(const char *orders)
+{
+    HF_CLEANUP(hf_freep) char *note = hf_asprintf("%s" NOTE_SUFFIX, orders);
+    char text[PATH_MAX] = "", *end = text;
+    int file = open(note, O_RDONLY | O_CLOEXEC);
+    uint32_t timeout_ms = 0;
+
+    if (file < 0)
+        return NULL;
+    if (read(file, text, sizeof(text) - 1) > 0)
+        timeout_ms = (uint32_t)strtoul(text, &end, 10);
+    close(file);
+    return *end == ' ' ? watchdog_new(end + 1, timeout_ms) : NULL;
 }
 
 static void write_mark(const struct watchdog *watchdog)
@@ -76,6 +116,8 @@ static void set_timeout(struct watchdog *watchdog)
     if (watchdog->is_device && (ioctl(watchdog->fd, WDIOC_SETTIMEOUT, &seconds) == 0 ||
                                 ioctl(watchdog->fd, WDIOC_GETTIMEOUT, &seconds) == 0))
         watchdog->timeout_ms = (uint32_t)seconds * 1000;
+    if (watchdog->is_device && watchdog->note != NULL)
+        write_note(watchdog);
 }
 
 /* The kernel feeds a device when it is closed.  This sets the timeout to the time that was left, or to the
@@ -157,6 +199,7 @@ struct hf_error *watchdog_stop(struct watchdog *watchdog)
     if (watchdog->fd < 0)
         return NULL;
     end_starving(watchdog);
+    remove_note(watchdog);
     stopped = write(watchdog->fd, "V", 1) == 1 && watchdog->can_stop;
     close(watchdog->fd);
     watchdog->fd = -1;
@@ -176,6 +219,7 @@ void watchdog_free(struct watchdog *watchdog)
         shorten_timeout(watchdog);
     if (watchdog->fd >= 0)
         close(watchdog->fd);
+    free(watchdog->note);
     free(watchdog->mark);
     free(watchdog->record);
     free(watchdog->path);
@@ -196,10 +240,28 @@ static void resume_starving(struct watchdog *watchdog)
         write_record(watchdog, 0);
 }
 
+void watchdog_keep_deadline(const char *orders, const char *record, int64_t reset_by)
+{
+    struct watchdog *watchdog = read_note(orders);
+
+    if (watchdog == NULL)
+        return;
+    watchdog_use_mark(watchdog, orders);
+    watchdog->record = hf_strdup(record);
+    if (!read_record(watchdog))
+        watchdog->reset_at = reset_by;
+    if (watchdog->reset_at < hf_boottime_ms() + watchdog->timeout_ms &&
+        watchdog_may_be_armed(watchdog->path, watchdog->mark))
+        resume_starving(watchdog);
+    watchdog_free(watchdog);
+}
+
 bool watchdog_take_over(struct watchdog *watchdog, const char *record, bool needed, int64_t reset_by)
 {
-    if (watchdog->path == NULL)
+    if (watchdog->path == NULL) {
+        remove_note(watchdog);
         return false;
+    }
     watchdog->record = hf_strdup(record);
     if (needed && read_record(watchdog)) {
         resume_starving(watchdog);

@@ -25,6 +25,9 @@ void watchdog_starve(struct watchdog *watchdog);
  * pending reset.  needed: whether that guard's orders require the watchdog.  reset_by: when the node lease
  * requires a reset at the latest (CLOCK_BOOTTIME, ms).  True if the previous guard had stopped feeding it. */
 bool watchdog_take_over(struct watchdog *watchdog, const char *record, bool needed, int64_t reset_by);
+/* Undoes the feeding that the death of the previous guard has caused, if that would make a reset late.  It needs
+ * no configuration, and leaves the device closed.  record and reset_by are as above. */
+void watchdog_keep_deadline(const char *orders, const char *record, int64_t reset_by);
 /* Stops it with the magic close, if it is open.  HF_FAILED if that may not have worked: then it runs on, and
  * the machine is reset if no guard comes back. */
 struct hf_error *watchdog_stop(struct watchdog *watchdog) HF_MUST_CHECK;

@@ -143,6 +143,39 @@ static void test_stored_record(void **state)
     take_over_record(0, false); /* the last second */
 }
 
+static void test_deadline_without_a_configuration(void **state)
+{
+    HF_CLEANUP(hf_freep) char *record = hf_asprintf("%s.reset", path), *mark = hf_asprintf("%s.watchdog", path);
+    HF_CLEANUP(hf_freep) char *note = hf_asprintf("%s.device", path), *fixture = hf_asprintf("600000 %s", path);
+    struct watchdog *watchdog = watchdog_new(path, 600000);
+    char text[128] = "";
+    int file;
+
+    driver.options = WDIOF_MAGICCLOSE;
+    watchdog_use_mark(watchdog, path);
+    assert_null(watchdog_feed(watchdog));
+    watchdog_free(watchdog);
+    check_written("\1");
+    file = open(note, O_RDONLY);
+    assert_true(read(file, text, sizeof(text) - 1) > 0);
+    close(file);
+    assert_string_equal(text, fixture);
+
+    watchdog_keep_deadline(path, record, INT64_MAX);
+    assert_int_equal(driver.seconds, 600);
+    watchdog_keep_deadline(path, record, hf_boottime_ms() + 300000);
+    assert_in_range(driver.seconds, 200, 300);
+    check_written("");
+
+    watchdog = watchdog_new(NULL, 600000); /* it was turned off */
+    watchdog_use_mark(watchdog, path);
+    watchdog_take_over(watchdog, record, true, INT64_MAX);
+    watchdog_free(watchdog);
+    watchdog_keep_deadline(path, record, hf_boottime_ms() + 100000);
+    assert_in_range(driver.seconds, 200, 300);
+    unlink(mark);
+}
+
 static void test_driver_without_magic_close(void **state)
 {
     struct watchdog *watchdog = watchdog_new(path, 5000);
@@ -181,6 +214,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(test_pending_reset_outlives_the_guard, setup, teardown),
         cmocka_unit_test_setup_teardown(test_driver_without_magic_close, setup, teardown),
         cmocka_unit_test_setup_teardown(test_stored_record, setup, teardown),
+        cmocka_unit_test_setup_teardown(test_deadline_without_a_configuration, setup, teardown),
         cmocka_unit_test(test_missing),
     };
 
