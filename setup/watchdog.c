@@ -221,16 +221,18 @@ static struct hf_error *watchdog_restart_guard(void)
     return machine_run("systemctl", "restart", "holdfast-guard", NULL);
 }
 
-static struct hf_error *watchdog_await_guard(const char *socket)
+/* A new guard reports no watchdog until its node lease allows the first feeding. */
+static struct hf_error *watchdog_await_guard(const char *socket, bool has_watchdog)
 {
     int64_t end = hf_monotonic_ms() + RESTART_MS;
 
     for (;;) {
         struct guard_status status = {0};
         struct hf_error *error = guard_ask(socket, GUARD_MS, &status);
+        bool is_ready = error == NULL && (!has_watchdog || status.watchdog.mode != GUARD_WATCHDOG_OFF);
 
         guard_status_clear(&status);
-        if (error == NULL || hf_monotonic_ms() >= end)
+        if (is_ready || hf_monotonic_ms() >= end)
             return error;
         hf_error_free(error);
         hf_sleep_ms(POLL_MS);
@@ -292,7 +294,7 @@ static struct hf_error *watchdog_turn_on(const struct watchdog_state *state, con
          !watchdog_guard_is_outdated(state) && state->guard.watchdog.timeout_ms == choice.timeout_ms))
         return error;
     error = watchdog_restart_guard();
-    return error != NULL ? error : watchdog_await_guard(state->config.socket);
+    return error != NULL ? error : watchdog_await_guard(state->config.socket, true);
 }
 
 /* Gives the device back to a guard, because nothing else would feed it.  Takes ownership of cause. */
@@ -304,7 +306,7 @@ static struct hf_error *watchdog_undo_off(const struct watchdog_state *state, st
     if (error == NULL)
         error = watchdog_restart_guard();
     if (error == NULL)
-        error = watchdog_await_guard(state->config.socket);
+        error = watchdog_await_guard(state->config.socket, true);
     if (error == NULL)
         return hf_error_wrap(cause, "the watchdog stays on");
     hf_error_free(cause);
@@ -347,7 +349,7 @@ static struct hf_error *watchdog_turn_off(const struct watchdog_state *state)
     if (error != NULL)
         return state->device != NULL ? watchdog_undo_off(state, error) : error;
     unlink(state->mark);
-    return watchdog_await_guard(state->config.socket);
+    return watchdog_await_guard(state->config.socket, false);
 }
 
 /* --- the request --- */

@@ -71,6 +71,7 @@ within 30 "the cluster relies on it" claims
 before=$(guard_pid n1)
 check "it can be repeated" hf n1 watchdog on
 equal "without a restart of the guard" "$before" "$(guard_pid n1)"
+check "a longer timeout, which needs a longer hold time" equal_text "$(hf n1 watchdog on --timeout 12s n1)" 'timeout 12 s, armed$'
 check "the timeout of an armed watchdog can be changed" equal_text "$(hf n1 watchdog on --timeout 7s n1)" \
     '^n1: /dev/watchdog1 \(softdog\), timeout 7 s, armed$'
 is_undisturbed 10
