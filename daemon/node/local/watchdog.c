@@ -13,13 +13,15 @@
 #include "proto/attributes.h"
 
 enum { NO_WATCHDOG = -1, NOT_ARMED = 0 }; /* claims other than a time in ms */
+enum { RELEASE_MS = 1000 };
 
 struct watchdog_claim {
     struct node_watchdog reported; /* without its fault */
     bool is_broken;                /* the last attempt to arm it has failed */
     bool is_inherited;             /* it was armed for an earlier daemon, and has been needed since */
     bool was_quorate;              /* since this daemon began */
-    int64_t published;             /* the last claim that was sent */
+    int64_t stale_until; /* ms: the guard was told to disarm it, and its answer is awaited until then */
+    int64_t published;   /* the last claim that was sent */
 };
 
 struct watchdog_claim *watchdog_claim_new(void)
@@ -49,6 +51,7 @@ void watchdog_news(struct node *node, const struct node_watchdog *news)
         claim->is_inherited = news->is_on_duty;
     if (news->state != NODE_WATCHDOG_IDLE) /* an idle guard does not try the device */
         claim->is_broken = news->state == NODE_WATCHDOG_MISSING;
+    claim->stale_until = 0;
     claim->reported = *news;
     claim->reported.fault = NULL;
 }
@@ -136,6 +139,17 @@ void watchdog_describe(struct node *node, xmlNode *state)
         hf_xml_setf(state, NODE_WATCHDOG, "%" PRId64, claim->published);
 }
 
+/* Under the node lease, a start waits for the guard's answer to a numbered order anyway. */
+static bool watchdog_is_being_released(const struct node *node)
+{
+    struct node_duty duty;
+
+    if (!node->local->watchdog->reported.is_on_duty || own_lease_governs(node))
+        return false;
+    duty = node_duty(node);
+    return duty.known && !duty.needed;
+}
+
 void watchdog_settle(struct node *node)
 {
     struct watchdog_claim *claim = node->local->watchdog;
@@ -147,6 +161,8 @@ void watchdog_settle(struct node *node)
 
     claim->was_quorate = claim->was_quorate || quorum_now(node, &term) == CIB_QUORUM_YES;
     claim->is_inherited = claim->is_inherited && (!leases_are_surveyed(node) || watchdog_is_needed(node));
+    if (watchdog_is_being_released(node))
+        claim->stale_until = node->now + RELEASE_MS;
     if (ms == claim->published || !executor_is_published(node) || node->farewell)
         return;
     claim->published = ms;
@@ -202,7 +218,8 @@ bool watchdog_is_ready(const struct node *node)
     if (watchdog_needs_parking(node) && !parking_has(node, HISTORY_PARKED_ALL))
         return false;
     hf_parse_int64(hf_xml_get(node_cib_state(node, node->self), NODE_WATCHDOG), &in_cib);
-    return reported->is_current && in_cib == watchdog_claimed_ms(node) &&
+    return reported->is_current && node->local->watchdog->stale_until <= node->now &&
+           in_cib == watchdog_claimed_ms(node) &&
            (reported->state == NODE_WATCHDOG_ARMED || reported->state == NODE_WATCHDOG_MISSING);
 }
 
