@@ -184,6 +184,18 @@ static const xmlNode *pending_operation(const struct status_report *report,
     return strcmp(hf_xml_get_or(last, "op-status", ""), "-1") == 0 ? last : NULL;
 }
 
+/* The service may well be running, for example after a restart of the agent runner. */
+static bool is_being_probed(const struct status_report *report, const struct sched_service *service)
+{
+    for (const struct status_node *node = report->model->nodes;
+         node < report->model->nodes + report->model->n_nodes; node++)
+        if (node->online &&
+            strcmp(hf_xml_get_or(pending_operation(report, service, node->name), "operation", ""),
+                   "monitor") == 0)
+            return true;
+    return false;
+}
+
 static bool is_stalled(const struct status_report *report, const struct sched_service *service)
 {
     int64_t since;
@@ -270,8 +282,8 @@ static void find_outage(const struct status_report *report, const struct sched_s
         find_waiting(report, top, service->is_fence_device, findings);
     } else if ((service->is_coming || awaits_promotion(report, &reason)) &&
                start_obstacle(report, service) == NULL) {
-        findings_add(findings, FINDING_RESOURCE_STARTING, SEVERITY_INFO, service->id, NULL, "%s is starting",
-                     service->id);
+        findings_add(findings, FINDING_RESOURCE_STARTING, SEVERITY_INFO, service->id, NULL, "%s is %s",
+                     service->id, is_being_probed(report, service) ? "being probed" : "starting");
     } else {
         if (reason.cause == NULL && service->is_coming)
             reason.cause = start_obstacle(report, service);
@@ -300,6 +312,23 @@ static void find_blocked(const struct status_report *report, struct findings *fi
     }
 }
 
+/* The scheduler's troubles cover only configured resources. */
+static void find_orphans(const struct status_resource *list, int count, struct findings *findings)
+{
+    for (const struct status_resource *orphan = list; orphan < list + count; orphan++) {
+        find_orphans(orphan->children, orphan->n_children, findings);
+        if (orphan->kind != STATUS_PRIMITIVE || !orphan->removed || orphan->n_nodes == 0 || orphan->waiting ||
+            !orphan->blocked)
+            continue;
+        finding_set_remedy(findings_add(findings, FINDING_RESOURCE_BLOCKED, SEVERITY_DEGRADED, orphan->id,
+                                        orphan->nodes[0],
+                                        "%s is no longer configured but may still be running on %s, which "
+                                        "can keep other resources from failing over",
+                                        orphan->id, orphan->nodes[0]),
+                           "stop it by hand on %s, then run 'holdfast resource cleanup'", orphan->nodes[0]);
+    }
+}
+
 void find_resource_problems(const struct status_report *report, struct findings *findings)
 {
     if (evidence_quorum_is_elsewhere(report))
@@ -312,4 +341,5 @@ void find_resource_problems(const struct status_report *report, struct findings 
             find_outage(report, service, vip, findings);
     }
     find_blocked(report, findings);
+    find_orphans(report->model->resources, report->model->n_resources, findings);
 }

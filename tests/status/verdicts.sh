@@ -114,6 +114,11 @@ situation "no quorum" 'down no-quorum vip-not-served resource-stopped resource-s
 says "app is not running in this partition"
 situation "a stop has failed" 'down resource-stopped (operation-failed)' 'simulate --op-inject app_stop_0@n2=1'
 says "app has failed, and may still be running"
+situation "the resource is then deleted" 'degraded resource-blocked (operation-failed)' \
+    'simulate --op-inject app_stop_0@n2=1 && holdfast --force configure delete app'
+says "app is no longer configured but may still be running on n2"
+situation "a probe has not finished" 'healthy (resource-starting)' 'pend n2 app monitor'
+says "app is being probed"
 situation "no arbiter" 'degraded no-arbiter' 'guard n1 MASTER quorum && guard n2 BACKUP quorum'
 situation "the owner has only its guard" 'degraded daemon-not-running' 'left_alone n1'
 situation "a resource is on a node without its daemon" 'degraded daemon-not-running' 'left_alone n2'
