@@ -39,6 +39,7 @@ struct guard_side {
     bool own_right; /* the file has servers, or wants none */
     bool expected; /* there is a guard, or is to be */
     bool configured; /* it has its file */
+    bool is_unread;  /* ... which was invalid */
     uint32_t lease_ms, drain_ms;
     uint32_t longest_lease_ms;                /* that another node may be using while the lease changes */
     bool drains;                              /* guard.conf says how long */
@@ -339,6 +340,8 @@ static void on_attached(void *context, bool same)
     hf_info("guard: attached");
     if (!side->locks && guard_client_status(side->client)->server_count > 0)
         take_new_servers(side);
+    else if (side->is_unread && guard_client_status(side->client)->server_count > 0)
+        read_config(side);
     follow_watchdog(side);
     follow_lease(side);
     if (side->silence != 0)
@@ -634,12 +637,14 @@ static void read_config(struct guard_side *side)
     side->locks = error != NULL || config.server_count > 0;
     side->arranged = config.is_arranged;
     side->own_right = error == NULL && (config.quorum || (config.server_count > 0 && !config.is_arranged));
+    side->is_unread = error != NULL;
     hf_error_free(error);
     side->lease_ms = config.lease_ms;
     side->drain_ms = config.drain_ms;
     side->drains = config.drains;
-    side->limit_ms = heartbeat_limit(&config);
-    side->has_watchdog = config.watchdog != NULL;
+    /* The guard may be running with an earlier file, and would reset the machine without heartbeats. */
+    side->limit_ms = side->is_unread ? LIMIT_WATCHED_MS : heartbeat_limit(&config);
+    side->has_watchdog = side->is_unread || config.watchdog != NULL;
     free(side->node);
     free(side->cluster);
     side->node = config.node == NULL ? NULL : hf_strdup(config.node);

@@ -76,6 +76,13 @@ check "the timeout of an armed watchdog can be changed" equal_text "$(hf n1 watc
     '^n1: /dev/watchdog1 \(softdog\), timeout 7 s, armed$'
 is_undisturbed 10
 
+story "a typo in guard.conf"
+on n1 sh -c 'echo "watchdog-timout 10s" >>/etc/holdfast/guard.conf'
+check "an upgrade leaves the daemons running" says 'no daemon was restarted' on n1 /usr/libexec/holdfast/restart
+check "holdfastd crashes" on n1 systemctl kill --kill-who=main --signal=KILL holdfastd
+is_undisturbed 20
+on n1 sed -i /timout/d /etc/holdfast/guard.conf
+
 story "a reboot"
 lab off n2 >/dev/null
 check "n2 boots" boot n2
