@@ -74,6 +74,18 @@ static void changing_findings_do_not_hide_an_outage(void **state)
     assert_int_equal(reports, 1);
 }
 
+static void an_outage_lasts_until_the_start_has_ended(void **state)
+{
+    HF_CLEANUP(health_clear) struct health health = {0};
+    HF_CLEANUP(findings_clear) struct findings starting = {0};
+    int64_t now = 0;
+
+    findings_add(&starting, FINDING_RESOURCE_STARTING, SEVERITY_INFO, "db", NULL, "db is starting");
+    assert_int_equal(hold(&health, &down, &now, 60), 1);
+    assert_int_equal(hold(&health, &starting, &now, 60), 0);
+    assert_int_equal(hold(&health, &healthy, &now, 60), 1);
+}
+
 static void flapping_is_bounded(void **state)
 {
     HF_CLEANUP(health_clear) struct health health = {0};
@@ -235,6 +247,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(only_lasting_changes_are_reported),
         cmocka_unit_test(changing_findings_do_not_hide_an_outage),
+        cmocka_unit_test(an_outage_lasts_until_the_start_has_ended),
         cmocka_unit_test(flapping_is_bounded),
         cmocka_unit_test(a_stored_record_is_continued),
         cmocka_unit_test(a_notice_has_the_cause_and_the_remedy),

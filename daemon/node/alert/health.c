@@ -99,10 +99,20 @@ static void remember_new(struct health *health, int64_t now)
 
 /* --- deciding --- */
 
+/* A start does not begin an outage, but neither does it end one. */
+static bool is_recovering(const struct health *health, const struct findings *findings)
+{
+    return findings_verdict(&health->reported.findings) == VERDICT_DOWN &&
+           findings_verdict(findings) != VERDICT_DOWN &&
+           findings_find(findings, FINDING_RESOURCE_STARTING, NULL, NULL) != NULL;
+}
+
 void health_observe(struct health *health, const struct findings *findings, int64_t now)
 {
     struct findings current = {0};
 
+    if (is_recovering(health, findings))
+        findings = &health->reported.findings;
     for (size_t i = 0; i < findings->count; i++)
         if (findings->item[i].severity != SEVERITY_INFO)
             add_copy(&current, &findings->item[i]);
