@@ -577,6 +577,7 @@ static void lose_with_parked_resource(struct report *report, struct cluster *clu
     expect_done(report, cluster, N1, "<change><delete id='is-managed-set'/></change>");
 }
 
+#define FENCING_OFF "<set id='o1'><attr name='value' value='false'/></set>"
 #define FENCING_ON "<set id='o1'><attr name='value' value='true'/></set>"
 
 static void no_cluster_option_unparks_a_lost_node(struct report *report)
@@ -730,14 +731,47 @@ static void the_lease_follows_the_fencing_option(struct report *report)
     unsigned stops = cluster_count(cluster, "stop");
 
     expect(report, !claims(cluster, "n2"), "with a fence device there is no node lease");
-    expect_done(report, cluster, N1,
-                "<change><set id='o1'><attr name='value' value='false'/></set></change>");
+    expect_done(report, cluster, N1, "<change>" FENCING_OFF "</change>");
     expect_undisturbed(report, cluster, stops);
     expect(report, claims(cluster, "n2") && cluster_holder(cluster, "node/2") == N2,
            "n2 has taken its lease");
     expect_done(report, cluster, N1, "<change><set id='o1'><attr name='value' value='true'/></set></change>");
     expect_undisturbed(report, cluster, stops);
     expect(report, !claims(cluster, "n2") && cluster_holder(cluster, "node/2") == -1, "n2 has released it");
+    cluster_free(cluster);
+}
+
+static struct cluster *make_with_broken_device(struct report *report)
+{
+    struct cluster *cluster =
+        make_with(report, (struct cluster_options){.configuration = STORY_BEGIN("true")
+                                                       STORY_FENCING R("20s") "</change>"});
+
+    cluster_break_fencing(cluster, true);
+    return cluster;
+}
+
+static void a_lost_node_is_awaited_if_fencing_is_disabled(struct report *report)
+{
+    struct cluster *cluster = make_with_broken_device(report);
+
+    one_resource_cut(cluster, N2);
+    cluster_elapse(cluster, 10000);
+    expect_done(report, cluster, N1, "<change>" FENCING_OFF "</change>");
+    cluster_elapse(cluster, 10000);
+    expect(report, cluster_where(cluster, "r") != N1, "n1 allows for the stop timeout");
+    one_resource_expect(report, cluster, N1);
+    cluster_free(cluster);
+}
+
+static void a_node_without_a_daemon_is_left_alone_if_fencing_is_disabled(struct report *report)
+{
+    struct cluster *cluster = make_with_broken_device(report);
+
+    cluster_crash(cluster, N2, 10 * TAKEOVER_MS);
+    cluster_elapse(cluster, TAKEOVER_MS);
+    expect_done(report, cluster, N1, "<change>" FENCING_OFF "</change>");
+    one_resource_expect(report, cluster, N2);
     cluster_free(cluster);
 }
 
@@ -779,6 +813,8 @@ static const struct story stories[] = {
     STORY(a_short_max_hold_leaves_the_timed_wait),
     STORY(the_timed_wait_covers_a_slow_watchdog),
     STORY(the_lease_follows_the_fencing_option),
+    STORY(a_lost_node_is_awaited_if_fencing_is_disabled),
+    STORY(a_node_without_a_daemon_is_left_alone_if_fencing_is_disabled),
     {NULL, NULL},
 };
 

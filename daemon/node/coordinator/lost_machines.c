@@ -235,6 +235,14 @@ static void restore_mark(struct node *node, uint32_t number, const xmlNode *stat
         put_mark(node, number, lost->marked, update);
 }
 
+/* Whether fencing was disabled while this lost node was still waiting to be fenced. */
+static bool has_escaped_fencing(const struct node *node, const xmlNode *state)
+{
+    return !node_fencing_enabled(node) && strcmp(hf_xml_get_or(state, "in_ccm", ""), "false") == 0 &&
+           strcmp(hf_xml_get_or(state, "expected", ""), "member") == 0 &&
+           cib_transient(state, HISTORY_LOST) == NULL && hf_xml_get(state, NODE_LEASE_HOLD) == NULL;
+}
+
 void lost_mark_unknown(struct node *node, struct hf_buf *update)
 {
     for (size_t i = 0; i < node->n_names; i++) {
@@ -248,6 +256,8 @@ void lost_mark_unknown(struct node *node, struct hf_buf *update)
             mark_joining(node, &node->names[i], state, update);
             continue;
         }
+        if (has_escaped_fencing(node, state))
+            mark_unknown(node, number, update);
         if (node_is_heard(node, number)) {
             mark_unattended(node, &node->names[i], state, update);
             end_unattended(node, &node->names[i], state, update);

@@ -190,6 +190,21 @@ static bool runs_anything(const xmlNode *state)
     return false;
 }
 
+static void leave_alone(const char *id, struct hf_buf *update)
+{
+    cib_status_set_node(update, id, "crmd", "online");
+    cib_status_set_node(update, id, "join", "member");
+    cib_status_set_attribute(update, id, "maintenance", "true");
+    cib_status_set_attribute(update, id, NODE_LEFT_ALONE, "true");
+}
+
+/* Whether give_up_on() has counted on fencing, which has been disabled since. */
+static bool awaits_fencing_in_vain(const struct node *node, const xmlNode *state, uint32_t number)
+{
+    return !node_fencing_enabled(node) && !node_left_cleanly(node, number) &&
+           hf_xml_get(state, HISTORY_LOST_AT) != NULL && strcmp(hf_xml_get_or(state, "join", ""), "down") == 0;
+}
+
 /* A node may leave cleanly while unmanaged resources keep running, as during an upgrade.  These must not
  * start elsewhere.  Version 0.1.0 does not record this itself (see node_farewell()). */
 static bool left_something(struct node *node, const xmlNode *state, const char *id, struct hf_buf *update)
@@ -204,10 +219,7 @@ static bool left_something(struct node *node, const xmlNode *state, const char *
         return false;
     node_log(node, LOG_WARNING,
              "%s has left with unmanaged resources still running; no other node will start them", name);
-    cib_status_set_node(update, id, "crmd", "online");
-    cib_status_set_node(update, id, "join", "member");
-    cib_status_set_attribute(update, id, "maintenance", "true");
-    cib_status_set_attribute(update, id, NODE_LEFT_ALONE, "true");
+    leave_alone(id, update);
     return true;
 }
 
@@ -245,6 +257,8 @@ void members_mark_lost(struct node *node)
             continue;
         if (away == NULL) {
             mark_machine_lost(node, state, (uint32_t)number, &update);
+        } else if (awaits_fencing_in_vain(node, state, (uint32_t)number)) {
+            leave_alone(id, &update);
         } else if (away->deadline <= node->now && !away->given_up) {
             away->given_up = true;
             give_up_on(node, hf_xml_get_or(state, "uname", id), id, &update);
