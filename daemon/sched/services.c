@@ -39,13 +39,24 @@ static bool is_address(const struct resource *rsc)
 
 /* --- the present --- */
 
+/* A failure that blocks the resource on one node leaves an instance on another node running. */
+static bool has_failed_on(const struct resource *rsc, const struct node *node)
+{
+    if (!(rsc->flags & RSC_FAILED) || !(rsc->flags & RSC_BLOCKED) || rsc->active.n < 2)
+        return rsc->flags & RSC_FAILED;
+    for (int i = 0; i < node->failcounts.n; i++)
+        if (sc_eq(node->failcounts.at[i].resource, rsc->xml_id))
+            return true;
+    return false;
+}
+
 static bool serves_on(const struct resource *rsc, const struct node *node, bool promoted)
 {
     int serving = 0, disabled = 0;
 
     if (rsc->kind == KIND_PRIMITIVE)
         return node->online && !node->vanished && sc_nodes_have(&rsc->active, node) &&
-               !(rsc->flags & RSC_FAILED) && !(rsc->held_by == node && rsc->held_unseen) &&
+               !has_failed_on(rsc, node) && !(rsc->held_by == node && rsc->held_unseen) &&
                !sc_eq(rsc->pending_task, "start") &&
                (!promoted || (rsc->orig_role == ROLE_PROMOTED && !sc_eq(rsc->pending_task, "promote")));
     for (int i = 0; i < rsc->children.n; i++) {
