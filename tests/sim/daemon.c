@@ -198,7 +198,8 @@ static void daemon_told(void *context, const void *bytes, size_t length)
 }
 
 /* The runner will not repeat this result, so the CIB must no longer show the operation as pending.  A
- * withdrawn start is the exception: the stop that was ordered with the withdrawal replaces its entry. */
+ * withdrawn start is the exception: the stop that was ordered with the withdrawal replaces its entry.  So is a
+ * start that the runner refused, after which the node publishes its whole history again. */
 static void daemon_check_result(struct machine *machine, uint64_t sequence)
 {
     const struct operation_result *result = &machine->daemon->result;
@@ -207,7 +208,8 @@ static void daemon_check_result(struct machine *machine, uint64_t sequence)
     int64_t call_id = 0;
     char id[12];
 
-    if (sequence != result->sequence || result->status == RUNNER_CANCELLED || !cib_replica_in_sync(replica))
+    if (sequence != result->sequence || result->status == RUNNER_CANCELLED ||
+        result->status == RUNNER_NOT_CONNECTED || !cib_replica_in_sync(replica))
         return;
     snprintf(id, sizeof(id), "%u", machine->number + 1);
     last = history_last(
