@@ -221,7 +221,7 @@ static struct hf_error *watchdog_restart_guard(void)
     return machine_run("systemctl", "restart", "holdfast-guard", NULL);
 }
 
-/* A new guard reports no watchdog until its node lease allows the first feeding. */
+/* A new guard does not feed the watchdog until it has renewed the node lease. */
 static struct hf_error *watchdog_await_guard(const char *socket, bool has_watchdog)
 {
     int64_t end = hf_monotonic_ms() + RESTART_MS;
@@ -229,7 +229,9 @@ static struct hf_error *watchdog_await_guard(const char *socket, bool has_watchd
     for (;;) {
         struct guard_status status = {0};
         struct hf_error *error = guard_ask(socket, GUARD_MS, &status);
-        bool is_ready = error == NULL && (!has_watchdog || status.watchdog.mode != GUARD_WATCHDOG_OFF);
+        bool is_waiting =
+            status.watchdog.mode == GUARD_WATCHDOG_OFF || status.watchdog.mode == GUARD_WATCHDOG_STARVED;
+        bool is_ready = error == NULL && !(has_watchdog && is_waiting);
 
         guard_status_clear(&status);
         if (is_ready || hf_monotonic_ms() >= end)

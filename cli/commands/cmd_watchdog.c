@@ -244,8 +244,9 @@ static struct hf_error *watchdog_take_word(int argc, char **argv, int *at, struc
     }
     if (watchdog_option("--timeout", argc, argv, at, &value)) {
         if (!hf_ini_number(value, true, GUARD_WATCHDOG_MIN_MS, GUARD_WATCHDOG_MAX_MS, &order->timeout_ms))
-            return hf_error_new(HF_USAGE, "--timeout: found '%s', expected a time from %ds to %ds", value,
-                                GUARD_WATCHDOG_MIN_MS / 1000, GUARD_WATCHDOG_MAX_MS / 1000);
+            return hf_error_new(HF_USAGE,
+                                "--timeout: found '%s', expected a time from %ds to %ds, with its unit",
+                                value, GUARD_WATCHDOG_MIN_MS / 1000, GUARD_WATCHDOG_MAX_MS / 1000);
         return NULL;
     }
     order->nodes[order->count++] = word;
