@@ -34,17 +34,29 @@ static bool lease_judge_is_parked_in(const xmlNode *cib, const struct machine *m
     return is_parked;
 }
 
-/* Reads the node's own disk.  Whether the others have the record too shows when they start the resource. */
-bool lease_judge_is_parked(const struct machine *machine, const char *resource)
+static bool lease_judge_is_parked_on(unsigned disk, const struct machine *machine, const char *resource)
 {
     struct cib_saved saved = {0};
     HF_CLEANUP(hf_error_freep)
-    struct hf_error *error = world_disk_load(machine->cluster->world, machine->number, &saved);
+    struct hf_error *error = world_disk_load(machine->cluster->world, disk, &saved);
     bool is_parked = error == NULL && saved.document != NULL &&
                      lease_judge_is_parked_in(cib_document_root(saved.document), machine, resource);
 
     cib_saved_free(&saved);
     return is_parked;
+}
+
+/* The record must be on the node's own disk, or on most disks if that one is full.  Whether the other nodes
+ * obey it shows when they start the resource. */
+bool lease_judge_is_parked(const struct machine *machine, const char *resource)
+{
+    unsigned nodes = machine->cluster->options.nodes, copies = 0;
+
+    if (lease_judge_is_parked_on(machine->number, machine, resource))
+        return true;
+    for (unsigned disk = 0; disk < nodes; disk++)
+        copies += lease_judge_is_parked_on(disk, machine, resource);
+    return 2 * copies > nodes;
 }
 
 static int64_t lease_judge_held_until(const struct machine *machine)
