@@ -74,8 +74,8 @@ void guardd_step(struct guardd *guardd, struct guard_event event);
 
 /* Before any thread is started. */
 void guardd_block_signals(void);
-/* Keeps a pending reset on time.  It comes first, because the configuration may be invalid, and guardd_open() may
- * fail or wait. */
+/* Keeps a pending reset on time.  It comes first, because the configuration may be invalid, and guardd_open()
+ * may fail or wait. */
 void guardd_keep_reset(const struct guardd *guardd);
 struct hf_error *guardd_open(struct guardd *guardd) HF_MUST_CHECK;
 /* Until a signal ends it. */

@@ -198,8 +198,8 @@ static void daemon_told(void *context, const void *bytes, size_t length)
 }
 
 /* The runner will not repeat this result, so the CIB must no longer show the operation as pending.  A
- * withdrawn start is the exception: the stop that was ordered with the withdrawal replaces its entry.  So is a
- * start that the runner refused, after which the node publishes its whole history again. */
+ * withdrawn start is the exception: the stop that was ordered with the withdrawal replaces its entry.  So is
+ * a start that the runner refused, after which the node publishes its whole history again. */
 static void daemon_check_result(struct machine *machine, uint64_t sequence)
 {
     const struct operation_result *result = &machine->daemon->result;

@@ -202,7 +202,8 @@ static void leave_alone(const char *id, struct hf_buf *update)
 static bool awaits_fencing_in_vain(const struct node *node, const xmlNode *state, uint32_t number)
 {
     return !node_fencing_enabled(node) && !node_left_cleanly(node, number) &&
-           hf_xml_get(state, HISTORY_LOST_AT) != NULL && strcmp(hf_xml_get_or(state, "join", ""), "down") == 0;
+           hf_xml_get(state, HISTORY_LOST_AT) != NULL &&
+           strcmp(hf_xml_get_or(state, "join", ""), "down") == 0;
 }
 
 /* A node may leave cleanly while unmanaged resources keep running, as during an upgrade.  These must not
