@@ -592,9 +592,13 @@ static void interrupt(struct runner_queue *queue, struct resource *resource, int
     for (size_t i = 0; i < resource->job_count; i++) {
         struct job *job = resource->jobs[i];
 
-        if (!job_active(job) || job->call.interval_ms > 0 || strcmp(job->call.task, "stop") == 0 ||
+        if (job->call.interval_ms > 0 || strcmp(job->call.task, "stop") == 0 ||
             strcmp(job->call.task, "demote") == 0)
             continue;
+        if (!job_active(job)) {
+            job->call.timeout_ms = 1; /* it fails in its turn, which keeps the results in order */
+            continue;
+        }
         todo_add(queue, RUNNER_KILL, job);
         job->late = true;
         job->state = STOPPING;

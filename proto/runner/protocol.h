@@ -78,8 +78,8 @@ struct hf_error *runner_decode(const void *bytes, size_t length, struct runner_f
 void runner_frame_clear(struct runner_frame *frame);
 /* The operation in a result that answers a CANCEL of op itself, and no call.  Borrows from op. */
 struct operation runner_cancel_of(const struct operation *op);
-/* As the task of a CANCEL: kills the resource's running operation as if it had timed out, unless that is a stop, a
- * demotion or a recurring operation.  A runner before version 0.4.0 finds nothing to cancel. */
+/* As the task of a CANCEL: kills the resource's running and waiting operations as if they had timed out, except
+ * stops, demotions and recurring operations.  A runner before version 0.4.0 finds nothing to cancel. */
 #define RUNNER_INTERRUPT "#interrupt"
 /* The parameter in which a caller says which others the agent's meta-data call private: " a b ". */
 #define RUNNER_PRIVATE_PARAM "CRM_meta_private"
