@@ -28,15 +28,24 @@ static int finish(struct hf_error *error)
     return code;
 }
 
-static int watch(char *input)
+static bool sync_gates(const struct unit_list *units)
 {
-    struct unit_list units = unit_list_parse(input);
-    HF_CLEANUP(hf_error_freep) struct hf_error *error = standing_sync(&units);
+    HF_CLEANUP(hf_error_freep) struct hf_error *error = standing_sync(units);
 
     if (error != NULL)
         printf(UNITS_PROBLEM "%s\n", hf_error_text(error));
+    return error == NULL;
+}
+
+/* `systemctl revert' removes a standing gate, and reloads systemd.  A failed attempt to restore it reloads
+ * systemd too, so it is not repeated. */
+static int watch(char *input)
+{
+    struct unit_list units = unit_list_parse(input);
+    bool is_synced = sync_gates(&units);
+
     if (units.count > 0)
-        watcher_run(&units);
+        watcher_run(&units, is_synced ? sync_gates : NULL);
     free(units.at);
     return HF_OK;
 }

@@ -24,6 +24,7 @@ struct watcher {
     const struct unit_list *units;
     struct watched *watched;
     sd_bus *bus;
+    bool (*reloaded)(const struct unit_list *units);
 };
 
 static bool watcher_counts_as_active(const char *state)
@@ -121,12 +122,30 @@ static int watcher_on_change(sd_bus_message *signal, void *data, sd_bus_error *e
     return 0;
 }
 
+static int watcher_on_reload(sd_bus_message *signal, void *data, sd_bus_error *error)
+{
+    struct watcher *watcher = data;
+    int begins;
+
+    if (sd_bus_message_read(signal, "b", &begins) >= 0 && !begins && watcher->reloaded != NULL &&
+        !watcher->reloaded(watcher->units))
+        watcher->reloaded = NULL;
+    return 0;
+}
+
+static bool watcher_match(struct watcher *watcher, const char *interface, const char *member,
+                          sd_bus_message_handler_t handler)
+{
+    const char *sender = sd_bus_is_bus_client(watcher->bus) > 0 ? SYSTEMD : NULL;
+
+    return sd_bus_match_signal(watcher->bus, NULL, sender, NULL, interface, member, handler, watcher) >= 0;
+}
+
 static bool watcher_connect(struct watcher *watcher)
 {
     if (systemd_connect(&watcher->bus) < 0 ||
-        sd_bus_match_signal(watcher->bus, NULL, sd_bus_is_bus_client(watcher->bus) > 0 ? SYSTEMD : NULL, NULL,
-                            "org.freedesktop.DBus.Properties", "PropertiesChanged", watcher_on_change,
-                            watcher) < 0 ||
+        !watcher_match(watcher, "org.freedesktop.DBus.Properties", "PropertiesChanged", watcher_on_change) ||
+        !watcher_match(watcher, SYSTEMD ".Manager", "Reloading", watcher_on_reload) ||
         sd_bus_call_method(watcher->bus, MANAGER, "Subscribe", NULL, NULL, "") < 0)
         return false;
     for (size_t i = 0; i < watcher->units->count; i++)
@@ -148,9 +167,10 @@ static bool watcher_sleep(sd_bus *bus)
 }
 
 /* systemd drops its connections when it is re-executed. */
-void watcher_run(const struct unit_list *units)
+void watcher_run(const struct unit_list *units, bool (*reloaded)(const struct unit_list *units))
 {
-    struct watcher watcher = {.units = units, .watched = hf_calloc(units->count, sizeof(*watcher.watched))};
+    struct watcher watcher = {
+        .units = units, .watched = hf_calloc(units->count, sizeof(*watcher.watched)), .reloaded = reloaded};
 
     do {
         int progress = watcher_connect(&watcher) ? 1 : -1;
