@@ -28,6 +28,8 @@
 
 /* Takes the place of an exit code if systemd did not answer, which says nothing about the unit. */
 enum { ASK_AGAIN = -1 };
+/* ... or if someone else has started the unit during its stop, which is then repeated. */
+enum { OVERRULED = -2, STOPS_MAX = 10 };
 enum { DEFAULT_TIMEOUT_MS = 20000, RETRY_MS = 200, SIGNAL_WAIT_US = 30 * 1000 * 1000 };
 enum {
     STOP_BEGINS_MS = 200,            /* a stop job that has not begun by then is waiting for another job */
@@ -257,7 +259,11 @@ static int probe(sd_bus *bus, const char *unit)
 
     if (code != 0)
         return code;
-    return is_active(state) ? RUNNER_OCF_OK : RUNNER_OCF_NOT_RUNNING;
+    if (is_active(state))
+        return RUNNER_OCF_OK;
+    return unit_is_abandoned(bus, unit)
+               ? complain(RUNNER_OCF_ERROR, unit, "systemd has given up on it, but its main process is still running")
+               : RUNNER_OCF_NOT_RUNNING;
 }
 
 /* Waits for half of the monitor's timeout, at most, while someone else restarts or upgrades the unit. */
@@ -361,6 +367,8 @@ static int run_job(sd_bus *bus, const char *method, const char *unit, struct job
         job->result = hf_strdup("done");
     else if (number < 0)
         code = bus_failure(unit, &error, number);
+    if (code == 0 && strcmp(method, "StopUnit") == 0 && strcmp(job->result, "canceled") == 0)
+        code = OVERRULED;
     if (code == 0 && strcmp(job->result, "done") != 0)
         code = complain(RUNNER_OCF_ERROR, unit, job->result);
     sd_bus_error_free(&error);
@@ -402,11 +410,11 @@ static int stop_unit(sd_bus *bus, const char *unit, struct job *job)
 
     if (code != 0)
         return code;
+    while (unit_is_abandoned(bus, unit)) /* the runner's timeout bounds this */
+        hf_sleep_ms(RETRY_MS);
     remove_slice(bus);
     code = probe(bus, unit);
-    return code == RUNNER_OCF_NOT_RUNNING ? RUNNER_OCF_OK
-           : code == RUNNER_OCF_OK        ? complain(RUNNER_OCF_ERROR, unit, "is still active")
-                                          : code;
+    return code == RUNNER_OCF_NOT_RUNNING ? RUNNER_OCF_OK : code == RUNNER_OCF_OK ? OVERRULED : code;
 }
 
 /* A reload can take seconds, so it comes after the stop. */
@@ -414,7 +422,7 @@ static int stop(sd_bus *bus, const char *unit, struct job *job)
 {
     int code = stop_unit(bus, unit, job);
 
-    if (code != ASK_AGAIN && remove_drop_in(unit))
+    if (code != ASK_AGAIN && code != OVERRULED && remove_drop_in(unit))
         reload_briefly(bus);
     return code;
 }
@@ -454,11 +462,12 @@ static int act(const char *action, const char *unit)
 
     if (code == ASK_AGAIN)
         fprintf(stderr, "systemd did not answer; retrying\n");
-    while (code == ASK_AGAIN) {
-        hf_sleep_ms(RETRY_MS);
+    for (int stops = 1; code == ASK_AGAIN || (code == OVERRULED && stops++ < STOPS_MAX);) {
+        if (code == ASK_AGAIN)
+            hf_sleep_ms(RETRY_MS);
         code = attempt(action, unit);
     }
-    return code;
+    return code == OVERRULED ? complain(RUNNER_OCF_ERROR, unit, "is still active") : code;
 }
 
 int main(int argc, char **argv)

@@ -7,9 +7,11 @@
 
 #include "lib/alloc.h"
 #include "lib/clock.h"
+#include "lib/file.h"
 
 /* By default, systemd gives up on a stop or a start after 90 s.  A unit may have turned that off. */
 enum { STUCK_MS = 120 * 1000 };
+enum { CGROUP_FILE_MAX = 64 * 1024 };
 
 static bool phase_has_start_job(sd_bus *bus, const char *path)
 {
@@ -66,4 +68,23 @@ enum unit_phase unit_phase(sd_bus *bus, const char *unit)
     if ((strcmp(state, "inactive") == 0 || strcmp(state, "deactivating") == 0) && phase_packages_are_locked())
         return UNIT_UPGRADING;
     return UNIT_OTHER;
+}
+
+/* systemd remembers the process id after the exit, so the cgroup must match too. */
+bool unit_is_abandoned(sd_bus *bus, const char *unit)
+{
+    HF_CLEANUP(hf_freep) char *path = systemd_unit_path(unit), *state = NULL, *cgroup = NULL, *file = NULL;
+    HF_CLEANUP(hf_buf_free) struct hf_buf its_cgroups = {0};
+    uint32_t pid = 0;
+
+    sd_bus_get_property_trivial(bus, SYSTEMD, path, SYSTEMD ".Service", "ExecMainPID", NULL, 'u', &pid);
+    if (pid == 0)
+        return false;
+    state = systemd_get_text(bus, path, SYSTEMD_UNIT, "ActiveState");
+    if (state == NULL || (strcmp(state, "inactive") != 0 && strcmp(state, "failed") != 0))
+        return false;
+    cgroup = systemd_get_text(bus, path, SYSTEMD ".Service", "ControlGroup");
+    file = hf_asprintf("/proc/%u/cgroup", pid);
+    return cgroup != NULL && *cgroup != '\0' && hf_read_file(file, CGROUP_FILE_MAX, &its_cgroups) == 0 &&
+           strstr(hf_buf_text(&its_cgroups), cgroup) != NULL;
 }

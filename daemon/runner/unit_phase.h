@@ -12,5 +12,8 @@ enum unit_phase {
 };
 
 enum unit_phase unit_phase(sd_bus *bus, const char *unit);
+/* Whether the main process has outlived its service.  That happens with SendSIGKILL=no or KillMode=none, or
+ * if it hangs in the kernel. */
+bool unit_is_abandoned(sd_bus *bus, const char *unit);
 
 #endif

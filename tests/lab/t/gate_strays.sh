@@ -253,6 +253,43 @@ within 20 "n2 answers" answers n2
 check "the ban is lifted" hf n1 resource clear web
 check "the VIP moves back" hf n1 --wait=60 resource move vip n1
 
+story "the units are restarted while the cluster stops them"
+check "earlier failures are cleared" hf n1 --wait=60 resource cleanup
+on n1 touch /run/slow-stop
+check "n1 goes into standby" hf n1 node standby n1
+for unit in web plain@1; do within 20 "$unit is stopping" unit_is n1 $unit deactivating; done
+check "systemctl restart" on n1 systemctl --no-block restart web plain@1
+sleep 1
+on n1 rm /run/slow-stop
+within 30 "n2 answers" answers n2
+within 30 "and runs the ungated unit" unit_is n2 plain@1 active
+check "nothing has failed" has_no_failure
+check "n1 is online again" hf n1 --wait=60 node online n1
+check "the VIP moves back" hf n1 --wait=60 resource move vip n1
+within 30 "n1 answers" answers n1
+
+story "systemd gives up on a stop"
+put_unit stubborn.service <<'UNIT'
+[Service]
+ExecStart=/bin/sh -c 'trap "until test -e /run/may-exit; do sleep 0.2; done; exit" TERM; while :; do sleep 1; done'
+SendSIGKILL=no
+TimeoutStopSec=1
+UNIT
+check "the unit starts on n1" hf n1 --wait=60 configure load update - <<'CRM'
+primitive stubborn systemd:stubborn op stop timeout=45s
+location stubborn-here stubborn 1000: n1
+CRM
+check "it is to move" hf n1 resource ban stubborn n1
+within 20 "it counts as failed for systemd" unit_is n1 stubborn failed
+sleep 3
+check "n2 waits for its process" is_down n2 stubborn
+on n1 touch /run/may-exit
+within 20 "and then starts it" unit_is n2 stubborn active
+
+story "systemctl revert"
+check "it deletes the standing gate" eval 'on n2 systemctl revert web 2>&1 | grep zz-holdfast-gate'
+within 10 "the gate is restored" eval 'on n2 systemctl show -p DropInPaths web | grep zz-holdfast-gate'
+
 story "the gate is removed"
 check "the resource is unmanaged" hf n1 --wait=60 resource unmanage web
 check "the unit starts" start_on_backup start web
