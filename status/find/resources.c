@@ -263,6 +263,8 @@ static const char *start_obstacle(const struct status_report *report, const stru
         return "its start may have to wait for the drain time in guard.conf";
     if (may_lack_lock_majority(report))
         return "it is starting, but several lock servers are unreachable";
+    if (findings_find(&report->findings, FINDING_DAEMON_NOT_RUNNING, "holdfast-runner", NULL) != NULL)
+        return "its start may have to wait for a node whose agent runner does not respond";
     return NULL;
 }
 
