@@ -410,7 +410,8 @@ static int stop_unit(sd_bus *bus, const char *unit, struct job *job)
 
     if (code != 0)
         return code;
-    while (unit_is_abandoned(bus, unit)) /* the runner's timeout bounds this */
+    /* The runner's timeout bounds this. */
+    while (unit_is_abandoned(bus, unit) || unit_has_stopping_parts(bus, unit))
         hf_sleep_ms(RETRY_MS);
     remove_slice(bus);
     code = probe(bus, unit);

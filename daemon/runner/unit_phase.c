@@ -13,17 +13,23 @@
 enum { STUCK_MS = 120 * 1000 };
 enum { CGROUP_FILE_MAX = 64 * 1024 };
 
-static bool phase_has_start_job(sd_bus *bus, const char *path)
+/* Returns NULL if the unit has no job.  The caller frees. */
+static char *phase_job_type(sd_bus *bus, const char *path)
 {
     HF_CLEANUP(sd_bus_message_unrefp) sd_bus_message *reply = NULL;
-    HF_CLEANUP(hf_freep) char *type = NULL;
     const char *job;
     uint32_t id;
 
     if (sd_bus_get_property(bus, SYSTEMD, path, SYSTEMD_UNIT, "Job", NULL, &reply, "(uo)") < 0 ||
         sd_bus_message_read(reply, "(uo)", &id, &job) < 0 || id == 0)
-        return false;
-    type = systemd_get_text(bus, job, SYSTEMD ".Job", "JobType");
+        return NULL;
+    return systemd_get_text(bus, job, SYSTEMD ".Job", "JobType");
+}
+
+static bool phase_has_start_job(sd_bus *bus, const char *path)
+{
+    HF_CLEANUP(hf_freep) char *type = phase_job_type(bus, path);
+
     return type != NULL && (strcmp(type, "start") == 0 || strcmp(type, "restart") == 0);
 }
 
@@ -87,4 +93,22 @@ bool unit_is_abandoned(sd_bus *bus, const char *unit)
     file = hf_asprintf("/proc/%u/cgroup", pid);
     return cgroup != NULL && *cgroup != '\0' && hf_read_file(file, CGROUP_FILE_MAX, &its_cgroups) == 0 &&
            strstr(hf_buf_text(&its_cgroups), cgroup) != NULL;
+}
+
+bool unit_has_stopping_parts(sd_bus *bus, const char *unit)
+{
+    if (strcmp(strrchr(unit, '.'), ".target") != 0)
+        return false;
+
+    HF_CLEANUP(hf_freep) char *target = systemd_unit_path(unit);
+    HF_CLEANUP(systemd_list_freep) char **parts = systemd_get_list(bus, target, "ConsistsOf");
+
+    for (char **part = parts; *part != NULL; part++) {
+        HF_CLEANUP(hf_freep) char *path = systemd_unit_path(*part);
+        HF_CLEANUP(hf_freep) char *type = phase_job_type(bus, path);
+
+        if (type != NULL && strcmp(type, "stop") == 0)
+            return true;
+    }
+    return false;
 }

@@ -286,6 +286,21 @@ check "n2 waits for its process" is_down n2 stubborn
 on n1 touch /run/may-exit
 within 20 "and then starts it" unit_is n2 stubborn active
 
+story "a target has a part that stops slowly"
+printf '[Unit]\nWants=plain@3.service\n' | put_unit app.target
+printf '[Unit]\nPartOf=app.target\n' | put_unit plain@3.service.d/part.conf
+check "the target starts on n1" hf n1 --wait=60 configure load update - <<'CRM'
+primitive app systemd:app.target op stop timeout=45s
+location app-here app 1000: n1
+CRM
+on n1 touch /run/slow-stop
+check "it is to move" hf n1 resource ban app n1
+within 20 "the part is stopping" unit_is n1 plain@3 deactivating
+sleep 3
+check "n2 waits for it" is_down n2 plain@3
+on n1 rm /run/slow-stop
+within 20 "and then starts it" unit_is n2 plain@3 active
+
 story "systemctl revert"
 check "it deletes the standing gate" eval 'on n2 systemctl revert web 2>&1 | grep zz-holdfast-gate'
 within 10 "the gate is restored" eval 'on n2 systemctl show -p DropInPaths web | grep zz-holdfast-gate'
