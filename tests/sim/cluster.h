@@ -50,6 +50,7 @@ struct cluster_options {
     int64_t token_ms;            /* see world_token() */
     int64_t plan_ms;             /* how long each run of the scheduler takes; 0: as it happens */
     bool transfers;              /* migrate_to, not migrate_from, makes a service run on the target */
+    bool corosync_answers;       /* a corosync that delivers nothing still answers pings */
     bool print;                  /* what the machines log */
 };
 

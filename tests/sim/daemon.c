@@ -240,7 +240,7 @@ static void daemon_perform(struct machine *machine, const struct node_effect *ef
         daemon_send(machine, effect);
         break;
     case NODE_PING:
-        if (!world_corosync_hangs(cluster->world, machine->number))
+        if (cluster->options.corosync_answers || !world_corosync_hangs(cluster->world, machine->number))
             process_post(daemon->process, SIM_MS, daemon_pinged, machine, NULL, 0);
         break;
     case NODE_LEAVE_GROUP:

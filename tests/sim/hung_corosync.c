@@ -111,6 +111,30 @@ static void a_pause_within_the_token_timeout_stops_nothing(struct report *report
     expect_no_stop(report, cluster, stops);
 }
 
+static void a_ring_that_forms_slowly_stops_nothing(struct report *report)
+{
+    for (unsigned nodes = 2; nodes <= 3; nodes++) {
+        struct cluster *cluster =
+            one_resource_cluster(report, (struct cluster_options){.nodes = nodes,
+                                                                  .configuration = UNFENCED,
+                                                                  .watchdog_ms = WATCHDOG_MS,
+                                                                  .corosync_answers = true});
+        unsigned stops;
+
+        one_resource_place(report, cluster, N1);
+        stops = cluster_count(cluster, "stop");
+        for (unsigned node = 0; node < nodes; node++)
+            world_hold_deliveries(cluster->world, node, 40000);
+        expect_no_stop(report, cluster, stops);
+    }
+}
+
+static void a_corosync_that_only_answers_is_given_up(struct report *report)
+{
+    hang_on_owner(report, (struct cluster_options){.configuration = UNFENCED, .corosync_answers = true},
+                  SLOW_STOP_MS);
+}
+
 /* The lock passes to the healthy node before that node has formed its new ring. */
 static void the_healthy_node_keeps_its_quorum(struct report *report)
 {
@@ -191,6 +215,8 @@ static const struct story stories[] = {
     STORY(a_node_without_other_members_notices),
     STORY(its_status_says_so_before_it_leaves),
     STORY(a_pause_within_the_token_timeout_stops_nothing),
+    STORY(a_ring_that_forms_slowly_stops_nothing),
+    STORY(a_corosync_that_only_answers_is_given_up),
     STORY(the_healthy_node_keeps_its_quorum),
     STORY(a_slow_stop_does_not_hold_up_the_vip),
     STORY(a_survivor_allows_for_a_reloaded_token_timeout),

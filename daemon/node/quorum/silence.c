@@ -11,7 +11,10 @@
  * no resource.
  *
  * If all members claim the node lease, messages are too rare for that.  The holder of the lock then also
- * pings its corosync between them. */
+ * pings its corosync between them.
+ *
+ * Packet loss on one node can keep every corosync from forming a ring.  No takeover depends on when a node
+ * with a claim leaves, so such a node waits longer for a corosync that answers. */
 #include "daemon/node/quorum/private.h"
 
 enum {
@@ -20,6 +23,7 @@ enum {
     MARGIN_MIN_MS = 1000,                   /* for a busy machine */
     SECOND_LOOK_MS = 100,
     PING_AFTER_MS = 500,
+    PATIENCE_MS = 60000,                     /* for a corosync that answers, under the node lease */
     PING_IDLE_MS = CIB_RELAXED_MS / 2 + 100, /* once between two messages */
 };
 
@@ -117,6 +121,15 @@ static bool silence_step_sends(const struct node *node)
     return false;
 }
 
+static bool silence_is_tolerable(const struct node *node)
+{
+    uint32_t term;
+
+    return node->quorum->pause_ms != 0 && !silence_is_unanswered(node) &&
+           node->now < node->quorum->silence.since + PATIENCE_MS &&
+           (quorum_now(node, &term) == CIB_QUORUM_YES || quorum_grace(node) != INT64_MAX);
+}
+
 static void silence_leave(struct node *node)
 {
     node_log(node, LOG_ERR, "corosync has delivered nothing for %" PRId64 " ms: leaving the group",
@@ -150,7 +163,10 @@ void silence_settle(struct node *node)
         }
         break;
     case SILENCE_OVERDUE:
-        if (is_due) {
+        if (is_due && silence_is_tolerable(node)) {
+            silence->due = node->now + SECOND_LOOK_MS;
+            silence_plan_ping(node, PING_AFTER_MS);
+        } else if (is_due) {
             silence->state = SILENCE_NO_GROUP;
             silence_leave(node);
         }
