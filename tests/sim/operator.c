@@ -105,19 +105,26 @@ static const char *operator_cleanup(const struct cluster *cluster, const struct 
                : NULL;
 }
 
+/* A node without quorum would accept a transient attribute, and lose it when it rejoins.  A daemon that has
+ * hung learns of the partition only while it answers, so the operator looks again afterwards. */
+static bool operator_sees_all(const struct cluster *cluster)
+{
+    return cluster->machines[0].daemon != NULL && daemon_knows_all(cluster->machines);
+}
+
 void operator_repair(struct cluster *cluster, const struct plan *plan, struct repairs *repairs)
 {
     int64_t since = world_now(cluster->world) - PLAN_END_MS;
     const char *cleanup;
 
-    /* A node without quorum would accept a transient attribute, and lose it when it rejoins. */
-    if (cluster->machines[0].daemon == NULL || !daemon_knows_all(cluster->machines))
+    if (!operator_sees_all(cluster))
         return;
     for (; repairs->taken_back < plan->count; repairs->taken_back++) {
         HF_CLEANUP(hf_freep)
         char *request = operator_request(cluster->machines, plan, &plan->faults[repairs->taken_back], false);
 
-        if (request != NULL && cluster_request(cluster, 0, request, ANSWER_MS) != HF_OK)
+        if (request != NULL &&
+            (cluster_request(cluster, 0, request, ANSWER_MS) != HF_OK || !operator_sees_all(cluster)))
             break;
     }
     if (since < PATIENCE_MS || (cluster->failed_stops == 0 && since < repairs->cleaned_at + PATIENCE_MS))
