@@ -18,6 +18,7 @@
 
 enum {
     STOP_AT_LEAST_MS = 60000,     /* for a stop that no transition has given a timeout */
+    ADOPTION_MS = 1000,           /* in addition to one lease, for which a released lock is not requested */
     PARAMS_BYTES_MAX = 12 * 1024, /* they travel with each call, within the runner's limit */
 };
 
@@ -42,6 +43,7 @@ struct tenant {
     bool yielding;               /* it was told to stop because the lock was lost */
     struct operation *waiting;   /* to be run once the lock is owned */
     int64_t wait_until;
+    int64_t adopt_until;         /* ms: it was found running while unmanaged, and its lock is awaited; or 0 */
 };
 
 struct own_lock {
@@ -563,6 +565,21 @@ static void order_lock(struct node *node, const char *resource, bool wanted, boo
     effect->level = in_reserve;
 }
 
+/* An unmanaged resource that this node never had the lock for keeps running if the lock is free. */
+static void adopt(struct node *node, struct tenant *tenant, bool own)
+{
+    if (own || !tenant->using || tenant->adopt_until <= node->now)
+        tenant->adopt_until = 0;
+    if (!own && tenant->using && !tenant->ordered && tenant->gain_id < tenant->state_id &&
+        lock_of(node, tenant->last.resource) == NULL && is_unmanaged(node, tenant))
+        tenant->adopt_until = node->now + quorum_own_lock(node)->lease_ms + ADOPTION_MS;
+}
+
+static bool is_overdue(const struct node *node, const struct tenant *tenant)
+{
+    return tenant->using && node->local->leases->known && !owns(node, tenant) && tenant->adopt_until == 0;
+}
+
 static void settle_tenant(struct node *node, struct tenant *tenant)
 {
     bool own = owns(node, tenant);
@@ -577,6 +594,7 @@ static void settle_tenant(struct node *node, struct tenant *tenant)
         go(node, tenant);
     else if (tenant->waiting != NULL && tenant->wait_until <= node->now)
         give_up_waiting(node, tenant, "it was not granted within the operation's timeout");
+    adopt(node, tenant, own);
 
     bool needed = tenant->waiting != NULL || tenant->using;
     bool wanted = needed || tenant->reserved, in_reserve = wanted && !needed;
@@ -587,8 +605,7 @@ static void settle_tenant(struct node *node, struct tenant *tenant)
     tenant->ordered_in_reserve = in_reserve;
     if (own)
         tenant->yielding = false;
-    else if (tenant->using && node->local->leases->known && node->local->executor.attached &&
-             !tenant->yielding)
+    else if (is_overdue(node, tenant) && node->local->executor.attached && !tenant->yielding)
         yield(node, tenant);
 }
 
@@ -670,9 +687,12 @@ int64_t leases_deadline(const struct node *node)
     int64_t deadline = INT64_MAX;
 
     for (const struct tenant *tenant = node->local->leases->leased; tenant != NULL;
-         tenant = tenant->next_leased)
+         tenant = tenant->next_leased) {
         if (tenant->waiting != NULL && tenant->wait_until < deadline)
             deadline = tenant->wait_until;
+        if (tenant->adopt_until != 0 && tenant->adopt_until < deadline)
+            deadline = tenant->adopt_until;
+    }
     return deadline;
 }
 
@@ -701,7 +721,7 @@ bool leases_any_overdue(const struct node *node)
     const struct leases *leases = node->local->leases;
 
     for (const struct tenant *tenant = leases->leased; tenant != NULL; tenant = tenant->next_leased)
-        if (tenant->last.leased && tenant->using && leases->known && !owns(node, tenant))
+        if (tenant->last.leased && is_overdue(node, tenant))
             return true;
     return false;
 }
