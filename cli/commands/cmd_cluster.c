@@ -7,6 +7,7 @@
 
 #include "cli/commands/cmd_serve_alone.h"
 #include "cli/commands/failed_stops.h"
+#include "cli/commands/unmanaged.h"
 #include "cli/session/result.h"
 #include "cli/shell/command.h"
 #include "lib/clock.h"
@@ -212,7 +213,10 @@ static struct hf_error *run_stop(struct session *session, int argc, char **argv)
         error = outage_confirm(session, argc > 1 ? ABSENCE_RESOURCES : ABSENCE_VOTE, argv + 1, argc - 1);
     for (int i = 1; i < argc && error == NULL; i++)
         error = shut_down(session, argv[i]);
-    return argc > 1 || error != NULL ? error : change_units(session, UNITS_STOP, "Stopped");
+    if (argc > 1 || error != NULL)
+        return error;
+    unmanaged_warn_of_stop(session);
+    return change_units(session, UNITS_STOP, "Stopped");
 }
 
 static struct hf_error *run_restart(struct session *session, int argc, char **argv)

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "cli/apply/shorten.h"
+#include "cli/commands/unmanaged.h"
 #include "cli/config/balancers.h"
 #include "cli/session/result.h"
 #include "cli/shell/command.h"
@@ -880,6 +881,11 @@ static struct hf_error *run_delete(struct session *session, int argc, char **arg
 
 static struct hf_error *run_rename(struct session *session, int argc, char **argv)
 {
+    struct hf_error *error =
+        takes_effect_at_once(session) && !session->force ? unmanaged_check_rename(session, argv[1]) : NULL;
+
+    if (error != NULL)
+        return error;
     return result_replace(session, change_by(session, rename_editor, argc, argv),
                           "Renamed %s to %s, and updated all references.", argv[1], argv[2]);
 }

@@ -1,0 +1,94 @@
+/* unmanaged.c - see unmanaged.h.  If the status cannot be read, the command itself reports why. */
+#include "cli/commands/unmanaged.h"
+
+#include <string.h>
+#include <time.h>
+
+#include "cli/config/resources.h"
+#include "daemon/cib/query.h"
+#include "lib/print.h"
+#include "lib/xml.h"
+#include "status/report.h"
+
+struct search {
+    const char *id, *node; /* NULL matches any */
+    struct hf_buf found;
+};
+
+static bool unmanaged_matches(const struct search *search, const struct status_resource *resource)
+{
+    if (resource->agent == NULL || resource->managed ||
+        (search->id != NULL && strcmp(search->id, resource->id) != 0))
+        return false;
+    for (int i = 0; i < resource->n_nodes; i++)
+        if (search->node == NULL || strcmp(search->node, resource->nodes[i]) == 0)
+            return true;
+    return false;
+}
+
+static void unmanaged_walk(struct search *search, const struct status_resource *resources, int count)
+{
+    for (int i = 0; i < count; i++) {
+        if (unmanaged_matches(search, &resources[i]))
+            hf_buf_printf(&search->found, "%s%s", search->found.length > 0 ? ", " : "", resources[i].id);
+        unmanaged_walk(search, resources[i].children, resources[i].n_children);
+    }
+}
+
+/* Returns the ids, or "".  The caller frees the result. */
+static char *unmanaged_find(xmlDoc *cib, struct search search)
+{
+    HF_CLEANUP(status_report_freep) struct status_report *report = NULL;
+    HF_CLEANUP(hf_error_freep)
+    struct hf_error *error =
+        status_report_build(&(struct status_input){.cib = cib, .now = time(NULL)}, &report);
+
+    if (error == NULL)
+        unmanaged_walk(&search, report->model->resources, report->model->n_resources);
+    return hf_buf_take(&search.found);
+}
+
+/* Maintenance mode applies to the old id too, whereas a meta attribute moves to the new one. */
+struct hf_error *unmanaged_check_rename(struct session *session, const char *id)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
+    HF_CLEANUP(hf_error_freep) struct hf_error *error = session_cib(session, &cib);
+    HF_CLEANUP(hf_freep) char *found = NULL;
+    const xmlNode *resource = error == NULL ? resource_in(cib, id) : NULL;
+    bool maintenance_mode = false, maintenance = false, managed = true;
+
+    if (resource == NULL)
+        return NULL;
+    hf_parse_bool(cib_property(resource, "maintenance-mode"), &maintenance_mode);
+    hf_parse_bool(cib_meta(resource, "maintenance"), &maintenance);
+    hf_parse_bool(cib_meta(resource, "is-managed"), &managed);
+    if (maintenance_mode || (managed && !maintenance))
+        return NULL;
+    found = unmanaged_find(cib, (struct search){.id = id});
+    if (*found == '\0')
+        return NULL;
+    return hf_error_new(HF_REFUSED,
+                        "renaming %s would stop it, and it would stay stopped because it is not managed\n"
+                        "hint: let the cluster manage it first, or use --force",
+                        id);
+}
+
+void unmanaged_warn_of_stop(struct session *session)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL, *cib = NULL;
+    HF_CLEANUP(hf_error_freep)
+    struct hf_error *error = session_call(session, "<query what=\"node\"/>", SESSION_CALL_MS, &reply);
+    const char *self = hf_xml_get_or(hf_xml_child(xmlDocGetRootElement(reply), "node"), "name", "");
+    HF_CLEANUP(hf_freep) char *found = NULL;
+
+    if (error == NULL)
+        error = session_cib(session, &cib);
+    if (error != NULL)
+        return;
+    found = unmanaged_find(cib, (struct search){.node = self});
+    if (*found != '\0')
+        hf_print_message("holdfast: warning: the cluster does not move resources that are unmanaged or in "
+                         "maintenance: %s\n"
+                         "hint: they may keep running on %s until you stop them\n",
+                         found, self);
+}

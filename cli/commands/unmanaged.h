@@ -1,0 +1,13 @@
+/* unmanaged.h - what commands must say about resources that run while the cluster does not manage them. */
+#ifndef HF_CLI_UNMANAGED_H
+#define HF_CLI_UNMANAGED_H
+
+#include "cli/session/session.h"
+
+/* Returns HF_REFUSED if the cluster would stop the resource under its old id, and not start it under the new
+ * one. */
+struct hf_error *unmanaged_check_rename(struct session *session, const char *id) HF_MUST_CHECK;
+/* Warns about the resources that keep running when holdfastd stops on this node. */
+void unmanaged_warn_of_stop(struct session *session);
+
+#endif
