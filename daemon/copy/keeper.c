@@ -137,6 +137,8 @@ static void describe_servers(const struct keeper *keeper, struct hf_buf *out)
         if (hint == NULL)
             hint = hf_hint_of(why);
     }
+    if (out->length == 0)
+        hf_buf_puts(out, "they did not answer in time");
     if (hint != NULL)
         hf_buf_printf(out, "\nhint: %s", hint);
 }
