@@ -5,10 +5,10 @@
 #include <strings.h>
 
 #include "cli/config/agents.h"
-#include "cli/config/gate_bypass.h"
 #include "cli/config/gate_support.h"
 #include "cli/config/resources.h"
 #include "cli/config/services.h"
+#include "cli/config/unit_inspection.h"
 #include "cli/config/vips.h"
 #include "cli/session/snapshot.h"
 #include "cli/shell/command.h"
@@ -147,14 +147,14 @@ static void write_failover(struct hf_writer *writer, const struct snapshot *snap
 /* The state of the cluster and the resource before the command changes them. */
 struct outset {
     struct gate_support support;
-    char *bypass; /* what would bypass the gate, or NULL */
+    struct unit_inspection unit;
     bool existed, was_gated;
 };
 
 static void outset_clear(struct outset *outset)
 {
     gate_support_clear(&outset->support);
-    free(outset->bypass);
+    unit_inspection_clear(&outset->unit);
 }
 
 static struct hf_error *outset_read(struct session *session, const struct unit_service *service,
@@ -172,9 +172,7 @@ static struct hf_error *outset_read(struct session *session, const struct unit_s
     outset->support = gate_support_read(snapshot.report);
     outset->existed = old != NULL;
     outset->was_gated = old != NULL && unit_service_is_gated(old);
-    if (service->gated == UNIT_GATE_ON ||
-        (service->gated == UNIT_GATE_UNSET && outset->support.obstacle == NULL))
-        outset->bypass = gate_bypass_ask(session, service->unit);
+    outset->unit = unit_inspection_ask(session, service->unit);
     return NULL;
 }
 
@@ -185,7 +183,7 @@ static void write_gate(struct hf_writer *writer, const struct unit_service *serv
     HF_CLEANUP(hf_freep) char *obstacle = gated ? NULL : unit_service_gate_obstacle(primitive);
     const char *reason = obstacle != NULL                   ? obstacle
                          : outset->support.obstacle != NULL ? outset->support.obstacle
-                                                            : outset->bypass;
+                                                            : outset->unit.bypass;
     bool is_default = gated && !outset->existed && service->gated == UNIT_GATE_UNSET && reason == NULL;
     bool could_gate = !gated && reason == NULL;
 
@@ -215,7 +213,7 @@ static enum coverage write_coverage(struct hf_writer *writer, const struct statu
     const struct finding *finding = outset->existed && !outset->was_gated
                                         ? NULL
                                         : findings_find(&report->findings, FINDING_NOT_GATED, id, NULL);
-    bool bypassed = finding != NULL || outset->bypass != NULL;
+    bool bypassed = finding != NULL || outset->unit.bypass != NULL;
     bool verified = !bypassed && verified_instance(report->model, id) != NULL;
 
     if (finding != NULL)
@@ -223,7 +221,7 @@ static enum coverage write_coverage(struct hf_writer *writer, const struct statu
     else if (bypassed)
         hf_print_message("holdfast: warning: the service gate cannot cover %s, because %s\n"
                          "hint: repeat the command with gated=false\n",
-                         id, outset->bypass);
+                         id, outset->unit.bypass);
     hf_write_bool(writer, "gate_verified", NULL, verified);
     return verified ? COVERAGE_VERIFIED : bypassed ? COVERAGE_BYPASSED : COVERAGE_UNKNOWN;
 }
@@ -260,6 +258,10 @@ static void describe(struct session *session, const struct unit_service *service
         hf_print_message("holdfast: warning: %s cannot start, because there is no fence device\n"
                          "hint: configure one, or run 'holdfast configure property stonith-enabled=false'\n",
                          id);
+    if (outset->unit.leftovers != NULL && !unit_service_is_gated(primitive))
+        hf_print_message("holdfast: warning: processes of %s may keep running after a move, because %s\n"
+                         "hint: set KillMode=mixed in the unit, unless the service has only one process\n",
+                         id, outset->unit.leftovers);
     write_gate(session->writer, service, outset, primitive);
     if (unit_service_is_gated(primitive))
         coverage = write_coverage(session->writer, snapshot.report, id, outset);
@@ -289,7 +291,7 @@ struct hf_error *run_service(struct session *session, int argc, char **argv)
         error = hf_error_new(HF_REFUSED,
                              "refused (--force overrides): %s cannot use the service gate, because %s",
                              service.id, outset.support.obstacle);
-    service.gate_by_default = outset.support.obstacle == NULL && outset.bypass == NULL;
+    service.gate_by_default = outset.support.obstacle == NULL && outset.unit.bypass == NULL;
     if (error == NULL)
         error = session_change(session, &edit, NULL);
     if (error != NULL)

@@ -17,8 +17,8 @@
 #define UNITS_INACTIVE "inactive "
 #define UNITS_PROBLEM "problem "
 
-/* The answer to <ask what="unit NAME"/> has this line if something would bypass the gate.  A clause follows.
- */
-#define UNITS_BYPASS "bypass\t"
+/* The lines of the answer to <ask what="unit NAME"/>.  A clause follows each key. */
+#define UNITS_BYPASS "bypass\t"       /* something would bypass the gate */
+#define UNITS_LEFTOVERS "leftovers\t" /* a stop may leave processes behind */
 
 #endif

@@ -6,8 +6,6 @@
 #include "daemon/gate/inspection.h"
 #include "lib/alloc.h"
 #include "lib/error_hint.h"
-#include "proto/systemd/bus.h"
-#include "proto/systemd/unit.h"
 
 /* Unix sockets, FIFOs and netlink reach only local clients, which the gate admits anyway. */
 static bool bypass_listens_on_network(sd_bus *bus, const char *path)
@@ -63,14 +61,9 @@ static char *bypass_find_in_processes(sd_bus *bus, const char *unit_path)
     return leak == NULL ? NULL : hf_strndup(leak, (size_t)hf_length_before_hint(leak));
 }
 
-char *bypass_find(const char *unit)
+char *bypass_find(sd_bus *bus, const char *unit_path)
 {
-    HF_CLEANUP(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
-    HF_CLEANUP(hf_freep) char *path = systemd_unit_path(unit);
-    char *found;
+    char *found = bypass_find_socket(bus, unit_path);
 
-    if (!unit_is_service(unit) || systemd_connect(&bus) < 0)
-        return NULL;
-    found = bypass_find_socket(bus, path);
-    return found != NULL ? found : bypass_find_in_processes(bus, path);
+    return found != NULL ? found : bypass_find_in_processes(bus, unit_path);
 }

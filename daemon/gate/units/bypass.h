@@ -2,8 +2,10 @@
 #ifndef HF_GATE_UNITS_BYPASS_H
 #define HF_GATE_UNITS_BYPASS_H
 
-/* Examines the unit's socket units, and its processes if it runs.  Returns a clause that can follow
+#include "proto/systemd/bus.h"
+
+/* Examines the service's socket units, and its processes if it runs.  Returns a clause that can follow
  * "because", or NULL.  The caller frees it. */
-char *bypass_find(const char *unit);
+char *bypass_find(sd_bus *bus, const char *unit_path);
 
 #endif

@@ -3,7 +3,7 @@
  *   holdfast-units watch            sets up the standing gates and watches the units (proto/systemd/watch.h)
  *   holdfast-units close RESOURCE   closes a standing gate; systemd runs this before it starts the unit
  *   holdfast-units clear            removes all standing gates
- *   holdfast-units inspect          says what would bypass the gate of the unit named on standard input */
+ *   holdfast-units inspect          says what could make the unit named on standard input unsafe */
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -53,10 +53,18 @@ static int watch(char *input)
 static int describe(char *input)
 {
     HF_CLEANUP(hf_freep) char *unit = unit_name(strsep(&input, "\n"));
-    HF_CLEANUP(hf_freep) char *bypass = unit_name_is_valid(unit) ? bypass_find(unit) : NULL;
+    HF_CLEANUP(hf_freep) char *path = NULL, *bypass = NULL, *kill_mode = NULL;
+    HF_CLEANUP(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
 
+    if (!unit_name_is_valid(unit) || !unit_is_service(unit) || systemd_connect(&bus) < 0)
+        return HF_OK;
+    path = systemd_unit_path(unit);
+    bypass = bypass_find(bus, path);
     if (bypass != NULL)
         printf(UNITS_BYPASS "%s\n", bypass);
+    kill_mode = systemd_get_text(bus, path, SYSTEMD ".Service", "KillMode");
+    if (kill_mode != NULL && (strcmp(kill_mode, "process") == 0 || strcmp(kill_mode, "none") == 0))
+        printf(UNITS_LEFTOVERS "the unit has KillMode=%s\n", kill_mode);
     return HF_OK;
 }
 

@@ -102,4 +102,18 @@ printf '[Socket]\nListenStream=/run/local.sock\n' | put_unit local.socket
 printf '[Unit]\nRequires=local.socket\n[Service]\nExecStart=/usr/bin/python3 /usr/local/bin/opener plain\n' | put_unit local.service
 check "it is configured" configure --wait=60 configure service local with vip
 check "with the gate" promises_the_gate
+
+story "a stop leaves a process behind"
+put_unit sloppy.service <<'UNIT'
+[Service]
+KillMode=process
+ExecStart=/bin/sh -c 'socat TCP-LISTEN:8081,fork,reuseaddr EXEC:hostname & exec sleep infinity'
+UNIT
+sloppy_answers() { [ "$(on client socat -T1 -u "TCP:$(lab ip "$1"):8081,connect-timeout=1" -)" = "$1" ]; } # NODE
+check "it is configured" configure --wait=60 configure service sloppy with vip
+within 10 "it answers" sloppy_answers n1
+check "it is stopped" hf n1 --wait=60 resource stop sloppy
+refute "with the gate, it no longer answers" sloppy_answers n1
+check "the gate is turned off" configure --wait=60 configure service sloppy with vip gated=false
+check "the command warns" said 'warning: processes of sloppy may keep running .* KillMode=process'
 finish
