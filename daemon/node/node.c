@@ -501,6 +501,7 @@ const struct node_effect *node_step(struct node *node, const struct node_event *
     request_catch_up(node);
     absent_settle(node);
     controller_run(node);
+    pace_settle(node, own_lease_is_supported(node));
     own_lease_finish_step(node, own_lease_is_stopping(node) && node_settled(node));
     alerts_settle(node, event);
     if (node->measures.lost_at != 0)

@@ -8,7 +8,7 @@ enum {
     LEASE_MS = 1000,
     LOOK_MS = 50,
     MINUTE_MS = 60000,
-    USUAL_MS = 1000, /* between the messages of a member without the node lease */
+    USUAL_MS = 1000, /* between the messages of a member if a takeover depends on them */
     PHASE_STEP_MS = 370,
     TOLERATED_MS = 4000, /* a member is expelled when its message is this late */
 };
@@ -75,10 +75,17 @@ static void with_the_lease_a_node_sends_every_three_seconds(struct report *repor
     }
 }
 
-static void without_claims_a_node_sends_every_second(struct report *report)
+static void with_a_fence_device_a_node_sends_every_three_seconds(struct report *report)
+{
+    struct cluster *cluster = make_idle(report, (struct cluster_options){.configuration = FENCED}, 0);
+
+    expect_interval(report, cluster, CIB_RELAXED_MS);
+    cluster_free(cluster);
+}
+
+static void with_a_timed_takeover_a_node_sends_every_second(struct report *report)
 {
     static const struct cluster_options cases[] = {
-        {.configuration = FENCED},
         {.configuration = WATCHDOG_FENCING R("20s") "</change>", .watchdog_ms = WATCHDOG_MS},
         {.max_hold_ms = 2000},
     };
@@ -93,8 +100,9 @@ static void without_claims_a_node_sends_every_second(struct report *report)
 
 static void the_pace_follows_the_claims(struct report *report)
 {
-    struct cluster *cluster =
-        make_idle(report, (struct cluster_options){.nodes = 3, .configuration = FENCED}, 0);
+    const struct cluster_options options = {
+        .nodes = 3, .configuration = WATCHDOG_FENCING R("20s") "</change>", .watchdog_ms = WATCHDOG_MS};
+    struct cluster *cluster = make_idle(report, options, 0);
 
     expect_done(report, cluster, N1, SET_FENCING("false"));
     cluster_elapse(cluster, 10000);
@@ -196,7 +204,8 @@ static void an_owner_with_a_hung_corosync_stops_within_twelve_seconds(struct rep
 
 static const struct story stories[] = {
     STORY(with_the_lease_a_node_sends_every_three_seconds),
-    STORY(without_claims_a_node_sends_every_second),
+    STORY(with_a_fence_device_a_node_sends_every_three_seconds),
+    STORY(with_a_timed_takeover_a_node_sends_every_second),
     STORY(the_pace_follows_the_claims),
     STORY(a_hung_daemon_is_expelled),
     STORY(a_change_waits_no_longer_for_a_hung_daemon),

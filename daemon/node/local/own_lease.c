@@ -454,28 +454,8 @@ void own_lease_settle(struct node *node)
         node, own_lease_is_claimed(node) && lease->lapse == LAPSE_NONE ? own_lease_pause_ms(node) : 0);
 }
 
-/* The result depends only on what all members know, because they must agree on the pace. */
-static bool own_lease_is_claimed_by_all(const struct node *node)
-{
-    for (size_t i = 0; i < node->n_members; i++)
-        if (hf_xml_get(node_cib_state(node, node->members[i].id), NODE_LEASE_HOLD) == NULL)
-            return false;
-    return node->local->lease->members_support;
-}
-
-/* No takeover depends on how soon a node with a claim notices a hang, so an idle group can send less.  It
- * cannot be silent, because the guard renews the lock even if holdfastd or corosync hangs. */
-static void own_lease_set_pace(struct node *node)
-{
-    bool relaxed = own_lease_is_claimed_by_all(node);
-
-    if (relaxed != cib_replica_is_relaxed(node->replica))
-        node_replica_step(node, &(struct cib_event){.type = CIB_EVENT_PACE, .relaxed = relaxed});
-}
-
 void own_lease_finish_step(struct node *node, bool is_idle)
 {
-    own_lease_set_pace(node);
     own_lease_settle(node);
     own_lease_follow_lapse(node, is_idle);
 }

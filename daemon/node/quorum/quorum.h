@@ -139,6 +139,11 @@ uint32_t serve_alone_take_absent(struct node *node);
 void serve_alone_settle(struct node *node);
 int64_t serve_alone_deadline(const struct node *node);
 
+/* --- pace.c --- */
+
+/* members_support: all members run version 0.4.0 or later. */
+void pace_settle(struct node *node, bool members_support);
+
 /* --- silence.c --- */
 
 /* Corosync has delivered a message or a membership. */

@@ -10,8 +10,8 @@
  * is forming a ring answers at once.  Otherwise the node leaves the lock to the others, which by itself stops
  * no resource.
  *
- * If all members claim the node lease, messages are too rare for that.  The holder of the lock then also
- * pings its corosync between them.
+ * At the relaxed pace (pace.c), messages are too rare for that.  The holder of the lock then also pings its
+ * corosync between them.
  *
  * Packet loss on one node can keep every corosync from forming a ring.  No takeover depends on when a node
  * with a claim leaves, so such a node waits longer for a corosync that answers. */
@@ -19,7 +19,7 @@
 
 enum {
     IDLE_MIN_MS = 1250, /* the members of a small group send a message every second anyway */
-    IDLE_RELAXED_MS = CIB_RELAXED_MS + 250, /* they send less often if all claim the node lease */
+    IDLE_RELAXED_MS = CIB_RELAXED_MS + 250, /* or less often; see pace.c */
     MARGIN_MIN_MS = 1000,                   /* for a busy machine */
     SECOND_LOOK_MS = 100,
     PING_AFTER_MS = 500,
