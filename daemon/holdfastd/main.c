@@ -51,6 +51,7 @@
 #include "lib/random.h"
 #include "lib/xml.h"
 #include "lib/zone.h"
+#include "status/finding.h"
 
 #define NAME "holdfastd"
 
@@ -613,8 +614,10 @@ static void on_request(void *context, uint64_t client, const char *user, const c
     if (daemon->node == NULL) {
         HF_CLEANUP(hf_error_freep)
         struct hf_error *error =
-            hf_error_new(HF_FAILED, "corosync is not running on this machine\n"
-                                    "hint: start it with 'systemctl start corosync'");
+            corosync_is_hung(daemon->corosync)
+                ? hf_error_new(HF_FAILED, "corosync is not responding on this machine\nhint: " REMEDY_HUNG_COROSYNC)
+                : hf_error_new(HF_FAILED, "corosync is not running on this machine\n"
+                                          "hint: start it with 'systemctl start corosync'");
 
         reply(daemon, client, error, "");
         return;

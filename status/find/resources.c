@@ -268,6 +268,34 @@ static const char *start_obstacle(const struct status_report *report, const stru
     return NULL;
 }
 
+/* Returns an offline node whose guard still holds a VIP, and so keeps a planned start from beginning. */
+static const struct status_node *offline_vip_owner(const struct status_report *report,
+                                                   const struct sched_service *service)
+{
+    if (service->coming_to == NULL || pending_operation(report, service, service->coming_to) != NULL)
+        return NULL;
+    for (size_t i = 0; i < report->vips.count; i++) {
+        const struct status_node *owner = evidence_unmonitored_owner(report, &report->vips.item[i]);
+
+        if (owner != NULL && !owner->online)
+            return owner;
+    }
+    return NULL;
+}
+
+static void find_left_with_vip(const struct sched_service *service, const struct status_node *owner,
+                               struct findings *findings)
+{
+    struct finding *finding =
+        findings_add(findings, FINDING_RESOURCE_WAITING, SEVERITY_DOWN, service->id, owner->name,
+                     "%s is waiting for takeover from %s, which is offline but still holds a VIP and may be "
+                     "serving it",
+                     service->id, owner->name);
+
+    finding_set_remedy(finding, "run 'holdfast status' on %s", owner->name);
+    finding->cause = FINDING_NODE_OFFLINE;
+}
+
 static void find_outage(const struct status_report *report, const struct sched_service *service,
                         const struct status_vip *vip, struct findings *findings)
 {
@@ -282,6 +310,8 @@ static void find_outage(const struct status_report *report, const struct sched_s
         evidence_explain(findings, finding, &reason);
     } else if (vip == NULL && is_waiting(top)) {
         find_waiting(report, top, service->is_fence_device, findings);
+    } else if (vip == NULL && offline_vip_owner(report, service) != NULL) {
+        find_left_with_vip(service, offline_vip_owner(report, service), findings);
     } else if ((service->is_coming || awaits_promotion(report, &reason)) &&
                start_obstacle(report, service) == NULL) {
         findings_add(findings, FINDING_RESOURCE_STARTING, SEVERITY_INFO, service->id, NULL, "%s is %s",

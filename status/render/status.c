@@ -344,7 +344,7 @@ void status_write(struct hf_writer *writer, const struct status_report *report, 
     versions_write(writer, report->input.node);
     write_troubles(writer, &report->problems);
     write_fencing_section(writer, report->input.cib);
-    vip_status_write(writer, &report->vips);
+    vip_status_write(writer, report);
     findings_write_json(writer, &report->findings);
     hf_buf_free(&text);
 }

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "lib/alloc.h"
+#include "status/find/evidence.h"
 
 static void write_node_json(struct hf_writer *writer, const struct status_vip_node *node)
 {
@@ -91,14 +92,17 @@ static void write_ownership(struct hf_writer *writer, const struct status_vip *v
                       (double)overlap_ms / 1000);
 }
 
-static void write_vip(struct hf_writer *writer, const struct status_vip *vip)
+static void write_vip(struct hf_writer *writer, const struct status_report *report, const struct status_vip *vip)
 {
+    const struct status_node *holder = evidence_unmonitored_owner(report, vip);
     HF_CLEANUP(hf_buf_free) struct hf_buf owners = {0};
     bool with_netmask = vip->netmask != NULL && (vip->ip == NULL || strchr(vip->ip, '/') == NULL);
 
     for (int i = 0; i < vip->n_nodes; i++)
         if (vip->nodes[i].master && !vip->nodes[i].guard_down && (vip->nodes[i].online || !vip->is_anycast))
             hf_buf_printf(&owners, "%s%s", owners.length > 0 ? " " : "", vip->nodes[i].node);
+    if (owners.length == 0 && holder != NULL)
+        hf_buf_puts(&owners, holder->name);
     hf_write_object(writer, NULL);
     hf_write_string(writer, "id", NULL, vip->id);
     hf_write_string(writer, "ip", NULL, vip->ip);
@@ -117,13 +121,15 @@ static void write_vip(struct hf_writer *writer, const struct status_vip *vip)
     hf_write_end(writer);
 }
 
-void vip_status_write(struct hf_writer *writer, const struct status_vips *vips)
+void vip_status_write(struct hf_writer *writer, const struct status_report *report)
 {
+    const struct status_vips *vips = &report->vips;
+
     if (vips->count == 0)
         return;
     hf_write_list(writer, "vips");
     hf_write_line(writer, "\nVIPs:");
     for (size_t i = 0; i < vips->count; i++)
-        write_vip(writer, &vips->item[i]);
+        write_vip(writer, report, &vips->item[i]);
     hf_write_end(writer);
 }

@@ -3,9 +3,9 @@
 #define HF_STATUS_RENDER_VIPS_H
 
 #include "lib/writer.h"
-#include "status/vips.h"
+#include "status/report.h"
 
 /* Writes each VIP's owner and its state on every node. Writes nothing if there are no VIPs. */
-void vip_status_write(struct hf_writer *writer, const struct status_vips *vips);
+void vip_status_write(struct hf_writer *writer, const struct status_report *report);
 
 #endif

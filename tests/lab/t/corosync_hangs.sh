@@ -67,7 +67,28 @@ within 30 "holdfastd notices" says_any "$node" "corosync is not responding on $n
 on "$node" pkill -TERM -x holdfastd
 within 30 "holdfastd ends" exits 1 on "$node" pgrep -x holdfastd
 check "it is started again" lab start "$node" holdfastd
+within 30 "status still names the cause" says "corosync is not responding" hf "$node" status
 check "corosync continues" signal_corosync CONT "$node"
 within 60 "they are one cluster" whole
 check "never both" never_two
+
+story "holdfastd crashes on the owner of a VIP while corosync hangs"
+check "a VIP" hf n1 --wait=60 configure vip "$vip/24"
+check "and a resource that follows it" hf n1 --wait=60 configure load update - <<'CRM'
+primitive follower ocf:heartbeat:Dummy meta requires=quorum
+colocation follows inf: follower vip-clone:Promoted
+order after Mandatory: vip-clone:promote follower:start
+CRM
+node=$(hf n1 resource locate vip)
+healthy=$(other "$node")
+check "corosync hangs" signal_corosync STOP "$node"
+on "$node" pkill -KILL -x holdfastd
+await_exit "$node" holdfastd >/dev/null
+check "holdfastd is started again" lab start "$node" holdfastd
+within 30 "the other node says what the resource waits for" \
+    says_any "$healthy" "follower is waiting for takeover from $node, which is offline but still holds a VIP"
+check "the owner has kept the VIP" has_vip "$node"
+check "and status shows it there" says_status "$healthy" "vip \($vip/24\): $node"
+check "corosync continues" signal_corosync CONT "$node"
+within 60 "they are one cluster" whole
 finish
