@@ -73,7 +73,9 @@ static const char *outage_words(const struct status_report *report, const struct
 {
     const struct sched_trouble *trouble = trouble_of(report, service->id);
 
-    if (trouble != NULL && trouble->kind == SCHED_TROUBLE_BLOCKED)
+    if ((trouble != NULL && trouble->kind == SCHED_TROUBLE_BLOCKED) ||
+        (service->failed.node != NULL &&
+         findings_find(&report->findings, FINDING_NODE_UNCLEAN, NULL, service->failed.node) != NULL))
         return "has failed, and may still be running";
     if (!report->model->have_quorum) /* the other nodes may be running it */
         return service->is_promotable ? "is not promoted in this partition"

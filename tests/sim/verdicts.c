@@ -133,10 +133,12 @@ static bool verdicts_hosts_any(const struct machine *machine, const char *const 
 /* Whether a service runs although its monitor has failed, and the cluster has not stopped it. */
 static bool verdicts_any_is_suspect(const struct machine *machine, const struct plan *plan)
 {
+    bool is_kept =
+        plan->setting[SETTING_ON_FAIL] == ON_FAIL_BLOCK || plan->setting[SETTING_ON_FAIL] == ON_FAIL_FENCE;
+
     for (const struct service *service = machine->services; service != NULL; service = service->next)
         if (service->state != SERVICE_STOPPED &&
-            (service->sick ||
-             (service->evidence.failed_at != 0 && plan->setting[SETTING_ON_FAIL] == ON_FAIL_BLOCK)))
+            (service->sick || (service->evidence.failed_at != 0 && is_kept)))
             return true;
     return false;
 }
