@@ -472,7 +472,7 @@ test_next_start() {
     reason=$(printf %s "${reason#*" refuses $OCF_RESKEY_config: "}" | sed "s|$scratch/||g")
 }
 
-# Prints facts for holdfast-facts (doc/cib.md).  It may run during any other action, so it changes nothing.
+# Prints facts for holdfast-facts (doc/internals/cib.md).  It may run during any other action, so it changes nothing.
 inspect() { # [next-start]: ignores an earlier failure to reload
     shown=${OCF_RESKEY_config#"$dir"/} reason='' unloaded=
     list_files

@@ -3,7 +3,7 @@
  * Pure: no clock, socket or file.  The shell (arbiter/server.c) and the simulation (tests/locksim) turn what
  * happened into an event with the time in it, call table_step(), and do what the updates say, in order.
  *
- * The rules (DESIGN 4, doc/protocol.md):
+ * The rules (DESIGN 4, doc/internals/protocol.md):
  * - A grant is answered only after the shell reported its record as durable.  RENEW touches no disk.
  * - ACQUIRE is granted iff nobody else holds the lock and the term is above the lock's (or is the lock's,
  *   held by the same node in the same boot).

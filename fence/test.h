@@ -41,7 +41,7 @@ void fence_test_result(struct fence_test *test, const struct fence_event *result
 bool fence_test_cancel(struct fence_test *test, struct fence_update *order);
 /* When fence_test_next() is due again, once it has returned false.  INT64_MAX: the test is over. */
 int64_t fence_test_deadline(const struct fence_test *test);
-/* Returns the <fence-test> (doc/control.md) of a finished test.  The caller frees it. */
+/* Returns the <fence-test> (doc/internals/control.md) of a finished test.  The caller frees it. */
 xmlNode *fence_test_report(const struct fence_test *test) __attribute__((returns_nonnull));
 
 #endif

@@ -1,6 +1,6 @@
 /* control.h - the control socket: one XML request, one XML reply, over libqb IPC.
  *
- * The vocabulary is in doc/control.md; this file only carries it.  A message of libqb's is at most
+ * The vocabulary is in doc/internals/control.md; this file only carries it.  A message of libqb's is at most
  * HF_CONTROL_FRAME bytes; a longer request or reply travels as numbered parts, and its sum is bounded by
  * HF_CONTROL_LIMIT, so that a client can neither fill the daemon's memory nor be surprised. */
 #ifndef HF_CONTROL_H

@@ -10,7 +10,7 @@
 #define ALERT_MAIL_PATH "smtp"
 #define ALERT_WEBHOOK_PATH "webhook"
 
-/* Private node attributes; doc/cib.md describes their values. */
+/* Private node attributes; doc/internals/cib.md describes their values. */
 #define ALERT_REPORTED_ATTRIBUTE "holdfast-private-alerts-reported"
 #define ALERT_FAILING_ATTRIBUTE "holdfast-private-alerts-failing"
 

@@ -1,7 +1,7 @@
 /* delays.h - a node's record of pauses and lock round trips, and the advice that follows from it.
  *
  * This module is pure. The guard measures the delays, holdfastd writes the record, and `holdfast check' reads
- * it. doc/protocol.md specifies the format. */
+ * it. doc/internals/protocol.md specifies the format. */
 #ifndef HF_PROTO_DELAYS_H
 #define HF_PROTO_DELAYS_H
 

@@ -1,4 +1,5 @@
-/* drill.h - what `holdfast drill' asks of holdfast-drill on each node. doc/protocol.md has the format. */
+/* drill.h - what `holdfast drill' asks of holdfast-drill on each node. doc/internals/protocol.md has the
+ * format. */
 #ifndef HF_PROTO_DRILL_H
 #define HF_PROTO_DRILL_H
 

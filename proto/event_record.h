@@ -1,6 +1,6 @@
 /* event_record.h - the typed records in holdfastd's event log, from which the timeline is built.
  *
- * Pure. doc/cib.md describes the format. */
+ * Pure. doc/internals/cib.md describes the format. */
 #ifndef HF_PROTO_EVENT_RECORD_H
 #define HF_PROTO_EVENT_RECORD_H
 

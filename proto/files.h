@@ -1,4 +1,4 @@
-/* files.h - how the CIB refers to the managed files (doc/protocol.md). This module is pure.
+/* files.h - how the CIB refers to the managed files (doc/internals/protocol.md). This module is pure.
  *
  * A stamp has the form SERIAL:COUNT:DIGEST, and identifies one state of all managed files. */
 #ifndef HF_PROTO_FILES_H

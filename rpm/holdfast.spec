@@ -222,6 +222,7 @@ if [ "$1" = 0 ] && [ -d /run/systemd/system ]; then systemctl daemon-reload || :
 %dir %{docs}
 %doc %{docs}/*.md
 %doc %{docs}/*.png
+%doc %{docs}/internals
 
 %files ansible
 %dir %{_datadir}/ansible

@@ -115,7 +115,7 @@ struct hf_error *lease_change(uint32_t lease_ms)
 
 /* --- each node --- */
 
-/* An explicit drain time must include a lease and the watchdog's timeout (doc/architecture.md). */
+/* An explicit drain time must include a lease and the watchdog's timeout (doc/internals/architecture.md). */
 static struct hf_error *lease_check_drain(const struct guard_config *config, uint32_t lease_ms)
 {
     uint32_t needed_ms = lease_ms + (config->watchdog != NULL ? config->watchdog_ms : 0);

@@ -1,4 +1,5 @@
-/* lease.h - changes the lease on all nodes of a running cluster. doc/protocol.md explains the steps. */
+/* lease.h - changes the lease on all nodes of a running cluster. doc/internals/protocol.md explains the
+ * steps. */
 #ifndef SETUP_LEASE_H
 #define SETUP_LEASE_H
 

@@ -1,6 +1,7 @@
 /* receipt.h - records the tokens with which this machine has joined, so that `holdfast join' can be repeated.
  *
- * A receipt contains the id of the token's key, not its secret. doc/protocol.md describes the file. */
+ * A receipt contains the id of the token's key, not its secret. doc/internals/protocol.md describes the
+ * file. */
 #ifndef SETUP_RECEIPT_H
 #define SETUP_RECEIPT_H
 

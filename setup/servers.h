@@ -5,7 +5,7 @@
  * one server changes at a time, and only after the old one has stopped granting and its leases have expired.
  * Until then a node depends on the unchanged servers, and afterwards every majority includes one of them. The
  * new server starts without records, as after a disk loss, and learns the state of the others
- * (doc/protocol.md). */
+ * (doc/internals/protocol.md). */
 #ifndef SETUP_SERVERS_H
 #define SETUP_SERVERS_H
 

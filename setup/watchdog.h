@@ -1,4 +1,4 @@
-/* watchdog.h - each node's part of `holdfast watchdog'.  doc/control.md describes the requests.
+/* watchdog.h - each node's part of `holdfast watchdog'.  doc/internals/control.md describes the requests.
  *
  * A node changes its watchdog by writing guard.conf and restarting its guard, which keeps its locks. */
 #ifndef SETUP_WATCHDOG_H

@@ -1,7 +1,7 @@
 /* node_files.h - how a node's own configuration files travel to the node that makes a backup.
  *
- * The answer to <ask what="settings"/> is XML text, which cannot carry arbitrary bytes.  doc/protocol.md
- * describes the encoded form, and the plain form of version 0.2.0. */
+ * The answer to <ask what="settings"/> is XML text, which cannot carry arbitrary bytes.
+ * doc/internals/protocol.md describes the encoded form, and the plain form of version 0.2.0. */
 #ifndef HF_CLI_BACKUP_NODE_FILES_H
 #define HF_CLI_BACKUP_NODE_FILES_H
 

@@ -1,6 +1,6 @@
 /* proxy_orders.h - this node's part of `resource reload' and `haproxy eject'.
  *
- * Both functions read the order from standard input and append the answer; see doc/control.md. */
+ * Both functions read the order from standard input and append the answer; see doc/internals/control.md. */
 #ifndef HF_CLI_CHECK_PROXY_ORDERS_H
 #define HF_CLI_CHECK_PROXY_ORDERS_H
 

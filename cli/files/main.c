@@ -1,7 +1,7 @@
 /* main.c - holdfast-filesync, which holdfastd runs to maintain this node's managed files.
  *
  *   holdfast-filesync sync     runs the step of that name (steps.h)
- *   holdfast-filesync answer   answers the request on standard input (doc/protocol.md) */
+ *   holdfast-filesync answer   answers the request on standard input (doc/internals/protocol.md) */
 #include <errno.h>
 #include <fcntl.h>
 #include <glob.h>

@@ -1,6 +1,6 @@
 /* manifest.h - the list of the managed files and their versions. This module is pure.
  *
- * doc/protocol.md describes the format. */
+ * doc/internals/protocol.md describes the format. */
 #ifndef HF_CLI_FILES_MANIFEST_H
 #define HF_CLI_FILES_MANIFEST_H
 

@@ -2,10 +2,10 @@
  *
  * One program with several names, installed in a folder that the agent runner puts first in agents' PATH:
  * crm_node, crm_attribute, crm_master, crm_standby, attrd_updater, crm_resource, crm_mon, crm_simulate,
- * cibadmin and stonith_admin.  Each takes the options of Pacemaker's command that agents use, prints in its format and ends with
- * its exit codes; what it does not do it refuses by name.  Everything goes over the control socket
- * (lib/control.h, doc/control.md), or to the file that CIB_file or CIB_shadow names.  What people use besides is in
- * cli/pacemaker/tools/, and is run from here. */
+ * cibadmin and stonith_admin.  Each takes the options of Pacemaker's command that agents use, prints in its
+ * format and ends with its exit codes; what it does not do it refuses by name.  Everything goes over the
+ * control socket (lib/control.h, doc/internals/control.md), or to the file that CIB_file or CIB_shadow names.
+ * What people use besides is in cli/pacemaker/tools/, and is run from here. */
 #ifndef HF_RUNNER_COMPAT_H
 #define HF_RUNNER_COMPAT_H
 

@@ -12,8 +12,8 @@
 
 struct ipvs_access;
 
-/* restrictions is the element of doc/control.md, or NULL for an unrestricted user.  If error is set, the
- * user's rights are unknown and the request must be refused.  All arguments are borrowed. */
+/* restrictions is the element of doc/internals/control.md, or NULL for an unrestricted user.  If error is
+ * set, the user's rights are unknown and the request must be refused.  All arguments are borrowed. */
 typedef void ipvs_access_handler(void *context, uint64_t client, const xmlNode *request,
                                  const xmlNode *restrictions, const struct hf_error *error);
 

@@ -41,7 +41,8 @@ xmlDoc *cib_acl_visible(const struct cib_acl *acl, const xmlNode *cib, bool *who
 /* The same for the <cib> of an old revision, under the rules in cib.  An element stays hidden if it is hidden
  * now under another path, or if it was denied then and no longer exists. */
 xmlDoc *cib_acl_visible_revision(const struct cib_acl_user *user, const xmlNode *cib, const xmlNode *old);
-/* The <restrictions> element of doc/control.md, which lists the hidden parameters.  The caller frees it. */
+/* The <restrictions> element of doc/internals/control.md, which lists the hidden parameters.  The caller
+ * frees it. */
 xmlNode *cib_acl_restrictions(const struct cib_acl *acl, const xmlNode *cib);
 /* A copy of an error about cib, with the ids of hidden elements masked. */
 struct hf_error *cib_acl_conceal(const struct cib_acl *acl, const xmlNode *cib,

@@ -1,4 +1,4 @@
-/* apply.c - what is delivered in agreed order, and the disk.  See replica.h and doc/cib.md.
+/* apply.c - what is delivered in agreed order, and the disk.  See replica.h and doc/internals/cib.md.
  *
  * Everything that decides here (quorate, open, a full disk somewhere, duplicates) came by message in agreed
  * order, so that every member decides the same. */

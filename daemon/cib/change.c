@@ -1,4 +1,4 @@
-/* change.c - <change>: the operations of doc/control.md on a document's configuration.
+/* change.c - <change>: the operations of doc/internals/control.md on a document's configuration.
  *
  * The operations are done in order with what each finds; references, schema and size are checked once, at the
  * end, on what was touched.  See document.h. */

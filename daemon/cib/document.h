@@ -101,9 +101,9 @@ void cib_configuration_each_absent(const xmlNode *configuration, cib_absent_visi
 /* Whether changes that make such names are refused, as releases did that have members in the group still. */
 void cib_document_refuse_absent(struct cib_document *document, bool refuse);
 
-/* Applies <change> (doc/control.md). On success the epoch is one more and num_updates 0. On failure nothing
- * has changed: HF_USAGE for an unknown operation or attribute, HF_CONFLICT if expect is another version,
- * HF_REFUSED naming element, id and what was expected.  change is only read. */
+/* Applies <change> (doc/internals/control.md). On success the epoch is one more and num_updates 0. On failure
+ * nothing has changed: HF_USAGE for an unknown operation or attribute, HF_CONFLICT if expect is another
+ * version, HF_REFUSED naming element, id and what was expected.  change is only read. */
 struct hf_error *cib_document_change(struct cib_document *document, const xmlNode *change) HF_MUST_CHECK;
 /* The same without schema and references: replays what was accepted before. */
 struct hf_error *cib_document_replay(struct cib_document *document, const xmlNode *change) HF_MUST_CHECK;

@@ -1,4 +1,4 @@
-/* exchange.c - who has what, who wins, and how the others get it.  See replica.h and doc/cib.md.
+/* exchange.c - who has what, who wins, and how the others get it.  See replica.h and doc/internals/cib.md.
  *
  * A view (or an expulsion, or a request to resync) starts an exchange under a new tag.  Every member says
  * HELLO; when all have, each decides the same from the same HELLOs: the best lineage wins, those who share

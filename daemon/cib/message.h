@@ -3,7 +3,7 @@
  * Each begins with a magic number, the protocol version, its type and the tag of the view (or of the
  * restarted exchange within a view) for which it was sent: a message with another tag is not for now.
  * Decoding takes bytes from anywhere and never reads beyond them; what a decoded message points to are those
- * bytes. The layout is described in doc/cib.md.  Private to daemon/cib/. */
+ * bytes. The layout is described in doc/internals/cib.md.  Private to daemon/cib/. */
 #ifndef CIB_MESSAGE_H
 #define CIB_MESSAGE_H
 

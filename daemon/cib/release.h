@@ -1,7 +1,7 @@
 /* release.h - which version of Holdfast a member runs, as its HELLO tells.
  *
  * A HELLO has no field for the version, and older members refuse a longer message.  They do skip entries of
- * the seniority list that name no member, so the version travels there.  See doc/cib.md. */
+ * the seniority list that name no member, so the version travels there.  See doc/internals/cib.md. */
 #ifndef CIB_RELEASE_H
 #define CIB_RELEASE_H
 

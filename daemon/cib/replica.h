@@ -1,7 +1,8 @@
 /* replica.h - one member of the replicated CIB.
  *
  * Pure: events (with the time in them) go in, updates come out, in the order in which the shell must do them.
- * The shell owns corosync, the disk (store.h) and the clients.  See doc/cib.md for messages and safety.
+ * The shell owns corosync, the disk (store.h) and the clients.  See doc/internals/cib.md for messages and
+ * safety.
  *
  * Members are (node id, process) pairs packed into 64 bits, so that a restarted daemon is somebody else.  In
  * each view all members first exchange what they have (HELLO); the best lineage wins, the others get its

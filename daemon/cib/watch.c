@@ -1,4 +1,4 @@
-/* watch.c - who has been silent for how long.  See replica.h and doc/cib.md.
+/* watch.c - who has been silent for how long.  See replica.h and doc/internals/cib.md.
  *
  * A member owes its HELLO, its acknowledgements, and, when there is nothing to acknowledge, a repeated one
  * twice per limit.  Two things look like the silence of others and are not: that this process itself was

@@ -1,4 +1,4 @@
-/* record.c - see record.h.  doc/runner.md describes the format. */
+/* record.c - see record.h.  doc/internals/runner.md describes the format. */
 #include "daemon/gate/record.h"
 
 #include <unistd.h>

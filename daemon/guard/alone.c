@@ -1,4 +1,5 @@
-/* alone.c - keeps the permission to own locks without a majority ("Serving alone" in doc/protocol.md).
+/* alone.c - keeps the permission to own locks without a majority ("Serving alone" in
+ * doc/internals/protocol.md).
  *
  * The permission rests on an administrator's statement that the other machines are off.  It lasts only while
  * a guard is there to see them return, so it survives a restart of the guard, but not a reboot or a long

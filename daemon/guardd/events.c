@@ -298,7 +298,7 @@ static void start_guard(struct guardd *guardd)
     }
     if (watchdog_take_over(guardd->watchdog, record, orders.alive.needed, reset_deadline(&lease)))
         orders.alive.late = true; /* only a new heartbeat can call off the reset */
-    /* See "Restarting with a shorter lease" in doc/protocol.md. */
+    /* See "Restarting with a shorter lease" in doc/internals/protocol.md. */
     service_gates_shorten(guardd->service_gates,
                           hf_boottime_ns() + guardd->config.lease_ms * (SECOND / 1000) / 10 * 9);
     guardd->guard = new_guard(guardd);

@@ -2,7 +2,7 @@
  *
  * Pure: no clock, socket, randomness or allocation policy of its own.  Frames, time and wishes come in
  * through lease_step(); what the shell must do comes out, in order.  The guard is the shell, and
- * tests/locksim the other one.  The frames are proto/lock/frame.h's, the rules doc/protocol.md's.
+ * tests/locksim the other one.  The frames are proto/lock/frame.h's, the rules doc/internals/protocol.md's.
  *
  * A grant counts from when its request was sent, and for 0.9 of what the server holds: whatever the network
  * does to the answer, the holder lets go first.  The node owns a lock while grants of a majority of the
@@ -12,7 +12,8 @@
  * A lasting lock is owned for the drain time too, and its drain time can change while it is owned.  It is released
  * only on request, never after a loss or a failed bid.  The node lease is such a lock (daemon/guard/node_lease.c).
  *
- * A server that is configured twice has one vote: see "One vote for each server" in doc/protocol.md. */
+ * A server that is configured twice has one vote: see "One vote for each server" in
+ * doc/internals/protocol.md. */
 #ifndef LEASE_LEASE_H
 #define LEASE_LEASE_H
 
@@ -57,8 +58,9 @@ enum lease_input {
     LEASE_URGE,        /* nobody seems to have it: a hold-down after a loss no longer counts */
     LEASE_GATE_CLOSED, /* after CLOSE_GATE with verify: everything this lock covers has stopped */
     LEASE_REVOKE,      /* a boot of another node was fenced: the servers that are reached now are told */
-    LEASE_ALONE,       /* begin or end to own locks without a majority: "Serving alone" in doc/protocol.md */
-    LEASE_RESIZE,      /* use another lease from now on: "Changing the lease" in doc/protocol.md */
+    LEASE_ALONE,       /* begin or end to own locks without a majority: "Serving alone" in
+                          doc/internals/protocol.md */
+    LEASE_RESIZE,      /* use another lease from now on: "Changing the lease" in doc/internals/protocol.md */
     LEASE_ABANDON,     /* for a drill: stop renewing an owned lock, and do not release it */
 };
 

@@ -1,4 +1,4 @@
-/* request.c - answers the requests of the control socket (doc/control.md).
+/* request.c - answers the requests of the control socket (doc/internals/control.md).
  *
  * Reading is answered from this node's copy of the CIB; a change goes through the replica, which answers
  * when every member has it; `settle` is a question to the coordinator. */

@@ -1,6 +1,6 @@
 /* message.h - the messages with which nodes exchange their lists of connections.  Pure.
  *
- * A message is a sequence of sections.  doc/protocol.md describes the format. */
+ * A message is a sequence of sections.  doc/internals/protocol.md describes the format. */
 #ifndef HF_TICKLE_MESSAGE_H
 #define HF_TICKLE_MESSAGE_H
 

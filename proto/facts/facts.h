@@ -2,7 +2,7 @@
  *
  * A fact is one line: a keyword and tab-separated fields. Nodes publish facts in the CIB, and send them in
  * reply to `holdfast check'. Readers ignore unknown keywords and extra fields, because nodes may run
- * different versions. doc/cib.md describes the fields. */
+ * different versions. doc/internals/cib.md describes the fields. */
 #ifndef HF_PROTO_FACTS_FACTS_H
 #define HF_PROTO_FACTS_FACTS_H
 

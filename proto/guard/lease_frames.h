@@ -1,7 +1,7 @@
 /* lease_frames.h - the frames of the guard's socket that measure, change and test the lease, and those of the
  * node lease.
  *
- * doc/guard.md specifies their encoding. */
+ * doc/internals/guard.md specifies their encoding. */
 #ifndef HF_PROTO_GUARD_LEASE_FRAMES_H
 #define HF_PROTO_GUARD_LEASE_FRAMES_H
 

@@ -1,5 +1,5 @@
 /* step_frames.h - the frames with which the guard requests a VIP's steps, and holdfast-hookd reports their
- * results.  See "Steps" in doc/guard.md. */
+ * results.  See "Steps" in doc/internals/guard.md. */
 #ifndef HF_PROTO_GUARD_STEP_FRAMES_H
 #define HF_PROTO_GUARD_STEP_FRAMES_H
 

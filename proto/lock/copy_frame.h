@@ -1,4 +1,5 @@
-/* copy_frame.h - the protocol for storing a cluster's configuration on lock servers (doc/protocol.md).
+/* copy_frame.h - the protocol for storing a cluster's configuration on lock servers
+ * (doc/internals/protocol.md).
  *
  * TLS negotiation distinguishes a copy connection from a lock connection (tls.h).  A message consists of a
  * four-byte length, which excludes itself, a type and a body.  All numbers are big endian.  The nodes define

@@ -2,8 +2,8 @@
  *
  * Pure.  A frame is at most FRAME_MAX bytes, so that a receiver knows before it reads how much a peer can
  * make it keep.  One frame carries requests (or answers) for many locks of one node.  All numbers are big
- * endian.  doc/protocol.md is the specification; daemon/lease/ speaks the node's half of it, arbiter/table
- * the server's.
+ * endian.  doc/internals/protocol.md is the specification; daemon/lease/ speaks the node's half of it,
+ * arbiter/table the server's.
  *
  *     0      2         3      4        8             16
  *     +------+---------+------+--------+-------------+---------------

@@ -1,6 +1,6 @@
 /* overload.h - how a lock server tells nodes and administrators that it is overloaded.
  *
- * Pure.  See "Overload" in doc/protocol.md. */
+ * Pure.  See "Overload" in doc/internals/protocol.md. */
 #ifndef HF_PROTO_LOCK_OVERLOAD_H
 #define HF_PROTO_LOCK_OVERLOAD_H
 

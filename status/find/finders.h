@@ -1,6 +1,6 @@
 /* finders.h - the functions that judge a report. Each adds the findings about one subject.
  *
- * Finders are pure, and only report.c calls them. doc/changing.md explains how to add a finding. */
+ * Finders are pure, and only report.c calls them. doc/internals/changing.md explains how to add a finding. */
 #ifndef HF_STATUS_FIND_FINDERS_H
 #define HF_STATUS_FIND_FINDERS_H
 

@@ -28,7 +28,7 @@ class Injector:
         self.counts, self.left_out = collections.Counter(), 0
 
     def would_be_second_failure(self, kind):
-        """Two nodes may lose a change if a second failure takes away the only node that has it (doc/cib.md)."""
+        """Two nodes may lose a change if a second failure takes away the only node that has it (doc/internals/cib.md)."""
         if kind.risk is Risk.NONE or self.options.nodes > 2 or self.options.wild or not self.options.holdfast:
             return False
         return (any(active.kind.risk is Risk.ISOLATES for active in self.active) or

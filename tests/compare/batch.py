@@ -55,7 +55,7 @@ def published():
     options = parser.parse_args()
     directory = Path(os.environ.get("HOLDFAST_SHARED", "/nonexistent"), "keepalived-cases")
     if not directory.is_dir():
-        print("skipped the published files (put them in $HOLDFAST_SHARED/keepalived-cases; see doc/hacking.md)")
+        print("skipped the published files (put them in $HOLDFAST_SHARED/keepalived-cases; see doc/internals/hacking.md)")
         print("0 passed, 0 failed, 1 skipped")
         return 77
     paths = [path for path in sorted(directory.glob(options.pattern)) if not options.no_balancer or b"vrrp_instance" in path.read_bytes()]

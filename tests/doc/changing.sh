@@ -1,5 +1,5 @@
 #!/bin/bash
-# changing.sh - the paths that doc/changing.md names exist, and each function, table, struct or constant is in a path
+# changing.sh - the paths that doc/internals/changing.md names exist, and each function, table, struct or constant is in a path
 # of its line.
 # shellcheck source=tests/lib.sh
 . "$(dirname "$0")/../lib.sh"
@@ -20,8 +20,8 @@ missing() { # PAGE: prints what is not there
     done < <(grep -F '`' "$1")
 }
 
-check "the page names paths" grep -q '`daemon/' doc/changing.md
-equal "all that it names is there" "" "$(missing doc/changing.md)"
+check "the page names paths" grep -q '`daemon/' doc/internals/changing.md
+equal "all that it names is there" "" "$(missing doc/internals/changing.md)"
 equal "a path and a function that are gone are noticed" "lib/gone.c gone()" \
     "$(missing <(echo "\`gone()\` and \`hf_buf_puts()\` in \`lib/buf.h\` or \`lib/gone.c\`") | xargs)"
 finish

@@ -28,7 +28,7 @@ enum {
 
 /* A configuration, on a node's disk or reconstructed from a copy. */
 struct config {
-    uint64_t generation; /* term << 32 | count, as doc/cib.md has it */
+    uint64_t generation; /* term << 32 | count, as doc/internals/cib.md has it */
     uint64_t count;
     uint64_t changes[CHANGES / 64]; /* a bit for each */
 };

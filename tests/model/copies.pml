@@ -1,4 +1,4 @@
-/* copies.pml - the copies of the configuration as a model for spin: doc/cib.md, "Continuing without a node".
+/* copies.pml - the copies of the configuration as a model for spin: doc/internals/cib.md, "Continuing without a node".
  *
  * There are two nodes with a disk each, and three lock servers that keep a copy.  lease.pml models the lock itself.
  * Here a node may win it at any time with a higher term, and the previous owner may notice late.  Any step may happen

@@ -1,4 +1,4 @@
-/* generations.pml - how views number their generations, as a model for spin: doc/cib.md, "Why nothing acknowledged is lost".
+/* generations.pml - how views number their generations, as a model for spin: doc/internals/cib.md, "Why nothing acknowledged is lost".
  *
  * There are three stores.  Any two form a view, which begins with the better of their states.  Each store writes the
  * view's state at any time, the view may end at any step, and the lock's term may rise at any time.  copies.pml shows

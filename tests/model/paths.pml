@@ -1,4 +1,4 @@
-/* paths.pml - several paths to one lock server are one vote, as a model for spin: doc/protocol.md, "One vote for
+/* paths.pml - several paths to one lock server are one vote, as a model for spin: doc/internals/protocol.md, "One vote for
  * each server".  lease.pml covers terms, clocks and disks; this model covers only how grants are counted.
  *
  * Two nodes want one lock on three servers.  Node 1 has one path to each server.  Node 0 has two paths to server 0:

@@ -1,5 +1,5 @@
-/* alone.c - a node serves alone after the other machines were destroyed ("Serving alone" in doc/protocol.md).
- */
+/* alone.c - a node serves alone after the other machines were destroyed ("Serving alone" in
+ * doc/internals/protocol.md). */
 #include <stdbool.h>
 #include <string.h>
 

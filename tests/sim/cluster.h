@@ -1,4 +1,4 @@
-/* cluster.h - whole machines in the simulated world, as stories see them; doc/simulation.md.
+/* cluster.h - whole machines in the simulated world, as stories see them; doc/internals/simulation.md.
  *
  * Each node runs the real node, guard, lock server and agent runner.  Agents outlive their daemon and die
  * with their machine.  What must always be true (judge.h) is checked as things happen.  One cluster at a

@@ -1,6 +1,6 @@
 /* machine.h - the internals of a simulated machine, shared by the files that implement cluster.h.
  *
- * Each real program has a simulated shell in this directory.  doc/simulation.md lists them. */
+ * Each real program has a simulated shell in this directory.  doc/internals/simulation.md lists them. */
 #ifndef SIM_MACHINE_H
 #define SIM_MACHINE_H
 

@@ -1,6 +1,6 @@
 /* plan.h - the definition of a random run: the kind of cluster and the schedule of faults.
  *
- * A plan can be printed as text and read back.  doc/simulation.md has an example. */
+ * A plan can be printed as text and read back.  doc/internals/simulation.md has an example. */
 #ifndef SIM_PLAN_H
 #define SIM_PLAN_H
 

@@ -1,4 +1,4 @@
-/* random.c - random runs of whole clusters from the command line; doc/simulation.md. */
+/* random.c - random runs of whole clusters from the command line; doc/internals/simulation.md. */
 #include <inttypes.h>
 #include <string.h>
 #include <sys/times.h>

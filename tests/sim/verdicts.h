@@ -1,4 +1,5 @@
-/* verdicts.h - compares each node's health verdict with the simulated reality; see doc/simulation.md. */
+/* verdicts.h - compares each node's health verdict with the simulated reality; see
+ * doc/internals/simulation.md. */
 #ifndef SIM_VERDICTS_H
 #define SIM_VERDICTS_H
 

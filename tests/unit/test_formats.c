@@ -1,6 +1,6 @@
 /* test_formats.c - wire formats added after version 0.1.0, as bytes that must stay readable.
  *
- * doc/cib.md and doc/protocol.md name the versions. */
+ * doc/internals/cib.md and doc/internals/protocol.md name the versions. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

@@ -163,7 +163,7 @@ static void assert_frame_ends(const struct vip_config *vip, const char *tail, si
     assert_true(vip_config_same(vip, &decoded.vip));
 }
 
-/* The bytes are those of doc/protocol.md. */
+/* The bytes are those of doc/internals/protocol.md. */
 static void only_new_options_extend_the_frame(void **state)
 {
     static const char old[] = "\0\0\0\7"

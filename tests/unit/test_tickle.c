@@ -352,7 +352,7 @@ static bool receive_hex(struct cluster *cluster, int node, const char *hex)
     return lists_receive(&cluster->nodes[node].lists, 9, bytes.data, bytes.length, cluster->now);
 }
 
-/* This is the fixture of the format in doc/protocol.md. */
+/* This is the fixture of the format in doc/internals/protocol.md. */
 static void the_wire_format_is_stable(void **state)
 {
     struct tickle_connection four = connection("192.0.2.10", "198.51.100.7", 40000);

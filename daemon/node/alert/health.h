@@ -19,7 +19,7 @@ enum {
     HEALTH_FINDINGS_MAX = 100, /* only the most severe ones are tracked */
 };
 
-/* What the recipients were told last. Members share it and keep it on disk (doc/cib.md). */
+/* What the recipients were told last. Members share it and keep it on disk (doc/internals/cib.md). */
 struct health_record {
     uint64_t serial; /* the record with the highest serial is the latest; 0 if nothing was reported */
     bool pending;    /* some recipient may not have received it yet */

@@ -61,7 +61,7 @@ void fencing_tick(struct node *node);
 /* --- lost_machines.c --- */
 
 void lost_forget_all(struct node *node);
-/* Answers <query what="lost"/> (doc/control.md). */
+/* Answers <query what="lost"/> (doc/internals/control.md). */
 void lost_answer_query(struct node *node, uint64_t client);
 
 /* --- members.c --- */

@@ -453,7 +453,7 @@ void quorum_heard(struct node *node, uint32_t from, const struct node_message *m
         quorum_changed(node);
 }
 
-/* --- the locks of fenced nodes (doc/protocol.md) --- */
+/* --- the locks of fenced nodes (doc/internals/protocol.md) --- */
 
 void quorum_boot_heard(struct node *node, uint32_t from, const struct node_message *message)
 {

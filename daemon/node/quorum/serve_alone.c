@@ -1,5 +1,5 @@
 /* serve_alone.c - lets a partition decide without a majority, after an administrator has declared that the
- * other machines are off.  "Serving alone" in doc/protocol.md has the rules.
+ * other machines are off.  "Serving alone" in doc/internals/protocol.md has the rules.
  *
  * The guard keeps the state (daemon/guard/alone.c), and each member reports it along with the lock `cluster'.
  * This file decides when the state may begin and when it ends. */

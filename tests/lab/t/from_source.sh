@@ -10,10 +10,10 @@ token() { hf n1 setup | sed -n "s/.*holdfast join \($1@.*\)/\1/p"; }
 leased() { hf "$1" status | grep -F 'Lock servers: 3 of 3 answer'; }
 settings() { on n2 sh -c 'find /etc/opt/holdfast /etc/holdfast /etc/corosync -type f | sort | xargs sha256sum'; }
 
-story "doc/hacking.md: the lab"
+story "doc/internals/hacking.md: the lab"
 while read -r command <&3; do
     check "$command" sh -c "cd '$top' && $command"
-done 3< <(printed doc/hacking.md 'The lab' | grep ^tests/)
+done 3< <(printed doc/internals/hacking.md 'The lab' | grep ^tests/)
 
 story "README.md: from the sources"
 check "three bare machines" lab up --systemd --peer none --nodes 2 --arbiter
