@@ -82,12 +82,12 @@ static bool operator_must_clear(int64_t on_fail)
     return on_fail != ON_FAIL_RESTART && on_fail != ON_FAIL_DEMOTE;
 }
 
-/* A stop also fails if it times out in a runner that hangs. */
-static bool operator_sees_failed_stop(const struct cluster *cluster)
+/* name is a part of the attribute that counts an operation's failures. */
+static bool operator_sees_failure(const struct cluster *cluster, const char *name)
 {
     HF_CLEANUP(hf_freep) char *status = hf_xml_text(hf_xml_child(cluster_cib(cluster, 0), "status"), false);
 
-    return strstr(status, "#stop_0\"") != NULL;
+    return strstr(status, name) != NULL;
 }
 
 /* With on-fail=ignore, only a new probe makes the cluster notice a service that has ended. */
@@ -97,8 +97,12 @@ static const char *operator_cleanup(const struct cluster *cluster, const struct 
         return "<cleanup refresh='true'/>";
     if (cluster->failed_stops > 0)
         return "<cleanup/>";
+    /* The service may still run on a node that cannot be fenced. */
+    if (plan->setting[SETTING_ON_FAIL] == ON_FAIL_FENCE && operator_sees_failure(cluster, "#monitor_"))
+        return "<cleanup/>";
+    /* A stop also fails if it times out in a runner that hangs. */
     return served_missing(cluster, plan) != NULL &&
-                   (operator_sees_failed_stop(cluster) ||
+                   (operator_sees_failure(cluster, "#stop_0\"") ||
                     operator_must_clear(plan->setting[SETTING_ON_FAIL]) ||
                     operator_must_clear(plan->setting[SETTING_ON_START_FAIL]))
                ? "<cleanup/>"
