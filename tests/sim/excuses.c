@@ -151,6 +151,8 @@ void excuses_agent_ends(struct machine *machine, struct service *service, bool f
         evidence->failed_at = excuses_now(machine);
     else if (service->state == SERVICE_STOPPED)
         evidence->failed_at = 0;
+    if (service->state == SERVICE_STOPPED)
+        evidence->excused_since = 0;
     if (failed && evidence->work == WORK_STOP)
         evidence->hindered_at[EXCUSE_FAILED_STOP] = excuses_now(machine);
 }
@@ -308,6 +310,8 @@ bool excuses_apply(struct machine *owner, const struct service *service, const s
         recently = starter->evidence.runner_hang.began_at - IN_FLIGHT;
     if (owner->evidence.partitions[starter->number].seen_at > recently)
         takeover.since = owner->evidence.partitions[starter->number].began_at - IN_FLIGHT;
+    else if (service->evidence.excused_since != 0) /* it has run ever since an earlier takeover */
+        takeover.since = service->evidence.excused_since;
     if (!cluster->options.unfenced ||
         owner->evidence.unwatched_at < (takeover.since < recently ? takeover.since : recently))
         return false;
@@ -317,6 +321,8 @@ bool excuses_apply(struct machine *owner, const struct service *service, const s
             continue;
         machine_log(owner, "still has %s, which is excused: %s", service->id, excuse_names[excuse]);
         cluster->excused[excuse]++;
+        if (excuse == EXCUSE_NO_DAEMON && takeover.since != SIM_NEVER)
+            service_find(owner, service->id)->evidence.excused_since = takeover.since;
         return true;
     }
     return false;

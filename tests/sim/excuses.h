@@ -41,6 +41,7 @@ struct service;
 
 /* The following two are evidence for excuses.c.  All times are true times, and 0 means never. */
 struct service_evidence {
+    int64_t excused_since;        /* the partition in which it lost its lease for lack of a daemon, or 0 */
     int64_t hindered_at[EXCUSES]; /* when this cause last applied */
     int64_t busy_since;           /* an agent is running; recurring monitors do not count */
     int64_t due_at;               /* the end of that agent's configured timeout */
