@@ -1,9 +1,9 @@
 /* main.c - holdfast-units: keeps units that the cluster did not start inside their gates, and reports them.
  *
- *   holdfast-units watch            sets up the standing gates and watches the units (proto/systemd/watch.h)
- *   holdfast-units close RESOURCE   closes a standing gate; systemd runs this before it starts the unit
- *   holdfast-units clear            removes all standing gates
- *   holdfast-units inspect          says what could make the unit named on standard input unsafe */
+ *   watch                 sets up the standing gates and watches the units (proto/systemd/watch.h)
+ *   close RESOURCE UNIT   closes a standing gate; systemd runs this before it starts the unit
+ *   clear                 removes all standing gates
+ *   inspect               says what could make the unit named on standard input unsafe */
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -86,8 +86,8 @@ int main(int argc, char **argv)
         return with_input(describe);
     if (argc == 2 && strcmp(argv[1], "clear") == 0)
         return finish(standing_sync(&(struct unit_list){0}));
-    if (argc == 3 && strcmp(argv[1], "close") == 0)
-        return finish(standing_close(argv[2]));
-    fprintf(stderr, "usage: holdfast-units watch | close RESOURCE | clear | inspect\n");
+    if (argc == 4 && strcmp(argv[1], "close") == 0)
+        return finish(standing_close(argv[2], argv[3]));
+    fprintf(stderr, "usage: holdfast-units watch | close RESOURCE UNIT | clear | inspect\n");
     return HF_USAGE;
 }

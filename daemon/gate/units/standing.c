@@ -47,11 +47,29 @@ static struct hf_error *standing_change(const char *resource, const char *path, 
     return error;
 }
 
-struct hf_error *standing_close(const char *resource)
+/* A drop-in that sorts after the gate's can still move the unit to another slice. */
+static struct hf_error *standing_check_slice(const char *resource, const char *unit)
+{
+    HF_CLEANUP(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
+    HF_CLEANUP(hf_freep) char *path = systemd_unit_path(unit), *slice = gate_slice(resource), *actual = NULL;
+
+    if (systemd_connect(&bus) >= 0)
+        actual = systemd_get_text(bus, path, SYSTEMD ".Service", "Slice");
+    if (actual == NULL || strcmp(actual, slice) == 0)
+        return NULL;
+    return hf_error_new(HF_FAILED,
+                        "%s would run outside its service gate, because a drop-in sets Slice=%s\n"
+                        "hint: remove that setting; 'systemctl cat %s' shows the file",
+                        unit, actual, unit);
+}
+
+struct hf_error *standing_close(const char *resource, const char *unit)
 {
     HF_CLEANUP(hf_freep) char *path = cgroup_for_resource(resource, true);
     struct hf_error *error = cgroup_check();
 
+    if (error == NULL)
+        error = standing_check_slice(resource, unit);
     if (error == NULL)
         error = cgroup_create(path);
     return error != NULL ? error : standing_change(resource, path, true);
@@ -104,8 +122,8 @@ static char *standing_service_text(const struct listed_unit *unit)
                               "ConditionPathExists=!" UNIT_RUNTIME_DIRECTORY "/%s.d/" UNIT_DROP_IN "\n\n"
                               "[Service]\n"
                               "Type=oneshot\n"
-                              "ExecStart=" UNITS_PROGRAM " close %s\n",
-                       unit->resource, unit->name, slice, slice, unit->name, unit->resource);
+                              "ExecStart=" UNITS_PROGRAM " close %s %s\n",
+                       unit->resource, unit->name, slice, slice, unit->name, unit->resource, unit->name);
 }
 
 static void standing_mark(void)

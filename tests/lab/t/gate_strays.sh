@@ -305,6 +305,15 @@ story "systemctl revert"
 check "it deletes the standing gate" eval 'on n2 systemctl revert web 2>&1 | grep zz-holdfast-gate'
 within 10 "the gate is restored" eval 'on n2 systemctl show -p DropInPaths web | grep zz-holdfast-gate'
 
+story "a later drop-in names another slice"
+backup=n2
+! unit_is n2 web active || backup=n1
+printf '[Service]\nSlice=other.slice\n' | put $backup /etc/systemd/system/web.service.d/zzz.conf
+on $backup systemctl daemon-reload
+refute "the unit does not start by hand" on $backup systemctl start web
+within 10 "the journal says why" eval "on $backup journalctl -u holdfast-gate-web | grep 'sets Slice=other.slice'"
+on $backup sh -c 'rm /etc/systemd/system/web.service.d/zzz.conf && systemctl daemon-reload'
+
 story "the gate is removed"
 check "the resource is unmanaged" hf n1 --wait=60 resource unmanage web
 check "the unit starts" start_on_backup start web
