@@ -41,6 +41,7 @@ static void hold_ungated_for_lease(const struct visit *visit, struct resource *r
 static void hold_until_lease_ends(struct run *run, struct node *node)
 {
     const char *mark = sc_attr(&node->attrs, HISTORY_LEASE_AWAITED), *end;
+    struct visit visit = {.run = run, .node = node, .each = hold_for_lease, .is_for_lease = true};
 
     if (mark == NULL)
         return;
@@ -49,9 +50,9 @@ static void hold_until_lease_ends(struct run *run, struct node *node)
     node->lost.heard = node->lost.heard || node->lost.joining || sc_eq(mark, HISTORY_LOST_HEARD);
     node->lost.free_at = sc_number(mark, &end);
     if (!node->online)
-        sc_visit_history(&(struct visit){.run = run, .node = node, .each = hold_for_lease});
-    sc_visit_configured(&(struct visit){.run = run, .node = node, .each = hold_ungated_for_lease},
-                        &run->resources);
+        sc_visit_history(&visit);
+    visit.each = hold_ungated_for_lease;
+    sc_visit_configured(&visit, &run->resources);
 }
 
 static bool is_configured(const struct resources *list, const char *id, size_t length)
@@ -98,7 +99,8 @@ static void hold_if_parked(const struct visit *visit, struct resource *rsc, bool
 /* The history of a member is newer than its record. */
 static void hold_parked(struct run *run, struct node *node)
 {
-    struct visit visit = {.run = run, .node = node, .each = hold_if_parked, .is_for_parking = true};
+    struct visit visit = {
+        .run = run, .node = node, .each = hold_if_parked, .is_for_lease = true, .is_for_parking = true};
 
     if ((node->online && sc_attr(&node->attrs, HISTORY_LEFT_ALONE) == NULL) ||
         (sc_attr(&node->attrs, HISTORY_PARKED) == NULL &&
@@ -112,7 +114,8 @@ static void hold_parked(struct run *run, struct node *node)
     sc_visit_configured(&visit, &run->resources);
 }
 
-/* An absent node does not learn of new cluster options, so its parking record holds under all of them. */
+/* An absent node does not learn of new cluster options, so its lease and its parking record hold under
+ * all of them. */
 void sc_hold_for_lease(struct run *run, struct node *node)
 {
     if (node->remote)

@@ -48,8 +48,8 @@ bool sc_is_exclusive(const struct run *run, const struct resource *rsc, bool pro
 
 bool sc_visit_is_about(const struct visit *visit, const struct resource *rsc, bool promoted)
 {
-    return visit->is_for_parking ? is_single(visit->run, rsc, promoted)
-                                 : sc_is_exclusive(visit->run, rsc, promoted);
+    return visit->is_for_lease ? is_single(visit->run, rsc, promoted)
+                               : sc_is_exclusive(visit->run, rsc, promoted);
 }
 
 /* A failed or pending probe also makes a resource count as active, but shows nothing. */

@@ -11,7 +11,8 @@ struct visit {
     /* promoted says that the resource is promotable, and may be promoted there. */
     void (*each)(const struct visit *visit, struct resource *rsc, bool promoted);
     void *context;
-    bool is_for_parking; /* no-quorum-policy=ignore exempts no resource */
+    bool is_for_lease;   /* no-quorum-policy=ignore exempts no resource */
+    bool is_for_parking; /* implies is_for_lease */
 };
 
 /* Whether the resource is exclusive for the purpose of this walk. */

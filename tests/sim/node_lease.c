@@ -603,6 +603,17 @@ static void no_cluster_option_unparks_a_lost_node(struct report *report)
     }
 }
 
+static void ignoring_quorum_does_not_end_the_wait_for_a_lease(struct report *report)
+{
+    struct cluster *cluster = make(report, 30000);
+
+    cluster_stop_runner(cluster, N2, true);
+    one_resource_cut(cluster, N2);
+    cluster_elapse(cluster, 10000);
+    expect_done(report, cluster, N1, "<change>" PROPERTY("no-quorum-policy", "ignore") "</change>");
+    expect_takeover(report, cluster, 1);
+}
+
 static void a_fence_device_unparks_a_lost_node(struct report *report)
 {
     struct cluster *cluster = make(report, 0);
@@ -805,6 +816,7 @@ static const struct story stories[] = {
     STORY(a_resource_is_bound_again_after_parking),
     STORY(a_node_without_its_daemon_delays_no_other_resource),
     STORY(no_cluster_option_unparks_a_lost_node),
+    STORY(ignoring_quorum_does_not_end_the_wait_for_a_lease),
     STORY(a_fence_device_unparks_a_lost_node),
     STORY(either_node_can_start_alone),
     STORY(only_what_was_left_running_waits),

@@ -42,18 +42,24 @@ static struct absent_node *absent_get(struct node *node, uint32_t id)
 
 /* --- who is absent --- */
 
-static bool absent_is_deciding(const struct node *node)
+/* This includes no-quorum-policy=ignore, which a lost node may not have learned of. */
+static bool absent_locks_matter(const struct node *node)
 {
-    return node->controller != NULL && own_lease_is_configured(node) && cib_replica_quorate(node->replica);
+    return quorum_own_lock(node)->configured && !node_fencing_enabled(node);
 }
 
-/* While a member runs an older version, only a node that was lost with a claim depends on its lock. */
+static bool absent_is_deciding(const struct node *node)
+{
+    return node->controller != NULL && absent_locks_matter(node) && cib_replica_quorate(node->replica);
+}
+
+/* While the members use no node lease, only a node that was lost with a claim depends on its lock. */
 static bool absent_needs_lock(const struct node *node, uint32_t id)
 {
     const xmlNode *state = node_cib_state(node, id);
 
     if (!own_lease_applies(node))
-        return own_lease_is_configured(node) && !node_is_member(node, id) &&
+        return absent_locks_matter(node) && !node_is_member(node, id) &&
                hf_xml_get(state, NODE_LEASE_HOLD) != NULL;
     return !node_is_member(node, id) ||
            strtoull(hf_xml_get_or(state, NODE_VIEW_NAME, ""), NULL, 10) != node->view;
@@ -262,7 +268,7 @@ bool absent_authorize(struct node *node, uint32_t to, struct operation *action)
 {
     const char *token = hf_xml_get(node_cib_state(node, to), NODE_LEASE_TOKEN);
 
-    if (!own_lease_is_configured(node) || vip_is(action->class, action->provider, action->type) ||
+    if (!absent_locks_matter(node) || vip_is(action->class, action->provider, action->type) ||
         (strcmp(action->task, "start") != 0 && strcmp(action->task, "promote") != 0 &&
          strcmp(action->task, "migrate_from") != 0 && !operation_is_reservation(action)))
         return true;
