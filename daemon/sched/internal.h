@@ -280,6 +280,10 @@ bool sc_create_probe(struct run *run, struct resource *rsc, struct node *node);
 void sc_schedule_probes(struct run *run);
 void sc_order_probes(struct run *run);
 void sc_order_removed(struct run *run);
+/* The stops, on that node, of the deleted resources that rsc may have been renamed from.  Needs sc_order_removed(). */
+struct actions sc_predecessor_stops(struct run *run, struct resource *rsc, const struct node *node);
+/* Makes one of those stops wait for the stops of the resources that depend on rsc. */
+void sc_order_before_predecessor(struct run *run, struct action *old_stop, const struct actions *stops);
 
 /* --- services.c --- */
 

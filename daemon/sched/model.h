@@ -704,6 +704,7 @@ struct run {
         struct ordering *at;
         int n, capacity;
     } orderings;
+    struct names *predecessors; /* the deleted resources that are to stop (removed.c); NULL if there are none */
     const char *stop_timeouts; /* for sched_stop_timeouts() */
     bool is_planned;   /* stop times are for what the plan leaves on a node, not for what its history shows */
     bool orders_known; /* the orderings of the configuration are among them */

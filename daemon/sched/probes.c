@@ -214,21 +214,47 @@ static void follow_chain(struct run *run, const struct resource *probed, struct 
             follow_chain(run, probed, edge->action, found);
 }
 
-/* The probes of a resource mostly have the same successors, so the chain from each is followed only once. */
-static void order_restarts(struct run *run, struct resource *rsc)
+/* The stop of a deleted resource, and the stops of those that depend on the resource that replaces it. */
+struct succession {
+    struct action *old_stop;
+    const struct actions *stops;
+};
+
+struct successions {
+    struct succession *at;
+    int n, capacity;
+};
+
+static struct actions predecessor_stops(struct run *run, struct resource *rsc, const struct actions *probes)
+{
+    struct actions all = {0};
+
+    for (int i = 0; i < probes->n; i++) {
+        struct actions stops = sc_predecessor_stops(run, rsc, probes->at[i]->node);
+
+        for (int s = 0; s < stops.n; s++)
+            SC_PUSH(run, &all, stops.at[s]);
+    }
+    return all;
+}
+
+/* The probes of a resource mostly have the same successors, so the chain from each is followed only once.
+ * A renamed resource restarts in any case, so its dependents need not wait for its probes. */
+static void order_restarts(struct run *run, struct resource *rsc, struct successions *successions)
 {
     struct chain {
         struct action *from;
         struct actions stops;
         struct chain *next;
     } *chains = NULL;
-    struct actions probes = {0};
+    struct actions probes = {0}, old_stops;
 
     for (int i = 0; i < rsc->children.n; i++)
-        order_restarts(run, rsc->children.at[i]);
+        order_restarts(run, rsc->children.at[i], successions);
     if (rsc->kind != KIND_PRIMITIVE)
         return;
     probes = sc_find_actions(run, rsc, sc_key(TASK_MONITOR), NULL, false);
+    old_stops = predecessor_stops(run, rsc, &probes);
     for (int i = 0; i < probes.n; i++) {
         struct action *probe = probes.at[i];
         for (struct edge *edge = probe->after.first; edge != NULL; edge = edge->next) {
@@ -245,8 +271,10 @@ static void order_restarts(struct run *run, struct resource *rsc)
                 chains = chain;
                 run->visit++;
                 follow_chain(run, rsc, edge->action, &chain->stops);
+                for (int s = 0; s < old_stops.n && chain->stops.n > 0; s++)
+                    SC_PUSH(run, successions, ((struct succession){old_stops.at[s], &chain->stops}));
             }
-            for (int s = 0; s < chain->stops.n; s++)
+            for (int s = 0; s < chain->stops.n && old_stops.n == 0; s++)
                 sc_order_actions(run, probe, chain->stops.at[s], AR_ORDERED);
         }
     }
@@ -293,8 +321,12 @@ static void as_for_stop(struct run *run, const struct ordering *ordering)
 
 void sc_order_probes(struct run *run)
 {
+    struct successions successions = {0};
+
     for (int i = 0; i < run->resources.n; i++)
-        order_restarts(run, run->resources.at[i]);
+        order_restarts(run, run->resources.at[i], &successions);
     for (int i = 0; i < run->orderings.n; i++)
         as_for_stop(run, &run->orderings.at[i]);
+    for (int i = 0; i < successions.n; i++)
+        sc_order_before_predecessor(run, successions.at[i].old_stop, successions.at[i].stops);
 }

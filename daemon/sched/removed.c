@@ -7,7 +7,8 @@
  *
  * A renamed resource looks like one deleted and one new resource.  The new one's probe would find the old
  * one's service, which would then be stopped with the old resource.  A probe therefore waits until deleted
- * resources with the same agent and parameters have stopped on its node. */
+ * resources with the same agent and parameters have stopped on its node.  Those stops in turn wait for the
+ * resources that depend on the new one, or a file system would be unmounted under its database. */
 #include "daemon/sched/model.h"
 
 /* A deleted resource that still runs on the current node. */
@@ -148,18 +149,31 @@ static void order_probe(struct run *run, struct leaving *leaving, struct action 
         sc_order_actions(run, leaving->first, probe, AR_ORDERED);
 }
 
-static void order_probes(struct run *run, const struct names *all, struct resource *rsc)
+static struct leaving *leaving_for(struct run *run, struct resource *rsc, const struct node *node)
+{
+    if (run->predecessors == NULL || node == NULL)
+        return NULL;
+    return sc_names_get(run->predecessors, key_of(run, rsc, node, sc_start_digest(run, rsc, node)));
+}
+
+struct actions sc_predecessor_stops(struct run *run, struct resource *rsc, const struct node *node)
+{
+    const struct leaving *leaving = leaving_for(run, rsc, node);
+
+    return leaving != NULL ? leaving->stops : (struct actions){0};
+}
+
+static void order_probes(struct run *run, struct resource *rsc)
 {
     struct actions probes = {0};
 
     for (int i = 0; i < rsc->children.n; i++)
-        order_probes(run, all, rsc->children.at[i]);
+        order_probes(run, rsc->children.at[i]);
     if (rsc->kind == KIND_PRIMITIVE && !(rsc->flags & RSC_REMOVED))
         probes = sc_find_actions(run, rsc, sc_key(TASK_MONITOR), NULL, false);
     for (int i = 0; i < probes.n; i++) {
-        const struct node *node = probes.at[i]->node;
-        struct leaving *leaving =
-            node == NULL ? NULL : sc_names_get(all, key_of(run, rsc, node, sc_start_digest(run, rsc, node)));
+        struct leaving *leaving = leaving_for(run, rsc, probes.at[i]->node);
+
         if (leaving != NULL)
             order_probe(run, leaving, probes.at[i]);
     }
@@ -167,18 +181,37 @@ static void order_probes(struct run *run, const struct names *all, struct resour
 
 void sc_order_removed(struct run *run)
 {
-    struct names all = {0};
-    bool any = false;
-
     for (int n = 0; n < run->by_name.n; n++) {
         struct removed_list list = {0};
 
         collect(run, run->by_name.at[n], &list);
         order_stops(run, &list);
+        if (list.n > 0 && run->predecessors == NULL)
+            run->predecessors = HF_ARENA_NEW(run->arena, struct names);
         for (int i = 0; i < list.n; i++)
-            note(run, &all, &list.at[i]);
-        any = any || list.n > 0;
+            note(run, run->predecessors, &list.at[i]);
     }
-    for (int i = 0; any && i < run->resources.n; i++)
-        order_probes(run, &all, run->resources.at[i]);
+    for (int i = 0; run->predecessors != NULL && i < run->resources.n; i++)
+        order_probes(run, run->resources.at[i]);
+}
+
+/* --- what depends on a renamed resource --- */
+
+static void visit_successors(struct run *run, struct action *action)
+{
+    if (action->visit == run->visit)
+        return;
+    action->visit = run->visit;
+    for (struct edge *edge = action->after.first; edge != NULL; edge = edge->next)
+        visit_successors(run, edge->action);
+}
+
+/* The same change may have reversed an order, so a stop that already comes later is left there. */
+void sc_order_before_predecessor(struct run *run, struct action *old_stop, const struct actions *stops)
+{
+    run->visit++;
+    visit_successors(run, old_stop);
+    for (int i = 0; i < stops->n; i++)
+        if (stops->at[i]->visit != run->visit)
+            sc_order_actions(run, stops->at[i], old_stop, AR_ORDERED);
 }
