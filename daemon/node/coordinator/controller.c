@@ -241,6 +241,7 @@ void controller_free(struct controller *controller)
     free(controller->why);
     free(controller->warned);
     free(controller->stop_timeouts);
+    free(controller->left_alone);
     free(controller->waiters);
     free(controller->awaited);
     for (size_t i = 0; i < controller->n_fencings; i++)

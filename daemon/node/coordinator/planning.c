@@ -110,6 +110,11 @@ static void adopt(struct node *node, struct sched_output *plan, struct hf_error 
     struct controller *controller = node->controller;
     struct transition_event start = {.type = TRANSITION_START, .now = node->now};
 
+    if (error == NULL && reprobe_outdates(node, plan)) {
+        sched_output_free(plan);
+        controller_want(node, "a maintenance has ended");
+        return;
+    }
     planning_drop(controller);
     controller->plan = plan;
     controller->discarded = 0;

@@ -203,6 +203,7 @@ struct controller {
     int64_t joiners_by;     /* ms: they are waited for until then */
     char *stop_timeouts;    /* sched_stop_timeouts() of the last plan, or NULL */
     bool stop_timeouts_due; /* they or the configuration have changed since stop_timeouts_mark() */
+    char *left_alone;       /* sched_left_alone() of the last plan, or NULL */
     bool marking;           /* an update that marks lost nodes is not applied yet */
     bool recording_fence;   /* nor is the result of fencing that the previous coordinator ordered */
     bool nodes_written;     /* <nodes> has them all, or is about to */
@@ -291,6 +292,12 @@ void fencing_end(struct node *node);
 
 /* If the action demotes a VIP, adds the handover parameters to its call. */
 void handover_complete(struct node *node, const struct graph_action *action, struct operation *call);
+
+/* --- reprobe.c --- */
+
+/* Whether the plan must be discarded, because a maintenance has ended and resources are to be probed first.
+ */
+bool reprobe_outdates(struct node *node, struct sched_output *plan);
 
 /* --- stop_timeouts.c --- */
 

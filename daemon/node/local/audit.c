@@ -87,6 +87,9 @@ static bool is_missing(const struct node *node, const struct operation_result *e
 
     if (entry->history == RUNNER_FAILURE || vip_is(entry->op.class, entry->op.provider, entry->op.type))
         return false; /* a VIP's history also records the guard's moves */
+    if (resource == NULL && entry->status == RUNNER_DONE &&
+        entry->rc == (strcmp(entry->op.task, "stop") == 0 ? RUNNER_OCF_OK : RUNNER_OCF_NOT_RUNNING))
+        return false; /* the coordinator may have dropped it, to have the resource probed */
     HF_XML_EACH (op, resource, "lrm_rsc_op")
         if (says_the_same(op, entry) ||
             (is_in_its_place(op, entry) && number(op, "call-id") > (int64_t)entry->op.call_id))

@@ -1,0 +1,99 @@
+/* maintenance.c - see maintenance.h.  A list has the ids of primitives, and "@ID" for each node. */
+#include "daemon/sched/maintenance.h"
+
+#include "daemon/sched/model.h"
+
+static struct names maintenance_parse(struct run *run, const char *list)
+{
+    struct names names = {0};
+
+    for (const char *at = list; at != NULL && *at != '\0'; at += strspn(at, " ")) {
+        int length = (int)strcspn(at, " ");
+
+        sc_names_put(run, &names, hf_arena_printf(run->arena, "%.*s", length, at), run, false);
+        at += length;
+    }
+    return names;
+}
+
+/* A resource that is held for a lost node counts as unmanaged too, which hides whether it really is. */
+static void maintenance_list(const struct resources *resources, const struct names *earlier,
+                             struct hf_buf *list)
+{
+    for (int i = 0; i < resources->n; i++) {
+        const struct resource *rsc = resources->at[i];
+
+        maintenance_list(&rsc->children, earlier, list);
+        if (rsc->kind == KIND_PRIMITIVE && !(rsc->flags & (RSC_MANAGED | RSC_REMOVED)) &&
+            (rsc->held_by == NULL || sc_names_get(earlier, rsc->xml_id) != NULL))
+            hf_buf_printf(list, "%s ", rsc->xml_id);
+    }
+}
+
+char *sched_left_alone(struct sched_output *plan, const char *earlier)
+{
+    struct run *run = &plan->run;
+    const struct names before = maintenance_parse(run, earlier);
+    struct hf_buf list = {0};
+
+    maintenance_list(&run->resources, &before, &list);
+    for (int i = 0; i < run->nodes.n; i++)
+        if (run->nodes.at[i]->maintenance && run->nodes.at[i]->online)
+            hf_buf_printf(&list, "@%s ", run->nodes.at[i]->id);
+    return hf_buf_take(&list);
+}
+
+/* The resource of a history, or any instance of it. */
+static struct resource *maintenance_resource(struct run *run, const char *id)
+{
+    struct resource *rsc = sc_names_get(&run->rsc_by_id, id);
+
+    return rsc != NULL ? rsc : sc_names_get(&run->rsc_by_id, hf_arena_printf(run->arena, "%s:0", id));
+}
+
+static bool maintenance_has_failure(const struct history *history)
+{
+    for (int i = 0; i < history->n; i++)
+        if (strstr(hf_xml_get_or(history->ops[i].xml, "id", ""), "_last_failure_") != NULL)
+            return true;
+    return false;
+}
+
+static bool maintenance_is_outdated(struct run *run, struct node *node, struct resource *rsc,
+                                    const struct history *history)
+{
+    const struct past_op *last = sc_last_change(history);
+    bool promoted;
+
+    if (last == NULL || sc_eq(sc_op_says(last, OP_STATUS), "-1") || sc_is_vip(rsc) ||
+        (rsc->flags & (RSC_REMOVED | RSC_FENCE_DEVICE)))
+        return false;
+    /* The probe of a renamed resource has found the old one's service, which is about to be stopped. */
+    if (sc_may_be_running(history, &promoted))
+        return sc_eq(sc_op_says(last, OP_TASK), "monitor") && sc_predecessor_stops(run, rsc, node).n > 0;
+    /* With on-fail=stop or standby, only the failure's record keeps the resource from running. */
+    return !maintenance_has_failure(history) || (rsc->next_role != ROLE_STOPPED && !node->standby_onfail);
+}
+
+void sched_each_outdated_history(struct sched_output *plan, const char *earlier, const char *present,
+                                 sched_history_handler *handler, void *context)
+{
+    struct run *run = &plan->run;
+    const struct names before = maintenance_parse(run, earlier), now = maintenance_parse(run, present);
+
+    for (int n = 0; n < run->nodes.n && run->probe_resources; n++) {
+        struct node *node = run->nodes.at[n];
+        bool has_returned = sc_names_get(&before, hf_arena_printf(run->arena, "@%s", node->id)) != NULL;
+        const struct histories *all =
+            node->online && !node->maintenance && node->state != NULL ? sc_histories(run, node) : NULL;
+
+        for (int i = 0; all != NULL && i < all->n; i++) {
+            struct resource *rsc = all->at[i].id == NULL ? NULL : maintenance_resource(run, all->at[i].id);
+
+            if (rsc != NULL && (has_returned || sc_names_get(&before, rsc->xml_id) != NULL) &&
+                sc_names_get(&now, rsc->xml_id) == NULL &&
+                maintenance_is_outdated(run, node, rsc, &all->at[i]))
+                handler(context, node->id, all->at[i].id);
+        }
+    }
+}

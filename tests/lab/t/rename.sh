@@ -1,0 +1,42 @@
+#!/bin/bash
+# rename.sh - a running resource gets another name. Its dependents stop first, and everything runs again afterwards.
+# shellcheck disable=SC2317 # the functions are called by check and within
+. "$(dirname "$0")/../stories.sh"
+
+events() { on n1 cat /run/events | xargs; }
+events_are() { [ "$(events)" = "$*" ] || { events; return 1; }; }
+
+story "a group whose agent knows its services by a parameter"
+check "the lab is up" lab up --nodes 1 --token 3000
+put n1 /usr/lib/ocf/resource.d/lab/named <<'AGENT'
+#!/bin/sh
+state=/run/named-$OCF_RESKEY_name
+case $1 in
+start) touch "$state" && echo "+$OCF_RESKEY_name" >>/run/events ;;
+stop) [ ! -e "$state" ] || { sleep 0.3 && rm "$state" && echo "-$OCF_RESKEY_name" >>/run/events; } ;;
+monitor) [ -e "$state" ] || exit 7 ;;
+*) exit 3 ;;
+esac
+AGENT
+on n1 chmod 755 /usr/lib/ocf/resource.d/lab/named
+check "it starts" hf n1 --force --wait=60 configure load update - <<'CRM'
+property stonith-enabled=false
+primitive fs ocf:lab:named params name=disk
+primitive db ocf:lab:named params name=database
+group g fs db
+CRM
+within 10 "in order" events_are +disk +database
+
+story "its first member is renamed"
+on n1 rm /run/events
+check "the command succeeds" hf n1 --force --wait=60 configure rename fs fs2
+within 10 "the group restarts in order" events_are -database -disk +disk +database
+
+story "it is renamed during maintenance"
+on n1 truncate -s 0 /run/events
+check "the maintenance begins" hf n1 --wait=60 maintenance on
+check "the command succeeds" hf n1 --force --wait=60 configure rename fs2 fs3
+check "nothing has stopped" events_are
+check "the maintenance ends" hf n1 --wait=60 maintenance off
+within 10 "the group restarts in order, although it has no monitor" events_are -database -disk +disk +database
+finish

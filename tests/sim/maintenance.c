@@ -1,0 +1,108 @@
+/* maintenance.c - when a maintenance ends, the cluster finds out what the administrator has started. */
+#include "tests/sim/machine.h"
+#include "tests/sim/one_resource.h"
+
+enum { SETTLE_MS = 10000 };
+
+#define UNFENCED(more) STORY_BEGIN("false") more "</change>"
+#define N2_MAINTENANCE(value) "<attribute node='n2' name='maintenance' value='" value "' lifetime='reboot'/>"
+
+static const struct {
+    const char *begin, *end;
+} kinds[] = {
+    {"<change>" PROPERTY("maintenance-mode", "true") "</change>",
+     "<change><delete id='maintenance-mode-set'/></change>"},
+    {"<change>" META("maintenance", "true") "</change>", "<change><delete id='maintenance-set'/></change>"},
+    {"<change>" META("is-managed", "false") "</change>", "<change><delete id='is-managed-set'/></change>"},
+    {N2_MAINTENANCE("on"), N2_MAINTENANCE("off")},
+};
+
+static struct cluster *make(struct report *report, const char *configuration, unsigned owner)
+{
+    struct cluster *cluster = one_resource_cluster(
+        report, (struct cluster_options){.lease_ms = 1000, .configuration = configuration});
+
+    one_resource_place(report, cluster, owner);
+    return cluster;
+}
+
+static void change(struct report *report, struct cluster *cluster, const char *request)
+{
+    expect_done(report, cluster, N1, request);
+    cluster_elapse(cluster, SETTLE_MS);
+}
+
+static void start_by_hand(struct cluster *cluster, unsigned node)
+{
+    struct service *service = service_get(&cluster->machines[node], "r");
+
+    service->state = service->claim = SERVICE_STARTED;
+}
+
+static void a_resource_that_was_moved_by_hand_is_found(struct report *report)
+{
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(kinds); i++) {
+        struct cluster *cluster = make(report, UNFENCED(R("20s")), N2);
+
+        change(report, cluster, kinds[i].begin);
+        cluster_break(cluster, N2, "r");
+        start_by_hand(cluster, N1);
+        change(report, cluster, kinds[i].end);
+        one_resource_expect(report, cluster, N2);
+        cluster_free(cluster);
+    }
+}
+
+static void a_second_instance_is_found(struct report *report)
+{
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(kinds); i++) {
+        struct cluster *cluster = make(report, UNFENCED(R("20s")), N1);
+
+        change(report, cluster, kinds[i].begin);
+        start_by_hand(cluster, N2);
+        change(report, cluster, kinds[i].end);
+        expect(report, service_find(&cluster->machines[N2], "r")->state == SERVICE_STOPPED,
+               "n2 has stopped r");
+        one_resource_expect(report, cluster, N1);
+        cluster_free(cluster);
+    }
+}
+
+static void the_probes_restart_nothing(struct report *report)
+{
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(kinds); i++) {
+        struct cluster *cluster = make(report, UNFENCED(R("20s")), N2);
+        unsigned stops = cluster_count(cluster, "stop");
+
+        change(report, cluster, kinds[i].begin);
+        change(report, cluster, kinds[i].end);
+        one_resource_expect(report, cluster, N2);
+        expect(report, cluster_count(cluster, "stop") == stops, "nothing was stopped");
+        cluster_free(cluster);
+    }
+}
+
+static void a_failure_still_keeps_the_resource_stopped(struct report *report)
+{
+    struct cluster *cluster = make(report, UNFENCED(R_WITH("timeout='20s' on-fail='stop'", "20s")), N2);
+
+    cluster_break(cluster, N2, "r");
+    cluster_elapse(cluster, SETTLE_MS);
+    change(report, cluster, kinds[0].begin);
+    change(report, cluster, kinds[0].end);
+    expect(report, cluster_where(cluster, "r") == -1, "r runs nowhere");
+    cluster_free(cluster);
+}
+
+static const struct story stories[] = {
+    STORY(a_resource_that_was_moved_by_hand_is_found),
+    STORY(a_second_instance_is_found),
+    STORY(the_probes_restart_nothing),
+    STORY(a_failure_still_keeps_the_resource_stopped),
+    {NULL, NULL},
+};
+
+int main(int argc, char **argv)
+{
+    return story_main(stories, argc, argv);
+}
