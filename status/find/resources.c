@@ -1,14 +1,28 @@
 /* resources.c - findings about resources and VIPs that do not serve. */
+#include <stdlib.h>
 #include <string.h>
 
 #include "daemon/cib/query.h"
+#include "daemon/operation/operation.h"
 #include "daemon/sched/history.h"
 #include "lib/xml.h"
 #include "status/find/evidence.h"
 #include "status/find/finders.h"
 #include "status/timing.h"
 
-enum { VIP_STALLED_S = 3 };
+enum { VIP_STALLED_S = 3, SLOW_OPERATION_S = 5 };
+
+/* An unfinished operation that has to end before a start or a promotion can begin. */
+struct prerequisite {
+    const char *service, *node;
+    const char *noun, *participle;
+    bool is_slow;
+};
+
+struct prerequisites {
+    struct prerequisite *item;
+    size_t count, capacity;
+};
 
 /* The scheduler's explanation of why the service does not serve, or NULL. */
 static const struct sched_trouble *trouble_of(const struct status_report *report, const char *id)
@@ -69,11 +83,28 @@ static bool is_served(const struct status_report *report, const struct sched_ser
     return evidence_unmonitored_owner(report, vip) != NULL;
 }
 
+/* A failed resource may run until it has been stopped, unless its agent has reported that it is stopped or
+ * did not start. */
+static bool may_have_survived(const struct status_report *report, const struct sched_service *service)
+{
+    for (int i = 0; service->failed.node != NULL && i < report->model->n_failures; i++) {
+        const struct status_failure *failure = &report->model->failures[i];
+        const char *id = sched_service_of(report->plan, failure->resource);
+
+        if (id != NULL && strcmp(id, service->id) == 0 && strcmp(failure->node, service->failed.node) == 0 &&
+            (failure->status != RUNNER_DONE || strcmp(failure->operation, "start") != 0) &&
+            failure->rc != RUNNER_OCF_NOT_RUNNING)
+            return true;
+    }
+    return false;
+}
+
 static const char *outage_words(const struct status_report *report, const struct sched_service *service)
 {
     const struct sched_trouble *trouble = trouble_of(report, service->id);
 
     if ((trouble != NULL && trouble->kind == SCHED_TROUBLE_BLOCKED) ||
+        (!service->is_promotable && may_have_survived(report, service)) ||
         (service->failed.node != NULL &&
          findings_find(&report->findings, FINDING_NODE_UNCLEAN, NULL, service->failed.node) != NULL))
         return "has failed, and may still be running";
@@ -83,14 +114,18 @@ static const char *outage_words(const struct status_report *report, const struct
     return service->is_promotable ? "is not promoted on any node" : "is not running";
 }
 
+static enum finding_severity outage_severity(const struct sched_service *service)
+{
+    return service->is_fence_device || service->is_conntrackd ? SEVERITY_DEGRADED : SEVERITY_DOWN;
+}
+
 static struct finding *add_outage(const struct status_report *report, struct findings *findings,
                                   const struct sched_service *service, const struct status_vip *vip,
                                   const struct sched_reason *reason)
 {
     /* Without the ticket, another site is expected to serve. */
-    bool clients_are_served =
-        service->is_fence_device || service->is_conntrackd || reason->kind == SCHED_CAUSE_TICKET;
-    enum finding_severity severity = clients_are_served ? SEVERITY_DEGRADED : SEVERITY_DOWN;
+    enum finding_severity severity =
+        reason->kind == SCHED_CAUSE_TICKET ? SEVERITY_DEGRADED : outage_severity(service);
 
     if (vip != NULL)
         return add_vip_outage(findings, vip, severity);
@@ -186,16 +221,58 @@ static const xmlNode *pending_operation(const struct status_report *report,
     return strcmp(hf_xml_get_or(last, "op-status", ""), "-1") == 0 ? last : NULL;
 }
 
-/* The service may well be running, for example after a restart of the agent runner. */
-static bool is_being_probed(const struct status_report *report, const struct sched_service *service)
+static void note_prerequisite(const struct status_report *report, const char *node, const xmlNode *history,
+                              struct prerequisites *list)
 {
-    for (const struct status_node *node = report->model->nodes;
-         node < report->model->nodes + report->model->n_nodes; node++)
-        if (node->online &&
-            strcmp(hf_xml_get_or(pending_operation(report, service, node->name), "operation", ""),
-                   "monitor") == 0)
-            return true;
-    return false;
+    static const struct {
+        const char *task, *noun, *participle;
+    } kinds[] = {{"monitor", "probe", "probed"}};
+    const xmlNode *last = history_last(history);
+    const char *service;
+    int64_t since;
+
+    if (strcmp(hf_xml_get_or(last, "op-status", ""), "-1") != 0)
+        return;
+    service = sched_service_of(report->plan, hf_xml_get_or(history, "id", ""));
+    for (size_t i = 0; service != NULL && i < HF_ARRAY_LENGTH(kinds); i++) {
+        if (strcmp(hf_xml_get_or(last, "operation", ""), kinds[i].task) != 0)
+            continue;
+        hf_grow(&list->item, &list->capacity, list->count + 1, sizeof(*list->item));
+        list->item[list->count++] =
+            (struct prerequisite){.service = service,
+                                  .node = node,
+                                  .noun = kinds[i].noun,
+                                  .participle = kinds[i].participle,
+                                  .is_slow = hf_parse_int64(hf_xml_get(last, "last-rc-change"), &since) &&
+                                             since < report->input.now - SLOW_OPERATION_S};
+    }
+}
+
+static struct prerequisites read_prerequisites(const struct status_report *report)
+{
+    struct prerequisites list = {0};
+
+    for (int i = 0; i < report->model->n_nodes; i++) {
+        const struct status_node *node = &report->model->nodes[i];
+        const xmlNode *lrm =
+            node->online ? hf_xml_child(cib_node_state(report->root, node->name), "lrm") : NULL;
+
+        HF_XML_EACH (history, hf_xml_child(lrm, "lrm_resources"), "lrm_resource")
+            note_prerequisite(report, node->name, history, &list);
+    }
+    return list;
+}
+
+/* Prefers a slow operation.  A NULL service stands for any service. */
+static const struct prerequisite *prerequisite_of(const struct prerequisites *list, const char *service)
+{
+    const struct prerequisite *found = NULL;
+
+    for (size_t i = 0; i < list->count; i++)
+        if ((service == NULL || strcmp(list->item[i].service, service) == 0) &&
+            (found == NULL || (list->item[i].is_slow && !found->is_slow)))
+            found = &list->item[i];
+    return found;
 }
 
 static bool is_stalled(const struct status_report *report, const struct sched_service *service)
@@ -298,8 +375,41 @@ static void find_left_with_vip(const struct sched_service *service, const struct
     finding->cause = FINDING_NODE_OFFLINE;
 }
 
+/* Reports a planned start that only other operations can delay.  A short delay is an ordinary transition:
+ * during a probe the service may well be running, for example after a restart of the agent runner. */
+static void find_starting(const struct status_report *report, const struct sched_service *service,
+                          const struct status_vip *vip, const struct prerequisites *prerequisites,
+                          struct findings *findings)
+{
+    const struct prerequisite *own = prerequisite_of(prerequisites, service->id), *slow = own;
+    struct finding *finding;
+
+    if (own == NULL &&
+        (service->coming_to == NULL || pending_operation(report, service, service->coming_to) == NULL))
+        slow = prerequisite_of(prerequisites, NULL);
+    if (slow == NULL || !slow->is_slow) {
+        findings_add(findings, FINDING_RESOURCE_STARTING, SEVERITY_INFO, service->id, NULL, "%s is %s%s",
+                     service->id, own != NULL ? "being " : "", own != NULL ? own->participle : "starting");
+        return;
+    }
+    if (own != NULL && vip == NULL) {
+        finding = findings_add(findings, FINDING_RESOURCE_STOPPED, outage_severity(service), service->id,
+                               NULL, "%s is still being %s on %s", service->id, own->participle, own->node);
+        finding->effect_length = strlen(finding->message);
+        finding_append(finding, ": it cannot start until the %s has finished", own->noun);
+    } else {
+        finding = add_outage(report, findings, service, vip, &(struct sched_reason){0});
+        finding->effect_length = strlen(finding->message);
+        finding_append(finding, ": its start may have to wait for the slow %s of %s on %s", slow->noun,
+                       slow->service, slow->node);
+    }
+    finding_set_remedy(finding, "wait for the %s to finish or time out, or check %s on %s", slow->noun,
+                       slow->service, slow->node);
+}
+
 static void find_outage(const struct status_report *report, const struct sched_service *service,
-                        const struct status_vip *vip, struct findings *findings)
+                        const struct status_vip *vip, const struct prerequisites *prerequisites,
+                        struct findings *findings)
 {
     const struct sched_trouble *own = trouble_of(report, service->id),
                                *top = trouble_of(report, service->top);
@@ -316,8 +426,7 @@ static void find_outage(const struct status_report *report, const struct sched_s
         find_left_with_vip(service, offline_vip_owner(report, service), findings);
     } else if ((service->is_coming || awaits_promotion(report, &reason)) &&
                start_obstacle(report, service) == NULL) {
-        findings_add(findings, FINDING_RESOURCE_STARTING, SEVERITY_INFO, service->id, NULL, "%s is %s",
-                     service->id, is_being_probed(report, service) ? "being probed" : "starting");
+        find_starting(report, service, vip, prerequisites, findings);
     } else {
         if (reason.cause == NULL && service->is_coming)
             reason.cause = start_obstacle(report, service);
@@ -365,15 +474,19 @@ static void find_orphans(const struct status_resource *list, int count, struct f
 
 void find_resource_problems(const struct status_report *report, struct findings *findings)
 {
+    struct prerequisites prerequisites;
+
     if (evidence_quorum_is_elsewhere(report))
         return;
+    prerequisites = read_prerequisites(report);
     for (int i = 0; i < report->n_services; i++) {
         const struct sched_service *service = &report->services[i];
         const struct status_vip *vip = status_vips_find(&report->vips, service->primitive);
 
         if (!is_served(report, service, vip))
-            find_outage(report, service, vip, findings);
+            find_outage(report, service, vip, &prerequisites, findings);
     }
+    free(prerequisites.item);
     find_blocked(report, findings);
     find_orphans(report->model->resources, report->model->n_resources, findings);
 }

@@ -31,9 +31,11 @@ fact() { attribute "$1" "holdfast-private-#facts-$2" "$(printf '%s\\&#9;' "${@:3
 constraint() { sed -i "s|</constraints>|<$1 id=\"extra\"/>&|" cib.xml; }
 forget() { sed -i "/<node_state id=\"${1#n}\"/,/<\/node_state>/{/<lrm_resource id=\"$2\"/,/<\/lrm_resource>/d}" cib.xml; }
 fail_start() { forget "$1" "$2" && settle --op-fail "$2_start_0@$1=1"; }
-pend() { # NODE RESOURCE OPERATION
+pend() { # NODE RESOURCE OPERATION [SECONDS-AGO]
+    local began=$(($(date +%s) - ${4:--3600})) # by default, the operation never becomes slow
     sed -i "/<node_state id=\"${1#n}\"/,/<\/node_state>/{/id=\"$2_monitor_/d
-        /id=\"$2_last_0\"/{s/ operation=\"[a-z]*\"/ operation=\"$3\"/; s/op-status=\"0\"/op-status=\"-1\"/}}" cib.xml
+        /id=\"$2_last_0\"/{s/ operation=\"[a-z]*\"/ operation=\"$3\"/; s/op-status=\"0\"/op-status=\"-1\"/
+        s/last-rc-change=\"[0-9]*\"/last-rc-change=\"$began\"/}}" cib.xml
 }
 left_alone() { attribute "$1" maintenance true && attribute "$1" left-alone true; }
 crash() { settle --op-inject app_monitor_10000@n2=7; }
@@ -119,6 +121,15 @@ situation "the resource is then deleted" 'degraded resource-blocked (operation-f
 says "app is no longer configured but may still be running on n2"
 situation "a probe has not finished" 'healthy (resource-starting)' 'pend n2 app monitor'
 says "app is being probed"
+situation "the probe hangs" 'down resource-stopped' 'pend n2 app monitor 10'
+says "app is still being probed on n2"
+situation "the probe has timed out" 'down resource-stopped (operation-failed)' \
+    'pend n2 app monitor && sed -i "/op-status=\"-1\"/{s/op-status=\"-1\"/op-status=\"2\"/; s/rc-code=\"0\"/rc-code=\"1\"/}" cib.xml &&
+    sed -i s/app_start_0/app_monitor_0/ cib.xml'
+says "app has failed, and may still be running"
+situation "a monitor has found the resource stopped" 'down resource-stopped (operation-failed)' \
+    'sed -i "/id=\"app_monitor_10000\"/s/rc-code=\"0\"/rc-code=\"7\"/" cib.xml'
+says "app is not running"
 situation "no arbiter" 'degraded no-arbiter' 'guard n1 MASTER quorum && guard n2 BACKUP quorum'
 situation "the owner has only its guard" 'degraded daemon-not-running' 'left_alone n1'
 situation "a resource is on a node without its daemon" 'degraded daemon-not-running' 'left_alone n2'
