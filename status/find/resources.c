@@ -226,7 +226,8 @@ static void note_prerequisite(const struct status_report *report, const char *no
 {
     static const struct {
         const char *task, *noun, *participle;
-    } kinds[] = {{"monitor", "probe", "probed"}};
+    } kinds[] = {
+        {"monitor", "probe", "probed"}, {"stop", "stop", "stopped"}, {"demote", "demotion", "demoted"}};
     const xmlNode *last = history_last(history);
     const char *service;
     int64_t since;

@@ -130,6 +130,13 @@ says "app has failed, and may still be running"
 situation "a monitor has found the resource stopped" 'down resource-stopped (operation-failed)' \
     'sed -i "/id=\"app_monitor_10000\"/s/rc-code=\"0\"/rc-code=\"7\"/" cib.xml'
 says "app is not running"
+situation "a stop precedes a planned start" 'healthy (resource-starting)' 'pend n2 app stop'
+says "app is being stopped"
+situation "that stop hangs" 'down resource-stopped' 'pend n2 app stop 10'
+says "app is still being stopped on n2"
+situation "a start waits for the slow stop of another resource" 'down resource-stopped resource-stopped' \
+    'forget n2 app && pend n2 db stop 10'
+says "its start may have to wait for the slow stop of db on n2"
 situation "no arbiter" 'degraded no-arbiter' 'guard n1 MASTER quorum && guard n2 BACKUP quorum'
 situation "the owner has only its guard" 'degraded daemon-not-running' 'left_alone n1'
 situation "a resource is on a node without its daemon" 'degraded daemon-not-running' 'left_alone n2'
