@@ -96,7 +96,8 @@ static struct failover with_fencing(const struct status_report *report,
         return (struct failover){.wait = FAILOVER_DETECTION, .ms = timing->detection};
     if ((means & PROTECTED_BY_DEVICE) != 0)
         return (struct failover){.wait = FAILOVER_FENCING, .ms = timing->detection};
-    if ((means & PROTECTED_BY_WATCHDOG) != 0)
+    if ((means & PROTECTED_BY_WATCHDOG) != 0 &&
+        !status_is_parked(report->root, report->model, resource, node))
         return (struct failover){.wait = FAILOVER_WATCHDOG,
                                  .ms = longer(timing->detection + report->protection.watchdog_timeout_ms,
                                               status_timing_reset(timing, report->model->n_nodes))};

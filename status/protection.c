@@ -3,6 +3,8 @@
 
 #include <string.h>
 
+#include "daemon/cib/query.h"
+#include "daemon/sched/history.h"
 #include "fence/test.h"
 #include "lib/xml.h"
 #include "proto/attributes.h"
@@ -56,4 +58,38 @@ struct status_protection status_protection_read(const xmlNode *cib, const struct
     }
     fence_config_free(config);
     return protection;
+}
+
+/* The records name a clone's primitive, without the number of an instance. */
+static bool record_names(const char *record, const char *id)
+{
+    size_t id_length = strcspn(id, ":");
+
+    if (record != NULL && strcmp(record, HISTORY_PARKED_ALL) == 0)
+        return true;
+    for (const char *word = record; word != NULL && *word != '\0'; word += strspn(word, " ")) {
+        size_t length = strcspn(word, " ");
+
+        if (length == id_length && strncmp(word, id, length) == 0)
+            return true;
+        word += length;
+    }
+    return false;
+}
+
+bool status_is_parked(const xmlNode *cib, const struct status_model *model,
+                      const struct status_resource *resource, const struct status_node *node)
+{
+    const xmlNode *state = cib_node_state(cib, node->name);
+
+    if (record_names(cib_node_attribute(cib_node(cib, node->name), HISTORY_PARKED), resource->id) ||
+        record_names(cib_transient(state, HISTORY_PARKED_AT_LOSS), resource->id))
+        return true;
+    if (model->fencing_enabled || strcmp(model->no_quorum_policy, "ignore") == 0)
+        return false;
+    /* A node that does not use the node lease keeps the same resources, but writes no record. */
+    if (!node->online || resource->waiting)
+        return record_names(cib_transient(state, HISTORY_LOST_STOPS), resource->id);
+    return !resource->managed || resource->blocked || node->maintenance ||
+           strcmp(model->no_quorum_policy, "freeze") == 0;
 }

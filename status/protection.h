@@ -14,7 +14,8 @@ enum {
     PROTECTED_BY_DEVICE = 4,
     PROTECTED_BY_WATCHDOG = 8,
     PROTECTED_BY_SERVICE_GATE = 16,
-    N_PROTECTIONS = 32
+    PROTECTED_BY_PARKING = 32, /* no other node starts the resource until an operator acts */
+    N_PROTECTIONS = 64
 };
 
 struct status_protection {
@@ -25,5 +26,8 @@ struct status_protection {
 
 struct status_protection status_protection_read(const xmlNode *cib, const struct status_model *model,
                                                 const struct status_problems *problems);
+/* Whether the node would keep the resource running if it were cut off, so that no watchdog would end it. */
+bool status_is_parked(const xmlNode *cib, const struct status_model *model,
+                      const struct status_resource *resource, const struct status_node *node);
 
 #endif

@@ -8,7 +8,8 @@
 #include "status/render/failover.h"
 
 /* In the order of the PROTECTED_BY bits. */
-static const char *const means[] = {"lease and gate", "lease", "fence device", "watchdog", "service gate"};
+static const char *const means[] = {"lease and gate", "lease",        "fence device",
+                                    "watchdog",       "service gate", "parked"};
 
 struct survey {
     struct hf_writer *writer;
@@ -33,6 +34,8 @@ static bool requires_is(const struct status_resource *resource, const char *word
 static unsigned protection_of(const struct status_report *report, const struct status_resource *resource,
                               const struct status_node *node)
 {
+    unsigned protection;
+
     if (strcmp(resource->agent, "ocf:holdfast:VIP") == 0) { /* a VIP moves without waiting for fencing */
         const struct status_vip_node *state =
             status_vip_on(status_vips_find(&report->vips, resource->id), node->name);
@@ -41,9 +44,15 @@ static unsigned protection_of(const struct status_report *report, const struct s
     }
     if (requires_is(resource, "quorum") || requires_is(resource, "nothing"))
         return 0;
-    return report->protection.of_node[node - report->model->nodes] |
-           (requires_is(resource, "lease") ? PROTECTED_BY_LEASE : 0) |
-           (resource->gate == STATUS_GATE_VERIFIED ? PROTECTED_BY_SERVICE_GATE : 0);
+    protection = report->protection.of_node[node - report->model->nodes] |
+                 (requires_is(resource, "lease") ? PROTECTED_BY_LEASE : 0) |
+                 (resource->gate == STATUS_GATE_VERIFIED ? PROTECTED_BY_SERVICE_GATE : 0);
+    if (!status_is_parked(report->root, report->model, resource, node))
+        return protection;
+    /* A fence device and the service gate work even if the node does not stop the resource. */
+    if ((protection & (PROTECTED_BY_DEVICE | PROTECTED_BY_SERVICE_GATE)) != 0)
+        return protection & ~(unsigned)PROTECTED_BY_WATCHDOG;
+    return PROTECTED_BY_PARKING;
 }
 
 static char *words_of(unsigned protection)
@@ -55,6 +64,8 @@ static char *words_of(unsigned protection)
             hf_buf_printf(&words, "%s%s", words.length > 0 ? ", " : "", means[i]);
     if (protection == 0)
         hf_buf_puts(&words, "none");
+    if (protection == PROTECTED_BY_PARKING)
+        hf_buf_puts(&words, " (a failover waits for an operator)");
     return hf_buf_take(&words);
 }
 

@@ -39,9 +39,10 @@ $ facts 1 yes; facts 2 yes; attribute 2 'holdfast-private-#standby-for' 'other w
 $ times() { holdfast status protection | sed -n '/^Expected Failover/,/^$/{/./p}'; }
 $ holdfast status protection | sed -n '/^Protection/,/^$/{/./p}'; times
 Protection:
-  * none: [ db cache kept ip mail ]
+  * none: [ db cache ip mail ]
   * lease: [ new ]
   * lease, service gate: [ web api late ]
+  * parked (a failover waits for an operator): [ kept ]
 Expected Failover Time (until the start on another node):
   * 0.3 s (lease; n2 is ready to take over): [ web ]
   * 2.2 s (detection by corosync): [ api cache ]

@@ -31,6 +31,19 @@ Protection:
   * lease and gate: [ vip ]
   * watchdog: [ db ]
   * lease, watchdog: [ queue ]
+$ cp cib.xml usual.xml; park() { sed "s|<node id=\"1\" uname=\"n1\"/>|<node id='1' uname='n1'><instance_attributes id='k'><nvpair id='k-1' name='holdfast-parked' value='$1'/></instance_attributes></node>|" usual.xml >cib.xml; }
+$ park 'db queue2'; protection | grep -E 'parked|watchdog'
+  * lease, watchdog: [ queue ]
+  * parked (a failover waits for an operator): [ db ]
+$ holdfast --json status | grep -c '^ *"parked"$'
+1
+$ park '*'; protection | grep -E 'parked|watchdog'
+  * parked (a failover waits for an operator): [ db queue ]
+$ park db; sed -i '/node_state id="1"/s/in_ccm="true" crmd="online" join="member"/in_ccm="false" crmd="offline" join="down"/' cib.xml; protection | grep -w db
+  * parked (a failover waits for an operator): [ db ]
+$ cp usual.xml cib.xml; holdfast configure property maintenance-mode=true >/dev/null 2>&1; protection | grep -E 'parked|watchdog'
+  * parked (a failover waits for an operator): [ db mail queue ]
+$ cp usual.xml cib.xml
 $ sed -i '/stonith-enabled/s/false/true/' cib.xml; protection
 Protection:
   * none: [ db cache ]
