@@ -15,7 +15,7 @@ static const char *const names[] = {
     [RECORD_LEFT] = "@left",           [RECORD_QUORUM] = "@quorum",     [RECORD_NO_QUORUM] = "@no-quorum",
     [RECORD_ORDERED] = "@ordered",     [RECORD_DONE] = "@done",         [RECORD_FAILED] = "@failed",
     [RECORD_MOVED] = "@moved",         [RECORD_VERDICT] = "@verdict",   [RECORD_ADOPTED] = "@adopted",
-    [RECORD_FINDING] = "@finding",     [RECORD_RESOLVED] = "@resolved",
+    [RECORD_FINDING] = "@finding",     [RECORD_RESOLVED] = "@resolved", [RECORD_REMOVED] = "@removed",
 };
 
 static bool is_set(const char *text)

@@ -27,6 +27,7 @@ enum record_type {
     RECORD_ADOPTED,   /* subject is a verdict that another node has announced */
     RECORD_FINDING,   /* subject is the code of a new finding, and node is where it applies */
     RECORD_RESOLVED,  /* subject and node as for a finding */
+    RECORD_REMOVED,   /* subject: a resource has left the configuration */
 };
 
 /* An encoded RECORD_LOG. */

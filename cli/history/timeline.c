@@ -52,6 +52,7 @@ struct service {
     const struct logged *start; /* the order to start it again */
     const struct logged *began; /* the result of its last start */
     bool failed;
+    bool was_removed; /* it has left the configuration since its last start */
 };
 
 struct timeline {
@@ -261,6 +262,8 @@ static void note_order(struct timeline *timeline, const struct logged *line)
     if (!decides(service, line, "start", "promote"))
         return;
     service->start = line;
+    if (service->was_removed)
+        return;
     if (service->end == NULL && loss != NULL && ran_on_lost_node(service, loss, line)) {
         service->end = loss;
         service->node = loss->record.node;
@@ -337,6 +340,8 @@ static void describe_result(struct timeline *timeline, const struct logged *line
         return; /* that stop is only a consequence of the failure */
     text = hf_arena_printf(timeline->arena, "%s on %s", verb, node);
     if (decides(service, line, "start", "promote")) {
+        if (service->was_removed)
+            service->end = NULL; /* the id now names a new resource, which has had no outage or move */
         if (service->node != NULL && service->end != NULL && strcmp(service->node, node) != 0)
             text = hf_arena_printf(timeline->arena, "moved from %s to %s", service->node, node);
         text = hf_arena_printf(timeline->arena, "%s%s", text, outage_of(timeline, service, record->ms));
@@ -400,6 +405,9 @@ static void describe(struct timeline *timeline, const struct logged *line)
         break;
     case RECORD_FAILED:
         describe_failure(timeline, line);
+        break;
+    case RECORD_REMOVED:
+        service_of(timeline, line->record.subject)->was_removed = true;
         break;
     case RECORD_MOVED:
         describe_move(timeline, line, &line->record);

@@ -95,6 +95,24 @@ static void a_crash_is_reported_even_if_the_restart_is_quick(struct report *repo
     cluster_free(cluster);
 }
 
+static void a_resource_that_is_created_again_has_not_moved(struct report *report)
+{
+    struct cluster *cluster = make(report, 5);
+    unsigned owner = (unsigned)cluster_where(cluster, "db"), other = (owner + 1) % 3;
+
+    expect_done(report, cluster, other, "<change><delete id='db'/></change>");
+    cluster_elapse(cluster, REPORTED_MS);
+    cluster_power_off(cluster, owner);
+    cluster_elapse(cluster, 3 * REPORTED_MS);
+    expect_done(report, cluster, other,
+                "<change><create into='resources'>"
+                "<primitive id='db' class='ocf' provider='heartbeat' type='Dummy'/></create></change>");
+    cluster_elapse(cluster, 3 * REPORTED_MS);
+    expect(report, cluster_where(cluster, "db") >= 0, "db runs");
+    expect(report, cluster_alerts(cluster, "db moved") == 0, "no alert reports a move");
+    cluster_free(cluster);
+}
+
 int main(int argc, char **argv)
 {
     static const struct story stories[] = {
@@ -102,6 +120,7 @@ int main(int argc, char **argv)
         STORY(a_recovery_is_reported_after_all_nodes_were_off),
         STORY(each_partition_has_one_sender),
         STORY(a_crash_is_reported_even_if_the_restart_is_quick),
+        STORY(a_resource_that_is_created_again_has_not_moved),
         {NULL, NULL},
     };
 

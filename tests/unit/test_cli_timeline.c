@@ -105,6 +105,22 @@ static void test_an_outage_does_not_count_from_an_earlier_one(void **state)
               "  00:00:50  b          db started on b\n");
 }
 
+/* fs is renamed while it runs on n1, fails over under its new name, and gets its old name back. */
+static void test_a_removed_resource_has_no_previous_node(void **state)
+{
+    const struct node_log logs[] = {{"n1", "@done\tfs\tstart\n5 0 3 10 1000 6 -\n"},
+                                    {"n2", "@removed\tfs\n5 0 4 0 2000 6 -\n"
+                                           "@lost\t\t\tn1\n6 0 4 5 3000 5 -\n"
+                                           "@removed\tfs2\n6 0 5 0 39000 6 -\n"
+                                           "@ordered\tfs\tstart\tn2\n6 0 5 1 39000 6 -\n"
+                                           "@done\tfs\tstart\n6 0 5 2 39000 6 -\n"}};
+    HF_CLEANUP(hf_freep) char *text = tell(logs, 2, NULL);
+
+    assert_string_equal(text, "1970-01-01 00:00:01  n1: fs started on n1\n"
+                              "  00:00:03  n2         n1 stopped responding\n"
+                              "  00:00:39  n2         fs started on n2\n");
+}
+
 static void test_nobody_tells_anything(void **state)
 {
     const struct node_log logs[] = {{"n1", "5 0 x\n\n5 0 3 10 7200000000 5\n"}, {"n2", NULL}};
@@ -120,6 +136,7 @@ int main(void)
         cmocka_unit_test(test_the_order_is_the_clusters),
         cmocka_unit_test(test_a_cause_appears_once),
         cmocka_unit_test(test_an_outage_does_not_count_from_an_earlier_one),
+        cmocka_unit_test(test_a_removed_resource_has_no_previous_node),
         cmocka_unit_test(test_nobody_tells_anything),
     };
 

@@ -136,6 +136,8 @@ static bool read_configuration(struct node *node)
 
 void alerts_applied(struct node *node, const struct cib_update *update)
 {
+    if (update->configuration)
+        moves_configuration(node);
     if (update->configuration && read_configuration(node)) {
         moves_scan(node);
         verdicts_repeat(node);
@@ -154,6 +156,7 @@ void alerts_in_sync(struct node *node)
 {
     read_configuration(node);
     watch_in_sync(node);
+    moves_configuration(node);
     moves_scan(node);
     HF_XML_EACH (state, hf_xml_child(node_cib(node), "status"), "node_state")
         verdicts_adopt(node, cib_transient(state, ALERT_REPORTED_ATTRIBUTE));

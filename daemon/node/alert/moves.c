@@ -30,7 +30,9 @@ struct move {
 };
 
 struct moves {
-    xmlHashTable *owners; /* by resource */
+    xmlHashTable *owners;        /* by resource */
+    xmlHashTable *configured;    /* the ids of the primitives */
+    struct cib_digest resources; /* of the section from which those ids were read */
     struct move *pending;
     int64_t due;
 };
@@ -44,6 +46,11 @@ static struct owner *owner_of(const struct node *node, const char *resource)
         xmlHashAddEntry(node->alerts->moves->owners, (const xmlChar *)resource, owner);
     }
     return owner;
+}
+
+static bool is_configured(const struct node *node, const char *resource)
+{
+    return hf_xml_is(cib_document_find(cib_replica_document(node->replica), resource), "primitive");
 }
 
 static int64_t number_in(const char *text)
@@ -195,7 +202,8 @@ static bool finish_move(struct node *node, const struct move *move)
     uint32_t from = owner->id == move->to ? 0 : owner->id;
     bool ordered = from != 0 && was_ordered(node, from, move->resource);
 
-    if (!is_master(node, move->to, move->resource) || (owner->id == move->to && !owner->released))
+    if (!is_configured(node, move->resource) || !is_master(node, move->to, move->resource) ||
+        (owner->id == move->to && !owner->released))
         return true;
     /* A returning node may first publish the state that it had before it was cut off. */
     if (from != 0 && !owner->released &&
@@ -217,7 +225,7 @@ void moves_vip(struct node *node, const char *node_id, const char *resource)
     struct owner *owner;
     struct move *move;
 
-    if (!alerts_follow_health(node) || is_anycast(node, resource))
+    if (!alerts_follow_health(node) || !is_configured(node, resource) || is_anycast(node, resource))
         return;
     owner = owner_of(node, resource);
     if (!is_master(node, id, resource)) {
@@ -332,20 +340,11 @@ void moves_scan(struct node *node)
         uint32_t id = node->members[i].id;
 
         CIB_EACH_TRANSIENT (pair, state_of(node, id), NODE_VIP_ATTRIBUTE)
-            if (is_master(node, id, pair.suffix))
+            if (is_configured(node, pair.suffix) && is_master(node, id, pair.suffix))
                 *owner_of(node, pair.suffix) = (struct owner){.id = id};
         if (node->alerts->wants_health)
             scan_history(node, state_of(node, id), id);
     }
-}
-
-struct moves *moves_new(void)
-{
-    struct moves *moves = hf_calloc(1, sizeof(*moves));
-
-    moves->owners = xmlHashCreate(32);
-    moves->due = INT64_MAX;
-    return moves;
 }
 
 static void free_owner(void *owner, const xmlChar *name)
@@ -353,10 +352,60 @@ static void free_owner(void *owner, const xmlChar *name)
     free(owner);
 }
 
+static void forget_if_removed(void *payload, void *context, const xmlChar *id)
+{
+    struct node *node = context;
+    const char *resource = (const char *)id;
+
+    if (is_configured(node, resource))
+        return;
+    node_log(node, LOG_INFO, "%s is no longer configured", resource);
+    node_record(node, (struct event_record){.kind = RECORD_REMOVED, .subject = resource});
+    xmlHashRemoveEntry(node->alerts->moves->owners, id, free_owner);
+}
+
+static void index_primitives(struct moves *moves, const xmlNode *parent)
+{
+    HF_XML_EACH_ANY (child, parent) {
+        if (hf_xml_is(child, "primitive"))
+            xmlHashAddEntry(moves->configured, (const xmlChar *)hf_xml_get_or(child, "id", ""), moves);
+        else
+            index_primitives(moves, child);
+    }
+}
+
+void moves_configuration(struct node *node)
+{
+    struct moves *moves = node->alerts->moves;
+    const xmlNode *resources =
+        hf_xml_child(cib_document_configuration(cib_replica_document(node->replica)), "resources");
+    struct cib_digest digest = cib_document_element_digest(resources);
+    int count = xmlHashSize(moves->configured);
+
+    if (cib_digest_equal(digest, moves->resources))
+        return;
+    moves->resources = digest;
+    xmlHashScan(moves->configured, forget_if_removed, node);
+    xmlHashFree(moves->configured, NULL);
+    moves->configured = xmlHashCreate(count);
+    index_primitives(moves, resources);
+}
+
+struct moves *moves_new(void)
+{
+    struct moves *moves = hf_calloc(1, sizeof(*moves));
+
+    moves->owners = xmlHashCreate(32);
+    moves->configured = xmlHashCreate(32);
+    moves->due = INT64_MAX;
+    return moves;
+}
+
 void moves_free(struct moves *moves)
 {
     while (moves->pending != NULL)
         remove_move(&moves->pending);
     xmlHashFree(moves->owners, free_owner);
+    xmlHashFree(moves->configured, NULL);
     free(moves);
 }

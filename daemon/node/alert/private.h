@@ -92,6 +92,8 @@ struct moves *moves_new(void);
 void moves_free(struct moves *moves);
 /* Learns the current owners from the CIB without reporting them. */
 void moves_scan(struct node *node);
+/* Forgets the owners of the resources that have left the configuration, and records that for the timeline. */
+void moves_configuration(struct node *node);
 /* A node's attribute with the state of a VIP has changed. */
 void moves_vip(struct node *node, const char *node_id, const char *resource);
 void moves_operation(struct node *node, const char *node_id, const struct alert_event *event);
