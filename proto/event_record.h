@@ -15,7 +15,7 @@ enum record_type {
     RECORD_NOTICE,    /* a message that belongs in the timeline, whatever its priority */
     RECORD_JOINED,    /* node, which is empty if the writer speaks of itself */
     RECORD_LOST,      /* node: its machine is unreachable */
-    RECORD_CRASHED,   /* node: only its daemon ended */
+    RECORD_CRASHED,   /* node: its daemon ended or left the group */
     RECORD_LEFT,      /* node: it was stopped cleanly */
     RECORD_QUORUM,    /* the writer's partition has quorum */
     RECORD_NO_QUORUM, /* or has none */

@@ -186,7 +186,7 @@ static void describe_membership(struct timeline *timeline, const struct logged *
         text = hf_arena_printf(timeline->arena, "%s %s%s", state, cluster,
                                joined                             ? ""
                                : line->record.kind == RECORD_LEFT ? " (clean shutdown)"
-                                                                  : " (holdfastd exited)");
+                                                                  : " (holdfastd exited or disconnected)");
     }
     if (own)
         witness->quorate = false; /* a node has no quorum to lose while it starts or stops */

@@ -121,6 +121,15 @@ static void test_a_removed_resource_has_no_previous_node(void **state)
                               "  00:00:39  n2         fs started on n2\n");
 }
 
+static void test_a_daemon_that_left_may_still_run(void **state)
+{
+    const struct node_log logs[] = {{"n2", "@crashed\t\t\tn1\n5 0 3 10 1000 5 -\n"}};
+    HF_CLEANUP(hf_freep) char *text = tell(logs, 1, NULL);
+
+    assert_string_equal(text,
+                        "1970-01-01 00:00:01  n2: n1 left the cluster (holdfastd exited or disconnected)\n");
+}
+
 static void test_nobody_tells_anything(void **state)
 {
     const struct node_log logs[] = {{"n1", "5 0 x\n\n5 0 3 10 7200000000 5\n"}, {"n2", NULL}};
@@ -137,6 +146,7 @@ int main(void)
         cmocka_unit_test(test_a_cause_appears_once),
         cmocka_unit_test(test_an_outage_does_not_count_from_an_earlier_one),
         cmocka_unit_test(test_a_removed_resource_has_no_previous_node),
+        cmocka_unit_test(test_a_daemon_that_left_may_still_run),
         cmocka_unit_test(test_nobody_tells_anything),
     };
 

@@ -51,7 +51,7 @@ void controller_view(struct node *node, const struct node_event *event)
         if (!node_left_cleanly(node, left->id))
             measures_lost(&node->measures, node->now);
         node_log(node, LOG_NOTICE, "%s left: %s", node_name(node, left->id),
-                 left->machine_lost ? "its machine is unreachable" : "its daemon exited");
+                 left->machine_lost ? "its machine is unreachable" : "its daemon exited or disconnected");
         node_record(node, (struct event_record){.kind = departure_kind(node, left),
                                                 .node = node_name(node, left->id)});
         if (left->machine_lost) {
