@@ -9,6 +9,7 @@
 #include <time.h>
 
 #include "cli/config/resources.h"
+#include "daemon/cib/past.h"
 #include "daemon/cib/query.h"
 #include "proto/vip_attribute.h"
 #include "status/finding.h"
@@ -145,6 +146,14 @@ static int64_t number_of(const xmlNode *element, const char *name)
     return number;
 }
 
+/* The daemons keep their own records in the configuration, such as the parked resources.  A client chooses
+ * its origin, so the origin alone must not hide a change. */
+static bool is_automatic(const xmlNode *revision)
+{
+    return strcmp(hf_xml_get_or(revision, "origin", ""), CIB_ORIGIN_MEMBERS) == 0 &&
+           strcmp(hf_xml_get_or(revision, "user", ""), "root") == 0;
+}
+
 /* Adds who changed what, before the first line that was logged under the new configuration. */
 static void describe_changes(struct timeline *timeline, uint64_t epoch)
 {
@@ -161,7 +170,7 @@ static void describe_changes(struct timeline *timeline, uint64_t epoch)
             }
         }
         timeline->revision = lowest;
-        if (next != NULL)
+        if (next != NULL && !is_automatic(next))
             add_entry(timeline, number_of(next, "time") * 1000, NULL,
                       hf_arena_printf(timeline->arena, "%s changed the configuration: %s",
                                       hf_xml_get_or(next, "user", "?"), hf_xml_get_or(next, "origin", "?")));

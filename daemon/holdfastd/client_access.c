@@ -6,6 +6,7 @@
 #include <pwd.h>
 #include <string.h>
 
+#include "daemon/cib/past.h"
 #include "lib/buf.h"
 #include "lib/secret.h"
 #include "lib/xml.h"
@@ -110,7 +111,7 @@ static char *visible_list(const struct cib_acl *acl, const xmlNode *cib, xmlNode
         HF_CLEANUP(hf_freep) char *origin = hf_secret_masked(hf_xml_get_or(revision, "origin", ""));
         HF_CLEANUP(hf_freep) char *one = NULL;
 
-        hf_xml_set(revision, "origin", whole ? origin : "");
+        hf_xml_set(revision, "origin", whole || strcmp(origin, CIB_ORIGIN_MEMBERS) == 0 ? origin : "");
         one = hf_xml_text(revision, false);
         hf_buf_puts(&text, one);
     }

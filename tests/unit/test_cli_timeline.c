@@ -130,6 +130,21 @@ static void test_a_daemon_that_left_may_still_run(void **state)
                         "1970-01-01 00:00:01  n2: n1 left the cluster (holdfastd exited or disconnected)\n");
 }
 
+static void test_the_daemons_own_changes_are_omitted(void **state)
+{
+    const struct node_log logs[] = {{"n1", "@detail\n5 0 6 0 4000 6 -\n"}};
+    const char changes[] = "<reply><revision number='4' time='1' user='root' origin='maintenance on'/>"
+                           "<revision number='5' time='2' user='root' origin='members'/>"
+                           "<revision number='6' time='3' user='anna' origin='members'/></reply>";
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *revisions = NULL;
+    HF_CLEANUP(hf_freep) char *text = NULL;
+
+    assert_null(hf_xml_parse(changes, strlen(changes), "test", &revisions));
+    text = tell(logs, 1, xmlDocGetRootElement(revisions));
+    assert_string_equal(text, "1970-01-01 00:00:01  root changed the configuration: maintenance on\n"
+                              "  00:00:03             anna changed the configuration: members\n");
+}
+
 static void test_nobody_tells_anything(void **state)
 {
     const struct node_log logs[] = {{"n1", "5 0 x\n\n5 0 3 10 7200000000 5\n"}, {"n2", NULL}};
@@ -147,6 +162,7 @@ int main(void)
         cmocka_unit_test(test_an_outage_does_not_count_from_an_earlier_one),
         cmocka_unit_test(test_a_removed_resource_has_no_previous_node),
         cmocka_unit_test(test_a_daemon_that_left_may_still_run),
+        cmocka_unit_test(test_the_daemons_own_changes_are_omitted),
         cmocka_unit_test(test_nobody_tells_anything),
     };
 
