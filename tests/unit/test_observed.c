@@ -256,16 +256,22 @@ static void test_software(void **state)
 
 static void test_advice_on_the_lease(void **state)
 {
-    assert_found(
-        "delays\tpause\t300\t14\t1100\t14\t2000\n", "", 1,
-        "info node-pauses: in the last 30 days, a paused 14 times for longer than the lease of 300 ms allows "
-        "(up to 1.1 s); a lease of 2 s would have covered all of them [holdfast lease 2s]");
+    assert_found("delays\tpause\t300\t14\t1100\t14\t2000\n", "", 1,
+                 "info node-pauses: in the last 30 days, a or its guard paused 14 times for longer than the "
+                 "lease of 300 ms allows "
+                 "(up to 1.1 s); a lease of 2 s would have covered all of them [holdfast lease 2s]");
     assert_found("delays\tround-trip\t300\t1\t250\t1\t500\n", "delays\tpause\t300\t1\t500\t1\t1000\n", 2,
                  "a waited for the lock servers once for longer than the lease of 300 ms allows (250 ms); "
-                 "a lease of 500 ms would have covered it [holdfast lease 1s]");
+                 "a lease of 500 ms would have covered it [if no outage or partition explains this, run "
+                 "'holdfast lease 1s']");
+    assert_found("delays\tpause\t300\t1\t500\t1\t1000\n", "delays\tround-trip\t300\t1\t6000\t1\t10000\n", 2,
+                 "a lease of 1 s would have covered it [holdfast lease 1s]");
+    assert_found("delays\tround-trip\t300\t1\t60000\t0\t0\n", "", 1,
+                 "[if no outage or partition explains this, check");
     assert_found("delays\tpause\t300\t3\t60000\t2\t500\n", "", 1,
                  "would have covered 2 of them [holdfast lease 500ms]");
-    assert_found("delays\tpause\t300\t1\t60000\t0\t0\n", "", 1, "allows (60 s) [before you suspend");
+    assert_found("delays\tpause\t300\t1\t60000\t0\t0\n", "", 1,
+                 "allows (60 s) [find out whether the machine or only holdfast-guard");
     assert_found("delays\tfuture\t300\t1\t500\t1\t1000\n", "", 0, "");
 }
 

@@ -26,7 +26,7 @@ within 60 "the cluster is healthy" is_healthy
 
 story "delays are recorded"
 pause 1 n2
-within 20 "check reports a pause of n2, and a lease that covers it" advises 'n2 paused .* the lease of 1 s allows .*a lease of [0-9]+ s would'
+within 20 "check reports a pause of n2, and a lease that covers it" advises 'n2 or its guard paused .* the lease of 1 s allows .*a lease of [0-9]+ s would'
 check "the hint is a command" advises 'hint: holdfast lease [0-9]+s$'
 lab stop n2
 lab stop arb
@@ -36,10 +36,10 @@ sleep 0.8
 lab cont n2
 lab cont arb
 within 20 "check reports that n1 waited for the lock servers, although it paused briefly itself" advises 'n1 waited for the lock servers'
-within 20 "and that n2 paused again" advises 'n2 paused [0-9]+ times'
+within 20 "and that n2 paused again" advises 'n2 or its guard paused [0-9]+ times'
 lab off n2 >/dev/null
 check "n2 boots after a power cut" lab on n2
-within 60 "its record has survived" advises 'n2 paused [0-9]+ times'
+within 60 "its record has survived" advises 'n2 or its guard paused [0-9]+ times'
 within 60 "the advice does not affect the verdict" is_healthy
 
 story "a disk that hangs does not delay the guard"
@@ -83,7 +83,7 @@ for n in n1 n2 arb; do
 done
 check "the other node makes it 5 s" hf n2 lease 5s
 within 10 "all nodes use it" has_lease 5000
-refute "the advice about the pauses is gone" advises 'n2 paused'
+refute "the advice about the pauses is gone" advises 'n2 or its guard paused'
 pause 1.2 n1
 equal "the owner has kept its lock, even through a pause longer than the old lease" "$before" "$(token n1)"
 check "the owner shortens it again" hf n1 lease 1s
