@@ -5,6 +5,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "cli/session/outcome.h"
 #include "cli/session/result.h"
 #include "cli/shell/command.h"
 #include "cli/crm/print.h"
@@ -456,6 +457,8 @@ static struct hf_error *carry_out(struct session *session, int argc, char **argv
         error = move_check_company(request->before, &wanted->move);
     if (error == NULL && !request->placed)
         error = leave_constraint(session, wanted);
+    if (error == NULL && request->live && !session->dry_run && session->wait_ms >= 0)
+        outcome_warn_of_losses(session, request->before);
     return error == NULL ? NULL : conclude(session, request, error);
 }
 

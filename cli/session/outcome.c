@@ -9,7 +9,9 @@
 #include "cli/config/resources.h"
 #include "daemon/cib/query.h"
 #include "daemon/sched/sched.h"
+#include "daemon/sched/services.h"
 #include "lib/clock.h"
+#include "lib/print.h"
 #include "lib/xml.h"
 #include "lib/zone.h"
 #include "proto/facts/facts.h"
@@ -240,4 +242,50 @@ struct hf_error *outcome_check(struct session *session, const xmlDoc *before, co
     if (bad > TOLD)
         hf_buf_printf(&text, "\nand %d more ('holdfast status')", bad - TOLD);
     return hf_error_new(HF_FAILED, "the change was made, but %s", hf_buf_text(&text));
+}
+
+static bool served_in(const struct sched_service *services, int count, const char *id)
+{
+    for (int i = 0; i < count; i++)
+        if (strcmp(services[i].id, id) == 0)
+            return services[i].node != NULL;
+    return false;
+}
+
+static void warn_of_loss(const struct sched_service *service)
+{
+    const struct sched_reason *failure = &service->failed;
+
+    if (failure->cause != NULL)
+        hf_print_message("holdfast: warning: %s has failed on %s and runs on no other node: %s\n",
+                         service->id, failure->node, failure->cause);
+    else
+        hf_print_message("holdfast: warning: %s is no longer %s\n", service->id,
+                         service->is_promotable ? "promoted" : "running");
+    hf_print_message("hint: run 'holdfast explain %s'\n", service->id);
+}
+
+void outcome_warn_of_losses(struct session *session, const xmlDoc *before)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
+    struct view then = {0}, now = {0};
+    HF_CLEANUP(hf_error_freep) struct hf_error *error = look_when_done(session, &cib, &now);
+
+    if (error == NULL && now.output != NULL)
+        error = look(before, &then);
+    if (error != NULL) {
+        hf_print_message("holdfast: warning: cannot tell whether all resources still run: %s\n",
+                         hf_error_text(error));
+    } else if (then.output != NULL) {
+        int n_old = 0, count = 0;
+        const struct sched_service *old = sched_services(then.output, &n_old);
+        const struct sched_service *services = sched_services(now.output, &count);
+
+        for (int i = 0; i < count; i++)
+            if (services[i].node == NULL && !services[i].is_disabled && !services[i].is_coming &&
+                served_in(old, n_old, services[i].id))
+                warn_of_loss(&services[i]);
+    }
+    view_clear(&then);
+    view_clear(&now);
 }

@@ -8,5 +8,7 @@
  * if it has changed or failed since `before', or if it is or belongs to `named'. Both may be NULL. */
 struct hf_error *outcome_check(struct session *session, const xmlDoc *before,
                                const char *named) HF_MUST_CHECK;
+/* Prints a warning for each resource that served in `before', should still serve, and does not. */
+void outcome_warn_of_losses(struct session *session, const xmlDoc *before);
 
 #endif

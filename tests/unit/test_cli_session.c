@@ -28,7 +28,8 @@ struct server {
     int64_t rivals; /* how many changes somebody else makes first, one before each of ours */
     int64_t made;
     bool quorum, settles, dies;
-    struct hf_buf cleaned; /* "ID@NODE " of each <cleanup>, with "!" for a refresh */
+    struct cib_document *placed; /* the CIB after a <place>, or NULL */
+    struct hf_buf cleaned;       /* "ID@NODE " of each <cleanup>, with "!" for a refresh */
 };
 
 static void put_error(struct hf_buf *reply, struct hf_error *error)
@@ -83,6 +84,20 @@ static void be(struct server *server, const xmlNode *request)
     hf_parse_bool(hf_xml_get(request, "dies"), &server->dies);
 }
 
+/* <scene> has two CIBs: one for now, and one for after the next <place>. */
+static void set_scene(struct server *server, const xmlNode *request)
+{
+    struct cib_document **document = &server->document;
+
+    HF_XML_EACH (cib, request, "cib") {
+        HF_CLEANUP(hf_freep) char *text = hf_xml_text(cib, false);
+
+        if (cib_document_parse(NULL, text, strlen(text), "scene", false, document) != NULL)
+            _exit(4);
+        document = &server->placed;
+    }
+}
+
 static void serve(void *context, uint64_t client, const char *user, const char *text, size_t length)
 {
     struct server *server = context;
@@ -111,6 +126,10 @@ static void serve(void *context, uint64_t client, const char *user, const char *
                           strcmp(hf_xml_get_or(request, "refresh", ""), "true") == 0 ? "!" : "");
         if (hf_xml_is(request, "test"))
             be(server, request);
+        if (hf_xml_is(request, "scene"))
+            set_scene(server, request);
+        if (hf_xml_is(request, "place") && server->placed != NULL)
+            server->document = server->placed;
         hf_buf_puts(&reply, "<reply status=\"ok\"/>");
     }
     hf_control_reply(server->control, client, hf_buf_text(&reply), reply.length);
@@ -521,6 +540,54 @@ static void no_daemon_is_said(void **state)
     session_free(&session);
 }
 
+#define RAN(id, task, rc)                                                                                    \
+    "<lrm_resource id='" id "' class='ocf' provider='pacemaker' type='Dummy'><lrm_rsc_op id='" id            \
+    "_last_0' "                                                                                              \
+    "operation='" task "' call-id='5' rc-code='" rc "' op-status='0' interval='0' "                          \
+    "transition-key='1:1:0:x'/></lrm_resource>"
+#define STATE(id, history)                                                                                   \
+    "<node_state id='" id "' uname='n" id "' in_ccm='true' crmd='online' join='member' expected='member'>"   \
+    "<lrm id='" id "'><lrm_resources>" history "</lrm_resources></lrm></node_state>"
+#define SCENE(n1, n2)                                                                                        \
+    "<cib admin_epoch='0' epoch='5' num_updates='0' have-quorum='1'><configuration><crm_config>"             \
+    "<cluster_property_set id='o'><nvpair id='f' name='stonith-enabled' value='false'/>"                     \
+    "</cluster_property_set></crm_config><nodes><node id='1' uname='n1'/><node id='2' uname='n2'/></nodes>"  \
+    "<resources><primitive id='vip' class='ocf' provider='holdfast' type='VIP'/>"                            \
+    "<primitive id='u' class='ocf' provider='pacemaker' type='Dummy'/></resources><constraints/>"            \
+    "</configuration><status>" STATE("1", n1) STATE("2", n2) "</status></cib>"
+#define BEFORE_MOVE SCENE(RAN("vip", "start", "0") RAN("u", "start", "0"), "")
+
+/* Moves the VIP, which must succeed, and returns whether standard error has the text. */
+static bool move_says(struct fixture *fixture, const char *text)
+{
+    char said[1024] = "";
+    FILE *file = tmpfile();
+    int saved = dup(STDERR_FILENO);
+    struct hf_error *error;
+
+    assert_non_null(file);
+    dup2(fileno(file), STDERR_FILENO);
+    error = run(fixture, "resource move vip n2");
+    dup2(saved, STDERR_FILENO);
+    close(saved);
+    assert_true(pread(fileno(file), said, sizeof(said) - 1, 0) >= 0);
+    fclose(file);
+    expect_kind(error, HF_OK);
+    return strstr(said, text) != NULL;
+}
+
+static void a_move_warns_of_a_resource_that_it_left_down(void **state)
+{
+    struct fixture *fixture = *state;
+
+    fixture->session.wait_ms = 500;
+    tell(fixture, "<scene>" BEFORE_MOVE SCENE(RAN("u", "stop", "1"), RAN("vip", "start", "0")) "</scene>");
+    assert_true(move_says(fixture, "warning: u has failed on n1"));
+    tell(fixture,
+         "<scene>" BEFORE_MOVE SCENE("", RAN("vip", "start", "0") RAN("u", "start", "0")) "</scene>");
+    assert_false(move_says(fixture, "warning"));
+}
+
 #define WITH_SERVER(test) cmocka_unit_test_setup_teardown(test, open_fixture, close_fixture)
 
 int main(void)
@@ -532,6 +599,7 @@ int main(void)
         WITH_SERVER(nothing_to_change_is_certain),
         WITH_SERVER(no_quorum_is_said),
         WITH_SERVER(waiting),
+        WITH_SERVER(a_move_warns_of_a_resource_that_it_left_down),
         WITH_SERVER(restart_restores),
         WITH_SERVER(cleanup_wants_something_known),
         WITH_SERVER(cleanup_takes_all_kinds),
