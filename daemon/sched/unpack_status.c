@@ -190,10 +190,13 @@ static struct node *node_of_state(struct run *run, const xmlNode *state)
     return node != NULL ? node : sc_node_find(run, hf_xml_get(state, "uname"));
 }
 
-/* A node that is left alone is in maintenance only until its machine is lost. */
-static bool is_maintenance_ending(const struct run *run, const struct node *node)
+/* A node that is left alone has no daemon that could stop anything, so an operator cannot end its
+ * maintenance.  Only the loss of its machine does. */
+static bool is_in_maintenance(const struct run *run, const struct node *node)
 {
-    return run->input->records_losses && sc_attr(&node->attrs, HISTORY_LEFT_ALONE) != NULL;
+    if (sc_attr(&node->attrs, HISTORY_LEFT_ALONE) != NULL)
+        return !run->input->records_losses;
+    return sc_true(sc_attr(&node->attrs, "maintenance"));
 }
 
 static void unpack_state(struct run *run, const xmlNode *state)
@@ -212,7 +215,7 @@ static void unpack_state(struct run *run, const xmlNode *state)
     sc_node_attrs(run, node, hf_xml_child(state, "transient_attributes"), true);
     if (sc_true(sc_attr(&node->attrs, "standby")))
         node->standby = true;
-    if (sc_true(sc_attr(&node->attrs, "maintenance")) && !is_maintenance_ending(run, node))
+    if (is_in_maintenance(run, node))
         node->maintenance = true;
     node->unclean = false;
     node->seen = true;
