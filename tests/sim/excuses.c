@@ -83,10 +83,13 @@ static void excuses_look_at_service(struct machine *machine, struct service *ser
                                               [WORK_NOTIFY] = EXCUSE_NOTIFICATION,
                                               [WORK_MIGRATE] = EXCUSE_MIGRATION};
     struct service_evidence *evidence = &service->evidence;
+    bool is_slow = evidence->busy_since != 0 && excuses_now(machine) - evidence->busy_since > NOTICEABLE;
 
     if (evidence->is_unprobed)
         evidence->hindered_at[EXCUSE_UNPROBED] = excuses_now(machine);
-    if (evidence->busy_since != 0 && excuses_now(machine) - evidence->busy_since > NOTICEABLE)
+    if (is_slow && evidence->work == WORK_START)
+        evidence->starting_at = excuses_now(machine);
+    else if (is_slow)
         evidence->hindered_at[delays[evidence->work]] = excuses_now(machine);
     if (evidence->busy_since != 0 && evidence->work == WORK_STOP && excuses_now(machine) > evidence->due_at)
         evidence->hindered_at[EXCUSE_FAILED_STOP] = excuses_now(machine);
@@ -206,6 +209,15 @@ static bool excuses_is_blocked(const struct service *service)
            service->evidence.hindered_at[EXCUSE_FAILED_STOP] >= service->evidence.failed_at;
 }
 
+/* The timed wait allows for a start that delays a stop on the same node, but not on another one. */
+static bool excuses_awaits_start(const struct takeover *takeover, const struct service *service)
+{
+    int64_t at = service->evidence.starting_at;
+
+    return excuses_is_ordered(takeover->owner->cluster, takeover->service->id, service->id) && at != 0 &&
+           at >= takeover->since && at > excuses_now(takeover->owner) - RECOVERY;
+}
+
 /* Whether the stop waits for another node that is cut off, for whatever reason that node is late. */
 static bool excuses_awaits_neighbour(const struct takeover *takeover)
 {
@@ -215,12 +227,15 @@ static bool excuses_awaits_neighbour(const struct takeover *takeover)
         if (other == takeover->owner ||
             other->evidence.partitions[takeover->starter->number].seen_at < takeover->since)
             continue;
-        for (const struct service *service = other->services; service != NULL; service = service->next)
+        for (const struct service *service = other->services; service != NULL; service = service->next) {
+            if (excuses_awaits_start(takeover, service))
+                return true;
             for (enum excuse excuse = EXCUSE_NO_DAEMON; excuse <= EXCUSE_REMOTE_STOP; excuse++)
                 if ((excuses_is_ordered(cluster, takeover->service->id, service->id) ||
                      (excuse == EXCUSE_NOTIFICATION && strcmp(service->id, takeover->service->id) == 0)) &&
                     (excuses_is_recent(takeover, service, excuse) || excuses_is_blocked(service)))
                     return true;
+        }
     }
     return false;
 }
