@@ -257,15 +257,45 @@ static bool verdicts_is_only_voice(const struct cluster *cluster, const char *na
     return true;
 }
 
-/* A node that is cut off has said so once, and cannot know when the other nodes stop serving. */
-static bool verdicts_last_said_down(const struct cluster *cluster, const char *name)
+/* Returns the node's latest alert followed by all later ones, or "". */
+static const char *verdicts_last_alert(const struct cluster *cluster, const char *name)
 {
     HF_CLEANUP(hf_freep) char *start = hf_asprintf("%s: [", name);
     const char *last = "";
 
     for (const char *at = hf_buf_text(&cluster->alerted); (at = strstr(at, start)) != NULL; at++)
         last = at;
-    return memmem(last, strcspn(last, "\n"), "DOWN: no quorum", strlen("DOWN: no quorum")) != NULL;
+    return last;
+}
+
+static bool verdicts_alert_says(const char *alert, const char *text)
+{
+    return memmem(alert, strcspn(alert, "\n"), text, strlen(text)) != NULL;
+}
+
+/* A node that is cut off has said so once, and cannot know when the other nodes stop serving. */
+static bool verdicts_last_said_down(const struct cluster *cluster, const char *name)
+{
+    return verdicts_alert_says(verdicts_last_alert(cluster, name), "DOWN: no quorum");
+}
+
+/* A partition may report an outage that an unreachable node still averts.  It has nothing to add when that
+ * node stops serving, even if the other partition has sent an alert in between. */
+static bool verdicts_was_foretold(const struct cluster *cluster, const char *unserved, const char *witness)
+{
+    HF_CLEANUP(hf_freep) char *outage = hf_asprintf("DOWN: %s is not served", unserved);
+    const char *last = "";
+    unsigned own = 0;
+
+    while (strcmp(cluster->machines[own].name, witness) != 0)
+        own++;
+    for (unsigned i = 0; i < cluster->options.nodes; i++) {
+        const char *alert = verdicts_last_alert(cluster, cluster->machines[i].name);
+
+        if (*alert != '\0' && (*last == '\0' || alert > last) && world_share_ring(cluster->world, own, i))
+            last = alert;
+    }
+    return verdicts_alert_says(last, outage);
 }
 
 static void verdicts_check_alert(struct verdict_judge *judge, struct cluster *cluster, const char *unserved,
@@ -273,6 +303,7 @@ static void verdicts_check_alert(struct verdict_judge *judge, struct cluster *cl
 {
     judge->counts.alerts++;
     if (strstr(hf_buf_text(&cluster->alerted) + judge->alert_offset, "DOWN") == NULL &&
+        !verdicts_was_foretold(cluster, unserved, witness) &&
         !(verdicts_is_only_voice(cluster, witness) && verdicts_last_said_down(cluster, witness)))
         judge_fail(cluster, "an outage causes an alert", "%s is not served, and no alert has said so",
                    unserved);
