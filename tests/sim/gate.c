@@ -71,7 +71,7 @@ static int gate_monitor(const struct machine *machine, const struct service *ser
     bool promoted = rc == RUNNER_OCF_RUNNING_PROMOTED;
 
     if (gate->token != 0 && !gate_admits(machine, service, gate->token)) {
-        *reason = "its lease was interrupted";
+        *reason = GATE_INTERRUPTED;
         return promoted ? RUNNER_OCF_FAILED_PROMOTED : RUNNER_OCF_ERROR;
     }
     if (gate->token == 0 || gate->leaks || service->state == SERVICE_STOPPED) {

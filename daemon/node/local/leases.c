@@ -9,6 +9,7 @@
  * After each event the state is compared with what it should be (leases_settle()); nothing depends on the
  * order in which the guard, the runner and the coordinator speak. */
 #include "proto/lock/frame.h"
+#include "proto/runner/gate.h"
 #include "daemon/node/local/private.h"
 #include "daemon/node/local/strays.h"
 #include "daemon/sched/history.h"
@@ -41,6 +42,7 @@ struct tenant {
     bool serving;                /* the operation that needs the lock has succeeded, and none followed */
     bool paused;                 /* it stopped while unmanaged, and keeps its lock for a start by hand */
     bool yielding;               /* it was told to stop because the lock was lost */
+    bool interrupted;            /* its gate has closed for good, and nothing was ordered since */
     struct operation *waiting;   /* to be run once the lock is owned */
     int64_t wait_until;
     int64_t adopt_until;         /* ms: it was found running while unmanaged, and its lock is awaited; or 0 */
@@ -193,7 +195,7 @@ static void note_order(struct tenant *tenant, const struct operation *op)
 {
     const char *operation = op->task;
 
-    tenant->serving = tenant->paused = false;
+    tenant->serving = tenant->paused = tenant->interrupted = false;
     if (starts(operation) || strcmp(operation, "promote") == 0)
         tenant->gain_id = tenant->state_id;
     tenant->active = tenant->active || starts(operation) || strcmp(operation, "promote") == 0 ||
@@ -244,6 +246,7 @@ static void note(const struct node *node, struct tenant *tenant, const struct op
     if (result->op.call_id < tenant->state_id)
         return; /* overtaken by a later order */
     if (result->op.interval_ms > 0 && result->status == RUNNER_DONE) {
+        tenant->interrupted = result->reason != NULL && strcmp(result->reason, GATE_INTERRUPTED) == 0;
         tenant->paused = result->rc == RUNNER_OCF_NOT_RUNNING && tenant->last.leased && tenant->using &&
                          is_unmanaged(node, tenant);
         if (tenant->paused)
@@ -543,9 +546,16 @@ void leases_run_at_once(struct node *node, const struct operation *start, const 
 /* Stops what the lock was for, now: not when the coordinator comes to it. */
 static void yield(struct node *node, struct tenant *tenant)
 {
-    node_log(node, LOG_ERR, "%s: this node does not own the lock " LOCK_PREFIX "%s any more: %s at once",
-             tenant->last.resource, tenant->last.resource, tenant->last.promotable ? "demoting it" : "stopping it");
+    const char *id = tenant->last.resource, *step = tenant->last.promotable ? "demoting it" : "stopping it";
+
+    if (owns(node, tenant))
+        node_log(node, LOG_ERR, "%s: this node lost the lock " LOCK_PREFIX "%s for a while: %s at once", id,
+                 id, step);
+    else
+        node_log(node, LOG_ERR, "%s: this node does not own the lock " LOCK_PREFIX "%s any more: %s at once",
+                 id, id, step);
     tenant->yielding = true;
+    tenant->interrupted = false;
     withdraw(node, tenant);
     leases_run_at_once(node, &tenant->last, tenant->last.promotable ? "demote" : "stop");
 }
@@ -605,7 +615,9 @@ static void settle_tenant(struct node *node, struct tenant *tenant)
     tenant->ordered_in_reserve = in_reserve;
     if (own)
         tenant->yielding = false;
-    else if (is_overdue(node, tenant) && node->local->executor.attached && !tenant->yielding)
+    /* If the guard has won the lock back while this daemon was away, only the gate knows of the loss. */
+    if ((is_overdue(node, tenant) || (tenant->using && tenant->interrupted)) &&
+        node->local->executor.attached && !tenant->yielding)
         yield(node, tenant);
 }
 
