@@ -13,15 +13,18 @@ static bool is_active_on(const struct resource *rsc, const struct node *node, bo
            (!promoted || rsc->orig_role == ROLE_PROMOTED);
 }
 
-void sc_ban_new_role(struct run *run, const char *id, struct resource *rsc, struct node *node, bool promoted)
+void sc_ban_role(struct run *run, const char *id, struct resource *rsc, struct node *node, bool promoted)
 {
-    struct location *ban;
+    struct location *ban = sc_location_new(run, id, rsc, -SC_INFINITY, NULL, node);
 
-    if (is_active_on(rsc, node, promoted))
-        return;
-    ban = sc_location_new(run, id, rsc, -SC_INFINITY, NULL, node);
     if (promoted)
         ban->role_filter = ROLE_PROMOTED;
+}
+
+void sc_ban_new_role(struct run *run, const char *id, struct resource *rsc, struct node *node, bool promoted)
+{
+    if (!is_active_on(rsc, node, promoted))
+        sc_ban_role(run, id, rsc, node, promoted);
 }
 
 /* A ban from the promoted role gives a VIP priority 0, so that the node's guard does not take it either. */

@@ -377,6 +377,13 @@ void sc_apply_node_leases(struct run *run);
 void sc_find_lease_terms(struct run *run);
 /* Of files.c: bans a resource or its promoted role from a node, unless it has that role there already. */
 void sc_ban_new_role(struct run *run, const char *id, struct resource *rsc, struct node *node, bool promoted);
+/* Like sc_ban_new_role(), but the ban also applies if the resource already has that role on the node. */
+void sc_ban_role(struct run *run, const char *id, struct resource *rsc, struct node *node, bool promoted);
+
+/* --- own_locks.c --- */
+/* Bans resources with requires=lease from nodes without a guard.  The bans have the id SC_NO_GUARD. */
+#define SC_NO_GUARD "#no-guard"
+void sc_apply_own_locks(struct run *run);
 
 /* --- stop_time.c --- */
 struct stop_time sc_stop_time(struct run *run, const struct node *node, struct resource *rsc);

@@ -30,12 +30,14 @@ static bool survival_is_latent(const struct fault *fault)
            fault->kind == FAULT_FULL_DISK;
 }
 
-/* A start that does not get its lock fails, and these settings forbid another attempt. */
-static bool survival_is_waived(const struct plan *plan)
+/* A node with a hung corosync may keep a resource's lock for longer than the start timeout.  The start on
+ * the next node then fails, as holdfastd(8) says, and these settings forbid another attempt. */
+static bool survival_is_waived(const struct plan *plan, enum fault_kind kind)
 {
     int64_t on_fail = plan->setting[SETTING_ON_START_FAIL];
 
-    return plan->load[LOAD_LEASED] && (on_fail == ON_FAIL_BLOCK || on_fail == ON_FAIL_STOP);
+    return kind == FAULT_STOP_COROSYNC && (plan->load[LOAD_LEASED] || plan->load[LOAD_GATED]) &&
+           (on_fail == ON_FAIL_BLOCK || on_fail == ON_FAIL_STOP);
 }
 
 /* Keeps the plan's active faults for the whole trial, and drops the others. */
@@ -95,6 +97,8 @@ static bool survival_fork(struct cluster *cluster, struct plan *plan, bool print
 static void survival_try(struct cluster *cluster, struct plan *plan, enum fault_kind kind, unsigned victim,
                          const char *claimant)
 {
+    if (survival_is_waived(plan, kind))
+        return;
     plan->faults[plan->count++] = (struct fault){
         .at = world_now(cluster->world), .lasts = INT32_MAX, .kind = kind, .on = victim + 1, .other = 1};
     if (!survival_fork(cluster, plan, false)) {
@@ -116,8 +120,6 @@ unsigned survival_check(struct cluster *cluster, const struct plan *plan, const 
     struct plan frozen = *plan;
     unsigned tried = 0;
 
-    if (survival_is_waived(plan))
-        return 0;
     survival_freeze(&frozen, world_now(cluster->world));
     if (frozen.count == 0 && !plan->all_trials && plan->seed % FAULTLESS_EVERY != 0)
         return 0;

@@ -170,6 +170,14 @@ static void order_plan(struct node *node, const struct sched_input *input)
     node_effect_add(node, NODE_PLAN)->job = job;
 }
 
+static bool is_any_guard_missing(const struct node *node)
+{
+    HF_XML_EACH (state, cib_document_status(cib_replica_document(node->replica)), "node_state")
+        if (sched_lacks_guard(state))
+            return true;
+    return false;
+}
+
 /* If changes arrive faster than plans, every background plan is outdated.  A plan is then made
  * synchronously. */
 void planning_run(struct node *node)
@@ -190,6 +198,7 @@ void planning_run(struct node *node)
     struct hf_error *error;
 
     lost_tell(node, &input);
+    controller->awaits_guard = is_any_guard_missing(node);
     controller->wanted = false;
     controller->rescore_by = 0;
     controller->last_run = node->now;

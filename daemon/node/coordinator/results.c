@@ -4,6 +4,7 @@
 
 #include "daemon/cib/query.h"
 #include "daemon/node/coordinator/private.h"
+#include "proto/facts/facts.h"
 #include "proto/phrases.h"
 
 enum { LARGE_TRANSITION = 500 /* actions still to do */, RESCORE_MS = 2000 };
@@ -178,6 +179,8 @@ static void status_seen(void *context, const struct cib_status_seen *seen)
     case CIB_STATUS_ATTRIBUTE:
         if (strcmp(seen->name, HISTORY_LEASE_AWAITED) == 0 || strcmp(seen->name, HISTORY_PARKED_AT_LOSS) == 0)
             controller_want(node, "the node lease of an absent node changed");
+        if (node->controller->awaits_guard && strcmp(seen->name, facts_attribute(FACTS_GUARD)) == 0)
+            controller_want(node, "the state of a guard changed");
         if (hidden_attr_is(seen->name) ||
             strncmp(seen->name, NODE_VIP_ATTRIBUTE, strlen(NODE_VIP_ATTRIBUTE)) == 0 ||
             (strncmp(seen->name, NODE_TROUBLE_ATTRIBUTE, strlen(NODE_TROUBLE_ATTRIBUTE)) == 0 &&

@@ -1,0 +1,68 @@
+/* own_locks.c - keeps resources with requires=lease away from nodes whose guard is not running.
+ *
+ * Only the guard can acquire the lock, so a start there would wait for its whole timeout and then fail. */
+#include "daemon/cib/query.h"
+#include "daemon/sched/model.h"
+#include "proto/facts/facts.h"
+#include "proto/facts/guard.h"
+
+/* This fact is published at once.  The fact about the stopped daemon is withheld for longer than a lease. */
+bool sched_lacks_guard(const xmlNode *state)
+{
+    const char *text = cib_transient(state, facts_attribute(FACTS_GUARD));
+    struct facts facts = {0};
+    bool lacks;
+
+    if (text == NULL || strstr(text, FACT_GATE_NO_GUARD) == NULL) /* nearly every plan can skip the parser */
+        return false;
+    facts_parse(&facts, text);
+    lacks = facts_find(&facts, FACT_SERVICE_GATE, FACT_GATE_NO_GUARD, NULL) != NULL;
+    facts_clear(&facts);
+    return lacks;
+}
+
+/* VIPs and fence devices may inherit the attribute from the resource defaults. */
+static bool needs_lock(const struct resource *rsc)
+{
+    for (int i = 0; i < rsc->children.n; i++)
+        if (needs_lock(rsc->children.at[i]))
+            return true;
+    return rsc->kind == KIND_PRIMITIVE && !(rsc->flags & RSC_FENCE_DEVICE) && !sc_is_vip(rsc) &&
+           sc_ieq(sc_attr(&rsc->meta, "requires"), "lease");
+}
+
+static bool has_failed_on(const struct resource *rsc, const struct node *node)
+{
+    for (int i = 0; i < rsc->children.n; i++)
+        if (has_failed_on(rsc->children.at[i], node))
+            return true;
+    return rsc->kind == KIND_PRIMITIVE && (rsc->flags & RSC_FAILED) && sc_nodes_have(&rsc->active, node);
+}
+
+/* A healthy instance stays, because the guard may be back within the lease. */
+static void ban(struct run *run, struct resource *rsc, struct node *node)
+{
+    bool promoted = (rsc->flags & RSC_PROMOTABLE) != 0;
+
+    if (!needs_lock(rsc))
+        return;
+    if (rsc->kind == KIND_GROUP)
+        for (int i = 0; i < rsc->children.n; i++)
+            ban(run, rsc->children.at[i], node);
+    else if (has_failed_on(rsc, node))
+        sc_ban_role(run, SC_NO_GUARD, rsc, node, promoted);
+    else
+        sc_ban_new_role(run, SC_NO_GUARD, rsc, node, promoted);
+}
+
+void sc_apply_own_locks(struct run *run)
+{
+    for (int n = 0; n < run->nodes.n; n++) {
+        struct node *node = run->nodes.at[n];
+
+        if (!node->online || !sched_lacks_guard(node->state))
+            continue;
+        for (int r = 0; r < run->resources.n; r++)
+            ban(run, run->resources.at[r], node);
+    }
+}
