@@ -308,7 +308,9 @@ static int monitor(struct launch *launch, int serving)
         return code;
     }
     if (token != 0 && programs_current_token(launch->pins, launch->resource, token) == 0)
-        return answer(promotable ? RUNNER_OCF_FAILED_PROMOTED : RUNNER_OCF_ERROR, GATE_INTERRUPTED);
+        return answer(promotable ? RUNNER_OCF_FAILED_PROMOTED : RUNNER_OCF_ERROR,
+                      "its lease was interrupted, so the service gate drops its packets (" GATE_INTERRUPTED
+                      ")");
     if (is_shut_in(launch))
         return answer(RUNNER_OCF_ERROR,
                       "the cluster did not start it, so the service gate drops its packets");

@@ -16,8 +16,9 @@
 /* The whole exit reason of a successful monitor that found the resource inside its gate.  An older runner
  * never sends it, because it does not use holdfast-gate. */
 #define GATE_VERIFIED "holdfast-gate=verified"
-/* The exit reason of a monitor that found the resource behind a gate which will not open again. */
-#define GATE_INTERRUPTED "its lease was interrupted, so the service gate drops its packets"
+/* The exit reason contains this mark if a monitor found the resource behind a gate that will not open again.
+ */
+#define GATE_INTERRUPTED "holdfast-gate=interrupted"
 
 /* A guard that restarts gets a new token without an interruption of the lease.  If the lease has lasted since
  * the start or promotion, agents find its current token in this environment variable. */

@@ -246,7 +246,7 @@ static void note(const struct node *node, struct tenant *tenant, const struct op
     if (result->op.call_id < tenant->state_id)
         return; /* overtaken by a later order */
     if (result->op.interval_ms > 0 && result->status == RUNNER_DONE) {
-        tenant->interrupted = result->reason != NULL && strcmp(result->reason, GATE_INTERRUPTED) == 0;
+        tenant->interrupted = result->reason != NULL && strstr(result->reason, GATE_INTERRUPTED) != NULL;
         tenant->paused = result->rc == RUNNER_OCF_NOT_RUNNING && tenant->last.leased && tenant->using &&
                          is_unmanaged(node, tenant);
         if (tenant->paused)
