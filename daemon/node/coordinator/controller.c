@@ -65,7 +65,8 @@ static void leave_behind(struct node *node)
     if (controller->stale_since == 0)
         controller->stale_since = node->now;
     if (node->now < patient_until(controller) || must_tell(controller->walk) ||
-        (node->now < controller->stale_since + UNKNOWN_MS && !pending_ops_is_known(node)))
+        (node->now < controller->stale_since + UNKNOWN_MS && !pending_ops_is_known(node) &&
+         !own_lease_is_stopping(node))) /* the hold time does not allow for that wait */
         return;
     counts = transition_counts(controller->walk);
     node_log(node, LOG_NOTICE,
