@@ -217,7 +217,8 @@ static bool verdicts_is_informed(const struct cluster *cluster, const struct pla
     return unserved == NULL || !verdicts_outage_is_hidden(cluster, plan, report, unserved);
 }
 
-/* Sets says[verdict] to an informed node that gives that verdict.  Returns false if any verdict is wrong. */
+/* Sets says[verdict] to an informed node that gives that verdict, preferably one with quorum.  Returns false
+ * if any verdict is wrong. */
 static bool verdicts_compare(struct verdict_judge *judge, struct cluster *cluster, const struct plan *plan,
                              const char **says)
 {
@@ -234,7 +235,8 @@ static bool verdicts_compare(struct verdict_judge *judge, struct cluster *cluste
             verdicts_fail(machine, report, rule, served_outage(cluster, plan));
         if (rule != NULL)
             return false;
-        if (verdicts_is_informed(cluster, plan, report))
+        if (verdicts_is_informed(cluster, plan, report) &&
+            (says[report->verdict] == NULL || report->model->have_quorum))
             says[report->verdict] = machine->name;
         judge->counts.verdicts[report->verdict]++;
     }
@@ -247,14 +249,6 @@ static void verdicts_skip_alerts(struct verdict_judge *judge, const struct hf_bu
 
     for (const char *end; (end = strchr(text + judge->alert_offset, '\n')) != NULL && end[1] != '\0';)
         judge->alert_offset = (size_t)(end + 1 - text);
-}
-
-static bool verdicts_is_only_voice(const struct cluster *cluster, const char *name)
-{
-    for (unsigned i = 0; i < cluster->options.nodes; i++)
-        if (verdicts_answers(&cluster->machines[i]) && strcmp(cluster->machines[i].name, name) != 0)
-            return false;
-    return true;
 }
 
 /* Returns the node's latest alert followed by all later ones, or "". */
@@ -303,8 +297,7 @@ static void verdicts_check_alert(struct verdict_judge *judge, struct cluster *cl
 {
     judge->counts.alerts++;
     if (strstr(hf_buf_text(&cluster->alerted) + judge->alert_offset, "DOWN") == NULL &&
-        !verdicts_was_foretold(cluster, unserved, witness) &&
-        !(verdicts_is_only_voice(cluster, witness) && verdicts_last_said_down(cluster, witness)))
+        !verdicts_was_foretold(cluster, unserved, witness) && !verdicts_last_said_down(cluster, witness))
         judge_fail(cluster, "an outage causes an alert", "%s is not served, and no alert has said so",
                    unserved);
 }
