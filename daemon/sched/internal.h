@@ -279,6 +279,8 @@ void sc_internal_constraints(struct run *run, struct resource *rsc);
 bool sc_create_probe(struct run *run, struct resource *rsc, struct node *node);
 void sc_schedule_probes(struct run *run);
 void sc_order_probes(struct run *run);
+/* Of unknown_primary.c: makes the stops of the resources that are colocated with the probed one wait. */
+void sc_order_colocated_after_probe(struct run *run, struct action *probe);
 void sc_order_removed(struct run *run);
 /* The stops, on that node, of the deleted resources that rsc may have been renamed from.  Needs sc_order_removed(). */
 struct actions sc_predecessor_stops(struct run *run, struct resource *rsc, const struct node *node);
@@ -384,6 +386,8 @@ void sc_ban_role(struct run *run, const char *id, struct resource *rsc, struct n
 /* Bans resources with requires=lease from nodes without a guard.  The bans have the id SC_NO_GUARD. */
 #define SC_NO_GUARD "#no-guard"
 void sc_apply_own_locks(struct run *run);
+/* Whether the resource, or one inside it, has failed on the node and has not been stopped. */
+bool sc_has_failed_on(const struct resource *rsc, const struct node *node);
 
 /* --- stop_time.c --- */
 struct stop_time sc_stop_time(struct run *run, const struct node *node, struct resource *rsc);

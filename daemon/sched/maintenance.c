@@ -59,18 +59,28 @@ static bool maintenance_has_failure(const struct history *history)
     return false;
 }
 
+static bool maintenance_has_score(struct run *run, const struct node *node, const struct history *history)
+{
+    return sc_attr(&node->attrs, hf_arena_printf(run->arena, "master-%s", history->id)) != NULL;
+}
+
 static bool maintenance_is_outdated(struct run *run, struct node *node, struct resource *rsc,
                                     const struct history *history)
 {
     const struct past_op *last = sc_last_change(history);
     bool promoted;
 
-    if (last == NULL || sc_eq(sc_op_says(last, OP_STATUS), "-1") || sc_is_vip(rsc) ||
+    if (last == NULL || sc_eq(sc_op_says(last, OP_STATUS), "-1") ||
         (rsc->flags & (RSC_REMOVED | RSC_FENCE_DEVICE)))
         return false;
-    /* The probe of a renamed resource has found the old one's service, which is about to be stopped. */
-    if (sc_may_be_running(history, &promoted))
+    if (sc_may_be_running(history, &promoted)) {
+        /* Scores are lost when all daemons restart, and no monitor has run since.  The probe sets it again.
+         */
+        if (promoted && (sc_top(rsc)->flags & RSC_PROMOTABLE) && !maintenance_has_score(run, node, history))
+            return !sc_has_failed_on(sc_top(rsc), node);
+        /* The probe of a renamed resource has found the old one's service, which is about to be stopped. */
         return sc_eq(sc_op_says(last, OP_TASK), "monitor") && sc_predecessor_stops(run, rsc, node).n > 0;
+    }
     /* With on-fail=stop or standby, only the failure's record keeps the resource from running. */
     return !maintenance_has_failure(history) || (rsc->next_role != ROLE_STOPPED && !node->standby_onfail);
 }

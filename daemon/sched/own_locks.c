@@ -31,10 +31,10 @@ static bool needs_lock(const struct resource *rsc)
            sc_ieq(sc_attr(&rsc->meta, "requires"), "lease");
 }
 
-static bool has_failed_on(const struct resource *rsc, const struct node *node)
+bool sc_has_failed_on(const struct resource *rsc, const struct node *node)
 {
     for (int i = 0; i < rsc->children.n; i++)
-        if (has_failed_on(rsc->children.at[i], node))
+        if (sc_has_failed_on(rsc->children.at[i], node))
             return true;
     return rsc->kind == KIND_PRIMITIVE && (rsc->flags & RSC_FAILED) && sc_nodes_have(&rsc->active, node);
 }
@@ -49,7 +49,7 @@ static void ban(struct run *run, struct resource *rsc, struct node *node)
     if (rsc->kind == KIND_GROUP)
         for (int i = 0; i < rsc->children.n; i++)
             ban(run, rsc->children.at[i], node);
-    else if (has_failed_on(rsc, node))
+    else if (sc_has_failed_on(rsc, node))
         sc_ban_role(run, SC_NO_GUARD, rsc, node, promoted);
     else
         sc_ban_new_role(run, SC_NO_GUARD, rsc, node, promoted);

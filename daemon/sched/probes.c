@@ -277,6 +277,8 @@ static void order_restarts(struct run *run, struct resource *rsc, struct success
             for (int s = 0; s < chain->stops.n && old_stops.n == 0; s++)
                 sc_order_actions(run, probe, chain->stops.at[s], AR_ORDERED);
         }
+        if (probe->task == TASK_MONITOR)
+            sc_order_colocated_after_probe(run, probe);
     }
 }
 
