@@ -29,4 +29,9 @@ for node in n1 n2; do check "holdfastd starts on $node" lab start $node holdfast
 within 60 "they are one cluster" whole
 check "the maintenance ends" hf n1 --wait=60 maintenance off
 is_undisturbed
+
+story "a stop fails when the owner goes into standby"
+check "the stop has 2 s" hf n1 --wait=60 configure op_defaults timeout=2s
+on "$owner" touch /run/marker-hangs
+check "the command reports it" says "the change was made, but 'm' is" hf n1 --wait=60 node standby "$owner"
 finish
