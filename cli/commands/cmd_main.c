@@ -14,6 +14,7 @@
 #include "status/render/nagios.h"
 #include "status/render/locks.h"
 #include "cli/config/gated.h"
+#include "cli/config/idle_vips.h"
 #include "cli/config/shared_units.h"
 #include "cli/config/moves.h"
 #include "daemon/cib/support.h"
@@ -254,6 +255,7 @@ static void write_doubts(struct hf_writer *writer, const xmlNode *configuration)
     fence_each_unusable(configuration, write_unsupported, writer);
     gated_each_warning(NULL, configuration, write_warning_text, writer);
     shared_units_each_warning(NULL, configuration, write_warning_text, writer);
+    idle_vips_each_warning(NULL, configuration, write_warning_text, writer);
     crm_edit_end(&edit);
 }
 

@@ -8,6 +8,7 @@
 #include "daemon/cib/query.h"
 #include "proto/checkd/words.h"
 #include "cli/config/gated.h"
+#include "cli/config/idle_vips.h"
 #include "cli/config/resources.h"
 #include "cli/config/shared_units.h"
 #include "cli/crm/acl_rules.h"
@@ -395,6 +396,7 @@ void review_warn(const xmlNode *before, const xmlNode *after)
     warn_colocations(before, after);
     gated_each_warning(before, after, print_warning, NULL);
     shared_units_each_warning(before, after, print_warning, NULL);
+    idle_vips_each_warning(before, after, print_warning, NULL);
     HF_XML_EACH (alert, hf_xml_child(after, "alerts"), "alert")
         review_alert(before, alert);
 }
