@@ -7,6 +7,7 @@
  * neither restarts the service by itself nor stops it at shutdown before the cluster did, and both start and
  * stop end only once the unit has settled. */
 #include <errno.h>
+#include <signal.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -61,6 +62,7 @@ static const char meta_data[] = "<?xml version=\"1.0\"?>\n"
 struct job {
     char *path;
     char *result; /* NULL until it was removed */
+    int64_t kill_at; /* ms: a stop kills the unit's processes then; 0: never */
 };
 
 /* Says why and gives the code to exit with. */
@@ -329,6 +331,26 @@ static void unblock_stop(sd_bus *bus, const char *unit, const struct job *job)
         reload(bus);
 }
 
+static void kill_if_due(sd_bus *bus, const char *unit, struct job *job)
+{
+    if (job->kill_at == 0 || hf_monotonic_ms() < job->kill_at)
+        return;
+    job->kill_at = 0;
+    fprintf(stderr, "killing %s, because another node is about to start it\n", unit);
+    sd_bus_call_method(bus, MANAGER, "KillUnit", NULL, NULL, "ssi", unit, "all", SIGKILL);
+}
+
+static void await_stop_or_kill(sd_bus *bus, const char *unit, struct job *job)
+{
+    while (job->kill_at != 0 && job->result == NULL) {
+        int number = sd_bus_process(bus, NULL);
+
+        if (number < 0 || (number == 0 && sd_bus_wait(bus, RETRY_MS * 1000 / 4) < 0))
+            return;
+        kill_if_due(bus, unit, job);
+    }
+}
+
 /* Begins a job ("StartUnit", "StopUnit") and waits for its end.  0 if it was done, or an exit code. */
 static int run_job(sd_bus *bus, const char *method, const char *unit, struct job *job)
 {
@@ -348,8 +370,10 @@ static int run_job(sd_bus *bus, const char *method, const char *unit, struct job
     if (number >= 0)
         job->path = hf_strdup(path);
     sd_bus_message_unref(reply);
-    if (number >= 0 && strcmp(method, "StopUnit") == 0)
+    if (number >= 0 && strcmp(method, "StopUnit") == 0) {
         unblock_stop(bus, unit, job);
+        await_stop_or_kill(bus, unit, job);
+    }
     /* Signals that came meanwhile are kept by the library until they are processed, here. */
     while (number >= 0 && job->result == NULL) {
         number = sd_bus_process(bus, NULL);
@@ -411,8 +435,10 @@ static int stop_unit(sd_bus *bus, const char *unit, struct job *job)
     if (code != 0)
         return code;
     /* The runner's timeout bounds this. */
-    while (unit_is_abandoned(bus, unit) || unit_has_stopping_parts(bus, unit))
+    while (unit_is_abandoned(bus, unit) || unit_has_stopping_parts(bus, unit)) {
         hf_sleep_ms(RETRY_MS);
+        kill_if_due(bus, unit, job);
+    }
     remove_slice(bus);
     code = probe(bus, unit);
     return code == RUNNER_OCF_NOT_RUNNING ? RUNNER_OCF_OK : code == RUNNER_OCF_OK ? OVERRULED : code;
@@ -428,10 +454,10 @@ static int stop(sd_bus *bus, const char *unit, struct job *job)
     return code;
 }
 
-static int attempt(const char *action, const char *unit)
+static int attempt(const char *action, const char *unit, int64_t kill_at)
 {
     sd_bus *bus = NULL;
-    struct job job = {0};
+    struct job job = {.kill_at = kill_at};
     int number = systemd_connect(&bus);
     int code;
 
@@ -459,14 +485,16 @@ static int attempt(const char *action, const char *unit)
 /* Every action can be repeated safely.  The runner's timeout bounds the attempts. */
 static int act(const char *action, const char *unit)
 {
-    int code = attempt(action, unit);
+    const char *kill_after = getenv(UNIT_KILL_VARIABLE);
+    int64_t kill_at = kill_after == NULL ? 0 : hf_monotonic_ms() + strtoll(kill_after, NULL, 10);
+    int code = attempt(action, unit, kill_at);
 
     if (code == ASK_AGAIN)
         fprintf(stderr, "systemd did not answer; retrying\n");
     for (int stops = 1; code == ASK_AGAIN || (code == OVERRULED && stops++ < STOPS_MAX);) {
         if (code == ASK_AGAIN)
             hf_sleep_ms(RETRY_MS);
-        code = attempt(action, unit);
+        code = attempt(action, unit, kill_at);
     }
     return code == OVERRULED ? complain(RUNNER_OCF_ERROR, unit, "is still active") : code;
 }

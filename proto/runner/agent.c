@@ -154,6 +154,8 @@ static void set_unit(struct environment *environment, const struct operation *ca
         environment_set(environment, UNIT_TIMEOUT_VARIABLE, timeout);
     if (operation_param(call, UNIT_STRAY_PARAM) != NULL)
         environment_set(environment, UNIT_STRAY_VARIABLE, "1");
+    if (operation_param(call, UNIT_KILL_PARAM) != NULL)
+        environment_set(environment, UNIT_KILL_VARIABLE, operation_param(call, UNIT_KILL_PARAM));
 }
 
 static char **make_environment(const struct operation *call, enum runner_class class,

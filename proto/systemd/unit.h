@@ -12,6 +12,9 @@
  * passes it to holdfast-systemd as the variable. */
 #define UNIT_STRAY_PARAM "CRM_meta_stray"
 #define UNIT_STRAY_VARIABLE "HOLDFAST_STRAY"
+/* For a stop that must not be late, the time in ms after which the unit's processes are killed. */
+#define UNIT_KILL_PARAM "CRM_meta_kill_after"
+#define UNIT_KILL_VARIABLE "HOLDFAST_KILL_AFTER_MS"
 /* The timeout of a recurring monitor, in ms. */
 #define UNIT_TIMEOUT_VARIABLE "HOLDFAST_TIMEOUT_MS"
 

@@ -796,6 +796,7 @@ static struct operation *complete(struct node *node, struct operation op, const 
     leases_classify(call);
     if (leases_stops_promoted(node, call))
         operation_add_param(call, HISTORY_STOPS_PROMOTED, "true");
+    own_lease_limit_stop(node, call);
     add_digests(node, call, of);
     userdata_pack(call);
     return call;

@@ -13,11 +13,13 @@
 #include <stdio.h>
 
 #include "daemon/cib/release.h"
+#include "proto/systemd/unit.h"
 
 enum {
     NS_PER_MS = 1000000,
     RECONNECT_MS = 300,   /* after a pause, until the guard has reached the lock servers again */
     PLANNING_MS = 5000,   /* after a lapse, in addition to the stop timeouts */
+    KILL_MS = 1000,       /* for a unit to end after SIGKILL */
     SECOND_LOOK_MS = 100, /* if this daemon was paused, a renewal may be waiting in its socket */
 };
 
@@ -377,6 +379,21 @@ static bool own_lease_has_lapsed(const struct node *node)
 bool own_lease_is_stopping(const struct node *node)
 {
     return node->local->lease->lapse == LAPSE_STOPPING;
+}
+
+/* systemd waits for 90 s by default, whereas the hold time allows only for the operation's timeout. */
+void own_lease_limit_stop(const struct node *node, struct operation *call)
+{
+    enum lapse lapse = node->local->lease->lapse;
+    uint32_t after_ms = call->timeout_ms > 2 * KILL_MS ? call->timeout_ms - KILL_MS : call->timeout_ms / 2;
+    char text[12];
+
+    if ((lapse != LAPSE_STOPPING && lapse != LAPSE_STUCK) || strcmp(call->task, "stop") != 0 ||
+        (strcmp(call->class, "systemd") != 0 && strcmp(call->class, "service") != 0) ||
+        !own_lease_is_exclusive(node, call))
+        return;
+    snprintf(text, sizeof(text), "%" PRIu32, lapse == LAPSE_STUCK ? KILL_MS : after_ms);
+    operation_add_param(call, UNIT_KILL_PARAM, text);
 }
 
 /* A probe that fails is followed by a stop, for which the hold time allows. */
