@@ -142,7 +142,7 @@ void duty_result(struct guard *guard, const struct guard_event *event)
     else if (duty_is_needed(guard))
         duty_enter(guard, GUARD_WATCHDOG_FED, "");
     else
-        duty_enter(guard, GUARD_WATCHDOG_FED, "it is not needed, but the kernel does not allow stopping it");
+        duty_enter(guard, GUARD_WATCHDOG_FED, "it is not needed, but the kernel may not allow stopping it");
 }
 
 bool guard_starves_watchdog(const struct guard *guard)
