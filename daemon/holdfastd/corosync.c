@@ -22,7 +22,7 @@ enum {
     DISPATCH_MAX = 64, /* messages in one turn of the loop */
     LINKS_MAX = 8,
     DEFAULT_TOKEN_MS = 3000,
-    QUORUM_WAIT_MS = 3000, /* libquorum silent for so long after a change: not quorate */
+    QUORUM_WAIT_MS = 3000, /* without a quorum provider, a change gets no quorum update */
 };
 
 /* Something libcpg said, kept until it is known how it stands with quorum; or a message to be sent. */
@@ -59,6 +59,7 @@ struct corosync {
     struct queue held;    /* said by libcpg, not handed on yet */
     struct queue out;     /* to be sent */
     bool ring_changing;   /* libcpg told of machines, its ring callback is to come */
+    bool has_provider;    /* of quorum */
     uint64_t group_ring;  /* of libcpg's last ring callback */
     uint64_t quorum_ring; /* of libquorum's last word */
     bool quorate;         /* libquorum's last word */
@@ -203,11 +204,12 @@ static void quorum_is_silent(void *data)
     hand_on_held(link);
 }
 
+/* Packet loss can delay the quorum update.  The node notices that like any other silence (silence.c). */
 static void hold(struct corosync *link, struct item *item)
 {
     queue_add(&link->held, item);
     hand_on_held(link);
-    if (!settled(link) && link->quorum_wait == 0)
+    if (!settled(link) && !link->has_provider && link->quorum_wait == 0)
         qb_loop_timer_add(link->loop, QB_LOOP_HIGH, MS_TO_NS(QUORUM_WAIT_MS), link, quorum_is_silent,
                           &link->quorum_wait);
 }
@@ -592,7 +594,8 @@ static const char *connect_all(struct corosync *link)
         link->quorum = 0;
         return "quorum";
     }
-    if (quorum_type != QUORUM_SET)
+    link->has_provider = quorum_type == QUORUM_SET;
+    if (!link->has_provider)
         hf_warn("corosync: no quorum provider is configured: expected 'provider: corosync_votequorum'");
     if (cpg_local_get(link->cpg, &link->self) != CS_OK || cpg_fd_get(link->cpg, &link->cpg_fd) != CS_OK ||
         quorum_fd_get(link->quorum, &link->quorum_fd) != CS_OK ||

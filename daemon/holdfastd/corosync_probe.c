@@ -2,6 +2,7 @@
 #include "daemon/holdfastd/corosync_probe.h"
 
 #include <corosync/cmap.h>
+#include <corosync/votequorum.h>
 
 #include "daemon/holdfastd/corosync_calls.h"
 #include "lib/alloc.h"
@@ -18,7 +19,7 @@ struct corosync_prober {
     int64_t waiting_since; /* ms */
 
     /* Only the thread uses these while it runs. */
-    cmap_handle_t handle;
+    votequorum_handle_t handle;
     bool is_connected;
 };
 
@@ -31,30 +32,40 @@ struct probe {
 static void prober_disconnect(struct corosync_prober *prober)
 {
     if (prober->is_connected)
-        cmap_finalize(prober->handle);
+        votequorum_finalize(prober->handle);
     prober->is_connected = false;
 }
 
-static bool prober_gets_answer(const struct corosync_prober *prober)
+/* While corosync synchronizes a new ring, which packet loss can prolong, it reads requests for no service
+ * other than votequorum. */
+static bool prober_gets_answer(struct corosync_prober *prober)
 {
-    uint32_t token_ms;
+    struct votequorum_info info;
 
-    return prober->is_connected &&
-           cmap_get_uint32(prober->handle, "runtime.config.totem.token", &token_ms) == CS_OK;
+    if (prober->is_connected && votequorum_getinfo(prober->handle, 0, &info) == CS_OK)
+        return true;
+    prober_disconnect(prober);
+    prober->is_connected = votequorum_initialize(&prober->handle, NULL) == CS_OK;
+    return prober->is_connected;
+}
+
+static bool prober_is_accepted(void)
+{
+    cmap_handle_t handle;
+
+    if (cmap_initialize(&handle) != CS_OK)
+        return false;
+    cmap_finalize(handle);
+    return true;
 }
 
 static void probe_run(void *context, struct hf_job *job)
 {
-    struct corosync_prober *prober = context;
     struct probe *probe = (struct probe *)job;
 
-    probe->accepted = probe->keeps_connection && prober_gets_answer(prober);
-    if (probe->accepted)
-        return;
-    prober_disconnect(prober);
-    probe->accepted = prober->is_connected = cmap_initialize(&prober->handle) == CS_OK;
     if (!probe->keeps_connection)
-        prober_disconnect(prober);
+        prober_disconnect(context);
+    probe->accepted = probe->keeps_connection ? prober_gets_answer(context) : prober_is_accepted();
 }
 
 static void probe_done(void *context, struct hf_job *job)
