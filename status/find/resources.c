@@ -16,7 +16,7 @@ enum { VIP_STALLED_S = 3, SLOW_OPERATION_S = 5 };
 struct prerequisite {
     const char *service, *node;
     const char *noun, *participle;
-    bool is_slow;
+    bool is_slow, is_deleted;
 };
 
 struct prerequisites {
@@ -229,18 +229,19 @@ static void note_prerequisite(const struct status_report *report, const char *no
     } kinds[] = {
         {"monitor", "probe", "probed"}, {"stop", "stop", "stopped"}, {"demote", "demotion", "demoted"}};
     const xmlNode *last = history_last(history);
-    const char *service;
+    const char *id = hf_xml_get_or(history, "id", ""), *service;
     int64_t since;
 
     if (strcmp(hf_xml_get_or(last, "op-status", ""), "-1") != 0)
         return;
-    service = sched_service_of(report->plan, hf_xml_get_or(history, "id", ""));
-    for (size_t i = 0; service != NULL && i < HF_ARRAY_LENGTH(kinds); i++) {
+    service = sched_service_of(report->plan, id);
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(kinds); i++) {
         if (strcmp(hf_xml_get_or(last, "operation", ""), kinds[i].task) != 0)
             continue;
         hf_grow(&list->item, &list->capacity, list->count + 1, sizeof(*list->item));
         list->item[list->count++] =
-            (struct prerequisite){.service = service,
+            (struct prerequisite){.service = service != NULL ? service : id,
+                                  .is_deleted = service == NULL,
                                   .node = node,
                                   .noun = kinds[i].noun,
                                   .participle = kinds[i].participle,
@@ -474,6 +475,20 @@ static void find_orphans(const struct status_resource *list, int count, struct f
     }
 }
 
+static void find_slow_deletions(const struct prerequisites *list, struct findings *findings)
+{
+    for (size_t i = 0; i < list->count; i++) {
+        const struct prerequisite *one = &list->item[i];
+
+        if (one->is_deleted && one->is_slow)
+            finding_set_remedy(findings_add(findings, FINDING_RESOURCE_BLOCKED, SEVERITY_DEGRADED,
+                                            one->service, one->node,
+                                            "%s is no longer configured, but is still being %s on %s",
+                                            one->service, one->participle, one->node),
+                               "wait for the %s to finish or time out", one->noun);
+    }
+}
+
 void find_resource_problems(const struct status_report *report, struct findings *findings)
 {
     struct prerequisites prerequisites;
@@ -488,6 +503,7 @@ void find_resource_problems(const struct status_report *report, struct findings 
         if (!is_served(report, service, vip))
             find_outage(report, service, vip, &prerequisites, findings);
     }
+    find_slow_deletions(&prerequisites, findings);
     free(prerequisites.item);
     find_blocked(report, findings);
     find_orphans(report->model->resources, report->model->n_resources, findings);

@@ -119,6 +119,9 @@ says "app has failed, and may still be running"
 situation "the resource is then deleted" 'degraded resource-blocked (operation-failed)' \
     'simulate --op-inject app_stop_0@n2=1 && holdfast --force configure delete app'
 says "app is no longer configured but may still be running on n2"
+situation "the stop of a deleted resource hangs" 'degraded resource-blocked' \
+    'pend n2 app stop 10 && holdfast --force configure delete app'
+says "app is no longer configured, but is still being stopped on n2"
 situation "a probe has not finished" 'healthy (resource-starting)' 'pend n2 app monitor'
 says "app is being probed"
 situation "the probe hangs" 'down resource-stopped' 'pend n2 app monitor 10'
