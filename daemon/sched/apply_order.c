@@ -683,6 +683,7 @@ void sc_apply_orderings(struct run *run)
         sc_block_dependents(run, run->actions.at[i]);
     sc_order_removed(run);
     sc_order_probes(run);
+    sc_order_replacements(run);
     for (int i = run->actions.n - 1; i >= 0; i--)
         sc_update_for_orderings(run, run->actions.at[i]);
     for (int i = run->actions.n - 1; i >= 0; i--)

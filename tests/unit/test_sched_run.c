@@ -811,6 +811,41 @@ static void deleted_ones_that_stop_are_waited_for(void **state)
     xmlFreeDoc(cib);
 }
 
+/* n1 runs a deleted resource with the agent of web, which is new and prefers n2. */
+static struct sched_output *plan_replacement(xmlDoc **cib, bool stop_has_failed)
+{
+    struct sched_input input = {.now = 1700000000, .transition_id = 1, .probes_first = true};
+    struct sched_output *output = NULL;
+
+    *cib = cluster(dummy, "<rsc_location id='l' rsc='web' node='n2' score='100'/>");
+    was_started(*cib, "old", 1699999000, 3000);
+    if (stop_has_failed)
+        record(*cib, "n1", "1",
+               (struct operation_result){.op.resource = "old", .op.task = "stop", .op.call_id = 9, .rc = 1});
+    assert_null(sched_run(*cib, &input, &output));
+    return output;
+}
+
+static void a_new_resource_waits_for_a_deleted_one_on_another_node(void **state)
+{
+    xmlDoc *cib;
+    struct sched_output *output = plan_replacement(&cib, false);
+    const struct graph_action *start = find(output, "web_start_0", "n2");
+    bool waits = false;
+    (void)state;
+
+    assert_non_null(start);
+    for (int i = 0; i < start->n_inputs; i++)
+        waits = waits || &sched_graph(output)->actions[start->inputs[i]] == find(output, "old_stop_0", "n1");
+    assert_true(waits);
+    sched_output_free(output);
+    xmlFreeDoc(cib);
+    output = plan_replacement(&cib, true);
+    assert_null(find(output, "web_start_0", "n2"));
+    sched_output_free(output);
+    xmlFreeDoc(cib);
+}
+
 /* The copy of an old failure stays in the history, and the operation has another result by now. */
 static void the_last_failure_of_an_operation_is_told(void **state)
 {
@@ -981,6 +1016,7 @@ int main(void)
         cmocka_unit_test(an_unmanaged_instance_is_followed_to_its_node),
         cmocka_unit_test(what_was_deleted_stops_in_reverse),
         cmocka_unit_test(deleted_ones_that_stop_are_waited_for),
+        cmocka_unit_test(a_new_resource_waits_for_a_deleted_one_on_another_node),
         cmocka_unit_test(the_last_failure_of_an_operation_is_told),
         cmocka_unit_test(members_that_may_not_know_all_start_nothing),
         cmocka_unit_test(the_record_of_a_lost_node_decides_the_wait),

@@ -1,0 +1,64 @@
+/* replacements.c - keeps a new resource from starting while a deleted one with the same agent still runs.
+ *
+ * One change can give a resource another id, other parameters and another node.  Nothing then shows that both
+ * use the same disk, except that they have the same agent and that the new one has never run. */
+#include "daemon/sched/takeover.h"
+
+static bool has_same_agent(const struct resource *one, const struct resource *other)
+{
+    return sc_eq(one->type, other->type) && sc_eq(one->class_, other->class_) &&
+           (one->provider == NULL ? other->provider == NULL : sc_eq(one->provider, other->provider));
+}
+
+static bool has_never_run(struct run *run, const struct resource *rsc)
+{
+    for (int i = 0; i < run->nodes.n; i++) {
+        const struct past_op *last = sc_last_change(sc_instance_history(run, run->nodes.at[i], rsc));
+
+        if (last != NULL && !sc_eq(sc_op_says(last, OP_TASK), "monitor"))
+            return false;
+    }
+    return rsc->active.n == 0;
+}
+
+static void order_after_stop(struct run *run, struct resource *old, struct action *start)
+{
+    struct actions stops = sc_find_actions(run, old, sc_key(TASK_STOP), NULL, false);
+
+    if (old->flags & RSC_BLOCKED)
+        start->flags &= ~(unsigned)ACT_RUNNABLE;
+    for (int i = 0; i < stops.n; i++)
+        sc_order_actions(run, stops.at[i], start, AR_ORDERED);
+}
+
+static void order_new_resources(struct run *run, const struct resources *deleted,
+                                const struct resources *list)
+{
+    for (int i = 0; i < list->n; i++) {
+        struct resource *rsc = list->at[i];
+        struct action *start = rsc->kind == KIND_PRIMITIVE && rsc->active.n == 0 && rsc->assigned != NULL
+                                   ? sc_find_action(rsc, sc_key(TASK_START), rsc->assigned)
+                                   : NULL;
+
+        order_new_resources(run, deleted, &rsc->children);
+        if (start == NULL || !sc_is_exclusive(run, rsc, false) || !has_never_run(run, rsc))
+            continue;
+        for (int k = 0; k < deleted->n; k++)
+            if (has_same_agent(rsc, deleted->at[k]))
+                order_after_stop(run, deleted->at[k], start);
+    }
+}
+
+void sc_order_replacements(struct run *run)
+{
+    struct resources deleted = {0};
+
+    for (int i = 0; i < run->resources.n && run->input->probes_first; i++) {
+        struct resource *rsc = run->resources.at[i];
+
+        if ((rsc->flags & RSC_REMOVED) && rsc->kind == KIND_PRIMITIVE && rsc->active.n > 0)
+            SC_PUSH(run, &deleted, rsc);
+    }
+    if (deleted.n > 0)
+        order_new_resources(run, &deleted, &run->resources);
+}
