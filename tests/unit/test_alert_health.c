@@ -148,6 +148,17 @@ static void a_notice_has_the_cause_and_the_remedy(void **state)
     notice_release(notice);
 }
 
+static void a_node_without_quorum_reports_no_recovery(void **state)
+{
+    HF_CLEANUP(findings_clear) struct findings elsewhere = {0};
+    struct notice *notice;
+
+    findings_add(&elsewhere, FINDING_QUORUM_ELSEWHERE, SEVERITY_DEGRADED, "", NULL, "b holds the lock");
+    notice = notice_of("web", &down, &elsewhere);
+    assert_string_equal(notice->subject, "[web] DEGRADED: b holds the lock");
+    notice_release(notice);
+}
+
 static void a_subject_omits_why_a_vip_is_not_served(void **state)
 {
     static const char stored[] =
@@ -251,6 +262,7 @@ int main(void)
         cmocka_unit_test(flapping_is_bounded),
         cmocka_unit_test(a_stored_record_is_continued),
         cmocka_unit_test(a_notice_has_the_cause_and_the_remedy),
+        cmocka_unit_test(a_node_without_quorum_reports_no_recovery),
         cmocka_unit_test(a_subject_omits_why_a_vip_is_not_served),
         cmocka_unit_test(text_stays_text_in_templates),
         cmocka_unit_test(webhook_urls_are_masked),

@@ -120,7 +120,9 @@ const struct finding *notice_headline(struct hf_buf *out, const struct notice_in
     static const char *const words[] = {
         [VERDICT_HEALTHY] = "HEALTHY", [VERDICT_DEGRADED] = "DEGRADED", [VERDICT_DOWN] = "DOWN"};
     enum verdict verdict = findings_verdict(input->findings);
-    bool restored = verdict != VERDICT_DOWN && findings_verdict(input->before) == VERDICT_DOWN;
+    /* A node without quorum cannot see whether the holder of the lock serves. */
+    bool restored = verdict != VERDICT_DOWN && findings_verdict(input->before) == VERDICT_DOWN &&
+                    findings_find(input->findings, FINDING_QUORUM_ELSEWHERE, NULL, NULL) == NULL;
 
     hf_buf_printf(out, "%s: ", words[verdict]);
     if (verdict != VERDICT_HEALTHY) {
