@@ -221,6 +221,14 @@ static const xmlNode *pending_operation(const struct status_report *report,
     return strcmp(hf_xml_get_or(last, "op-status", ""), "-1") == 0 ? last : NULL;
 }
 
+static bool is_service(const struct status_report *report, const char *id)
+{
+    for (int i = 0; id != NULL && i < report->n_services; i++)
+        if (strcmp(report->services[i].id, id) == 0)
+            return true;
+    return false;
+}
+
 static void note_prerequisite(const struct status_report *report, const char *node, const xmlNode *history,
                               struct prerequisites *list)
 {
@@ -241,7 +249,7 @@ static void note_prerequisite(const struct status_report *report, const char *no
         hf_grow(&list->item, &list->capacity, list->count + 1, sizeof(*list->item));
         list->item[list->count++] =
             (struct prerequisite){.service = service != NULL ? service : id,
-                                  .is_deleted = service == NULL,
+                                  .is_deleted = !is_service(report, service),
                                   .node = node,
                                   .noun = kinds[i].noun,
                                   .participle = kinds[i].participle,

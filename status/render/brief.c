@@ -138,7 +138,8 @@ static void add_resource(struct brief *brief, const struct status_report *report
     if (runs)
         describe_places(resource, &places, &says);
     else
-        hf_buf_puts(&says, "stopped");
+        hf_buf_puts(&says,
+                    places.pending != NULL && strcmp(places.pending, "stop") == 0 ? "stopping" : "stopped");
     if (places.failed)
         hf_buf_puts(&says, ", FAILED");
     if (places.waiting)
