@@ -1241,7 +1241,7 @@ static void a_watchdog_that_cannot_be_stopped_is_fed_on(void **state)
     rig_elapse(rig, SECOND);
     heartbeat((struct guard_alive){.limit_ms = 10});
     rig_elapse(rig, SECOND);
-    watchdog_is(FED, "does not allow stopping it");
+    watchdog_is(FED, "may not allow stopping it");
 }
 
 /* Returns the clock step that the guard reports. */
