@@ -134,9 +134,23 @@ static bool read_configuration(struct node *node)
     return alerts->wants_health && !wanted;
 }
 
+/* Looking for removed resources visits all of them, which a change of a few attributes must not cost. */
+static bool only_sets_attributes(const struct hf_buf *change)
+{
+    enum { SMALL_BYTES = 4096 };
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *document = NULL;
+
+    if (change->length <= SMALL_BYTES)
+        hf_error_free(hf_xml_parse((const char *)change->data, change->length, "change", &document));
+    HF_XML_EACH_ANY (operation, xmlDocGetRootElement(document))
+        if (!hf_xml_is(operation, "set"))
+            return false;
+    return document != NULL;
+}
+
 void alerts_applied(struct node *node, const struct cib_update *update)
 {
-    if (update->configuration)
+    if (update->configuration && !only_sets_attributes(&update->bytes))
         moves_configuration(node);
     if (update->configuration && read_configuration(node)) {
         moves_scan(node);
