@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "daemon/sched/history.h"
 #include "lib/control.h"
 #include "lib/xml.h"
 #include "setup/machine.h"
@@ -41,12 +42,22 @@ struct hf_error *down_find(const char *node, char **id)
     return error;
 }
 
+/* A node that stopped during maintenance has left its resources running. */
+static bool is_left_alone(const xmlNode *state)
+{
+    HF_XML_EACH (pair, hf_xml_child(hf_xml_child(state, "transient_attributes"), "instance_attributes"),
+                 "nvpair")
+        if (strcmp(hf_xml_get_or(pair, "name", ""), HISTORY_LEFT_ALONE) == 0)
+            return true;
+    return false;
+}
+
 /* Whether the cluster knows that the node is down. */
 static bool is_down(const xmlDoc *reply, const char *node)
 {
     HF_XML_EACH (state, part_of(reply, "status"), "node_state") {
         if (strcmp(hf_xml_get_or(state, "uname", ""), node) == 0)
-            return strcmp(hf_xml_get_or(state, "expected", ""), "down") == 0;
+            return strcmp(hf_xml_get_or(state, "expected", ""), "down") == 0 && !is_left_alone(state);
     }
     return true; /* it was never a member */
 }

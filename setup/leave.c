@@ -143,7 +143,7 @@ static struct hf_error *delete_once(const char *node)
 }
 
 /* Changes the lock servers before the node list, so that a majority of the servers is always available. */
-static struct hf_error *forget_once(const char *node)
+static struct hf_error *forget_node(const char *node, bool keeps_servers)
 {
     HF_CLEANUP(hf_freep) char *conf = machine_conf(), *changed = NULL;
     struct hf_error *error = NULL;
@@ -156,10 +156,15 @@ static struct hf_error *forget_once(const char *node)
             error = plan_remove(conf, node, &changed);
         if (error == NULL)
             error = members_write(changed, conf, NULL);
-        if (error == NULL && plan_count(changed) == 1)
+        if (error == NULL && plan_count(changed) == 1 && !keeps_servers)
             error = servers_forget();
     }
     return error;
+}
+
+static struct hf_error *forget_once(const char *node)
+{
+    return forget_node(node, false);
 }
 
 /* Retries a step, because another node may be joining, leaving or briefly unreachable. */
@@ -202,6 +207,8 @@ struct hf_error *leave_forget(const char *node)
 
 /* --- removing a node that is down --- */
 
+/* The removed machine still has its keys.  If it boots, only the locks keep it from starting the resources,
+ * so a last node keeps using them unless it is forced not to. */
 struct hf_error *leave_for(const char *node, bool force)
 {
     HF_CLEANUP(hf_freep) char *conf = NULL;
@@ -218,10 +225,12 @@ struct hf_error *leave_for(const char *node, bool force)
     if (error == NULL && plan_has(conf, node))
         error = check(conf, node, guard.arbiter, force);
     guard_config_free(&guard);
+    if (error == NULL && force && plan_count(conf) == 1 && access(GUARD_ARRANGED, F_OK) == 0)
+        return servers_forget();
     if (error == NULL)
         error = down_check(node);
     if (error != NULL)
         return error;
-    error = forget_once(node);
+    error = forget_node(node, !force && servers_have_majority());
     return error != NULL ? error : persist(delete_once, node);
 }

@@ -232,6 +232,13 @@ static char *locks_trouble(void)
     return said;
 }
 
+bool servers_have_majority(void)
+{
+    HF_CLEANUP(hf_freep) char *trouble = locks_trouble();
+
+    return trouble == NULL;
+}
+
 /* The restarted guard resumes its locks before their leases expire. */
 struct hf_error *servers_restart_guard(void)
 {

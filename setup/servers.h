@@ -41,5 +41,7 @@ struct hf_error *servers_end(const char *key_file) HF_MUST_CHECK;
 /* Waits until this node's guard uses lock servers and reaches all of them. Gives up silently after 30 s,
  * because `holdfast status' reports a missing server. */
 void servers_await_leases(void);
+/* Whether this node's guard reaches enough lock servers to hold a lock, or has none. */
+bool servers_have_majority(void);
 
 #endif

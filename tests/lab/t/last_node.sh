@@ -1,0 +1,39 @@
+#!/bin/bash
+# last_node.sh - one of two nodes is removed while it is off. If it boots again, it serves nothing.
+. "$(dirname "$0")/../stories.sh"
+. "$top/tests/lab/units.sh"
+
+story "the node has left its resources running"
+units_cluster
+check "a resource follows the VIP" hf n1 --wait=60 configure load update - <<'CRM'
+primitive d ocf:heartbeat:Dummy
+colocation follows inf: d vip-clone:Promoted
+CRM
+check "no constraint names n1" hf n1 --wait=60 resource clear vip
+check "it still has the VIP" has_vip n1
+check "the maintenance begins" hf n1 --wait=60 maintenance on
+check "the cluster stops on n1" hf n1 --force cluster stop
+within 30 "n2 is alone" online n2 n2
+check "n1 cannot be removed" says 'may still be running' hf n2 leave n1
+
+story "the node is off"
+lab off n1 >/dev/null
+check "that is confirmed" hf n2 --force fence confirm n1
+check "the maintenance ends" hf n2 maintenance off
+within 60 "n2 serves" has_vip n2
+check "n1 is removed" hf n2 leave n1
+
+story "it boots again"
+check "its power is on" lab on n1
+within 60 "it sees that n2 holds the lock" eval 'on n1 holdfast-guard --status | grep "^lock cluster.*n2"'
+sleep 10
+refute "it does not serve" has_vip n1
+check "n2 still does" has_vip n2
+
+story "the last node gives up the arbiter"
+lab off n1 >/dev/null
+check "the command succeeds" hf n2 --force leave n1
+lab off arb >/dev/null
+sleep 8 # longer than the lease
+within 60 "n2 serves" has_vip n2
+finish
