@@ -38,6 +38,32 @@ static void hold_ungated_for_lease(const struct visit *visit, struct resource *r
         hold_for_lease(visit, rsc, promoted);
 }
 
+static bool is_configured(const struct resources *list, const char *id, size_t length)
+{
+    for (int i = 0; i < list->n; i++) {
+        const struct resource *rsc = list->at[i];
+
+        if (!(rsc->flags & RSC_REMOVED) &&
+            ((strncmp(rsc->xml_id, id, length) == 0 && rsc->xml_id[length] == '\0') ||
+             is_configured(&rsc->children, id, length)))
+            return true;
+    }
+    return false;
+}
+
+/* A gated resource that was renamed has another lock than the instance that the node still runs. */
+static bool may_run_deleted_resource(struct run *run, struct node *node)
+{
+    const struct histories *all = node->state != NULL ? sc_histories(run, node) : NULL;
+    bool promoted;
+
+    for (int i = 0; all != NULL && i < all->n; i++)
+        if (all->at[i].id != NULL && sc_may_be_running(&all->at[i], &promoted) &&
+            !is_configured(&run->resources, all->at[i].id, strcspn(all->at[i].id, ":")))
+            return true;
+    return false;
+}
+
 static void hold_until_lease_ends(struct run *run, struct node *node)
 {
     const char *mark = sc_attr(&node->attrs, HISTORY_LEASE_AWAITED), *end;
@@ -51,21 +77,9 @@ static void hold_until_lease_ends(struct run *run, struct node *node)
     node->lost.free_at = sc_number(mark, &end);
     if (!node->online)
         sc_visit_history(&visit);
-    visit.each = hold_ungated_for_lease;
+    if (!may_run_deleted_resource(run, node))
+        visit.each = hold_ungated_for_lease;
     sc_visit_configured(&visit, &run->resources);
-}
-
-static bool is_configured(const struct resources *list, const char *id, size_t length)
-{
-    for (int i = 0; i < list->n; i++) {
-        const struct resource *rsc = list->at[i];
-
-        if (!(rsc->flags & RSC_REMOVED) &&
-            ((strncmp(rsc->xml_id, id, length) == 0 && rsc->xml_id[length] == '\0') ||
-             is_configured(&rsc->children, id, length)))
-            return true;
-    }
-    return false;
 }
 
 /* A resource that was renamed, or deleted and created again, may now have any id. */

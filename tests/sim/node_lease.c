@@ -367,6 +367,29 @@ static void a_resource_under_another_id_waits_too(struct report *report)
 
 /* --- what must disturb nothing --- */
 
+#define GATED(id)                                                                                            \
+    STORY_RESOURCE(DUMMY(id, "Dummy",                                                                        \
+                         "<meta_attributes id='m'><nvpair id='q' name='requires' value='lease'/>"            \
+                         "<nvpair id='g' name='gated' value='true'/></meta_attributes>",                     \
+                         "20s"))
+
+static void a_gated_resource_under_another_id_waits_too(struct report *report)
+{
+    struct cluster *cluster =
+        make_with(report, (struct cluster_options){.configuration = UNFENCED(GATED("r"))});
+
+    world_freeze(cluster->world, N2);
+    one_resource_cut(cluster, N2);
+    cluster_elapse(cluster, 8000);
+    expect_done(report, cluster, N1, "<change><delete id='r-on'/><delete id='r'/>" GATED("s") "</change>");
+    cluster_elapse(cluster, 5000);
+    expect(report, cluster_where(cluster, "s") == -1, "s waits for the node lease of n2");
+    cluster_power_off(cluster, N2);
+    cluster_elapse(cluster, TAKEOVER_MS);
+    expect(report, cluster_where(cluster, "s") == N1, "s starts afterwards");
+    cluster_free(cluster);
+}
+
 static void a_pause_stops_nothing(struct report *report)
 {
     for (unsigned node = N1; node <= N2; node++) {
@@ -804,6 +827,7 @@ static const struct story stories[] = {
     STORY(a_lower_clone_max_does_not_end_the_hold_of_a_promotion),
     STORY(the_runner_checks_the_lease),
     STORY(a_resource_under_another_id_waits_too),
+    STORY(a_gated_resource_under_another_id_waits_too),
     STORY(a_pause_stops_nothing),
     STORY(a_short_outage_of_the_network_stops_nothing),
     STORY(restarts_and_a_lost_lock_server_stop_nothing),
