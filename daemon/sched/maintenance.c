@@ -76,13 +76,30 @@ static bool maintenance_is_outdated(struct run *run, struct node *node, struct r
     if (sc_may_be_running(history, &promoted)) {
         /* Scores are lost when all daemons restart, and no monitor has run since.  The probe sets it again.
          */
-        if (promoted && (sc_top(rsc)->flags & RSC_PROMOTABLE) && !maintenance_has_score(run, node, history))
-            return !sc_has_failed_on(sc_top(rsc), node);
-        /* The probe of a renamed resource has found the old one's service, which is about to be stopped. */
-        return sc_eq(sc_op_says(last, OP_TASK), "monitor") && sc_predecessor_stops(run, rsc, node).n > 0;
+        return promoted && (sc_top(rsc)->flags & RSC_PROMOTABLE) &&
+               !maintenance_has_score(run, node, history) && !sc_has_failed_on(sc_top(rsc), node);
     }
     /* With on-fail=stop or standby, only the failure's record keeps the resource from running. */
     return !maintenance_has_failure(history) || (rsc->next_role != ROLE_STOPPED && !node->standby_onfail);
+}
+
+/* The probe of a renamed resource has found the old one's service, which is about to be stopped. */
+static bool maintenance_has_found_predecessor(struct run *run, struct node *node, struct resource *rsc,
+                                              const struct history *history)
+{
+    const struct past_op *last = sc_last_change(history);
+    struct actions stops;
+    bool promoted;
+
+    if (run->predecessors == NULL || (rsc->flags & RSC_REMOVED) || !(rsc->flags & RSC_MANAGED) ||
+        !sc_may_be_running(history, &promoted) || !sc_eq(sc_op_says(last, OP_TASK), "monitor") ||
+        sc_eq(sc_op_says(last, OP_STATUS), "-1"))
+        return false;
+    stops = sc_predecessor_stops(run, rsc, node);
+    for (int i = 0; i < stops.n; i++)
+        if ((stops.at[i]->flags & (ACT_RUNNABLE | ACT_OPTIONAL)) != ACT_RUNNABLE)
+            return false;
+    return stops.n > 0;
 }
 
 void sched_each_outdated_history(struct sched_output *plan, const char *earlier, const char *present,
@@ -91,6 +108,8 @@ void sched_each_outdated_history(struct sched_output *plan, const char *earlier,
     struct run *run = &plan->run;
     const struct names before = maintenance_parse(run, earlier), now = maintenance_parse(run, present);
 
+    if (run->predecessors == NULL && (earlier == NULL || *earlier == '\0' || sc_eq(earlier, present)))
+        return;
     for (int n = 0; n < run->nodes.n && run->probe_resources; n++) {
         struct node *node = run->nodes.at[n];
         bool has_returned = sc_names_get(&before, hf_arena_printf(run->arena, "@%s", node->id)) != NULL;
@@ -100,9 +119,11 @@ void sched_each_outdated_history(struct sched_output *plan, const char *earlier,
         for (int i = 0; all != NULL && i < all->n; i++) {
             struct resource *rsc = all->at[i].id == NULL ? NULL : maintenance_resource(run, all->at[i].id);
 
-            if (rsc != NULL && (has_returned || sc_names_get(&before, rsc->xml_id) != NULL) &&
-                sc_names_get(&now, rsc->xml_id) == NULL &&
-                maintenance_is_outdated(run, node, rsc, &all->at[i]))
+            if (rsc == NULL || sc_names_get(&now, rsc->xml_id) != NULL)
+                continue;
+            if (maintenance_has_found_predecessor(run, node, rsc, &all->at[i]) ||
+                ((has_returned || sc_names_get(&before, rsc->xml_id) != NULL) &&
+                 maintenance_is_outdated(run, node, rsc, &all->at[i])))
                 handler(context, node->id, all->at[i].id);
         }
     }

@@ -21,8 +21,7 @@ bool reprobe_outdates(struct node *node, struct sched_output *plan)
         return false;
     earlier = controller->left_alone;
     controller->left_alone = sched_left_alone(plan, earlier);
-    if (earlier != NULL && *earlier != '\0' && strcmp(earlier, controller->left_alone) != 0)
-        sched_each_outdated_history(plan, earlier, controller->left_alone, reprobe_drop_history, &update);
+    sched_each_outdated_history(plan, earlier, controller->left_alone, reprobe_drop_history, &update);
     if (update.length == 0)
         return false;
     controller->marking = true;
