@@ -353,6 +353,9 @@ static void on_attached(void *context, bool same)
     tell_own_locks(side);
     tell_vips(side);
     beat(side);
+    /* The lock servers were removed, and the guard still waits for the heartbeats of an earlier daemon. */
+    if (side->limit_ms == 0 && guard_watchdog_is_on_duty(&guard_client_status(side->client)->watchdog))
+        guard_client_alive(side->client, &(struct guard_alive){.limit_ms = LIMIT_MAX_MS, .needed = false});
 }
 
 static void tell_absence(void *data)

@@ -113,4 +113,14 @@ check "the resource is started" hf n1 --wait=120 resource start m
 on n1 systemctl kill --kill-who=main --signal=STOP holdfast-guard
 within 60 "a node whose guard hangs is reset" were_reset n1
 check "by softdog" grep 'Software Watchdog Timer expired' <(lab log n1 kernel)
+
+story "the last node gives up the lock servers"
+within 120 "both are members" both_there
+check "n2 stops" hf n2 --force cluster stop
+lab off n2 >/dev/null
+within 120 "the watchdog of n1 is armed" eval 'hf n1 watchdog status 2>&1 | grep "^n1: .*, armed"'
+forget_resets
+check "n2 is removed" hf n1 --force leave n2
+sleep 25 # longer than the heartbeat's limit and the timeout
+check "no machine was reset" were_reset
 finish
