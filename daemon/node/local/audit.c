@@ -87,8 +87,7 @@ static bool is_missing(const struct node *node, const struct operation_result *e
 
     if (entry->history == RUNNER_FAILURE || vip_is(entry->op.class, entry->op.provider, entry->op.type))
         return false; /* a VIP's history also records the guard's moves */
-    if (resource == NULL && entry->status == RUNNER_DONE &&
-        entry->rc == (strcmp(entry->op.task, "stop") == 0 ? RUNNER_OCF_OK : RUNNER_OCF_NOT_RUNNING))
+    if (resource == NULL && entry->status == RUNNER_DONE && strcmp(entry->op.task, "start") != 0)
         return false; /* the coordinator may have dropped it, to have the resource probed */
     HF_XML_EACH (op, resource, "lrm_rsc_op")
         if (says_the_same(op, entry) ||

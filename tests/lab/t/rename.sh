@@ -13,7 +13,7 @@ put n1 /usr/lib/ocf/resource.d/lab/named <<'AGENT'
 state=/run/named-$OCF_RESKEY_name
 case $1 in
 start) touch "$state" && echo "+$OCF_RESKEY_name" >>/run/events ;;
-stop) [ ! -e "$state" ] || { sleep 0.3 && rm "$state" && echo "-$OCF_RESKEY_name" >>/run/events; } ;;
+stop) [ ! -e "$state" ] || { sleep "$(cat /run/delay 2>/dev/null || echo 0.3)" && rm "$state" && echo "-$OCF_RESKEY_name" >>/run/events; } ;;
 monitor) [ -e "$state" ] || exit 7 ;;
 *) exit 3 ;;
 esac
@@ -37,6 +37,7 @@ on n1 truncate -s 0 /run/events
 check "the maintenance begins" hf n1 --wait=60 maintenance on
 check "the command succeeds" hf n1 --force --wait=60 configure rename fs2 fs3
 check "nothing has stopped" events_are
+put n1 /run/delay <<<8 # The node compares the CIB with its own history meanwhile.
 check "the maintenance ends" hf n1 --wait=60 maintenance off
 within 10 "the group restarts in order, although it has no monitor" events_are -database -disk +disk +database
 finish
