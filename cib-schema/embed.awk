@@ -14,7 +14,7 @@ BEGIN {
 }
 
 function emit(line) {
-    gsub(/\\/, "\\\\", line)
+    gsub(/\\/, "&&", line)
     gsub(/"/, "\\\"", line)
     print "    \"" line "\\n\""
 }
