@@ -13,10 +13,11 @@ BEGIN {
          " datatypeLibrary=\"http://www.w3.org/2001/XMLSchema-datatypes\">")
 }
 
-function emit(line) {
-    gsub(/\\/, "&&", line)
-    gsub(/"/, "\\\"", line)
-    print "    \"" line "\\n\""
+# This avoids gsub(), because Debian 12's mawk does not double a backslash with it.
+function emit(line,    escaped) {
+    for (escaped = ""; match(line, /["\\]/); line = substr(line, RSTART + 1))
+        escaped = escaped substr(line, 1, RSTART - 1) "\\" substr(line, RSTART, 1)
+    print "    \"" escaped line "\\n\""
 }
 
 /<!--/ { comment = 1 }
