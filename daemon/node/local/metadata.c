@@ -71,6 +71,7 @@ void metadata_reload(struct node *node, const struct operation *action)
     struct reload *reload = hf_calloc(1, sizeof(*reload));
 
     reload->action = operation_dup(action);
+    reload->action->call_id = node->local->executor.calls;
     reload->next = node->local->reloads;
     node->local->reloads = reload;
     ask(node, agents_get(&node->local->executor.agents, action));
@@ -83,8 +84,14 @@ void metadata_restart(struct node *node, const struct operation *op)
     executor_record_start(node, op);
 }
 
+/* A reload is recorded as a start, but needs no lease.  It must therefore never follow a stop. */
 static void run_reload(struct node *node, struct operation *action, const struct agent_info *agent)
 {
+    if (leases_is_followed(node, action) || !started_keeps_role(node, action->resource)) {
+        executor_done(node, action->transition_key, RUNNER_OCF_ERROR, RUNNER_NOT_CONNECTED,
+                      "the state of the resource has changed since the reload was scheduled");
+        return;
+    }
     if (agent->reload == NULL) {
         metadata_restart(node, action);
         executor_done(node, action->transition_key, RUNNER_OCF_UNIMPLEMENTED, RUNNER_NOT_SUPPORTED,

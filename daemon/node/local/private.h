@@ -234,6 +234,8 @@ void standby_free(struct standby *standby);
 void started_load(struct node *node, const struct node_kept *kept, size_t count);
 /* What the resource was started with; NULL: nothing is known. */
 const struct operation *started_with(const struct node *node, const char *resource);
+/* Whether the resource may be running here, and is neither being stopped nor being demoted. */
+bool started_keeps_role(const struct node *node, const char *resource);
 /* Returns the action with the parameters of its resource's start.  The strings are borrowed, and the caller
  * frees only the params array. */
 struct operation started_dress(const struct node *node, const struct operation *action);

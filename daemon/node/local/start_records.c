@@ -25,6 +25,7 @@ struct started {
     struct started *next, **link; /* link: what points to this one */
     struct operation start;       /* on disk: its resource, agent, call id and parameters */
     struct operation reload;      /* a running reload, if params is set; only params are on disk */
+    uint64_t ending;              /* the call id of a stop or demotion that is under way, or 0 */
 };
 
 /* A probe that is under way. */
@@ -151,6 +152,13 @@ const struct operation *started_with(const struct node *node, const char *resour
     const struct started *started = find(node, resource);
 
     return started == NULL ? NULL : &started->start;
+}
+
+bool started_keeps_role(const struct node *node, const char *resource)
+{
+    const struct started *started = find(node, resource);
+
+    return started != NULL ? started->ending == 0 : leases_is_active(node, resource);
 }
 
 /* --- what an operation is called with --- */
@@ -325,6 +333,10 @@ static void note_probe(struct node *node, const struct operation *action, uint64
 
 void started_ran(struct node *node, const struct operation *action, uint64_t call_id)
 {
+    struct started *started = find(node, action->resource);
+
+    if (started != NULL && (strcmp(action->task, "stop") == 0 || strcmp(action->task, "demote") == 0))
+        started->ending = call_id;
     if (starts(action->task) || operation_is_reservation(action))
         note_start(node, action, call_id);
     else if (reloads(action->task))
@@ -489,6 +501,8 @@ bool started_result(struct node *node, const struct operation_result *result)
     bool done = result->status == RUNNER_DONE && result->rc == RUNNER_OCF_OK;
     bool swallowed = false;
 
+    if (started != NULL && result->op.call_id >= started->ending)
+        started->ending = 0;
     if (looking != NULL) {
         swallowed = looked(node, looking, result);
         free_looking(looking);
