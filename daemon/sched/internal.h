@@ -284,6 +284,10 @@ void sc_order_colocated_after_probe(struct run *run, struct action *probe);
 void sc_order_removed(struct run *run);
 /* Of replacements.c: makes new resources wait for the deleted ones that they may replace. */
 void sc_order_replacements(struct run *run);
+/* Marks the action, and all that are ordered after it, with run->visit. */
+void sc_visit_successors(struct run *run, struct action *action);
+/* Of early_moves.c.  It must be known by now which actions are required. */
+void sc_delay_early_moves(struct run *run);
 /* The stops, on that node, of the deleted resources that rsc may have been renamed from.  Needs sc_order_removed(). */
 struct actions sc_predecessor_stops(struct run *run, struct resource *rsc, const struct node *node);
 /* Makes one of those stops wait for the stops of the resources that depend on rsc. */

@@ -1,0 +1,114 @@
+/* probes.c - a node that probes its resources again looks empty, but nothing moves because of that. */
+#include "tests/sim/machine.h"
+#include "tests/sim/one_resource.h"
+
+enum { PROBE_MS = 3000, SETTLE_MS = 10000 };
+
+#define UNFENCED(more) STORY_BEGIN("false") more "</change>"
+#define DUMMY(id) "<primitive id='" id "' class='ocf' provider='heartbeat' type='Dummy'/>"
+#define ALONE(id) STORY_RESOURCE(DUMMY(id))
+#define GROUP(id, members) STORY_RESOURCE("<group id='" id "'>" members "</group>")
+#define CONSTRAINT(xml) "<create into='constraints'>" xml "</create>"
+#define WITH(rsc, primary, score)                                                                            \
+    CONSTRAINT("<rsc_colocation id='" rsc "-with' rsc='" rsc "' with-rsc='" primary "' score='" score "'/>")
+#define AFTER(then, first) CONSTRAINT("<rsc_order id='" then "-after' first='" first "' then='" then "'/>")
+#define PREFERS_N1(rsc, score) CONSTRAINT("<rsc_location id='on' rsc='" rsc "' node='n1' score='" score "'/>")
+#define STICKY NVPAIR("meta_attributes", "resource-stickiness", "100")
+#define STANDBY(value) "<attribute node='n1' name='standby' value='" value "' lifetime='reboot'/>"
+
+/* All resources begin on n2, so they do not end up where a first placement would put them. */
+static struct cluster *make(struct report *report, const char *configuration)
+{
+    struct cluster *cluster = one_resource_cluster(
+        report, (struct cluster_options){.lease_ms = 1000, .configuration = configuration});
+
+    expect_done(report, cluster, N1, STANDBY("on"));
+    expect_settled(report, cluster);
+    expect_done(report, cluster, N1, STANDBY("off"));
+    expect_settled(report, cluster);
+    return cluster;
+}
+
+static void expect_harmless_restarts(struct report *report, const char *configuration)
+{
+    static const char *const ids[] = {"r", "s", "t"};
+    struct cluster *cluster = make(report, configuration);
+    unsigned stops = cluster_count(cluster, "stop");
+
+    for (unsigned node = N1; node <= N2; node++) {
+        for (size_t slow = 0; slow < HF_ARRAY_LENGTH(ids); slow++) {
+            cluster_slow(cluster, node, ids[slow], "monitor", PROBE_MS);
+            cluster_runner(cluster, node);
+            cluster_elapse(cluster, SETTLE_MS);
+            cluster_kill(cluster, node, 200);
+            cluster_elapse(cluster, SETTLE_MS);
+        }
+    }
+    expect_settled(report, cluster);
+    expect(report, cluster_count(cluster, "stop") == stops, "nothing was stopped");
+    cluster_free(cluster);
+}
+
+static void nothing_moves_for_balance(struct report *report)
+{
+    expect_harmless_restarts(report, UNFENCED(ALONE("r") ALONE("s") ALONE("t")));
+}
+
+static void no_group_moves_for_balance(struct report *report)
+{
+    expect_harmless_restarts(report, UNFENCED(ALONE("r") GROUP("g", DUMMY("s") DUMMY("t"))));
+}
+
+static void no_dependent_restarts(struct report *report)
+{
+    expect_harmless_restarts(report, UNFENCED(ALONE("r") ALONE("s") ALONE("t") AFTER("t", "s")));
+    expect_harmless_restarts(report, UNFENCED(ALONE("r") ALONE("s") ALONE("t") WITH("t", "s", "INFINITY")));
+}
+
+static void nothing_makes_room(struct report *report)
+{
+    expect_harmless_restarts(report, UNFENCED(ALONE("r") ALONE("s") ALONE("t") WITH("s", "r", "-INFINITY")));
+}
+
+static void a_sticky_dependent_still_holds_its_primary(struct report *report)
+{
+    expect_harmless_restarts(report, UNFENCED(ALONE("r") GROUP("g", STICKY DUMMY("s") DUMMY("t"))
+                                                  WITH("g", "r", "INFINITY") PREFERS_N1("r", "50")));
+}
+
+static void a_necessary_move_waits_for_no_other_probe(struct report *report)
+{
+    struct cluster *cluster = make(report, UNFENCED(ALONE("r")));
+
+    cluster_slow(cluster, N1, "s", "monitor", SETTLE_MS);
+    expect_done(report, cluster, N1, "<change>" ALONE("s") PREFERS_N1("r", "INFINITY") "</change>");
+    cluster_elapse(cluster, PROBE_MS);
+    expect(report, cluster_where(cluster, "r") == N1, "r has moved");
+    cluster_free(cluster);
+}
+
+static void a_preferred_move_follows_the_probes(struct report *report)
+{
+    struct cluster *cluster = make(report, UNFENCED(ALONE("r")));
+
+    cluster_slow(cluster, N1, "s", "monitor", PROBE_MS);
+    expect_done(report, cluster, N1, "<change>" ALONE("s") PREFERS_N1("r", "100") "</change>");
+    one_resource_expect(report, cluster, N1);
+    cluster_free(cluster);
+}
+
+static const struct story stories[] = {
+    STORY(nothing_moves_for_balance),
+    STORY(no_group_moves_for_balance),
+    STORY(no_dependent_restarts),
+    STORY(nothing_makes_room),
+    STORY(a_sticky_dependent_still_holds_its_primary),
+    STORY(a_necessary_move_waits_for_no_other_probe),
+    STORY(a_preferred_move_follows_the_probes),
+    {NULL, NULL},
+};
+
+int main(int argc, char **argv)
+{
+    return story_main(stories, argc, argv);
+}
