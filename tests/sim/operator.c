@@ -97,8 +97,10 @@ static const char *operator_cleanup(const struct cluster *cluster, const struct 
         return "<cleanup refresh='true'/>";
     if (cluster->failed_stops > 0)
         return "<cleanup/>";
-    /* The service may still run on a node that cannot be fenced. */
-    if (plan->setting[SETTING_ON_FAIL] == ON_FAIL_FENCE && operator_sees_failure(cluster, "#monitor_"))
+    /* The service may still run on a node that cannot be fenced.  A demotion inherits the monitor's on-fail.
+     */
+    if (plan->setting[SETTING_ON_FAIL] == ON_FAIL_FENCE &&
+        (operator_sees_failure(cluster, "#monitor_") || operator_sees_failure(cluster, "#demote_")))
         return "<cleanup/>";
     /* A stop also fails if it times out in a runner that hangs. */
     return served_missing(cluster, plan) != NULL &&
