@@ -690,5 +690,5 @@ void sc_apply_orderings(struct run *run)
         for (struct edge *input = run->actions.at[i]->before.first; input != NULL; input = input->next)
             if (is_invalid(run->actions.at[i], input))
                 input->flags = AR_NONE;
-    sc_delay_early_moves(run);
+    sc_order_provisional(run);
 }

@@ -89,8 +89,9 @@ struct history_place {
 /* The stop timeouts that deleted resources had, for as long as they may be running: ID=MS, separated by spaces. */
 #define HISTORY_STOP_TIMEOUTS HISTORY_PRIVATE "#stop-timeouts"
 /* The resources that the node had started when it last lost history, in the format of HISTORY_PARKED.  They are probed there
- * even if probes are turned off. */
+ * even if probes are turned off, and no healthy resource is disturbed before that. */
 #define HISTORY_STARTED_HERE HISTORY_PRIVATE "#started"
+enum { HISTORY_STARTED_BYTES_MAX = 4 * 1024 };
 /* The gated resources that the node would take over without waiting for corosync, separated by spaces. */
 #define HISTORY_STANDBY HISTORY_PRIVATE "#standby-for"
 

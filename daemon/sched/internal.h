@@ -279,15 +279,13 @@ void sc_internal_constraints(struct run *run, struct resource *rsc);
 bool sc_create_probe(struct run *run, struct resource *rsc, struct node *node);
 void sc_schedule_probes(struct run *run);
 void sc_order_probes(struct run *run);
-/* Of unknown_primary.c: makes the stops of the resources that are colocated with the probed one wait. */
-void sc_order_colocated_after_probe(struct run *run, struct action *probe);
+/* Whether the node had started the resource when it last lost history. */
+bool sc_was_started_on(const struct resource *rsc, const struct node *node);
 void sc_order_removed(struct run *run);
 /* Of replacements.c: makes new resources wait for the deleted ones that they may replace. */
 void sc_order_replacements(struct run *run);
-/* Marks the action, and all that are ordered after it, with run->visit. */
-void sc_visit_successors(struct run *run, struct action *action);
-/* Of early_moves.c.  It must be known by now which actions are required. */
-void sc_delay_early_moves(struct run *run);
+/* Of provisional.c.  It must be known by now which actions are required. */
+void sc_order_provisional(struct run *run);
 /* The stops, on that node, of the deleted resources that rsc may have been renamed from.  Needs sc_order_removed(). */
 struct actions sc_predecessor_stops(struct run *run, struct resource *rsc, const struct node *node);
 /* Makes one of those stops wait for the stops of the resources that depend on rsc. */

@@ -1,7 +1,8 @@
 /* maintenance.c - see maintenance.h.  A list has the ids of primitives, and "@ID" for each node. */
 #include "daemon/sched/maintenance.h"
 
-#include "daemon/sched/model.h"
+#include "daemon/sched/history.h"
+#include "daemon/sched/takeover.h"
 
 static struct names maintenance_parse(struct run *run, const char *list)
 {
@@ -102,6 +103,20 @@ static bool maintenance_has_found_predecessor(struct run *run, struct node *node
     return stops.n > 0;
 }
 
+/* Returns the node's list with this resource added, or NULL if it need not change. */
+static const char *maintenance_note_started(struct run *run, struct node *node, const struct history *history)
+{
+    const char *list = sc_attr(&node->attrs, HISTORY_STARTED_HERE);
+    bool promoted;
+
+    if (!sc_may_be_running(history, &promoted) || sc_is_listed(list, history->id) ||
+        (list != NULL && strlen(list) > HISTORY_STARTED_BYTES_MAX))
+        return NULL;
+    list = list == NULL ? history->id : hf_arena_printf(run->arena, "%s %s", list, history->id);
+    sc_attr_set(run, &node->attrs, HISTORY_STARTED_HERE, list);
+    return list;
+}
+
 void sched_each_outdated_history(struct sched_output *plan, const char *earlier, const char *present,
                                  sched_history_handler *handler, void *context)
 {
@@ -121,10 +136,11 @@ void sched_each_outdated_history(struct sched_output *plan, const char *earlier,
 
             if (rsc == NULL || sc_names_get(&now, rsc->xml_id) != NULL)
                 continue;
-            if (maintenance_has_found_predecessor(run, node, rsc, &all->at[i]) ||
-                ((has_returned || sc_names_get(&before, rsc->xml_id) != NULL) &&
-                 maintenance_is_outdated(run, node, rsc, &all->at[i])))
-                handler(context, node->id, all->at[i].id);
+            if (maintenance_has_found_predecessor(run, node, rsc, &all->at[i]))
+                handler(context, node->id, all->at[i].id, NULL);
+            else if ((has_returned || sc_names_get(&before, rsc->xml_id) != NULL) &&
+                     maintenance_is_outdated(run, node, rsc, &all->at[i]))
+                handler(context, node->id, all->at[i].id, maintenance_note_started(run, node, &all->at[i]));
         }
     }
 }

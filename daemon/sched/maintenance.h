@@ -7,7 +7,9 @@
 
 #include "daemon/sched/sched.h"
 
-typedef void sched_history_handler(void *context, const char *node_id, const char *resource);
+/* started is the node's new HISTORY_STARTED_HERE value, or NULL if that stays as it is. */
+typedef void sched_history_handler(void *context, const char *node_id, const char *resource,
+                                   const char *started);
 
 /* Lists the resources and nodes that the plan leaves alone.  earlier is the result for the previous plan, or
  * NULL.  The caller frees the text. */

@@ -23,7 +23,7 @@ static void probe_then_start(struct run *run, struct resource *container, struct
         sc_order(run, container, TASK_MONITOR, rsc, TASK_START, AR_ORDERED);
 }
 
-static bool was_started_on(const struct resource *rsc, const struct node *node)
+bool sc_was_started_on(const struct resource *rsc, const struct node *node)
 {
     const char *list = sc_attr(&node->attrs, HISTORY_STARTED_HERE);
 
@@ -53,7 +53,7 @@ static bool wants_probe(struct run *run, struct resource *rsc, struct node *node
         (sc_placement(&rsc->probed, node) != NULL && !has_stray(rsc, node)) ||
         sc_node_attr(node, HISTORY_LEFT_ALONE, NULL, false) != NULL)
         return false;
-    if (was_started_on(rsc, node))
+    if (sc_was_started_on(rsc, node))
         return true;
     if (!run->probe_resources)
         return false;
@@ -277,8 +277,6 @@ static void order_restarts(struct run *run, struct resource *rsc, struct success
             for (int s = 0; s < chain->stops.n && old_stops.n == 0; s++)
                 sc_order_actions(run, probe, chain->stops.at[s], AR_ORDERED);
         }
-        if (probe->task == TASK_MONITOR)
-            sc_order_colocated_after_probe(run, probe);
     }
 }
 

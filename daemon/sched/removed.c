@@ -197,20 +197,20 @@ void sc_order_removed(struct run *run)
 
 /* --- what depends on a renamed resource --- */
 
-void sc_visit_successors(struct run *run, struct action *action)
+static void visit_successors(struct run *run, struct action *action)
 {
     if (action->visit == run->visit)
         return;
     action->visit = run->visit;
     for (struct edge *edge = action->after.first; edge != NULL; edge = edge->next)
-        sc_visit_successors(run, edge->action);
+        visit_successors(run, edge->action);
 }
 
 /* The same change may have reversed an order, so a stop that already comes later is left there. */
 void sc_order_before_predecessor(struct run *run, struct action *old_stop, const struct actions *stops)
 {
     run->visit++;
-    sc_visit_successors(run, old_stop);
+    visit_successors(run, old_stop);
     for (int i = 0; i < stops->n; i++)
         if (stops->at[i]->visit != run->visit)
             sc_order_actions(run, stops->at[i], old_stop, AR_ORDERED);

@@ -355,6 +355,8 @@ static void remap(struct event *event, enum on_fail *on_fail, bool expired)
             event->status = EXEC_DONE;
         if (!expired || event->rc == event->expected)
             event->rsc->orig_role = ROLE_PROMOTED;
+        if (event->probe && sc_xml_long(event->op->xml, HISTORY_TERM, 0) > event->rsc->promoted_term)
+            event->rsc->promoted_term = sc_xml_long(event->op->xml, HISTORY_TERM, 0);
         break;
     case OCF_FAILED_PROMOTED:
         if (!expired)

@@ -16,16 +16,21 @@ enum { PROBE_MS = 3000, SETTLE_MS = 10000 };
 #define STICKY NVPAIR("meta_attributes", "resource-stickiness", "100")
 #define STANDBY(value) "<attribute node='n1' name='standby' value='" value "' lifetime='reboot'/>"
 
+static void move_all_to_n2(struct report *report, struct cluster *cluster)
+{
+    expect_done(report, cluster, N1, STANDBY("on"));
+    expect_settled(report, cluster);
+    expect_done(report, cluster, N1, STANDBY("off"));
+    expect_settled(report, cluster);
+}
+
 /* All resources begin on n2, so they do not end up where a first placement would put them. */
 static struct cluster *make(struct report *report, const char *configuration)
 {
     struct cluster *cluster = one_resource_cluster(
         report, (struct cluster_options){.lease_ms = 1000, .configuration = configuration});
 
-    expect_done(report, cluster, N1, STANDBY("on"));
-    expect_settled(report, cluster);
-    expect_done(report, cluster, N1, STANDBY("off"));
-    expect_settled(report, cluster);
+    move_all_to_n2(report, cluster);
     return cluster;
 }
 
@@ -76,23 +81,49 @@ static void a_sticky_dependent_still_holds_its_primary(struct report *report)
                                                   WITH("g", "r", "INFINITY") PREFERS_N1("r", "50")));
 }
 
-static void a_necessary_move_waits_for_no_other_probe(struct report *report)
+static void a_vip_keeps_its_stickiness(struct report *report)
 {
-    struct cluster *cluster = make(report, UNFENCED(ALONE("r")));
+    static const char *const vips[] = {"vip", NULL};
+    struct cluster *cluster = one_resource_cluster(
+        report, (struct cluster_options){
+                    .lease_ms = 1000,
+                    .vips = vips,
+                    .configuration = UNFENCED(STORY_VIP "<create into='vip'>" STICKY "</create>" CONSTRAINT(
+                        "<rsc_location id='on' rsc='vip-clone' role='Promoted' node='n1' score='50'/>"))});
 
-    cluster_slow(cluster, N1, "s", "monitor", SETTLE_MS);
-    expect_done(report, cluster, N1, "<change>" ALONE("s") PREFERS_N1("r", "INFINITY") "</change>");
-    cluster_elapse(cluster, PROBE_MS);
-    expect(report, cluster_where(cluster, "r") == N1, "r has moved");
+    move_all_to_n2(report, cluster);
+    cluster_runner(cluster, N2);
+    cluster_elapse(cluster, SETTLE_MS);
+    expect(report, cluster_where(cluster, "vip") == N2, "the VIP has stayed");
     cluster_free(cluster);
 }
 
-static void a_preferred_move_follows_the_probes(struct report *report)
+/* The probe of s takes SETTLE_MS from now on. */
+static struct cluster *make_probing(struct report *report)
 {
-    struct cluster *cluster = make(report, UNFENCED(ALONE("r")));
+    struct cluster *cluster =
+        make(report, UNFENCED(R("20s") ALONE("s") "<create into='r'>" STICKY "</create>"));
 
-    cluster_slow(cluster, N1, "s", "monitor", PROBE_MS);
-    expect_done(report, cluster, N1, "<change>" ALONE("s") PREFERS_N1("r", "100") "</change>");
+    cluster_slow(cluster, (unsigned)cluster_where(cluster, "s"), "s", "monitor", SETTLE_MS);
+    expect_done(report, cluster, N1, "<cleanup resource='s' refresh='true'/>");
+    return cluster;
+}
+
+static void a_recovery_does_not_wait(struct report *report)
+{
+    struct cluster *cluster = make_probing(report);
+
+    cluster_break(cluster, N2, "r");
+    cluster_elapse(cluster, PROBE_MS);
+    expect(report, cluster_where(cluster, "r") == N2, "r runs again");
+    cluster_free(cluster);
+}
+
+static void a_move_follows_the_probes(struct report *report)
+{
+    struct cluster *cluster = make_probing(report);
+
+    expect_done(report, cluster, N1, "<change>" PREFERS_N1("r", "200") "</change>");
     one_resource_expect(report, cluster, N1);
     cluster_free(cluster);
 }
@@ -103,8 +134,9 @@ static const struct story stories[] = {
     STORY(no_dependent_restarts),
     STORY(nothing_makes_room),
     STORY(a_sticky_dependent_still_holds_its_primary),
-    STORY(a_necessary_move_waits_for_no_other_probe),
-    STORY(a_preferred_move_follows_the_probes),
+    STORY(a_vip_keeps_its_stickiness),
+    STORY(a_recovery_does_not_wait),
+    STORY(a_move_follows_the_probes),
     {NULL, NULL},
 };
 

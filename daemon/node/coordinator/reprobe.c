@@ -6,8 +6,10 @@
 #include "daemon/node/coordinator/private.h"
 #include "daemon/sched/maintenance.h"
 
-static void reprobe_drop_history(void *update, const char *node_id, const char *resource)
+static void reprobe_drop_history(void *update, const char *node_id, const char *resource, const char *started)
 {
+    if (started != NULL)
+        cib_status_set_attribute(update, node_id, HISTORY_STARTED_HERE, started);
     cib_status_remove_history(update, node_id, resource, NULL);
 }
 

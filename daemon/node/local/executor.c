@@ -123,8 +123,7 @@ static void record(struct node *node, xmlDoc *scratch, xmlHashTable *resources, 
         vip_recorded(node, op->resource, op->call_id);
     else if (result->status > RUNNER_DONE || (result->status == RUNNER_DONE && result->rc != op->target_rc))
         entry.rc_change_time = failed_at(node, result);
-    if (result->status == RUNNER_DONE && result->rc == RUNNER_OCF_OK)
-        entry.term = vip_term(node, op->resource, op->task);
+    entry.term = vip_term(node, result);
     history_record(xmlDocGetRootElement(scratch), &place, &entry);
 }
 

@@ -306,7 +306,7 @@ bool vip_guard_awaited(const struct node *node);
 /* An operation was recorded. */
 void vip_recorded(struct node *node, const char *resource, uint64_t call_id);
 /* The term that a promotion of the resource here had: its lock's, or without one this node's; 0 for none. */
-uint64_t vip_term(const struct node *node, const char *resource, const char *task);
+uint64_t vip_term(const struct node *node, const struct operation_result *result);
 /* again is true for a result that was held after VIP_WAIT. */
 enum vip_verdict vip_judge(struct node *node, const struct operation_result *result, bool again);
 /* Whether a monitor of the same name and interval was started since the one that gave this result. */

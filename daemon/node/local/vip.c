@@ -526,13 +526,6 @@ void vip_recorded(struct node *node, const char *resource, uint64_t call_id)
     vip->settle_at = node->now + SETTLE_MS;
 }
 
-uint64_t vip_term(const struct node *node, const char *resource, const char *task)
-{
-    struct vip *vip = find(node, resource);
-
-    return vip == NULL || strcmp(task, "promote") != 0 ? 0 : term_of(node, vip);
-}
-
 /* The role that a monitor's exit code speaks of: 1 promoted, 0 not, -1 none of these. */
 static int role_of(int32_t rc)
 {
@@ -546,6 +539,17 @@ static int role_of(int32_t rc)
     default:
         return -1;
     }
+}
+
+uint64_t vip_term(const struct node *node, const struct operation_result *result)
+{
+    const struct operation *op = &result->op;
+    bool promoted = strcmp(op->task, "promote") == 0
+                        ? result->rc == RUNNER_OCF_OK
+                        : strcmp(op->task, "monitor") == 0 && op->interval_ms == 0 && role_of(result->rc) == 1;
+    struct vip *vip = promoted && result->status == RUNNER_DONE ? find(node, op->resource) : NULL;
+
+    return vip == NULL ? 0 : term_of(node, vip);
 }
 
 /* Whether the monitor found the role that it was not started for. */

@@ -1,0 +1,69 @@
+/* provisional.c - disturbs no healthy resource while a node finds out again what it is running.
+ *
+ * After a restart of the runner or a refresh, a node's resources have no history and count as stopped.  A
+ * plan that rests on this may stop, move or demote any other resource.  The node names the resources that it
+ * has started (HISTORY_STARTED_HERE), and such actions wait for their probes.  A probe that finds its
+ * resource running aborts the plan.
+ *
+ * A probe may hang, so the recovery of a failed resource does not wait, and neither does a requested stop. */
+#include "daemon/sched/model.h"
+
+static bool provisional_awaits(const struct action *action)
+{
+    return action->task == TASK_MONITOR && action->interval_ms == 0 && action->rsc != NULL &&
+           action->node != NULL && (action->flags & (ACT_RUNNABLE | ACT_OPTIONAL)) == ACT_RUNNABLE &&
+           sc_was_started_on(action->rsc, action->node);
+}
+
+static bool provisional_is_departure(const struct action *action)
+{
+    return action->rsc != NULL && action->node != NULL && !(action->flags & (ACT_PSEUDO | ACT_OPTIONAL)) &&
+           (action->task == TASK_STOP || action->task == TASK_DEMOTE || action->task == TASK_MIGRATE_TO);
+}
+
+static bool provisional_is_certain(const struct run *run, const struct action *departure)
+{
+    return (departure->rsc->flags & (RSC_FAILED | RSC_REMOVED)) || sc_is_disabled(departure->rsc) ||
+           !sc_available(run, departure->node, NULL, false);
+}
+
+static void provisional_exempt(struct run *run, struct action *action)
+{
+    if (action->visit == run->visit)
+        return;
+    action->visit = run->visit;
+    for (struct edge *edge = action->before.first; edge != NULL; edge = edge->next)
+        if (edge->flags != AR_NONE)
+            provisional_exempt(run, edge->action);
+}
+
+/* Returns a pseudo action that follows all those probes, which saves edges; or NULL if there are none. */
+static struct action *provisional_barrier(struct run *run)
+{
+    struct action *barrier = NULL;
+
+    for (int i = 0; i < run->actions.n; i++) {
+        if (!provisional_awaits(run->actions.at[i]))
+            continue;
+        barrier = sc_pseudo_global(run, "probes_done");
+        barrier->flags &= ~(unsigned)ACT_OPTIONAL;
+        sc_order_actions(run, run->actions.at[i], barrier, AR_ORDERED);
+    }
+    return barrier;
+}
+
+void sc_order_provisional(struct run *run)
+{
+    struct action *barrier = run->input->probes_first && run->quorate ? provisional_barrier(run) : NULL;
+
+    if (barrier == NULL)
+        return;
+    run->visit++;
+    provisional_exempt(run, barrier); /* a probe may itself wait for a stop (removed.c) */
+    for (int i = 0; i < run->actions.n; i++)
+        if (provisional_is_departure(run->actions.at[i]) && provisional_is_certain(run, run->actions.at[i]))
+            provisional_exempt(run, run->actions.at[i]);
+    for (int i = 0; i < run->actions.n; i++)
+        if (provisional_is_departure(run->actions.at[i]) && run->actions.at[i]->visit != run->visit)
+            sc_order_actions(run, barrier, run->actions.at[i], AR_ORDERED);
+}
