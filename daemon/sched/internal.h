@@ -283,6 +283,8 @@ void sc_order_probes(struct run *run);
 bool sc_was_started_on(const struct resource *rsc, const struct node *node);
 void sc_order_removed(struct run *run);
 /* Of replacements.c: makes new resources wait for the deleted ones that they may replace. */
+/* Whether the resource is exclusive and has never run, so that it may be a deleted one under another id. */
+bool sc_may_be_replacement(struct run *run, const struct resource *rsc);
 void sc_order_replacements(struct run *run);
 /* Of provisional.c.  It must be known by now which actions are required. */
 void sc_order_provisional(struct run *run);

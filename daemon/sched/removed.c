@@ -8,8 +8,11 @@
  * A renamed resource looks like one deleted and one new resource.  The new one's probe would find the old
  * one's service, which would then be stopped with the old resource.  A probe therefore waits until deleted
  * resources with the same agent and parameters have stopped on its node.  Those stops in turn wait for the
- * resources that depend on the new one, or a file system would be unmounted under its database. */
+ * resources that depend on the new one, or a file system would be unmounted under its database.  The same
+ * change may have altered the parameters, so the agent alone counts for a resource that has never run. */
 #include "daemon/sched/model.h"
+
+#define ANY_DIGEST "*"
 
 /* A deleted resource that still runs on the current node. */
 struct removed {
@@ -127,9 +130,9 @@ static const char *key_of(struct run *run, const struct resource *rsc, const str
                            rsc->provider == NULL ? "" : rsc->provider, rsc->type, digest, node->name);
 }
 
-static void note(struct run *run, struct names *all, const struct removed *removed)
+static void note(struct run *run, struct names *all, const struct removed *removed, const char *digest)
 {
-    const char *key = key_of(run, removed->stop->rsc, removed->stop->node, removed->digest);
+    const char *key = key_of(run, removed->stop->rsc, removed->stop->node, digest);
     struct leaving *leaving = sc_names_get(all, key);
 
     if (leaving == NULL) {
@@ -151,9 +154,17 @@ static void order_probe(struct run *run, struct leaving *leaving, struct action 
 
 static struct leaving *leaving_for(struct run *run, struct resource *rsc, const struct node *node)
 {
+    struct leaving *same_agent, *identical;
+
     if (run->predecessors == NULL || node == NULL)
         return NULL;
-    return sc_names_get(run->predecessors, key_of(run, rsc, node, sc_start_digest(run, rsc, node)));
+    same_agent = sc_names_get(run->predecessors, key_of(run, rsc, node, ANY_DIGEST));
+    if (same_agent == NULL)
+        return NULL;
+    identical = sc_names_get(run->predecessors, key_of(run, rsc, node, sc_start_digest(run, rsc, node)));
+    if (identical != NULL || sc_was_started_on(rsc, node) || !sc_may_be_replacement(run, rsc))
+        return identical;
+    return same_agent;
 }
 
 struct actions sc_predecessor_stops(struct run *run, struct resource *rsc, const struct node *node)
@@ -188,8 +199,10 @@ void sc_order_removed(struct run *run)
         order_stops(run, &list);
         if (list.n > 0 && run->predecessors == NULL)
             run->predecessors = HF_ARENA_NEW(run->arena, struct names);
-        for (int i = 0; i < list.n; i++)
-            note(run, run->predecessors, &list.at[i]);
+        for (int i = 0; i < list.n; i++) {
+            note(run, run->predecessors, &list.at[i], list.at[i].digest);
+            note(run, run->predecessors, &list.at[i], ANY_DIGEST);
+        }
     }
     for (int i = 0; run->predecessors != NULL && i < run->resources.n; i++)
         order_probes(run, run->resources.at[i]);

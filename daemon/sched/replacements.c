@@ -10,15 +10,17 @@ static bool has_same_agent(const struct resource *one, const struct resource *ot
            (one->provider == NULL ? other->provider == NULL : sc_eq(one->provider, other->provider));
 }
 
-static bool has_never_run(struct run *run, const struct resource *rsc)
+bool sc_may_be_replacement(struct run *run, const struct resource *rsc)
 {
+    if (!run->input->probes_first || rsc->active.n > 0 || !sc_is_exclusive(run, rsc, false))
+        return false;
     for (int i = 0; i < run->nodes.n; i++) {
         const struct past_op *last = sc_last_change(sc_instance_history(run, run->nodes.at[i], rsc));
 
         if (last != NULL && !sc_eq(sc_op_says(last, OP_TASK), "monitor"))
             return false;
     }
-    return rsc->active.n == 0;
+    return true;
 }
 
 static void order_after_stop(struct run *run, struct resource *old, struct action *start)
@@ -41,7 +43,7 @@ static void order_new_resources(struct run *run, const struct resources *deleted
                                    : NULL;
 
         order_new_resources(run, deleted, &rsc->children);
-        if (start == NULL || !sc_is_exclusive(run, rsc, false) || !has_never_run(run, rsc))
+        if (start == NULL || !sc_may_be_replacement(run, rsc))
             continue;
         for (int k = 0; k < deleted->n; k++)
             if (has_same_agent(rsc, deleted->at[k]))

@@ -32,10 +32,16 @@ on n1 rm /run/events
 check "the command succeeds" hf n1 --force --wait=60 configure rename fs fs2
 within 10 "the group restarts in order" events_are -database -disk +disk +database
 
+story "one edit changes its id and a parameter"
+on n1 truncate -s 0 /run/events
+hf n1 configure show | sed 's/fs2/fs1/; s/name=disk/& options=sync/' >"$scratch/edited"
+check "the command succeeds" hf n1 --force --wait=60 configure load replace - <"$scratch/edited"
+within 10 "the group restarts in order" events_are -database -disk +disk +database
+
 story "it is renamed during maintenance"
 on n1 truncate -s 0 /run/events
 check "the maintenance begins" hf n1 --wait=60 maintenance on
-check "the command succeeds" hf n1 --force --wait=60 configure rename fs2 fs3
+check "the command succeeds" hf n1 --force --wait=60 configure rename fs1 fs3
 check "nothing has stopped" events_are
 put n1 /run/delay <<<8 # The node compares the CIB with its own history meanwhile.
 check "the maintenance ends" hf n1 --wait=60 maintenance off
