@@ -78,6 +78,18 @@ static void survey_unprobed(struct survey *survey, struct resource *rsc)
         survey->terms->stop_ms = time.ms;
 }
 
+/* Someone who has stopped an unmanaged resource may start it again at any time, and no monitor would notice.
+ */
+static void survey_stopped_by_hand(struct survey *survey, struct resource *rsc)
+{
+    const struct node *node = survey->node;
+
+    if (!(rsc->flags & (RSC_MANAGED | RSC_REMOVED)) && rsc->active.n == 0 && !node->shutdown &&
+        sc_top(rsc)->kind != KIND_CLONE && sc_must_stop(survey->run, rsc, false) &&
+        sc_is_listed(sc_attr(&node->attrs, HISTORY_PARKED), rsc->xml_id))
+        add_to_list(survey, rsc);
+}
+
 static void survey_node(struct survey *survey, const struct resources *list)
 {
     for (int i = 0; i < list->n; i++) {
@@ -87,6 +99,7 @@ static void survey_node(struct survey *survey, const struct resources *list)
         }
         survey_primitive(survey, list->at[i]);
         survey_unprobed(survey, list->at[i]);
+        survey_stopped_by_hand(survey, list->at[i]);
     }
 }
 

@@ -68,6 +68,38 @@ static void a_second_instance_is_found(struct report *report)
     }
 }
 
+static void a_node_that_has_missed_the_end_is_probed_too(struct report *report)
+{
+    struct cluster *cluster = make(report, UNFENCED(R("20s")), N1);
+
+    change(report, cluster, kinds[0].begin);
+    one_resource_cut(cluster, N2);
+    cluster_elapse(cluster, SETTLE_MS);
+    change(report, cluster, kinds[0].end);
+    cluster_heal(cluster);
+    start_by_hand(cluster, N2);
+    one_resource_expect(report, cluster, N1);
+    cluster_free(cluster);
+}
+
+static void a_resource_stays_parked_while_it_is_restarted_by_hand(struct report *report)
+{
+    struct cluster *cluster = make(report, UNFENCED(R("20s")), N2);
+
+    change(report, cluster, kinds[0].begin);
+    cluster_break(cluster, N2, "r");
+    change(report, cluster, "<cleanup refresh='true'/>");
+    change(report, cluster, N2_MAINTENANCE("off")); /* causes a plan after the probe */
+    start_by_hand(cluster, N2);
+    one_resource_cut(cluster, N2);
+    cluster_elapse(cluster, SETTLE_MS);
+    change(report, cluster, kinds[0].end);
+    one_resource_expect(report, cluster, N2);
+    cluster_heal(cluster);
+    one_resource_expect(report, cluster, N2);
+    cluster_free(cluster);
+}
+
 static void the_probes_restart_nothing(struct report *report)
 {
     for (size_t i = 0; i < HF_ARRAY_LENGTH(kinds); i++) {
@@ -97,6 +129,8 @@ static void a_failure_still_keeps_the_resource_stopped(struct report *report)
 static const struct story stories[] = {
     STORY(a_resource_that_was_moved_by_hand_is_found),
     STORY(a_second_instance_is_found),
+    STORY(a_node_that_has_missed_the_end_is_probed_too),
+    STORY(a_resource_stays_parked_while_it_is_restarted_by_hand),
     STORY(the_probes_restart_nothing),
     STORY(a_failure_still_keeps_the_resource_stopped),
     {NULL, NULL},

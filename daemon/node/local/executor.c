@@ -662,17 +662,18 @@ static void put_state(struct node *node, struct operation_result *entries, size_
     xmlNode *state =
         history_node_state(root, node_id_text(node->self, id), node_name(node, node->self), false);
     xmlNode *attributes = hf_xml_child(own_state(node), "transient_attributes");
-    xmlHashTable *resources = xmlHashCreate(0), *strays = stray_find_in_history(node, entries, count);
+    xmlHashTable *resources = xmlHashCreate(0), *omitted = stray_find_in_history(node, entries, count);
 
+    forgotten_drop_stopped(node, entries, count, omitted);
     describe_self(node, state);
     for (size_t i = 0; i < count; i++) {
         add_restart_digest(node, &entries[i].op, started_with(node, entries[i].op.resource));
         if (executor_records(&entries[i]) && vip_judge_history(node, &entries[i]) &&
-            xmlHashLookup(strays, BAD_CAST entries[i].op.resource) == NULL)
+            xmlHashLookup(omitted, BAD_CAST entries[i].op.resource) == NULL)
             record(node, scratch, resources, &entries[i]);
     }
     xmlHashFree(resources, NULL);
-    xmlHashFree(strays, NULL);
+    xmlHashFree(omitted, NULL);
     vip_adopt_into(node, scratch);
     if (attributes != NULL)
         xmlAddChild(state, hf_xml_copy(attributes, scratch));

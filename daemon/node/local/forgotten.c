@@ -1,7 +1,9 @@
-/* forgotten.c - tells the scheduler which resources this node has started, when their history is lost.
+/* forgotten.c - handles history that this node has lost, or can no longer trust.
  *
- * That happens with a restart of the runner or a refresh.  The scheduler probes these resources even if
- * probes are turned off, and disturbs nothing until it has the results (daemon/sched/provisional.c). */
+ * The node names the resources that it has started whenever it loses history, as with a restart of the runner
+ * or a refresh.  The scheduler probes these resources even if probes are turned off, and disturbs nothing
+ * until it has the results (daemon/sched/provisional.c). */
+#include "daemon/cib/query.h"
 #include "daemon/node/local/private.h"
 #include "daemon/sched/history.h"
 
@@ -18,4 +20,61 @@ void forgotten_publish(struct node *node, struct hf_buf *update)
                                                                          : hf_buf_text(&list));
     else if (cib_document_attribute(cib_replica_document(node->replica), id, HISTORY_STARTED_HERE) != NULL)
         cib_status_set_attribute(update, id, HISTORY_STARTED_HERE, NULL);
+}
+
+/* --- after an absence --- */
+
+static bool forgotten_was_absent(const struct node *node)
+{
+    const xmlNode *state = node_cib_state(node, node->self);
+
+    return strcmp(hf_xml_get_or(state, "join", ""), "member") != 0 ||
+           cib_transient(state, NODE_LEFT_ALONE) != NULL;
+}
+
+static bool forgotten_shows_stopped(const struct operation_result *entry)
+{
+    const struct operation *op = &entry->op;
+
+    if (op->interval_ms > 0 || entry->status != RUNNER_DONE)
+        return false;
+    return strcmp(op->task, "stop") == 0
+               ? entry->rc == RUNNER_OCF_OK
+               : strcmp(op->task, "monitor") == 0 && entry->rc == RUNNER_OCF_NOT_RUNNING;
+}
+
+/* A probe that has found the resource running stays in the history as if it had failed. */
+static bool forgotten_must_keep(const struct operation_result *entry)
+{
+    const struct operation *op = &entry->op;
+
+    if (op->interval_ms > 0 || entry->status != RUNNER_DONE ||
+        strncmp(op->task, "migrate_", strlen("migrate_")) == 0)
+        return true;
+    return operation_result_failed(entry) &&
+           !(strcmp(op->task, "monitor") == 0 &&
+             (entry->rc == RUNNER_OCF_OK || entry->rc == RUNNER_OCF_RUNNING_PROMOTED));
+}
+
+/* A maintenance may have ended meanwhile, and the probes that follow it have missed this node. */
+void forgotten_drop_stopped(struct node *node, const struct operation_result *entries, size_t count,
+                            xmlHashTable *omitted)
+{
+    xmlHashTable *kept;
+
+    if (!forgotten_was_absent(node))
+        return;
+    kept = xmlHashCreate(0);
+    for (const struct operation_result *entry = entries; entry < entries + count; entry++)
+        if (forgotten_must_keep(entry))
+            xmlHashAddEntry(kept, BAD_CAST entry->op.resource, kept);
+    for (const struct operation_result *entry = entries; entry < entries + count; entry++) {
+        const char *resource = entry->op.resource;
+
+        if (forgotten_shows_stopped(entry) && !leases_is_followed(node, &entry->op) &&
+            xmlHashLookup(kept, BAD_CAST resource) == NULL &&
+            xmlHashAddEntry(omitted, BAD_CAST resource, omitted) == 0)
+            node_effect_add(node, NODE_FORGET)->resource = hf_strdup(resource);
+    }
+    xmlHashFree(kept, NULL);
 }
