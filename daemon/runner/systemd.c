@@ -14,6 +14,7 @@
 #include <systemd/sd-bus.h>
 #include <unistd.h>
 
+#include "daemon/runner/unit_parts.h"
 #include "daemon/runner/unit_phase.h"
 #include "daemon/runner/unit_triggers.h"
 #include "lib/clock.h"
@@ -264,7 +265,7 @@ static int probe(sd_bus *bus, const char *unit)
     if (is_active(state))
         return RUNNER_OCF_OK;
     return unit_is_abandoned(bus, unit)
-               ? complain(RUNNER_OCF_ERROR, unit, "systemd has given up on it, but its main process is still running")
+               ? complain(RUNNER_OCF_ERROR, unit, "systemd has given up on it, but one of its processes is still running")
                : RUNNER_OCF_NOT_RUNNING;
 }
 
@@ -337,6 +338,7 @@ static void kill_if_due(sd_bus *bus, const char *unit, struct job *job)
         return;
     job->kill_at = 0;
     fprintf(stderr, "killing %s, because another node is about to start it\n", unit);
+    unit_parts_kill(bus, unit);
     sd_bus_call_method(bus, MANAGER, "KillUnit", NULL, NULL, "ssi", unit, "all", SIGKILL);
 }
 
@@ -435,7 +437,7 @@ static int stop_unit(sd_bus *bus, const char *unit, struct job *job)
     if (code != 0)
         return code;
     /* The runner's timeout bounds this. */
-    while (unit_is_abandoned(bus, unit) || unit_has_stopping_parts(bus, unit)) {
+    while (unit_is_abandoned(bus, unit) || unit_parts_are_stopping(bus, unit)) {
         hf_sleep_ms(RETRY_MS);
         kill_if_due(bus, unit, job);
     }

@@ -76,6 +76,19 @@ enum unit_phase unit_phase(sd_bus *bus, const char *unit)
     return UNIT_OTHER;
 }
 
+/* With the other values of KillMode, processes such as ssh sessions are meant to outlive their service. */
+static bool phase_has_survivors(sd_bus *bus, const char *path)
+{
+    HF_CLEANUP(hf_freep) char *mode = systemd_get_text(bus, path, SYSTEMD ".Service", "KillMode");
+    HF_CLEANUP(sd_bus_message_unrefp) sd_bus_message *reply = NULL;
+
+    return mode != NULL && (strcmp(mode, "control-group") == 0 || strcmp(mode, "mixed") == 0) &&
+           sd_bus_call_method(bus, SYSTEMD, path, SYSTEMD ".Service", "GetProcesses", NULL, &reply, "") >=
+               0 &&
+           sd_bus_message_enter_container(reply, 'a', "(sus)") > 0 &&
+           sd_bus_message_at_end(reply, false) == 0;
+}
+
 /* systemd remembers the process id after the exit, so the cgroup must match too. */
 bool unit_is_abandoned(sd_bus *bus, const char *unit)
 {
@@ -89,26 +102,17 @@ bool unit_is_abandoned(sd_bus *bus, const char *unit)
     state = systemd_get_text(bus, path, SYSTEMD_UNIT, "ActiveState");
     if (state == NULL || (strcmp(state, "inactive") != 0 && strcmp(state, "failed") != 0))
         return false;
+    if (phase_has_survivors(bus, path))
+        return true;
     cgroup = systemd_get_text(bus, path, SYSTEMD ".Service", "ControlGroup");
     file = hf_asprintf("/proc/%u/cgroup", pid);
     return cgroup != NULL && *cgroup != '\0' && hf_read_file(file, CGROUP_FILE_MAX, &its_cgroups) == 0 &&
            strstr(hf_buf_text(&its_cgroups), cgroup) != NULL;
 }
 
-bool unit_has_stopping_parts(sd_bus *bus, const char *unit)
+bool unit_has_stop_job(sd_bus *bus, const char *unit)
 {
-    if (strcmp(strrchr(unit, '.'), ".target") != 0)
-        return false;
+    HF_CLEANUP(hf_freep) char *path = systemd_unit_path(unit), *type = phase_job_type(bus, path);
 
-    HF_CLEANUP(hf_freep) char *target = systemd_unit_path(unit);
-    HF_CLEANUP(systemd_list_freep) char **parts = systemd_get_list(bus, target, "ConsistsOf");
-
-    for (char **part = parts; *part != NULL; part++) {
-        HF_CLEANUP(hf_freep) char *path = systemd_unit_path(*part);
-        HF_CLEANUP(hf_freep) char *type = phase_job_type(bus, path);
-
-        if (type != NULL && strcmp(type, "stop") == 0)
-            return true;
-    }
-    return false;
+    return type != NULL && strcmp(type, "stop") == 0;
 }

@@ -12,10 +12,9 @@ enum unit_phase {
 };
 
 enum unit_phase unit_phase(sd_bus *bus, const char *unit);
-/* Whether the main process has outlived its service.  That happens with SendSIGKILL=no or KillMode=none, or
- * if it hangs in the kernel. */
+/* Whether a process that should have ended has outlived its service.  That happens with SendSIGKILL=no or
+ * KillMode=none, or if it hangs in the kernel. */
 bool unit_is_abandoned(sd_bus *bus, const char *unit);
-/* Whether this is a target, and a unit that stops with it has not stopped yet. */
-bool unit_has_stopping_parts(sd_bus *bus, const char *unit);
+bool unit_has_stop_job(sd_bus *bus, const char *unit);
 
 #endif

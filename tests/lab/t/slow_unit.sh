@@ -1,5 +1,6 @@
 #!/bin/bash
-# slow_unit.sh - a node that is cut off kills a unit that ignores SIGTERM, before the other node starts it.
+# slow_unit.sh - a unit that is slow to stop has ended, with all its parts, before the other node starts it.
+# shellcheck disable=SC2317 # the functions are called by check and within
 . "$(dirname "$0")/../stories.sh"
 . "$top/tests/lab/units.sh"
 
@@ -9,12 +10,43 @@ put_unit deaf.service <<'UNIT'
 [Service]
 ExecStart=/bin/sh -c 'trap "" TERM; exec sleep infinity'
 UNIT
+put_unit deaf-job.service <<'UNIT'
+[Unit]
+PartOf=deaf.service
+[Service]
+ExecStart=/bin/sh -c 'trap "" TERM; exec sleep infinity'
+UNIT
 check "the unit starts on n1" hf n1 --wait=60 configure service deaf with vip gated=false stop-timeout=5s
+check "a part of it starts too" on n1 systemctl start deaf-job
 within 30 "n1 claims the node lease" claims_lease n1
 check "n1 is cut off" lab cut n1 all
 within 60 "n2 starts the unit" unit_is n2 deaf active
 check "it had ended on n1" is_down n1 deaf
+check "its part had ended too" is_down n1 deaf-job
 check "the network is repaired" lab heal
 within 60 "both nodes are members" online n1 n1 n2
 check "the stop has not failed" status_lacks 'FAILED|blocked'
+
+agent() { on n1 timeout 60 /usr/libexec/holdfast/holdfast-systemd "$@"; } # ACTION UNIT
+stops_worker() { # UNIT
+    check "$1 starts" agent start "$1"
+    within 10 "the worker runs" on n1 test -e /run/working
+    check "$1 stops" agent stop "$1"
+    check "the worker had ended" on n1 test ! -e /run/working
+}
+put n1 /run/worker <<'SCRIPT'
+trap 'sleep 2; rm /run/working; exit' TERM
+touch /run/working
+while :; do sleep 0.2; done
+SCRIPT
+
+story "a stop waits for the parts of parts"
+printf '[Unit]\nWants=inner.target\n[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/bin/true\n' | put_unit outer.service
+printf '[Unit]\nPartOf=outer.service\nWants=worker.service\n' | put_unit inner.target
+printf '[Unit]\nBindsTo=inner.target\n[Service]\nExecStart=/bin/sh /run/worker\n' | put_unit worker.service
+stops_worker outer
+
+story "a stop waits for a child on which systemd has given up"
+printf '[Service]\nExecStart=/bin/sh -c "sh /run/worker; true"\nSendSIGKILL=no\nTimeoutStopSec=100ms\n' | put_unit wrapped.service
+stops_worker wrapped
 finish
