@@ -100,6 +100,20 @@ static void a_resource_stays_parked_while_it_is_restarted_by_hand(struct report 
     cluster_free(cluster);
 }
 
+static void the_report_of_a_stray_ends_with_its_daemon(struct report *report)
+{
+    struct cluster *cluster = make(report, UNFENCED(R("20s")), N1);
+
+    change(report, cluster,
+           "<attribute node='n2' name='holdfast-trouble-stray-r' value='the unit runs' lifetime='reboot'/>");
+    expect(report, one_resource_status_says(cluster, N1, "the unit runs"), "status has the report");
+    cluster_crash(cluster, N2, 200);
+    cluster_elapse(cluster, SETTLE_MS);
+    expect(report, !one_resource_status_says(cluster, N1, "the unit runs"),
+           "the new daemon has withdrawn it");
+    cluster_free(cluster);
+}
+
 static void the_probes_restart_nothing(struct report *report)
 {
     for (size_t i = 0; i < HF_ARRAY_LENGTH(kinds); i++) {
@@ -131,6 +145,7 @@ static const struct story stories[] = {
     STORY(a_second_instance_is_found),
     STORY(a_node_that_has_missed_the_end_is_probed_too),
     STORY(a_resource_stays_parked_while_it_is_restarted_by_hand),
+    STORY(the_report_of_a_stray_ends_with_its_daemon),
     STORY(the_probes_restart_nothing),
     STORY(a_failure_still_keeps_the_resource_stopped),
     {NULL, NULL},

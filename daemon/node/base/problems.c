@@ -18,6 +18,7 @@ struct problem {
 struct problems {
     struct problem *list;
     bool compare; /* the list must be compared with the CIB */
+    bool inherit; /* and the CIB may have problems of an earlier daemon */
 };
 
 struct problems *problems_new(void)
@@ -90,7 +91,16 @@ void problems_end_all(struct node *node, const char *prefix)
 
 void problems_publish_again(struct node *node)
 {
-    node->problems->compare = true;
+    node->problems->compare = node->problems->inherit = true;
+}
+
+/* A problem that this daemon has not seen itself counts as resolved.  serve_alone.c ends its own. */
+static void problems_inherit(struct node *node, const xmlNode *state)
+{
+    node->problems->inherit = false;
+    CIB_EACH_TRANSIENT (pair, state, NODE_TROUBLE_ATTRIBUTE)
+        if (strcmp(pair.name, NODE_TROUBLE_ATTRIBUTE NODE_ALONE_TROUBLE) != 0)
+            problem_named(node, pair.name + strlen(NODE_TROUBLE_ATTRIBUTE));
 }
 
 void problems_publish(struct node *node)
@@ -104,6 +114,8 @@ void problems_publish(struct node *node)
     const xmlNode *state =
         cib_document_node_state(cib_replica_document(node->replica), node_id_text(node->self, id));
 
+    if (node->problems->inherit)
+        problems_inherit(node, state);
     for (const struct problem *problem = node->problems->list; problem != NULL; problem = problem->next) {
         HF_CLEANUP(hf_freep) char *name = hf_asprintf(NODE_TROUBLE_ATTRIBUTE "%s", problem->name);
         const char *had = cib_transient(state, name);
