@@ -21,6 +21,7 @@
 #include "lib/hex.h"
 #include "setup/join.h"
 #include "setup/machine.h"
+#include "setup/majority.h"
 #include "setup/members.h"
 #include "setup/rekey.h"
 #include "setup/servers.h"
@@ -397,8 +398,13 @@ static struct hf_error *take_arbiter(struct question *question, const struct gua
     char *conf = machine_conf(), *key = files_read(guard->key != NULL ? guard->key : ARBITER_KEY);
     struct hf_error *error = conf == NULL || key == NULL
                                  ? hf_error_new(HF_REFUSED, "%s has no key for an arbiter", question->self)
-                                 : say_arbiter(question, guard, key, *host != '\0', *host != '\0');
+                                 : NULL;
 
+    /* The token may be an hour old. */
+    if (error == NULL && *host != '\0' && guard->is_arranged)
+        error = majority_check(conf, guard->arbiter);
+    if (error == NULL)
+        error = say_arbiter(question, guard, key, *host != '\0', *host != '\0');
     if (error == NULL)
         error = hear(question, "there", THERE_S);
     if (error == NULL && *host != '\0')

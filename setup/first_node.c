@@ -16,6 +16,7 @@
 #include "setup/down_check.h"
 #include "setup/files.h"
 #include "setup/machine.h"
+#include "setup/majority.h"
 #include "setup/members.h"
 #include "setup/rekey.h"
 #include "setup/servers.h"
@@ -467,8 +468,13 @@ static struct hf_error *rekey(const struct guard_config *guard, const char *conf
 /* A replacement that has joined but is not yet a lock server needs no token. Its setup is completed here. */
 static struct hf_error *replace(const char *conf, const char *node, bool *done)
 {
+    struct hf_error *error;
+
     *done = machine_hears(node) && servers_have_vacancy(conf, node);
-    return *done ? servers_fill(conf, node) : down_check(node);
+    if (*done)
+        return servers_fill(conf, node);
+    error = down_check(node);
+    return error != NULL ? error : majority_check_node(conf, node);
 }
 
 /* The arbiter stays the same machine, so that nothing has to be run there. */
@@ -516,6 +522,8 @@ static struct hf_error *begin(const struct setup_wish *wish, struct setup_state 
         error = readdress(wish->moved_to, had, &guard);
         done = true;
     }
+    if (error == NULL && wish->moved_to != NULL && !done && guard.is_arranged)
+        error = majority_check(had, guard.arbiter);
     if (error == NULL && wish->rekeys)
         error = rekey(&guard, had, &done);
     if (error == NULL) {

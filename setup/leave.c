@@ -13,6 +13,7 @@
 #include "setup/down_check.h"
 #include "setup/files.h"
 #include "setup/machine.h"
+#include "setup/majority.h"
 #include "setup/members.h"
 #include "setup/servers.h"
 #include "setup/succession.h"
@@ -26,6 +27,7 @@ enum { LOOKS = 2000, LOOK_MS = 1000, TRIES = 60 };
 static struct hf_error *check(const char *conf, const char *node, const char *arbiter, bool force)
 {
     HF_CLEANUP(hf_freep) char *servers = files_read(GUARD_ARRANGED);
+    struct hf_error *error;
 
     if (!plan_has(conf, node))
         return hf_error_new(HF_REFUSED, "there is no node '%s'", node);
@@ -35,7 +37,9 @@ static struct hf_error *check(const char *conf, const char *node, const char *ar
                                     "%s is the last node\n"
                                     "hint: --force removes it anyway, which stops all services",
                                     node);
-    return servers == NULL ? NULL : succession_leave(servers, conf, node, arbiter, force);
+    error = servers == NULL ? NULL : succession_leave(servers, conf, node, arbiter, force);
+    /* A last node recovers by giving up the lock servers.  Several nodes would stay down. */
+    return error != NULL || (force && plan_count(conf) == 2) ? error : majority_check_node(conf, node);
 }
 
 /* --- the node that leaves --- */

@@ -12,6 +12,7 @@
 #include "setup/join.h"
 #include "setup/lease.h"
 #include "setup/leave.h"
+#include "setup/majority.h"
 #include "setup/members.h"
 #include "setup/rekey.h"
 #include "setup/servers.h"
@@ -25,7 +26,7 @@ static const char usage_text[] =
     "       holdfast-join --listen | --forget NODE | --follow CHANGE\n"
     "       holdfast-join --take | --taken | --blank | --servers | --arbiter | --address |\n"
     "                     --corosync-key | --lock-key | --leave | --arbiter-paths | --lease |\n"
-    "                     --watchdog | --watchdog-state\n"
+    "                     --majority | --watchdog | --watchdog-state\n"
     "  -l, --listen   accept joining machines while an unused token exists\n"
     "      --forget   remove a node from the cluster once it has stopped\n"
     "      --follow   change a node's address once it has stopped\n"
@@ -42,6 +43,7 @@ static const char usage_text[] =
     "                 install a new key\n"
     "      --lease    carry out one step of a change of the lease\n"
     "      --leave    arrange for a node to be removed once it has stopped\n"
+    "      --majority report whether this node can spare a lock server\n"
     "      --watchdog turn the watchdog on or off\n"
     "      --watchdog-state\n"
     "                 report the state of the watchdog\n"
@@ -72,7 +74,7 @@ int main(int argc, char **argv)
 {
     bool listens = false, takes = false, looks = false, leaves = false, blanks = false, serves = false,
          arbiter = false, address = false, corosync_key = false, lock_key = false, paths = false,
-         lease = false, watchdog = false, watchdog_state = false;
+         lease = false, majority = false, watchdog = false, watchdog_state = false;
     const char *gone = NULL, *change = NULL;
     const struct hf_option known[] = {{.name = "listen", .letter = 'l', .flag = &listens},
                                       {.name = "take", .flag = &takes},
@@ -86,6 +88,7 @@ int main(int argc, char **argv)
                                       {.name = "lock-key", .flag = &lock_key},
                                       {.name = "follow", .text = &change},
                                       {.name = "lease", .flag = &lease},
+                                      {.name = "majority", .flag = &majority},
                                       {.name = "watchdog", .flag = &watchdog},
                                       {.name = "watchdog-state", .flag = &watchdog_state},
                                       {.name = "leave", .flag = &leaves},
@@ -110,6 +113,8 @@ int main(int argc, char **argv)
         return watchdog_answer_order();
     if (watchdog_state)
         return watchdog_answer_state();
+    if (majority)
+        return answer(majority_answer());
     if (leaves)
         return answer(leave_take());
     if (lease)

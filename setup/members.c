@@ -24,7 +24,7 @@ enum { ASK_MS = 20000, RUN_MS = 10000, TEXT_MAX = 1 << 20, TRIES = 3 };
 /* --- the requesting node --- */
 
 /* Returns the node's error, or NULL if it succeeded. */
-static struct hf_error *read_answer(const xmlNode *node)
+static struct hf_error *read_answer(const xmlNode *node, bool is_required)
 {
     const char *name = hf_xml_get_or(node, "name", "?");
     const xmlNode *answer = hf_xml_child(node, "answer");
@@ -35,7 +35,7 @@ static struct hf_error *read_answer(const xmlNode *node)
     if (why != NULL)
         error = hf_error_new(HF_REFUSED, "%s: %.*s", name, (int)strcspn(why + strlen(NOT_DONE), "\n"),
                              why + strlen(NOT_DONE));
-    else if (text == NULL || strstr((const char *)text, MEMBERS_DONE) == NULL)
+    else if (is_required && (text == NULL || strstr((const char *)text, MEMBERS_DONE) == NULL))
         error = hf_error_new(
             HF_REFUSED,
             "%s does not answer\n"
@@ -56,7 +56,8 @@ static bool is_declared_off(const xmlDoc *membership, const char *name)
     return hf_xml_get(node, "alone") != NULL && !members_hear(name);
 }
 
-struct hf_error *members_ask(const char *what, const char *text, const char *conf, const char *except)
+static struct hf_error *ask_all(const char *what, const char *text, const char *conf, const char *except,
+                                bool is_required)
 {
     HF_CLEANUP(hf_control_closep) struct hf_control *control = NULL;
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL, *membership = NULL;
@@ -74,9 +75,19 @@ struct hf_error *members_ask(const char *what, const char *text, const char *con
 
         if (error == NULL && plan_has(conf, name) && (except == NULL || strcmp(name, except) != 0) &&
             !is_declared_off(membership, name))
-            error = read_answer(node);
+            error = read_answer(node, is_required);
     }
     return error;
+}
+
+struct hf_error *members_ask(const char *what, const char *text, const char *conf, const char *except)
+{
+    return ask_all(what, text, conf, except, true);
+}
+
+struct hf_error *members_objection(const char *what, const char *text, const char *conf)
+{
+    return ask_all(what, text, conf, NULL, false);
 }
 
 struct hf_error *members_have(const char *what, const char *text, const char *conf, const char *except)

@@ -16,6 +16,8 @@
  * (daemon/holdfastd/inquiries.c). except is a node that may be absent, or NULL. */
 struct hf_error *members_ask(const char *what, const char *text, const char *conf,
                              const char *except) HF_MUST_CHECK;
+/* Like members_ask(), but ignores the nodes that are absent or do not know the request. */
+struct hf_error *members_objection(const char *what, const char *text, const char *conf) HF_MUST_CHECK;
 /* Like members_ask(), but retries if a node does not answer in time. The request must be idempotent. */
 struct hf_error *members_have(const char *what, const char *text, const char *conf,
                               const char *except) HF_MUST_CHECK;

@@ -3,7 +3,6 @@
 
 #include <string.h>
 
-#include "proto/guard/protocol.h"
 #include "setup/plan.h"
 
 #define SERVER "server = "
@@ -123,6 +122,37 @@ struct hf_error *succession_leave(const char *text, const char *conf, const char
         leaving, count, left, nodes + 1,
         left > count / 2 ? "\nhint: to accept that risk, use --force, then run 'holdfast arbiter move HOST'"
                          : "");
+}
+
+/* Returns NULL if the server grants locks. */
+static const char *fault_of(const struct guard_server *server, int64_t since)
+{
+    if (!server->up || server->last_heard < since)
+        return "does not answer";
+    if (!server->known || server->ready_at > server->last_heard)
+        return "grants no locks yet";
+    return server->reason[0] != '\0' ? "grants no locks" : NULL;
+}
+
+struct hf_error *succession_spare(const struct guard_server *servers, size_t count, size_t gone,
+                                  int64_t since)
+{
+    const struct guard_server *faulty = NULL;
+    size_t granting = 0;
+
+    for (size_t i = 0; i < count; i++) {
+        if (i == gone)
+            continue;
+        if (fault_of(&servers[i], since) == NULL)
+            granting++;
+        else
+            faulty = &servers[i];
+    }
+    if (gone >= count || !servers[gone].up || granting > count / 2)
+        return NULL;
+    return faulty == NULL
+               ? hf_error_new(HF_REFUSED, "there is no other lock server")
+               : hf_error_new(HF_REFUSED, "lock server %s %s", faulty->name, fault_of(faulty, since));
 }
 
 struct hf_error *succession_check(const char *had, const char *text)

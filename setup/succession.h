@@ -6,6 +6,7 @@
 #include <stdbool.h>
 
 #include "lib/error.h"
+#include "proto/guard/protocol.h"
 
 bool succession_has(const char *text, const char *address);
 /* Returns the text with the server old replaced by new. The caller frees the result. */
@@ -23,6 +24,10 @@ char *succession_arbiter(const char *text, const char *conf, const char *named, 
 /* Returns HF_REFUSED, with the reason and a remedy, if the remaining nodes cannot spare a lock server. */
 struct hf_error *succession_leave(const char *text, const char *conf, const char *leaving,
                                   const char *arbiter, bool force) HF_MUST_CHECK;
+/* Returns HF_REFUSED, naming a server that is at fault, if a guard would have no majority without the server
+ * at index `gone'. Only answers since that time count. An unreachable server can always be spared. */
+struct hf_error *succession_spare(const struct guard_server *servers, size_t count, size_t gone,
+                                  int64_t since) HF_MUST_CHECK;
 /* Returns HF_REFUSED if the lists differ in length or in more than one server. */
 struct hf_error *succession_check(const char *had, const char *text) HF_MUST_CHECK;
 

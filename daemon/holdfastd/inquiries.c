@@ -33,6 +33,7 @@ static const struct answer {
                {"write-web", HF_SBINDIR "/holdfast-webd", "--switch"},
                {"write-corosync-conf", HF_LIBEXECDIR "/holdfast-join", "--take"},
                {"corosync-nodes", HF_LIBEXECDIR "/holdfast-join", "--taken"},
+               {"lock-majority", HF_LIBEXECDIR "/holdfast-join", "--majority"},
                {"write-lock-server-blank", HF_LIBEXECDIR "/holdfast-join", "--blank"},
                {"write-lock-servers", HF_LIBEXECDIR "/holdfast-join", "--servers"},
                {"write-arbiter", HF_LIBEXECDIR "/holdfast-join", "--arbiter"},

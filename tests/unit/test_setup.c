@@ -308,6 +308,30 @@ static void the_last_three_lock_servers_stay(void **state)
     free(conf);
 }
 
+static void a_lock_server_stays_while_the_others_are_no_majority(void **state)
+{
+    const struct guard_server good = {.up = true, .known = true, .last_heard = 10};
+    const struct guard_server faulty[] = {
+        {.name = "down", .known = true, .last_heard = 10},
+        {.name = "silent", .up = true, .known = true, .last_heard = 9},
+        {.name = "blank", .up = true, .last_heard = 10},
+        {.name = "waiting", .up = true, .known = true, .last_heard = 10, .ready_at = 11},
+        {.name = "refusing", .up = true, .known = true, .last_heard = 10, .reason = "disk"},
+    };
+    struct guard_server servers[] = {good, good, good, good, good};
+
+    assert_null(succession_spare(servers, 3, 0, 10));
+    expect_reason(succession_spare(servers, 1, 0, 10), "no other");
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(faulty); i++) {
+        servers[2] = faulty[i];
+        expect_reason(succession_spare(servers, 3, 0, 10), faulty[i].name);
+        assert_null(succession_spare(servers, 3, 2, 10));
+        assert_null(succession_spare(servers, 5, 0, 10));
+    }
+    servers[0].up = false;
+    assert_null(succession_spare(servers, 3, 0, 10));
+}
+
 /* --- what all nodes have --- */
 
 static void nodes_agree_whatever_else_the_file_says(void **state)
@@ -364,6 +388,7 @@ int main(void)
         cmocka_unit_test(a_vacant_place_is_not_the_arbiters),
         cmocka_unit_test(another_lock_server_takes_the_place_of_one_that_leaves),
         cmocka_unit_test(the_last_three_lock_servers_stay),
+        cmocka_unit_test(a_lock_server_stays_while_the_others_are_no_majority),
         cmocka_unit_test(nodes_agree_whatever_else_the_file_says),
         cmocka_unit_test(an_option_of_guard_conf_is_set),
     };

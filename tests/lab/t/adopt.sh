@@ -36,9 +36,16 @@ within 60 "it answers" answers
 
 story "another arbiter"
 check "a# holdfast arbiter move" hf n1 arbiter move n3
-check "d# holdfast join" hf n3 join "$(hf n1 arbiter move n3 | sed -n 's/.*holdfast join \(arbiter@.*\)/\1/p')"
+line=$(hf n1 arbiter move n3 | sed -n 's/.*holdfast join \(arbiter@.*\)/\1/p')
+on n2 systemctl stop holdfast-arbiterd
+check "the old arbiter stays while another lock server is down" says 'cannot spare' hf n3 join "$line"
+on n2 systemctl start holdfast-arbiterd
+for n in n1 n2; do within 60 "$n reaches that server again" leased $n; done
+printf '[server]\nmax-hold = 600s\n' | put n3 /etc/holdfast/arbiter.conf # It waits this long before it grants locks.
+check "d# holdfast join" hf n3 join "$line"
 moved() { leased "$1" | grep -F "[ 10.77.0.1:7433 10.77.0.2:7433 10.77.0.3:7433 ]"; }
 for n in n1 n2; do within 60 "$n has it for a lock server" moved $n; done
+check "no node may leave before it grants locks" says 'grants no locks yet' hf n2 leave
 lab off arb >/dev/null
 within 60 "the address answers without the old one" answers
 
