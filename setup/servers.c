@@ -152,12 +152,24 @@ struct hf_error *servers_succeed(const char *conf, const char *gone)
     return next == NULL ? give_all(others, text) : servers_move(others, old, next);
 }
 
+/* A guard without lock servers keeps a VIP only if holdfastd confirms quorum before the last lease ends.  A
+ * daemon that has used lock servers never does, so it restarts first.  SIGKILL leaves the resources running.
+ */
 struct hf_error *servers_forget(void)
 {
+    struct hf_error *error;
+
     if (access(GUARD_ARRANGED, F_OK) != 0)
         return NULL;
+    error = machine_run("holdfast-guard", "--check", NULL);
+    if (error != NULL)
+        return error;
     unlink(GUARD_ARRANGED);
-    return machine_run("sh", HF_LIBEXECDIR "/restart", NULL);
+    error = machine_run("systemctl", "kill", "--kill-who=main", "--signal=KILL", "holdfastd", NULL);
+    if (error == NULL)
+        error = machine_wait(1);
+    hf_error_free(error); /* The guard must follow even if holdfastd is not running. */
+    return machine_run("systemctl", "try-restart", "holdfast-guard", NULL);
 }
 
 /* --- each node --- */

@@ -342,6 +342,8 @@ static void on_attached(void *context, bool same)
         take_new_servers(side);
     else if (side->is_unread && guard_client_status(side->client)->server_count > 0)
         read_config(side);
+    if (!side->locks && guard_client_status(side->client)->server_count > 0) /* They are being removed. */
+        guard_client_unwant(side->client, NODE_CLUSTER_LOCK);
     follow_watchdog(side);
     follow_lease(side);
     if (side->silence != 0)

@@ -32,8 +32,13 @@ check "n2 still does" has_vip n2
 
 story "the last node gives up the arbiter"
 lab off n1 >/dev/null
+# The restart of holdfastd takes longer than the lease.
+printf '[Service]\nRestartSec=4\n' | put n2 /run/systemd/system/holdfastd.service.d/slow.conf
+on n2 systemctl daemon-reload
+check "the addresses are watched" on n2 systemd-run -p StandardOutput=file:/run/addresses ip monitor address
 check "the command succeeds" hf n2 --force leave n1
 lab off arb >/dev/null
 sleep 8 # longer than the lease
 within 60 "n2 serves" has_vip n2
+refute "it has never dropped the VIP" on n2 grep -F "$vip" /run/addresses
 finish
