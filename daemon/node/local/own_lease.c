@@ -290,6 +290,17 @@ void own_lease_describe(struct node *node, xmlNode *state)
         lease->is_outdated = true;
 }
 
+/* Without the node lease, any view serves to show that this node has lock servers (quorum/pace.c). */
+static bool own_lease_owes_view(const struct node *node)
+{
+    uint64_t reported = node->local->lease->reported_view;
+
+    if (own_lease_applies(node))
+        return reported != node->view;
+    return reported == 0 && node->view != 0 && own_lease_is_supported(node) &&
+           quorum_own_lock(node)->configured;
+}
+
 /* A member that stays in sync through a membership change does not publish its state again.  Its updates keep
  * their order, so this one shows that the CIB has all earlier ones. */
 static void own_lease_report_view(struct node *node)
@@ -298,8 +309,8 @@ static void own_lease_report_view(struct node *node)
     struct hf_buf update = {0};
     char id[12], text[24];
 
-    if (lease->reported_view == node->view || !own_lease_applies(node) || !executor_is_published(node) ||
-        !node->local->executor.known || cib_replica_dc(node->replica) == 0 || node->farewell)
+    if (!own_lease_owes_view(node) || !executor_is_published(node) || !node->local->executor.known ||
+        cib_replica_dc(node->replica) == 0 || node->farewell)
         return;
     lease->reported_view = node->view;
     snprintf(text, sizeof(text), "%" PRIu64, node->view);

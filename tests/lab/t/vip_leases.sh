@@ -10,10 +10,12 @@
 arranged=/var/lib/holdfast/lock-servers.conf
 same_servers() { [ "$(on n1 cat $arranged)" = "$(on "$1" cat $arranged)" ]; }
 all_answer() { [ "$(guard_says "$1" | grep -c '^server .*: answers')" = 3 ]; }
+all_publish_view() { [ "$(on n1 /usr/libexec/holdfast/compat/cibadmin -Q | grep -c '<node_state .* view=')" = 3 ]; }
 
 story "three nodes, and nothing said of locks"
 check "the lab is up" lab up --nodes 3 --guard --token 1000 --max-hold 1000
 [ "$failed" = 0 ] || finish
+within 60 "all nodes publish that they have lock servers, which lets them send less often" all_publish_view
 check "without fencing" hf n1 configure property stonith-enabled=false
 check "a VIP in one line" hf n1 --wait=30 configure vip "$vip/24"
 within 60 "it is on one node" healthy
