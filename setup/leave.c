@@ -20,6 +20,8 @@
 #include "setup/watchdog.h"
 
 #define PROGRAM HF_LIBEXECDIR "/holdfast-join"
+/* The name of the node whose removal left a single node. */
+#define LAST_REMOVED HF_STATEDIR "/last-removed"
 
 enum { LOOKS = 2000, LOOK_MS = 1000, TRIES = 60 };
 
@@ -158,6 +160,8 @@ static struct hf_error *forget_node(const char *node, bool keeps_servers)
         error = servers_succeed(conf, node);
         if (error == NULL)
             error = plan_remove(conf, node, &changed);
+        if (error == NULL && plan_count(changed) == 1)
+            error = files_write(LAST_REMOVED, node, strlen(node), 0644);
         if (error == NULL)
             error = members_write(changed, conf, NULL);
         if (error == NULL && plan_count(changed) == 1 && !keeps_servers)
@@ -211,6 +215,17 @@ struct hf_error *leave_forget(const char *node)
 
 /* --- removing a node that is down --- */
 
+/* The node is still in the CIB if its removal was interrupted. */
+static struct hf_error *give_up_servers(const char *node)
+{
+    HF_CLEANUP(hf_freep) char *removed = files_read(LAST_REMOVED);
+    struct hf_error *error = removed != NULL && strcmp(removed, node) == 0 ? NULL : down_check(node);
+
+    if (error == NULL)
+        error = servers_forget();
+    return error != NULL ? error : persist(delete_once, node);
+}
+
 /* The removed machine still has its keys.  If it boots, only the locks keep it from starting the resources,
  * so a last node keeps using them unless it is forced not to. */
 struct hf_error *leave_for(const char *node, bool force)
@@ -230,7 +245,7 @@ struct hf_error *leave_for(const char *node, bool force)
         error = check(conf, node, guard.arbiter, force);
     guard_config_free(&guard);
     if (error == NULL && force && plan_count(conf) == 1 && access(GUARD_ARRANGED, F_OK) == 0)
-        return servers_forget();
+        return give_up_servers(node);
     if (error == NULL)
         error = down_check(node);
     if (error != NULL)

@@ -32,6 +32,8 @@ check "n2 still does" has_vip n2
 
 story "the last node gives up the arbiter"
 lab off n1 >/dev/null
+check "a misspelled name is refused" says "there is no node 'm1'" hf n2 --force leave m1
+check "and the lock servers stay" on n2 test -e /var/lib/holdfast/lock-servers.conf
 # The restart of holdfastd takes longer than the lease.
 printf '[Service]\nRestartSec=4\n' | put n2 /run/systemd/system/holdfastd.service.d/slow.conf
 on n2 systemctl daemon-reload
