@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "lib/firewall.h"
+#include "lib/print.h"
 #include "lib/process/program.h"
 #include "proto/lock/command.h"
 #include "proto/lock/config.h"
@@ -111,4 +112,25 @@ int arbiter_health_write(struct hf_writer *writer, enum arbiter_view view)
     hf_write_bool(writer, "healthy", NULL, healthy);
     hf_write_line(writer, "%s", healthy ? "Ready." : "Not ready.");
     return healthy ? HF_OK : HF_FAILED;
+}
+
+bool arbiter_health_warn_of_stop(void)
+{
+    HF_CLEANUP(lock_summary_clear) struct lock_summary server = {0};
+    HF_CLEANUP(arbiter_config_free) struct arbiter_config config = {0};
+    bool is_needed = false;
+
+    arbiter_config_here(&config);
+    hf_error_free(arbiter_summary(config.status_socket, &server));
+    for (size_t i = 0; i < server.count; i++) {
+        if (server.clusters[i].connected != 1)
+            continue;
+        hf_print_message(
+            "holdfast: warning: this probably takes the service down: only one node of cluster %s "
+            "is connected to this arbiter\n"
+            "hint: 'holdfast status' on that node shows whether the other lock servers answer\n",
+            server.clusters[i].identity);
+        is_needed = true;
+    }
+    return is_needed;
 }

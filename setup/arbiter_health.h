@@ -8,5 +8,7 @@ enum arbiter_view { ARBITER_VIEW_FULL, ARBITER_VIEW_BRIEF, ARBITER_VIEW_NAGIOS, 
 
 /* Inspects this machine and writes the result. Returns the command's exit status. */
 int arbiter_health_write(struct hf_writer *writer, enum arbiter_view view);
+/* Warns of each cluster that probably needs this arbiter for its majority. Returns whether there is one. */
+bool arbiter_health_warn_of_stop(void);
 
 #endif

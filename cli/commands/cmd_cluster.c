@@ -13,6 +13,7 @@
 #include "lib/clock.h"
 #include "cli/simulate/outage.h"
 #include "daemon/cib/query.h"
+#include "setup/arbiter_health.h"
 #include "setup/machine.h"
 #include "setup/units.h"
 #include "lib/print.h"
@@ -211,6 +212,8 @@ static struct hf_error *run_stop(struct session *session, int argc, char **argv)
     error = argc > 2 ? check_nodes(session, argc - 1, argv + 1) : NULL;
     if (error == NULL)
         error = outage_confirm(session, argc > 1 ? ABSENCE_RESOURCES : ABSENCE_VOTE, argv + 1, argc - 1);
+    if (error == NULL && argc == 1 && machine_is_arbiter() && arbiter_health_warn_of_stop())
+        error = command_confirm(session, "Stop the arbiter?");
     for (int i = 1; i < argc && error == NULL; i++)
         error = shut_down(session, argv[i]);
     if (argc > 1 || error != NULL)

@@ -23,7 +23,13 @@ check "the maintenance ends" hf n2 maintenance off
 within 60 "n2 serves" has_vip n2
 check "n1 is removed" hf n2 leave n1
 
-story "it boots again"
+story "the last node depends on the arbiter"
+within 60 "the arbiter knows that" eval 'hf arb status | grep "1 of . nodes connected"'
+check "it warns when it is stopped" eval 'hf arb cluster stop 2>&1 | grep "takes the service down"'
+check "it starts" hf arb cluster start
+within 60 "n2 serves" has_vip n2
+
+story "the removed node boots again"
 check "its power is on" lab on n1
 within 60 "it sees that n2 holds the lock" eval 'on n1 holdfast-guard --status | grep "^lock cluster.*n2"'
 sleep 10
