@@ -217,7 +217,8 @@ static bool lock_owned(const struct guard_client *client, const struct guard_loc
 static void lapse(void *data);
 static int32_t on_readable(int32_t fd, int32_t events, void *data);
 
-/* One timer for the lease that ends first; it looks again if that was extended meanwhile. */
+/* One timer for the lease that ends first.  A renewal moves it, because libqb polls without sleeping during a
+ * timer's last millisecond. */
 static void arm_lapse(struct guard_client *client)
 {
     int64_t now = hf_boottime_ns(), first = INT64_MAX;
@@ -225,8 +226,10 @@ static void arm_lapse(struct guard_client *client)
     for (size_t i = 0; i < client->owned_count; i++)
         if (client->owned[i].until < first)
             first = client->owned[i].until;
-    if (client->lapse_set || first == INT64_MAX)
+    if (first == INT64_MAX || (client->lapse_set && first <= now))
         return;
+    if (client->lapse_set)
+        qb_loop_timer_del(client->loop, client->lapse);
     client->lapse_set =
         qb_loop_timer_add(client->loop, QB_LOOP_HIGH, first > now ? (uint64_t)(first - now) : 0, client,
                           lapse, &client->lapse) == 0;
@@ -327,6 +330,7 @@ static void extend_owned(struct guard_client *client, const struct guard_frame *
     }
     if (missing)
         client->unsettled = true;
+    arm_lapse(client);
 }
 
 /* Whether a lease only seems to have run out: frames that waited while this daemon was busy are old, and
