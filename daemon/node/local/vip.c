@@ -477,6 +477,9 @@ void vip_guard_news(struct node *node, const struct node_event *event)
         return; /* what it said holds: who else takes a VIP has a newer lock */
     if (again)
         vip_quorum(node);
+    /* If a VIP has lapsed during the guard's restart, no other node can have taken it. */
+    if (again && node->n_names == 1 && node->machines == 1 && node->corosync_quorate)
+        vip_hint(node, node_name(node, node->self), true);
     for (size_t i = 0; i < count; i++)
         ensure(node, list[i].id)->listed = true;
     for (size_t i = 0; i < vips->n; i++) {

@@ -49,4 +49,12 @@ lab off arb >/dev/null
 sleep 8 # longer than the lease
 within 60 "n2 serves" has_vip n2
 refute "it has never dropped the VIP" on n2 grep -F "$vip" /run/addresses
+
+story "a single node waits for no other owner of its VIP"
+check "the guard stops" on n2 systemctl stop holdfast-guard
+within 60 "the VIP lapses" exits 1 on client ping -c 1 -W 1 "$vip"
+on n2 sed -i '/^[[:space:]]*token:/d; /^totem/a token: 100000' /etc/corosync/corosync.conf
+check "another owner would need minutes to notice a partition" on n2 corosync-cfgtool -R
+check "the guard starts" on n2 systemctl start holdfast-guard
+within 30 "the VIP answers" on client ping -c 1 -W 1 "$vip"
 finish
