@@ -216,7 +216,8 @@ void simulate_walk(struct simulation *s, struct simulate_round *round)
     w.transition = transition_new(&graph);
     step_through(&w);
     struct transition_counts counts = transition_counts(w.transition);
+    bool was_aborted = transition_then(w.transition) != TRANSITION_DONE;
     transition_free(w.transition);
-    if (counts.failed == 0 && counts.waiting > 0)
+    if (!was_aborted && counts.waiting > 0)
         fputs("Transition failed: terminated\nAn invalid transition was produced\n", stderr);
 }

@@ -41,6 +41,12 @@ bool operation_accepts(const struct operation *op, int rc)
            (rc == RUNNER_OCF_DEGRADED_PROMOTED && target == RUNNER_OCF_RUNNING_PROMOTED);
 }
 
+bool operation_probe_found_state(const struct operation *op, int rc)
+{
+    return op->interval_ms == 0 && strcmp(op->task, "monitor") == 0 && !operation_is_reservation(op) &&
+           (rc == RUNNER_OCF_OK || rc == RUNNER_OCF_NOT_RUNNING || rc == RUNNER_OCF_RUNNING_PROMOTED);
+}
+
 /* --- copying and freeing --- */
 
 static void operation_each_text(struct operation *op, void (*visit)(const char **text))

@@ -125,6 +125,9 @@ bool operation_same(const struct operation *one, const struct operation *other);
 bool operation_is_reservation(const struct operation *op);
 /* Whether this exit code counts as success.  The degraded codes do. */
 bool operation_accepts(const struct operation *op, int rc);
+/* Whether op is a probe, and the exit code names a state.  That is no failure, even if another state was
+ * expected. */
+bool operation_probe_found_state(const struct operation *op, int rc);
 
 void operation_copy(struct operation *copy, const struct operation *op);
 /* Like operation_copy(), but copies only the parameters that wanted() accepts. */

@@ -182,8 +182,9 @@ static void log_results(struct runner_engine *engine)
 
     while ((result = runner_queue_outbox(engine->queue, engine->logged)) != NULL) {
         int expected = result->op.target_rc < 0 ? RUNNER_OCF_OK : result->op.target_rc;
-        bool good =
-            result->status == RUNNER_CANCELLED || (result->status == RUNNER_DONE && result->rc == expected);
+        bool good = result->status == RUNNER_CANCELLED ||
+                    (result->status == RUNNER_DONE &&
+                     (result->rc == expected || operation_probe_found_state(&result->op, result->rc)));
 
         hf_log(good ? LOG_INFO : LOG_WARNING, "%s: %s every %u ms: %s, rc %d (%s) after %u ms%s%s",
                result->op.resource, result->op.task, result->op.interval_ms,

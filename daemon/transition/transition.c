@@ -250,19 +250,24 @@ static void confirm(struct transition *t, int index)
         input_confirmed(t, item->dependents[i]);
 }
 
-/* What waits for a failed action does not happen, unless nothing at all may keep it from happening. */
-static void fail(struct transition *t, int index, int abort_priority, const char *reason)
+/* What waits for the action does not happen, unless nothing at all may keep it from happening. */
+static void end_unexpectedly(struct transition *t, int index, int abort_priority, const char *reason)
 {
     struct item *item = &t->items[index];
 
     end_execution(t, index);
-    t->counts.failed++;
     item->state = TRANSITION_FAILED;
-    t->failed[t->n_failed++] = &t->graph->actions[index];
     for (int i = 0; i < item->n_dependents; i++)
         if (t->graph->actions[item->dependents[i]].priority >= TRANSITION_INFINITY)
             input_confirmed(t, item->dependents[i]);
     abort_at(t, abort_priority, TRANSITION_RESTART, reason);
+}
+
+static void fail(struct transition *t, int index, int abort_priority, const char *reason)
+{
+    t->counts.failed++;
+    t->failed[t->n_failed++] = &t->graph->actions[index];
+    end_unexpectedly(t, index, abort_priority, reason);
 }
 
 static void result(struct transition *t, const struct transition_event *event)
@@ -273,11 +278,16 @@ static void result(struct transition *t, const struct transition_event *event)
         return;
     const struct graph_action *action = &t->graph->actions[index];
     bool good = event->status == RUNNER_DONE && operation_accepts(&action->op, event->rc);
-    if (good || action->can_fail)
+    int priority = action->priority < TRANSITION_INFINITY ? action->priority + 1 : TRANSITION_INFINITY;
+
+    if (good || action->can_fail) {
         confirm(t, index);
-    else
-        fail(t, index, action->priority < TRANSITION_INFINITY ? action->priority + 1 : TRANSITION_INFINITY,
-             "an action failed");
+    } else if (event->status == RUNNER_DONE && operation_probe_found_state(&action->op, event->rc)) {
+        t->counts.confirmed++;
+        end_unexpectedly(t, index, priority, "a probe found a resource in another state than assumed");
+    } else {
+        fail(t, index, priority, "an action failed");
+    }
 }
 
 static void tick(struct transition *t, int64_t now)

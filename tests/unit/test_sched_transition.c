@@ -107,6 +107,28 @@ static void what_is_under_way_already_is_awaited(void **state)
     transition_free(s.walk);
 }
 
+static void a_probe_that_finds_a_state_has_not_failed(void **state)
+{
+    static const struct {
+        int expected, found, failures;
+    } cases[] = {{7, 0, 0}, {7, 8, 0}, {0, 7, 0}, {7, 1, 1}};
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+        struct story s = {0};
+        struct graph_action *probe = act(&s, GRAPH_RSC_OP, "monitor", "n1");
+
+        probe->op.target_rc = cases[i].expected;
+        after(&s, act(&s, GRAPH_RSC_OP, "start", "n2"), probe);
+        begin(&s);
+        result(&s, probe, cases[i].found);
+        assert_int_equal(s.last.n_failed, cases[i].failures);
+        assert_int_equal(transition_counts(s.walk).failed, cases[i].failures);
+        assert_string_equal(s.said, "");
+        assert_int_equal(s.last.then, TRANSITION_RESTART);
+        transition_free(s.walk);
+    }
+}
+
 static void actions_wait_for_their_inputs(void **state)
 {
     struct story s = {0};
@@ -289,6 +311,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(an_empty_graph_is_done),
         cmocka_unit_test(what_is_under_way_already_is_awaited),
+        cmocka_unit_test(a_probe_that_finds_a_state_has_not_failed),
         cmocka_unit_test(actions_wait_for_their_inputs),
         cmocka_unit_test(what_waits_for_a_failed_action_does_not_happen),
         cmocka_unit_test(an_expected_exit_code_is_a_success),
