@@ -50,13 +50,20 @@ static bool has_failed_on(const struct resource *rsc, const struct node *node)
     return false;
 }
 
+/* A resource is held for an absent node only while no member is known to run it.  A failed or pending probe
+ * still makes it active on a member. */
+static bool is_only_assumed_on(const struct resource *rsc, const struct node *node)
+{
+    return rsc->held_by != NULL && (rsc->held_by != node || rsc->held_unseen);
+}
+
 static bool serves_on(const struct resource *rsc, const struct node *node, bool promoted)
 {
     int serving = 0, disabled = 0;
 
     if (rsc->kind == KIND_PRIMITIVE)
         return node->online && !node->vanished && sc_nodes_have(&rsc->active, node) &&
-               !has_failed_on(rsc, node) && !(rsc->held_by == node && rsc->held_unseen) &&
+               !has_failed_on(rsc, node) && !is_only_assumed_on(rsc, node) &&
                !sc_eq(rsc->pending_task, "start") &&
                (!promoted || (rsc->orig_role == ROLE_PROMOTED && !sc_eq(rsc->pending_task, "promote")));
     for (int i = 0; i < rsc->children.n; i++) {
