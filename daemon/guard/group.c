@@ -245,14 +245,11 @@ static unsigned group_rank(const struct group *group)
     return rank;
 }
 
-/* Without a configured VRID, the master may send no adverts.  The group then learns about the master from the
- * lock servers, even while it may not bid. */
+/* The group learns about the master from the lock servers, even while it may not bid.  The master may send no
+ * adverts, and adverts do not name its node. */
 static bool group_watches_lock(const struct guard *guard, const struct group *group)
 {
-    for (const struct vip *vip = group->vips; vip != NULL; vip = vip->next)
-        if (vip->config.vrid == 0 || vip_is_mute(vip))
-            return !guard->retiring && !group->lock->owned;
-    return false;
+    return group->vips != NULL && !guard->retiring && !group->lock->owned;
 }
 
 static void group_queue_for_lock(struct guard *guard, struct group *group, bool takes_over)

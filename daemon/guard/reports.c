@@ -163,11 +163,13 @@ static struct guard_lock news_lock(const struct guard *guard, const struct lock 
     struct lease_lock_status status;
 
     lease_lock_status(guard->lease, lock->want.lock, &status);
+    if (status.state == LEASE_IDLE)
+        status.holder = "";
     if (lock->is_own) {
         report.want.rank = 0;
     } else if (report.want.rank == LEASE_RANK_WATCH) { /* watching a lock is not bidding for it */
         report.want.rank = 0;
-        status = (struct lease_lock_status){.state = LEASE_IDLE, .holder = ""};
+        status = (struct lease_lock_status){.state = LEASE_IDLE, .holder = status.holder};
     }
     report.state = status.state;
     report.token = status.token;
@@ -330,7 +332,7 @@ void reports_tell_all(struct guard *guard, uint64_t client)
     for (size_t i = 0; i < guard->locks.count; i++) {
         const struct lock *lock = guard->locks.items[i];
 
-        if (lock->told.wanted || lock->told.state != LEASE_IDLE)
+        if (lock->told.wanted || lock->told.state != LEASE_IDLE || lock->told.holder[0] != '\0')
             update_tell(guard, &client, GUARD_LOCK, &lock->told, sizeof(lock->told));
     }
     for (size_t i = 0; i < guard->vips.count; i++) {

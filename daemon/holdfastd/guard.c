@@ -202,7 +202,7 @@ static bool taken_by_another(const struct guard_lock *sorted, size_t count, cons
 
     if (vip->state == VRRP_MASTER)
         return false;
-    if (lock != NULL)
+    if (lock != NULL && lock->state != LEASE_IDLE)
         return lock->holder[0] != '\0';
     return vip->master_heard ||
            bsearch(vip->lock, heard->names, heard->count, sizeof(*heard->names), by_name) != NULL;

@@ -96,7 +96,7 @@ static void status_set_lock(struct guard_status *status, const struct guard_lock
 {
     struct guard_lock *known = status_lock(status, lock->want.lock);
 
-    if (!lock->wanted && lock->state == LEASE_IDLE) {
+    if (!lock->wanted && lock->state == LEASE_IDLE && lock->holder[0] == '\0') {
         if (known != NULL)
             *known = status->locks[--status->lock_count];
         return;

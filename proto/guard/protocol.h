@@ -163,7 +163,7 @@ struct guard_lock {
     int64_t until;      /* the node owns it until then unless renewed; OWNING, CLOSING */
     int64_t not_before; /* no bid before */
     uint64_t losses;    /* how often the guard lost a lock that needs draining: for guard_alive.obeyed */
-    char holder[GUARD_NAME_MAX + 1]; /* who else has it, as far as is known; "" */
+    char holder[GUARD_NAME_MAX + 1]; /* who else has it, or ""; since 0.4.0, also for a VIP's idle lock */
 };
 
 struct guard_server {

@@ -140,6 +140,37 @@ static void a_failure_still_keeps_the_resource_stopped(struct report *report)
     cluster_free(cluster);
 }
 
+/* The peer may not own the VIP, so its guard does not bid for the lock. */
+static void a_vip_that_stays_on_a_stopped_node_is_served(struct report *report)
+{
+    static const char *const vips[] = {"vip", NULL};
+    static const char *const configurations[] = {UNFENCED(STORY_VIP R("20s")),
+                                                 UNFENCED(STORY_VIP R("20s") "<create into='vip'>" NVPAIR(
+                                                     "instance_attributes", "vrid", "7") "</create>")};
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(configurations); i++) {
+        struct cluster *cluster = one_resource_cluster(
+            report, (struct cluster_options){.configuration = configurations[i], .vips = vips});
+        const unsigned owner = N1, peer = N2;
+
+        change(report, cluster,
+               "<change><create into='constraints'><rsc_location id='ban' rsc='vip-clone' "
+               "role='Promoted' node='n2' score='-INFINITY'/></create></change>");
+        one_resource_place(report, cluster, owner);
+        change(report, cluster, kinds[0].begin);
+        cluster_request(cluster, owner, "<shutdown/>", SETTLE_MS);
+        cluster_elapse(cluster, SETTLE_MS);
+        world_hang_corosync(cluster->world, owner, true);
+        cluster_elapse(cluster, TAKEOVER_MS);
+        expect(report, cluster_where(cluster, "vip") == (int)owner, "the VIP stays");
+        expect(report, !one_resource_status_says(cluster, peer, "is not served"), "the peer knows that");
+        cluster_power_off(cluster, owner);
+        cluster_elapse(cluster, SETTLE_MS);
+        expect(report, one_resource_status_says(cluster, peer, "is not served"), "and notices when it ends");
+        cluster_free(cluster);
+    }
+}
+
 static const struct story stories[] = {
     STORY(a_resource_that_was_moved_by_hand_is_found),
     STORY(a_second_instance_is_found),
@@ -148,6 +179,7 @@ static const struct story stories[] = {
     STORY(the_report_of_a_stray_ends_with_its_daemon),
     STORY(the_probes_restart_nothing),
     STORY(a_failure_still_keeps_the_resource_stopped),
+    STORY(a_vip_that_stays_on_a_stopped_node_is_served),
     {NULL, NULL},
 };
 

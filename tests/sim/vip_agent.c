@@ -58,7 +58,8 @@ static void vip_agent_configure(struct cluster *cluster, const struct operation 
     char *prepare = hf_asprintf("prepare_step=%s", agent_param(operation, "prepare_step"));
     HF_CLEANUP(hf_freep)
     char *announce_step = hf_asprintf("announce_step=%s", agent_param(operation, "announce_step"));
-    char *words[] = {prepare, announce_step, ip, group, interval, nic, track};
+    HF_CLEANUP(hf_freep) char *vrid = hf_asprintf("vrid=%s", agent_param(operation, "vrid"));
+    char *words[] = {prepare, announce_step, ip, group, interval, nic, track, vrid};
     struct vip_options options;
 
     if (vip_options_parse(operation->resource, words, HF_ARRAY_LENGTH(words), &options) != NULL)
