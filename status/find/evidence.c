@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "daemon/cib/query.h"
+#include "daemon/operation/operation.h"
 #include "daemon/sched/history.h"
 #include "lib/alloc.h"
 #include "proto/attributes.h"
@@ -76,6 +77,49 @@ const struct status_node *evidence_unmonitored_owner(const struct status_report 
         status_report_node(report, vip->owner != NULL ? vip->owner->node : unreported_owner(report, vip));
 
     return owner != NULL && (!owner->online || evidence_daemon_is_gone(report, owner)) ? owner : NULL;
+}
+
+static bool reports_role(const xmlNode *op, bool promoted)
+{
+    const char *task = hf_xml_get_or(op, "operation", "");
+    struct operation wanted = {.target_rc = RUNNER_OCF_OK};
+    int64_t rc = RUNNER_OCF_ERROR;
+
+    if (strcmp(task, "monitor") == 0)
+        wanted.target_rc = promoted ? RUNNER_OCF_RUNNING_PROMOTED : RUNNER_OCF_OK;
+    else if (strcmp(task, promoted ? "promote" : "start") != 0 && strcmp(task, "migrate_from") != 0)
+        return false;
+    hf_parse_int64(hf_xml_get(op, "rc-code"), &rc);
+    return operation_accepts(&wanted, (int)rc);
+}
+
+/* The last change of state and every later monitor must agree. */
+static bool was_serving(const xmlNode *history, bool promoted)
+{
+    const xmlNode *last = history_last(history);
+    int64_t since = 0, call = 0;
+
+    hf_parse_int64(hf_xml_get(last, "call-id"), &since);
+    HF_XML_EACH (op, history, "lrm_rsc_op")
+        if (hf_parse_int64(hf_xml_get(op, "call-id"), &call) && call > since && !reports_role(op, promoted))
+            return false;
+    return reports_role(last, promoted);
+}
+
+/* A node that stops its resources for lack of quorum gives up its VIPs at once.  A resource's own lock proves
+ * less, because the node keeps that lock while a stop hangs or after it has failed. */
+const struct status_node *evidence_unmonitored_host(const struct status_report *report,
+                                                    const struct sched_service *service)
+{
+    for (size_t i = 0; i < report->vips.count; i++) {
+        const struct status_node *owner = evidence_unmonitored_owner(report, &report->vips.item[i]);
+
+        if (owner != NULL && !owner->online && !owner->unclean &&
+            was_serving(history_resource(cib_node_state(report->root, owner->name), service->primitive),
+                        service->is_promotable))
+            return owner;
+    }
+    return NULL;
 }
 
 bool evidence_quorum_is_elsewhere(const struct status_report *report)

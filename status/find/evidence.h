@@ -17,6 +17,9 @@ const char *evidence_lock_holder(const struct status_report *report, const char 
 /* The node that has the VIP although it is offline or runs no holdfastd, or NULL. */
 const struct status_node *evidence_unmonitored_owner(const struct status_report *report,
                                                      const struct status_vip *vip);
+/* An offline node that still holds a VIP's lock, and whose last report shows the service serving; or NULL. */
+const struct status_node *evidence_unmonitored_host(const struct status_report *report,
+                                                    const struct sched_service *service);
 /* Whether this node has no quorum because another node has it, so that the CIB here is incomplete. */
 bool evidence_quorum_is_elsewhere(const struct status_report *report);
 /* Whether the coordinator has cleared the service's failures in order to try it again. */

@@ -148,12 +148,14 @@ static bool serves_unmonitored(const struct status_report *report, const struct 
 }
 
 static void find_waiting(const struct status_report *report, const struct sched_trouble *trouble,
-                         bool is_fence_device, struct findings *findings)
+                         const struct sched_service *service, struct findings *findings)
 {
-    bool may_serve = serves_unmonitored(report, trouble);
+    bool may_serve =
+        serves_unmonitored(report, trouble) || evidence_unmonitored_host(report, service) != NULL;
     struct finding *finding = findings_add(
-        findings, FINDING_RESOURCE_WAITING, may_serve || is_fence_device ? SEVERITY_DEGRADED : SEVERITY_DOWN,
-        trouble->resource, trouble->node, "%s is waiting for %s %s", trouble->resource,
+        findings, FINDING_RESOURCE_WAITING,
+        may_serve || service->is_fence_device ? SEVERITY_DEGRADED : SEVERITY_DOWN, trouble->resource,
+        trouble->node, "%s is waiting for %s %s", trouble->resource,
         trouble->kind == SCHED_TROUBLE_AWAITS_FENCING ? "fencing of" : "takeover from", trouble->node);
 
     evidence_explain(findings, finding, &trouble->reason);
@@ -373,10 +375,10 @@ static const struct status_node *offline_vip_owner(const struct status_report *r
 }
 
 static void find_left_with_vip(const struct sched_service *service, const struct status_node *owner,
-                               struct findings *findings)
+                               enum finding_severity severity, struct findings *findings)
 {
     struct finding *finding =
-        findings_add(findings, FINDING_RESOURCE_WAITING, SEVERITY_DOWN, service->id, owner->name,
+        findings_add(findings, FINDING_RESOURCE_WAITING, severity, service->id, owner->name,
                      "%s is waiting for takeover from %s, which is offline but still holds a VIP and may be "
                      "serving it",
                      service->id, owner->name);
@@ -431,9 +433,11 @@ static void find_outage(const struct status_report *report, const struct sched_s
                                "%s is %s", service->id, service->is_promotable ? "not promoted" : "stopped");
         evidence_explain(findings, finding, &reason);
     } else if (vip == NULL && is_waiting(top)) {
-        find_waiting(report, top, service->is_fence_device, findings);
+        find_waiting(report, top, service, findings);
+    } else if (vip == NULL && evidence_unmonitored_host(report, service) != NULL) {
+        find_left_with_vip(service, evidence_unmonitored_host(report, service), SEVERITY_DEGRADED, findings);
     } else if (vip == NULL && offline_vip_owner(report, service) != NULL) {
-        find_left_with_vip(service, offline_vip_owner(report, service), findings);
+        find_left_with_vip(service, offline_vip_owner(report, service), SEVERITY_DOWN, findings);
     } else if ((service->is_coming || awaits_promotion(report, &reason)) &&
                start_obstacle(report, service) == NULL) {
         find_starting(report, service, vip, prerequisites, findings);

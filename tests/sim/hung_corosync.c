@@ -2,6 +2,8 @@
  */
 #include "tests/sim/one_resource.h"
 
+#include "lib/xml.h"
+#include "status/report.h"
 #include "tests/sim/machine.h"
 
 enum { SEEDS = 4, SLOW_STOP_MS = 19000 };
@@ -206,6 +208,51 @@ static void the_wait_allows_for_the_longer_timeouts_of_the_hung_node(struct repo
     }
 }
 
+static enum verdict verdict_on(struct cluster *cluster, unsigned node)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;
+    HF_CLEANUP(status_report_freep)
+    struct status_report *status = daemon_status(&cluster->machines[node], &reply);
+
+    for (size_t i = 0; i < status->findings.count; i++)
+        machine_log(&cluster->machines[node], "finding: %s", status->findings.item[i].message);
+    return status->verdict;
+}
+
+#define GATED STORY_BEGIN("false") STORY_VIP R("20s") META("requires", "lease") META("gated", "true")
+#define WITH_VIP                                                                                             \
+    "<create into='constraints'>"                                                                            \
+    "<rsc_colocation id='with' rsc='r' with-rsc='vip-clone' with-rsc-role='Promoted' score='INFINITY'/>"     \
+    "</create><create into='constraints'>"                                                                   \
+    "<rsc_order id='after' first='vip-clone' first-action='promote' then='r' then-action='start'/></create>"
+
+/* The new daemon cannot connect to corosync, so only the guard is left, and it keeps its locks. */
+static void a_node_that_keeps_its_locks_causes_no_false_outage(struct report *report)
+{
+    static const char *const vips[] = {"vip", NULL};
+    static const char *const configurations[] = {GATED WITH_VIP "</change>", GATED "</change>",
+                                                 STORY_BEGIN("false") STORY_VIP R("20s") WITH_VIP
+                                                 "</change>"};
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(configurations); i++) {
+        struct cluster *cluster = one_resource_cluster(
+            report, (struct cluster_options){.nodes = 3, .configuration = configurations[i], .vips = vips});
+        unsigned owner = (unsigned)cluster_where(cluster, "vip") % 3;
+
+        one_resource_place(report, cluster, owner);
+        world_hang_corosync(cluster->world, owner, true);
+        cluster_crash(cluster, owner, 10 * (int64_t)TAKEOVER_MS);
+        for (int round = 0; round < 8; round++) {
+            cluster_elapse(cluster, 15000);
+            expect(report, cluster_where(cluster, "r") == (int)owner, "the node keeps serving");
+            for (unsigned peer = 1; peer < 3; peer++)
+                expect(report, verdict_on(cluster, (owner + peer) % 3) == VERDICT_DEGRADED,
+                       "the others say degraded");
+        }
+        cluster_free(cluster);
+    }
+}
+
 static const struct story stories[] = {
     STORY(the_owner_stops_in_time),
     STORY(the_owner_of_three_stops_in_time),
@@ -221,6 +268,7 @@ static const struct story stories[] = {
     STORY(a_slow_stop_does_not_hold_up_the_vip),
     STORY(a_survivor_allows_for_a_reloaded_token_timeout),
     STORY(the_wait_allows_for_the_longer_timeouts_of_the_hung_node),
+    STORY(a_node_that_keeps_its_locks_causes_no_false_outage),
     {NULL, NULL},
 };
 
