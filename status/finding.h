@@ -41,6 +41,7 @@
     X(NO_WATCHDOG, "no-watchdog")                                                                            \
     X(SHORT_MAX_HOLD, "short-max-hold")                                                                      \
     X(STARTED_BY_SYSTEMD, "started-by-systemd")                                                              \
+    X(UNIT_LEAVES_PROCESSES, "unit-leaves-processes")                                                        \
     X(UNIT_ALSO_ENABLED, "unit-also-enabled")                                                                \
     X(UNIT_NOT_ENABLED, "unit-not-enabled")                                                                  \
     X(UNSUPPORTED_FEATURE, "unsupported-feature")                                                            \

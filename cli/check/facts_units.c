@@ -13,6 +13,7 @@
 #include "cli/config/resources.h"
 #include "cli/session/session.h"
 #include "daemon/cib/query.h"
+#include "lib/clock.h"
 #include "lib/process/program.h"
 #include "proto/conf/guard_conf.h"
 #include "proto/conf/web_conf.h"
@@ -23,6 +24,9 @@
 #define GENERATED_UNITS "/run/systemd/generator"
 #define INIT_SCRIPT_UNITS GENERATED_UNITS ".late" /* systemd-sysv-generator writes them */
 #define DEPENDENCIES "/*.{wants,requires,upholds}"
+
+/* Limits each call, and the age of a survey that still makes one, so that the node answers in time. */
+enum { SYSTEMCTL_MS = 3000 };
 
 static bool has_suffix(const char *text, const char *suffix)
 {
@@ -148,6 +152,29 @@ static void look_at_unit_program(struct survey *survey, const char *name, const 
         SURVEY_FACT(survey, FACT_PROGRAM_MISSING, resource, program);
 }
 
+/* Only systemd can merge a unit's drop-ins. Asking it takes a process, so only `holdfast check' does. */
+static void look_at_kill_mode(struct survey *survey, const char *name, const char *resource)
+{
+    HF_CLEANUP(hf_freep) char *unit = unit_full_name(name);
+    HF_CLEANUP(hf_buf_free) struct hf_buf mode = {0};
+    char *argv[] = {(char *)"systemctl",
+                    (char *)"show",
+                    (char *)"--value",
+                    (char *)"--property=KillMode",
+                    (char *)"--",
+                    unit,
+                    NULL};
+
+    if (survey->published || !has_suffix(unit, ".service") ||
+        hf_realtime_ns() - survey->began_ns > (int64_t)SYSTEMCTL_MS * 1000000)
+        return;
+    hf_error_free(program_call(argv, NULL, SYSTEMCTL_MS, &mode));
+    if (strcmp(hf_buf_text(&mode), "process\n") == 0)
+        SURVEY_FACT(survey, FACT_LEFTOVERS, resource, "process");
+    else if (strcmp(hf_buf_text(&mode), "none\n") == 0)
+        SURVEY_FACT(survey, FACT_LEFTOVERS, resource, "none");
+}
+
 /* Returns the name that systemd gives to the mount unit of a directory. The caller frees it. */
 static char *mount_unit(const char *directory)
 {
@@ -192,6 +219,8 @@ static void look_at_resource(struct survey *survey, const xmlNode *primitive)
         SURVEY_FACT(survey, FACT_BOOT, type, "masked", id);
     else if (is_unit)
         look_at_unit_program(survey, type, id);
+    if (is_unit)
+        look_at_kill_mode(survey, type, id);
     if (strcmp(class_, "ocf") == 0 && strcmp(type, "Filesystem") == 0)
         look_at_file_system(survey, primitive);
     if (own && strcmp(type, "IPVS") == 0 && is_masked("holdfast-checkd"))

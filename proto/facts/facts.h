@@ -52,6 +52,7 @@ enum fact_source {
     X(FIREWALL, "firewall", 0)                                                                               \
     X(GUARD, "guard", 0)                                                                                     \
     X(HOOK, "hook", 0)                                                                                       \
+    X(LEFTOVERS, "leftovers", 0)                                                                             \
     X(LINK, "link", 0)                                                                                       \
     X(LINK_DOWN, "link-down", 2)                                                                             \
     X(LOCK_HOST, "lock-host", 0)                                                                             \

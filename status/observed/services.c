@@ -65,6 +65,25 @@ static void find_enabled_units(const struct observed *observed, const struct mac
     }
 }
 
+/* The gate silences the processes that a gated unit leaves behind. */
+static void find_leftovers(const struct observed *observed, const struct machine *machine)
+{
+    FACTS_EACH (fact, &machine->facts, FACT_LEFTOVERS) {
+        const char *id = fact->field[0];
+        const xmlNode *primitive = observed_resource(observed, id);
+
+        if (primitive == NULL || !observed_matters(observed, machine, id) ||
+            observed_relies_on_gate(primitive))
+            continue;
+        finding_set_remedy(
+            findings_add(
+                observed->findings, FINDING_UNIT_LEAVES_PROCESSES, SEVERITY_INFO, id, machine->name,
+                "processes of %s may keep running on %s after a stop, because its unit has KillMode=%s", id,
+                machine->name, fact->field[1]),
+            "set KillMode=mixed in the unit, unless the service has only one process");
+    }
+}
+
 static void add_drbd_handler(const struct observed *observed, const struct machine *machine,
                              const struct fact *fact)
 {
@@ -162,6 +181,7 @@ void observed_find_services(const struct observed *observed)
         find_enabled_units(observed, machine);
         find_missing(observed, machine, FACT_AGENT_MISSING, FINDING_AGENT_MISSING, "agent");
         find_missing(observed, machine, FACT_PROGRAM_MISSING, FINDING_PROGRAM_MISSING, "program");
+        find_leftovers(observed, machine);
         find_refused(observed, machine);
         find_hooks(observed, machine);
         find_alerts(observed, machine);

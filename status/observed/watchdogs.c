@@ -7,7 +7,7 @@
 enum { NAMES_LIMIT = 80 }; /* bytes */
 
 /* A resource whose gate does not work gets the finding not-gated instead. */
-static bool relies_on_gate(const xmlNode *primitive)
+bool observed_relies_on_gate(const xmlNode *primitive)
 {
     const char *needs = cib_meta(primitive, "requires");
     bool gated = false;
@@ -34,7 +34,7 @@ static void list_exclusive(const xmlNode *parent, struct hf_buf *ids)
 {
     HF_XML_EACH_ANY (child, parent) {
         if (hf_xml_is(child, "primitive")) {
-            if (ids->length <= NAMES_LIMIT && needs_fencing(child) && !relies_on_gate(child))
+            if (ids->length <= NAMES_LIMIT && needs_fencing(child) && !observed_relies_on_gate(child))
                 observed_list(ids, hf_xml_get_or(child, "id", ""));
         } else if (!hf_xml_is(child, "clone") || cib_is_promotable(child)) {
             list_exclusive(child, ids);

@@ -114,6 +114,8 @@ check "it is configured" configure --wait=60 configure service sloppy with vip
 within 10 "it answers" sloppy_answers n1
 check "it is stopped" hf n1 --wait=60 resource stop sloppy
 refute "with the gate, it no longer answers" sloppy_answers n1
+refute "holdfast check does not warn" eval 'hf n1 check | grep KillMode'
 check "the gate is turned off" configure --wait=60 configure service sloppy with vip gated=false
 check "the command warns" said 'warning: processes of sloppy may keep running .* KillMode=process'
+within 20 "so does holdfast check" eval '{ hf n1 check || true; } | grep "sloppy may keep running on n2 .* KillMode=process"'
 finish
