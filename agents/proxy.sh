@@ -475,7 +475,10 @@ test_next_start() {
 # Prints facts for holdfast-facts (doc/internals/cib.md).  It may run during any other action, so it changes nothing.
 inspect() { # [next-start]: ignores an earlier failure to reload
     shown=${OCF_RESKEY_config#"$dir"/} reason='' unloaded=
-    list_files
+    case $OCF_RESKEY_config in
+    "$dir"/*) (use_scratch_directory; prepare >/dev/null; list_files) ;; # a generated file may be missing or outdated
+    *) list_files ;;
+    esac
     printf 'watch\t%s\n' "$dir/refused"
     if [ -s "$dir/refused" ] && [ "$(head -1 "$dir/refused")" = "$(digest)" ]; then unloaded=$(tail -1 "$dir/refused"); fi
     [ "${1:-}" != next-start ] || unloaded=
