@@ -213,21 +213,6 @@ static int stop(struct launch *launch)
 
 /* --- checking the gate --- */
 
-/* A node that cannot gate the resource must say so before a failover depends on it. */
-static int probe(struct launch *launch)
-{
-    int code = run(launch);
-    struct hf_error *error;
-
-    if (code != RUNNER_OCF_NOT_RUNNING)
-        return code;
-    dismantle(launch);
-    error = cgroup_check();
-    if (error == NULL)
-        error = programs_try();
-    return error != NULL ? refuse(RUNNER_OCF_NOT_INSTALLED, error) : code;
-}
-
 static bool is_attached(const char *path)
 {
     int cgroup = cgroup_open(path);
@@ -247,6 +232,36 @@ static bool is_shut_in(const struct launch *launch)
         return false;
     slice = cgroup_for_resource(launch->resource, true);
     return is_attached(slice) && cgroup_is_populated(slice);
+}
+
+/* A unit that is shut in has served no client yet, so it may begin to do so under this node's lease. */
+static struct hf_error *admit(struct launch *launch)
+{
+    if (launch->token == 0 || !is_shut_in(launch) ||
+        programs_current_token(launch->pins, launch->resource, launch->token) == 0)
+        return NULL;
+    return install(launch, launch->token);
+}
+
+/* The gate opens first, because the probe waits for a unit that may need the network to finish its start.  A
+ * node that cannot gate the resource must say so before a failover depends on it. */
+static int probe(struct launch *launch)
+{
+    struct hf_error *error = admit(launch);
+    int code;
+
+    if (error != NULL) {
+        dismantle(launch);
+        return refuse(RUNNER_OCF_ERROR, error);
+    }
+    code = run(launch);
+    if (code != RUNNER_OCF_NOT_RUNNING)
+        return code;
+    dismantle(launch);
+    error = cgroup_check();
+    if (error == NULL)
+        error = programs_try();
+    return error != NULL ? refuse(RUNNER_OCF_NOT_INSTALLED, error) : code;
 }
 
 /* A unit that someone restarts stays in its slice, but has no process for a moment.  *in_slice is set if the

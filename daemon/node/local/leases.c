@@ -46,6 +46,7 @@ struct tenant {
     struct operation *waiting;   /* to be run once the lock is owned */
     int64_t wait_until;
     int64_t adopt_until;         /* ms: it was found running while unmanaged, and its lock is awaited; or 0 */
+    int64_t claim_until;         /* ms: it was started by hand, and the next probe needs its lock; or 0 */
 };
 
 struct own_lock {
@@ -289,6 +290,14 @@ static void file(struct leases *leases, struct tenant *tenant)
     leases->leased = tenant;
 }
 
+/* A probe that someone else has ordered may find the unit before the lock is granted. */
+static void end_claim(const struct node *node, struct tenant *tenant)
+{
+    tenant->claim_until = 0;
+    if (!tenant->using)
+        tenant->adopt_until = node->now + quorum_own_lock(node)->lease_ms + ADOPTION_MS;
+}
+
 void leases_result(struct node *node, const struct operation_result *result)
 {
     struct tenant *tenant = find(node, result->op.resource);
@@ -296,6 +305,8 @@ void leases_result(struct node *node, const struct operation_result *result)
     if (tenant == NULL || result->op.call_id > tenant->ordered_id)
         return; /* it never ran */
     learn(tenant, &result->op);
+    if (tenant->claim_until == INT64_MAX && result->op.call_id >= tenant->state_id)
+        end_claim(node, tenant);
     note(node, tenant, result);
     file(node->local->leases, tenant);
     leases_settle(node);
@@ -350,6 +361,8 @@ void leases_ran(struct node *node, const struct operation *call)
     if (changes_state(call->task, call->interval_ms)) {
         tenant->state_id = call->call_id;
         note_order(tenant, call);
+        if (tenant->claim_until != 0) /* the claim now ends with this operation's result */
+            tenant->claim_until = INT64_MAX;
     }
     file(node->local->leases, tenant);
 }
@@ -507,6 +520,17 @@ void leases_reserve(struct node *node, const struct operation *action, bool rese
     leases_settle(node);
 }
 
+bool leases_claim(struct node *node, const char *resource, int64_t until)
+{
+    struct tenant *tenant = find(node, resource);
+
+    if (tenant == NULL || !tenant->last.leased)
+        return true;
+    tenant->claim_until = until;
+    leases_settle(node);
+    return owns(node, tenant);
+}
+
 bool leases_is_serving(const struct node *node, const char *resource)
 {
     const struct tenant *tenant = find(node, resource);
@@ -605,8 +629,10 @@ static void settle_tenant(struct node *node, struct tenant *tenant)
     else if (tenant->waiting != NULL && tenant->wait_until <= node->now)
         give_up_waiting(node, tenant, "it was not granted within the operation's timeout");
     adopt(node, tenant, own);
+    if (tenant->claim_until <= node->now || node->leaving || !is_unmanaged(node, tenant))
+        tenant->claim_until = 0;
 
-    bool needed = tenant->waiting != NULL || tenant->using;
+    bool needed = tenant->waiting != NULL || tenant->using || tenant->claim_until != 0;
     bool wanted = needed || tenant->reserved, in_reserve = wanted && !needed;
 
     if (wanted != tenant->ordered || in_reserve != tenant->ordered_in_reserve)
@@ -651,7 +677,8 @@ static void dismiss(struct node *node, struct own_lock *lock)
 
     if (lock->dismissed || !node->local->leases->surveyed || !cib_replica_in_sync(node->replica) ||
         started_is_probed(node, resource) ||
-        (tenant == NULL ? is_configured(node, resource) : tenant->ordered || tenant->using))
+        (tenant == NULL ? is_configured(node, resource) || started_with(node, resource) != NULL
+                        : tenant->ordered || tenant->using))
         return;
     lock->dismissed = true;
     order_lock(node, resource, false, false);
@@ -704,6 +731,8 @@ int64_t leases_deadline(const struct node *node)
             deadline = tenant->wait_until;
         if (tenant->adopt_until != 0 && tenant->adopt_until < deadline)
             deadline = tenant->adopt_until;
+        if (tenant->claim_until != 0 && tenant->claim_until < deadline)
+            deadline = tenant->claim_until;
     }
     return deadline;
 }

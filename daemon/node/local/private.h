@@ -154,6 +154,9 @@ bool leases_waits(const struct node *node, const char *resource);
 bool leases_token(const struct node *node, const char *resource, uint64_t *token);
 /* Begins or ends bidding for the lock of an action that this node may have to run later. */
 void leases_reserve(struct node *node, const struct operation *action, bool reserved);
+/* Bids for the resource's lock until then (ms), or until an operation that begins before then has ended.
+ * Returns false while the lock is awaited. */
+bool leases_claim(struct node *node, const char *resource, int64_t until);
 /* Whether the start or promotion that needs the resource's lock has succeeded here. */
 bool leases_is_serving(const struct node *node, const char *resource);
 /* Whether the runner's history has been seen, so that the functions below can answer. */

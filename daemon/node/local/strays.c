@@ -119,6 +119,36 @@ static bool stray_is_cloned(const xmlNode *primitive)
     return hf_xml_is(primitive->parent, "clone") || hf_xml_is(primitive->parent->parent, "clone");
 }
 
+static bool stray_is_stopped_on(const struct node *node, uint32_t number, const char *resource)
+{
+    const xmlNode *state = node_cib_state(node, number);
+    const xmlNode *last = history_last(history_resource(state, resource));
+    const char *task = hf_xml_get_or(last, "operation", "");
+    int64_t rc = RUNNER_OCF_ERROR;
+
+    if (!node_is_member(node, number)) {
+        const char *lost = cib_transient(state, HISTORY_LOST);
+
+        if (parking_record_of(node, number) != NULL || cib_transient(state, HISTORY_LEASE_AWAITED) != NULL ||
+            (lost != NULL && strcmp(lost, HISTORY_LOST_OVER) != 0))
+            return false;
+        if (last == NULL)
+            return true;
+    }
+    hf_parse_int64(hf_xml_get(last, "rc-code"), &rc);
+    return strcmp(task, "stop") == 0 ? rc == RUNNER_OCF_OK
+                                     : strcmp(task, "monitor") == 0 && rc == RUNNER_OCF_NOT_RUNNING;
+}
+
+bool stray_is_sole(const struct node *node, const xmlNode *primitive)
+{
+    for (size_t i = 0; i < node->n_names; i++)
+        if (node->names[i].id != node->self &&
+            !stray_is_stopped_on(node, node->names[i].id, hf_xml_get_or(primitive, "id", "")))
+            return false;
+    return cib_replica_quorate(node->replica) && !stray_is_cloned(primitive);
+}
+
 enum stray_verdict stray_judge(const struct node *node, const xmlNode *primitive)
 {
     bool started;

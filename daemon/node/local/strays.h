@@ -19,6 +19,9 @@ bool stray_is_gated(const xmlNode *primitive);
 const char *stray_agent(const xmlNode *primitive, const char *attribute);
 /* Whether the resource may be unmanaged or in maintenance on this node. */
 bool stray_is_unmanaged(const struct node *node, const xmlNode *primitive);
+/* Whether the resource is no clone, every other member has it stopped, and no absent node may be running it.
+ */
+bool stray_is_sole(const struct node *node, const xmlNode *primitive);
 enum stray_verdict stray_judge(const struct node *node, const xmlNode *primitive);
 /* Stops the unit on this node.  Only the result is recorded, because a pending stop counts as active. */
 void stray_stop(struct node *node, const xmlNode *primitive);

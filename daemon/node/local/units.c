@@ -16,6 +16,7 @@ enum {
     /* Another resource may have pulled the unit in, just before the cluster starts it here. */
     SOLE_GRACE_MS = 3000,
     SLOW_STOP_MS = 3000, /* a stray that takes longer to stop is reported */
+    CLAIM_MS = 10000,    /* for the coordinator to order the probe of an adopted unit */
 };
 
 struct unit {
@@ -25,6 +26,8 @@ struct unit {
     bool probed; /* the cluster controls it on this node */
     bool active;
     bool handled;        /* something has been done since it became active */
+    bool is_new;         /* it has become active, and units_adopt() has not decided about it yet */
+    int64_t lock_until;  /* ms: its adoption waits for its lock until then, or 0 */
     bool reported;       /* as a problem of this node */
     int64_t stray_since; /* ms, or 0 */
     int64_t stop_since;  /* ms: when the stop of the stray began, or 0 */
@@ -156,6 +159,8 @@ static void units_configure(struct node *node, struct units *units)
         }
         unit->active = was->active;
         unit->handled = was->handled;
+        unit->is_new = was->is_new;
+        unit->lock_until = was->lock_until;
         unit->reported = was->reported;
         unit->stray_since = was->stray_since;
         unit->stop_since = was->stop_since;
@@ -223,7 +228,8 @@ void units_changed(struct node *node, const char *resource, bool active)
         return;
     unit->active = active;
     unit->handled = false;
-    unit->stray_since = 0;
+    unit->is_new = active;
+    unit->stray_since = unit->lock_until = 0;
     units_look_by(node->local->units, node->now + LOOK_MS);
 }
 
@@ -255,17 +261,56 @@ void units_stopping(struct node *node, const char *resource, bool is_stopping)
 }
 
 /* A resource without a history is either about to be probed, or not the cluster's concern on this node. */
-static bool units_is_stray(const struct node *node, const struct unit *unit)
+static bool units_is_idle(const struct node *node, const struct unit *unit)
 {
-    const xmlNode *last;
+    const xmlNode *last = history_last(executor_history_of(node, unit->resource));
     int64_t status = RUNNER_PENDING;
 
-    if (!unit->active || started_with(node, unit->resource) != NULL)
-        return false;
-    last = history_last(executor_history_of(node, unit->resource));
     hf_parse_int64(hf_xml_get(last, "op-status"), &status);
     return status == RUNNER_DONE && !leases_waits(node, unit->resource) &&
            !witness_holds(node, unit->resource);
+}
+
+static bool units_is_stray(const struct node *node, const struct unit *unit)
+{
+    return unit->active && started_with(node, unit->resource) == NULL && units_is_idle(node, unit);
+}
+
+/* If only a probe has found a gated unit, its gate may not be bound to the lease yet. */
+static bool units_can_adopt(struct node *node, const struct unit *unit)
+{
+    const xmlNode *primitive = cib_document_find(cib_replica_document(node->replica), unit->resource);
+    bool probes = true;
+
+    hf_parse_bool(node_property(node, "enable-startup-probes", "true"), &probes);
+    if (!probes || !stray_is_unmanaged(node, primitive) || !units_are_probed_everywhere(node_cib(node)))
+        return false;
+    if (started_with(node, unit->resource) == NULL)
+        return stray_is_sole(node, primitive);
+    return unit->gated && !leases_is_serving(node, unit->resource);
+}
+
+/* An unmanaged unit that someone starts becomes the cluster's instance, if there is no other.  A probe
+ * records it, and opens its gate if the node has the lock by then.  The decision is made once for each start,
+ * so that a second instance does not replace an owner that restarts.  Returns true while it is under way. */
+static bool units_adopt(struct node *node, struct unit *unit)
+{
+    if (!unit->is_new || !units_is_idle(node, unit))
+        return false;
+    if (unit->lock_until == 0)
+        unit->lock_until = node->now + quorum_own_lock(node)->lease_ms + SOLE_GRACE_MS;
+    unit->is_new = node->now < unit->lock_until && units_can_adopt(node, unit);
+    if (!unit->is_new)
+        return false;
+    if (!leases_claim(node, unit->resource, node->now + CLAIM_MS)) {
+        units_look_by(node->local->units, node->now + LOOK_MS);
+        return true;
+    }
+    unit->is_new = false;
+    node_log(node, LOG_NOTICE, "%s: the unit %s is active while it is not managed; probing it",
+             unit->resource, unit->name);
+    executor_forget(node, unit->resource);
+    return true;
 }
 
 static void units_handle(struct node *node, struct unit *unit, const xmlNode *primitive,
@@ -308,6 +353,8 @@ static void units_look(struct node *node, struct unit *unit)
             units_report_stop(node, unit);
         return;
     }
+    if (units_adopt(node, unit))
+        return;
     if (!units_is_stray(node, unit)) {
         unit->stray_since = 0;
         units_report(node, unit, NULL);
