@@ -72,7 +72,7 @@ void forgotten_drop_stopped(struct node *node, const struct operation_result *en
         const char *resource = entry->op.resource;
 
         if (forgotten_shows_stopped(entry) && !leases_is_followed(node, &entry->op) &&
-            xmlHashLookup(kept, BAD_CAST resource) == NULL &&
+            started_with(node, resource) == NULL && xmlHashLookup(kept, BAD_CAST resource) == NULL &&
             xmlHashAddEntry(omitted, BAD_CAST resource, omitted) == 0)
             node_effect_add(node, NODE_FORGET)->resource = hf_strdup(resource);
     }
