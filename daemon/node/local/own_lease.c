@@ -392,10 +392,12 @@ bool own_lease_is_stopping(const struct node *node)
     return node->local->lease->lapse == LAPSE_STOPPING;
 }
 
-/* systemd waits for 90 s by default, whereas the hold time allows only for the operation's timeout. */
+/* systemd waits for 90 s by default, whereas the hold time allows only for the operation's timeout.  A stop
+ * that is repeated after a crash of the runner has even less time. */
 void own_lease_limit_stop(const struct node *node, struct operation *call)
 {
     enum lapse lapse = node->local->lease->lapse;
+    int64_t left_ms = node->local->lease->lapse_due - PLANNING_MS - KILL_MS - node->now;
     uint32_t after_ms = call->timeout_ms > 2 * KILL_MS ? call->timeout_ms - KILL_MS : call->timeout_ms / 2;
     char text[12];
 
@@ -403,6 +405,8 @@ void own_lease_limit_stop(const struct node *node, struct operation *call)
         (strcmp(call->class, "systemd") != 0 && strcmp(call->class, "service") != 0) ||
         !own_lease_is_exclusive(node, call))
         return;
+    if (left_ms < after_ms)
+        after_ms = left_ms > 0 ? (uint32_t)left_ms : 0;
     snprintf(text, sizeof(text), "%" PRIu32, lapse == LAPSE_STUCK ? KILL_MS : after_ms);
     operation_add_param(call, UNIT_KILL_PARAM, text);
 }

@@ -16,10 +16,13 @@ PartOf=deaf.service
 [Service]
 ExecStart=/bin/sh -c 'trap "" TERM; exec sleep infinity'
 UNIT
-check "the unit starts on n1" hf n1 --wait=60 configure service deaf with vip gated=false stop-timeout=5s
+check "the unit starts on n1" hf n1 --wait=60 configure service deaf with vip gated=false stop-timeout=10s
 check "a part of it starts too" on n1 systemctl start deaf-job
 within 30 "n1 claims the node lease" claims_lease n1
 check "n1 is cut off" lab cut n1 all
+within 30 "n1 begins to stop the unit" unit_is n1 deaf deactivating
+sleep 5 # half of the stop timeout
+check "its runner crashes" on n1 systemctl kill --signal=KILL holdfast-runner
 within 60 "n2 starts the unit" unit_is n2 deaf active
 check "it had ended on n1" is_down n1 deaf
 check "its part had ended too" is_down n1 deaf-job
