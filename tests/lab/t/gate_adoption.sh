@@ -58,7 +58,7 @@ for step in restart_runner refresh restart_daemons; do
     check "the units stop" on n1 systemctl stop web plain
     $step
     for id in site plain; do within 30 "$id is found stopped" status_has "$id is not running"; done
-    within 20 "the ungated unit is not parked" eval '! is_parked plain'
+    check "the ungated unit stays parked" is_parked plain
     check "the units start" on n1 systemctl start web plain
     within 20 "the gated unit answers" answers n1
     within 20 "both count as running" status_has '^Health: degraded'
