@@ -42,6 +42,28 @@ struct hf_error *down_find(const char *node, char **id)
     return error;
 }
 
+static bool requires_lease(const xmlNode *element)
+{
+    HF_XML_EACH (set, element, "meta_attributes")
+        HF_XML_EACH (pair, set, "nvpair")
+            if (strcmp(hf_xml_get_or(pair, "name", ""), "requires") == 0 &&
+                strcasecmp(hf_xml_get_or(pair, "value", ""), "lease") == 0)
+                return true;
+    HF_XML_EACH_ANY (child, element)
+        if (requires_lease(child))
+            return true;
+    return false;
+}
+
+struct hf_error *down_find_leases(bool *found)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;
+    struct hf_error *error = read_cib(&reply);
+
+    *found = error == NULL && requires_lease(part_of(reply, "configuration"));
+    return error;
+}
+
 /* A node that stopped during maintenance has left its resources running. */
 static bool is_left_alone(const xmlNode *state)
 {

@@ -170,9 +170,13 @@ static struct hf_error *forget_node(const char *node, bool keeps_servers)
     return error;
 }
 
+/* A resource with requires=lease cannot run without lock servers. */
 static struct hf_error *forget_once(const char *node)
 {
-    return forget_node(node, false);
+    bool needs_locks = false;
+    struct hf_error *error = down_find_leases(&needs_locks);
+
+    return error != NULL ? error : forget_node(node, needs_locks && servers_have_majority());
 }
 
 /* Retries a step, because another node may be joining, leaving or briefly unreachable. */

@@ -101,5 +101,12 @@ check "a resource that is slow to stop" hf n1 --wait=120 configure primitive slo
 check "n1 is asked to shut down" hf n1 cluster stop n1
 check "and is started before it has ended" hf n1 --wait=120 cluster start
 within 60 "it serves again" has_promoted n1
+check "a resource that needs a lock" hf n1 --wait=120 configure primitive leased ocf:heartbeat:Dummy meta requires=lease
 check "leave warns" prints "$outage.*without n1.*vip" hf n1 leave
+
+story "the last node keeps the lock servers that a resource needs"
+is_last() { [ "$(hf n2 node list | grep -cw 'n[12]')" = 1 ]; }
+within 60 "n1 is forgotten" is_last
+check "n2 returns" hf n2 node online n2
+within 60 "it runs the resource" located n2 leased n2
 finish
