@@ -40,6 +40,7 @@ enum {
 
 static const char drop_in[] = "[Unit]\n"
                               "Description=Cluster Controlled %s\n"
+                              "RefuseManualStop=no\n"
                               "Before=holdfast-resources.target\n";
 /* For other kinds of units, systemd would log a warning about this section. */
 static const char service_drop_in[] = "\n[Service]\nRestart=no\n";

@@ -7,6 +7,8 @@
 story "systemd would wait longer than the stop timeout"
 units_cluster
 put_unit deaf.service <<'UNIT'
+[Unit]
+RefuseManualStop=yes
 [Service]
 ExecStart=/bin/sh -c 'trap "" TERM; exec sleep infinity'
 UNIT
