@@ -1,4 +1,5 @@
-/* maintenance.c - see maintenance.h.  A list has the ids of primitives, and "@ID" for each node. */
+/* maintenance.c - see maintenance.h.  A list has the ids of primitives, "@ID" for each node in maintenance,
+ * and "-ID" for each node that is leaving. */
 #include "daemon/sched/maintenance.h"
 
 #include "daemon/sched/history.h"
@@ -38,9 +39,14 @@ char *sched_left_alone(struct sched_output *plan, const char *earlier)
     struct hf_buf list = {0};
 
     maintenance_list(&run->resources, &before, &list);
-    for (int i = 0; i < run->nodes.n; i++)
-        if (run->nodes.at[i]->maintenance && run->nodes.at[i]->online)
-            hf_buf_printf(&list, "@%s ", run->nodes.at[i]->id);
+    for (int i = 0; i < run->nodes.n; i++) {
+        const struct node *node = run->nodes.at[i];
+
+        if (node->maintenance && node->online)
+            hf_buf_printf(&list, "@%s ", node->id);
+        if (node->shutdown && node->online)
+            hf_buf_printf(&list, "-%s ", node->id);
+    }
     return hf_buf_take(&list);
 }
 
@@ -117,6 +123,23 @@ static const char *maintenance_note_started(struct run *run, struct node *node, 
     return list;
 }
 
+/* The maintenance may end while the node is away, so the node must first park what was started by hand. */
+static void maintenance_before_leaving(struct run *run, struct node *node, const struct names *unmanaged,
+                                       sched_history_handler *handler, void *context)
+{
+    const struct histories *all = sc_histories(run, node);
+    bool promoted;
+
+    for (int i = 0; i < all->n; i++) {
+        struct resource *rsc = all->at[i].id == NULL ? NULL : maintenance_resource(run, all->at[i].id);
+
+        if (rsc != NULL && (node->maintenance || sc_names_get(unmanaged, rsc->xml_id) != NULL) &&
+            !sc_may_be_running(&all->at[i], &promoted) &&
+            maintenance_is_outdated(run, node, rsc, &all->at[i]))
+            handler(context, node->id, all->at[i].id, NULL);
+    }
+}
+
 void sched_each_outdated_history(struct sched_output *plan, const char *earlier, const char *present,
                                  sched_history_handler *handler, void *context)
 {
@@ -131,6 +154,9 @@ void sched_each_outdated_history(struct sched_output *plan, const char *earlier,
         const struct histories *all =
             node->online && !node->maintenance && node->state != NULL ? sc_histories(run, node) : NULL;
 
+        if (node->online && node->shutdown &&
+            sc_names_get(&before, hf_arena_printf(run->arena, "-%s", node->id)) == NULL)
+            maintenance_before_leaving(run, node, &now, handler, context);
         for (int i = 0; all != NULL && i < all->n; i++) {
             struct resource *rsc = all->at[i].id == NULL ? NULL : maintenance_resource(run, all->at[i].id);
 

@@ -14,8 +14,9 @@ typedef void sched_history_handler(void *context, const char *node_id, const cha
 /* Lists the resources and nodes that the plan leaves alone.  earlier is the result for the previous plan, or
  * NULL.  The caller frees the text. */
 char *sched_left_alone(struct sched_output *plan, const char *earlier);
-/* Calls the handler for each history that must be dropped, because something in earlier is not in present, or
- * because a renamed resource was probed before its old name had stopped. */
+/* Calls the handler for each history that must be dropped, because something in earlier is not in present,
+ * because a node is leaving during a maintenance, or because a renamed resource was probed before its old
+ * name had stopped. */
 void sched_each_outdated_history(struct sched_output *plan, const char *earlier, const char *present,
                                  sched_history_handler *handler, void *context);
 

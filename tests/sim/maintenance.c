@@ -114,6 +114,22 @@ static void the_report_of_a_stray_ends_with_its_daemon(struct report *report)
     cluster_free(cluster);
 }
 
+static void a_node_is_probed_before_it_leaves(struct report *report)
+{
+    for (size_t i = 0; i + 1 < HF_ARRAY_LENGTH(kinds); i++) {
+        struct cluster *cluster = make(report, UNFENCED(R("20s")), N1);
+
+        change(report, cluster, kinds[i].begin);
+        cluster_break(cluster, N1, "r");
+        start_by_hand(cluster, N2);
+        change(report, cluster, "<shutdown node='n2'/>");
+        expect(report, cluster_exits(cluster) == 1, "n2 has left");
+        change(report, cluster, kinds[i].end);
+        one_resource_expect(report, cluster, N2);
+        cluster_free(cluster);
+    }
+}
+
 static void the_probes_restart_nothing(struct report *report)
 {
     for (size_t i = 0; i < HF_ARRAY_LENGTH(kinds); i++) {
@@ -177,6 +193,7 @@ static const struct story stories[] = {
     STORY(a_node_that_has_missed_the_end_is_probed_too),
     STORY(a_resource_stays_parked_while_it_is_restarted_by_hand),
     STORY(the_report_of_a_stray_ends_with_its_daemon),
+    STORY(a_node_is_probed_before_it_leaves),
     STORY(the_probes_restart_nothing),
     STORY(a_failure_still_keeps_the_resource_stopped),
     STORY(a_vip_that_stays_on_a_stopped_node_is_served),
