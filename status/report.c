@@ -48,6 +48,7 @@ struct hf_error *status_report_build(const struct status_input *input, struct st
     struct sched_input request = {.now = input->now,
                                   .utc_offset = input->utc_offset,
                                   .show_scores = true,
+                                  .probes_first = true,
                                   .unreachable = hf_xml_get(input->node, "unreachable")};
     struct sched_output *plan;
     struct hf_error *error = sched_run(input->cib, &request, &plan);

@@ -492,6 +492,7 @@ const struct node_effect *node_step(struct node *node, const struct node_event *
     vip_run(node);
     standby_settle(node);
     units_settle(node);
+    forgotten_settle(node);
     watchdog_settle(node);
     fencing_settle(node);
     fence_tests_settle(node);

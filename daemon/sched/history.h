@@ -92,6 +92,8 @@ struct history_place {
  * even if probes are turned off, and no healthy resource is disturbed before that. */
 #define HISTORY_STARTED_HERE HISTORY_PRIVATE "#started"
 enum { HISTORY_STARTED_BYTES_MAX = 4 * 1024 };
+/* Present while the node probes deleted resources that it has started, and that are not in its history. */
+#define HISTORY_SEARCHING HISTORY_PRIVATE "#searching"
 /* The gated resources that the node would take over without waiting for corosync, separated by spaces. */
 #define HISTORY_STANDBY HISTORY_PRIVATE "#standby-for"
 

@@ -128,6 +128,46 @@ static void a_move_follows_the_probes(struct report *report)
     cluster_free(cluster);
 }
 
+static void a_replacement_waits_while_its_predecessor_is_probed(struct report *report)
+{
+    struct cluster *cluster = make(report, UNFENCED(ALONE("r")));
+
+    cluster_failures(cluster, 0, 100);
+    expect_done(report, cluster, N1,
+                "<change><delete id='r'/>" ALONE("s") PREFERS_N1("s", "100") "</change>");
+    cluster_elapse(cluster, SETTLE_MS);
+    cluster_slow(cluster, N2, "r", "monitor", PROBE_MS);
+    expect_done(report, cluster, N1, "<cleanup/>");
+    cluster_elapse(cluster, SETTLE_MS);
+    expect(report, cluster_where(cluster, "s") == -1, "s waits after a cleanup");
+    cluster_runner(cluster, N2);
+    cluster_elapse(cluster, SETTLE_MS);
+    expect(report, cluster_where(cluster, "s") == -1, "s waits after a restart of the runner");
+    cluster_break(cluster, N2, "r");
+    expect_done(report, cluster, N1, "<cleanup/>");
+    cluster_elapse(cluster, SETTLE_MS);
+    expect(report, cluster_where(cluster, "s") == N1, "s starts once r is gone");
+    cluster_free(cluster);
+}
+
+static void a_replacement_waits_for_a_node_in_maintenance(struct report *report)
+{
+    struct cluster *cluster = make(report, UNFENCED(ALONE("r")));
+
+    expect_done(report, cluster, N1,
+                "<attribute node='n2' name='maintenance' value='on' lifetime='reboot'/>");
+    expect_done(report, cluster, N1,
+                "<change><delete id='r'/>" ALONE("s") PREFERS_N1("s", "100") "</change>");
+    cluster_elapse(cluster, SETTLE_MS);
+    expect(report, cluster_where(cluster, "s") == -1, "s waits");
+    expect(report, one_resource_status_says(cluster, N1, "the deleted resource r"), "status says why");
+    expect_done(report, cluster, N1,
+                "<attribute node='n2' name='maintenance' value='off' lifetime='reboot'/>");
+    cluster_elapse(cluster, SETTLE_MS);
+    expect(report, cluster_where(cluster, "s") == N1, "s starts once r has stopped");
+    cluster_free(cluster);
+}
+
 static const struct story stories[] = {
     STORY(nothing_moves_for_balance),
     STORY(no_group_moves_for_balance),
@@ -137,6 +177,8 @@ static const struct story stories[] = {
     STORY(a_vip_keeps_its_stickiness),
     STORY(a_recovery_does_not_wait),
     STORY(a_move_follows_the_probes),
+    STORY(a_replacement_waits_while_its_predecessor_is_probed),
+    STORY(a_replacement_waits_for_a_node_in_maintenance),
     {NULL, NULL},
 };
 

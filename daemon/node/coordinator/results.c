@@ -179,6 +179,8 @@ static void status_seen(void *context, const struct cib_status_seen *seen)
     case CIB_STATUS_ATTRIBUTE:
         if (strcmp(seen->name, HISTORY_LEASE_AWAITED) == 0 || strcmp(seen->name, HISTORY_PARKED_AT_LOSS) == 0)
             controller_want(node, "the node lease of an absent node changed");
+        if (strcmp(seen->name, HISTORY_SEARCHING) == 0)
+            controller_want(node, "a search for deleted resources began or ended");
         if (node->controller->awaits_guard && strcmp(seen->name, facts_attribute(FACTS_GUARD)) == 0)
             controller_want(node, "the state of a guard changed");
         if (hidden_attr_is(seen->name) ||

@@ -645,7 +645,7 @@ static void put_remembered(struct node *node, struct hf_buf *update)
 
         if (cib_document_attribute(document, id, name) == NULL && !vip_is_own_attribute(name) &&
             strcmp(name, HISTORY_STANDBY) != 0 && strcmp(name, HISTORY_LEASE_AWAITED) != 0 &&
-            strcmp(name, NODE_TROUBLE_ATTRIBUTE NODE_ALONE_TROUBLE) != 0)
+            strcmp(name, HISTORY_SEARCHING) != 0 && strcmp(name, NODE_TROUBLE_ATTRIBUTE NODE_ALONE_TROUBLE) != 0)
             cib_status_set_attribute(update, id, name, pair.value);
     }
 }
@@ -782,6 +782,8 @@ void executor_forget(struct node *node, const char *resource)
 
     node_effect_add(node, NODE_FORGET)->resource = hf_strdup(resource);
     cib_status_remove_history(&update, node_id_text(node->self, id), resource, NULL);
+    if (started_with(node, resource) != NULL)
+        forgotten_publish(node, &update);
     node_status_update(node, &update, 0);
 }
 

@@ -7,12 +7,34 @@
 #include "daemon/node/local/private.h"
 #include "daemon/sched/history.h"
 
+static void forgotten_announce_search(struct node *node, bool is_searching, struct hf_buf *update)
+{
+    char id[12];
+
+    if (is_searching || node->local->is_search_announced ||
+        cib_transient(node_cib_state(node, node->self), HISTORY_SEARCHING) != NULL)
+        cib_status_set_attribute(update, node_id_text(node->self, id), HISTORY_SEARCHING,
+                                 is_searching ? "true" : NULL);
+    node->local->is_search_announced = is_searching;
+}
+
+void forgotten_settle(struct node *node)
+{
+    struct hf_buf update = {0};
+
+    if (!node->local->is_search_announced || !executor_is_published(node) || started_searching(node))
+        return;
+    forgotten_announce_search(node, false, &update);
+    node_status_update(node, &update, 0);
+}
+
 void forgotten_publish(struct node *node, struct hf_buf *update)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf list = {0};
     char id[12];
 
     node_id_text(node->self, id);
+    forgotten_announce_search(node, started_has_orphans(node), update);
     started_list(node, &list, HISTORY_STARTED_BYTES_MAX);
     if (list.length > 0)
         cib_status_set_attribute(update, id, HISTORY_STARTED_HERE,

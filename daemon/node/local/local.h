@@ -143,6 +143,8 @@ int64_t standby_deadline(const struct node *node);
 
 /* Whether a probe for such a resource is outstanding. */
 bool started_searching(const struct node *node);
+/* Tells the scheduler when those searches have ended. */
+void forgotten_settle(struct node *node);
 /* Whether a resource still runs here that other nodes would start. */
 bool started_any(const struct node *node);
 /* Schedules a search for the resources that a configuration change removed. */

@@ -48,9 +48,10 @@ struct local {
     struct started *started; /* how each resource was started */
     xmlHashTable *started_by_name;
     struct this_boot this_boot;
-    struct looking *looking; /* running probes */
-    int64_t search_at;       /* ms: the next search for resources that are no longer configured; 0: none */
-    struct reload *reloads;  /* waiting for their agents' meta-data */
+    struct looking *looking;  /* running probes */
+    int64_t search_at;        /* ms: the next search for resources that are no longer configured; 0: none */
+    bool is_search_announced; /* with HISTORY_SEARCHING */
+    struct reload *reloads;   /* waiting for their agents' meta-data */
     struct leases *leases;
     struct vips *vips;
     struct placements *placements;
