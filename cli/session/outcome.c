@@ -35,7 +35,8 @@ struct view {
 static struct hf_error *look(const xmlDoc *cib, struct view *view)
 {
     int64_t now = time(NULL);
-    struct sched_input input = {.now = now, .utc_offset = hf_utc_offset(now), .show_scores = true};
+    struct sched_input input = {
+        .now = now, .utc_offset = hf_utc_offset(now), .show_scores = true, .probes_first = true};
     struct hf_error *error = NULL;
 
     *view = (struct view){.cib = cib};

@@ -185,7 +185,8 @@ static bool is_node(const struct status_model *model, const char *name)
 struct hf_error *explain_write(struct hf_writer *writer, const xmlDoc *cib, const char *what, bool live)
 {
     int64_t now = time(NULL);
-    struct sched_input input = {.now = now, .utc_offset = hf_utc_offset(now), .show_scores = true};
+    struct sched_input input = {
+        .now = now, .utc_offset = hf_utc_offset(now), .show_scores = true, .probes_first = true};
     struct sched_output *output = NULL;
     const char *at = strrchr(what, '@');
     HF_CLEANUP(hf_freep)
@@ -281,7 +282,8 @@ struct hf_error *explain_if_held(struct hf_writer *writer, const xmlDoc *cib, co
                                  const char *node, bool promoted)
 {
     int64_t now = time(NULL);
-    struct sched_input input = {.now = now, .utc_offset = hf_utc_offset(now), .show_scores = true};
+    struct sched_input input = {
+        .now = now, .utc_offset = hf_utc_offset(now), .show_scores = true, .probes_first = true};
     struct sched_output *output = NULL;
     struct hf_error *error = sched_run(cib, &input, &output);
     HF_CLEANUP(hf_freep) struct sched_reason *reasons = NULL;

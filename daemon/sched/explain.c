@@ -120,6 +120,8 @@ static void explain_actions(struct run *run, const struct resource *rsc, const c
                                           (action->flags & ACT_RUNNABLE) ? SCHED_RANK_SCORE : SCHED_RANK_RULE,
                                       .cause = action_words(run, action)};
         const struct action_cause *cause = &action->cause;
+        if (cause->kind == DUE_TO_DELETED)
+            reason.rank = SCHED_RANK_LEFT;
         if (cause->kind == DUE_TO_BLOCKED && cause->rsc != rsc)
             sc_follow(run, rsc, cause->rsc, cause->task == TASK_PROMOTE || cause->task == TASK_PROMOTED,
                       &reason);

@@ -426,7 +426,7 @@ struct note {
 
 /* Why an action is required or cannot run. */
 struct action_cause {
-    enum { DUE_TO_OTHER, DUE_TO_NODE, DUE_TO_PARAMETERS, DUE_TO_ORDERING, DUE_TO_BLOCKED } kind;
+    enum { DUE_TO_OTHER, DUE_TO_NODE, DUE_TO_PARAMETERS, DUE_TO_ORDERING, DUE_TO_BLOCKED, DUE_TO_DELETED } kind;
     enum task task;             /* the other resource's action, for DUE_TO_BLOCKED */
     const struct resource *rsc; /* the other resource, or NULL */
 };

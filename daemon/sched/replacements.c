@@ -28,6 +28,7 @@ static void block_start(struct action *start, const char *reason)
 {
     start->flags &= ~(unsigned)ACT_RUNNABLE;
     start->reason = reason;
+    start->cause.kind = DUE_TO_DELETED;
 }
 
 static void order_after_stop(struct run *run, struct resource *old, struct action *start)
