@@ -192,13 +192,21 @@ struct hf_error *watchdog_feed(struct watchdog *watchdog)
     return NULL;
 }
 
+/* The device runs although it is closed; see resume_starving().  Arming it again would postpone the reset. */
+static bool is_in_last_second(const struct watchdog *watchdog)
+{
+    return watchdog->fd < 0 && watchdog->starved && watchdog->reset_at == 0;
+}
+
 struct hf_error *watchdog_stop(struct watchdog *watchdog)
 {
     bool stopped;
 
+    if (is_in_last_second(watchdog))
+        hf_error_free(start(watchdog));
+    end_starving(watchdog);
     if (watchdog->fd < 0)
         return NULL;
-    end_starving(watchdog);
     remove_note(watchdog);
     stopped = write(watchdog->fd, "V", 1) == 1 && watchdog->can_stop;
     close(watchdog->fd);
@@ -283,7 +291,7 @@ bool watchdog_take_over(struct watchdog *watchdog, const char *record, bool need
 struct guard_device watchdog_device(const struct watchdog *watchdog)
 {
     return (struct guard_device){.configured = watchdog->path != NULL,
-                                 .running = watchdog->fd >= 0,
+                                 .running = watchdog->fd >= 0 || is_in_last_second(watchdog),
                                  .can_stop = watchdog->fd < 0 || watchdog->can_stop,
                                  .timeout_ms = watchdog->timeout_ms};
 }

@@ -127,8 +127,11 @@ static void take_over_record(int64_t reset_at, bool opens_device)
     assert_int_equal(write(file, &reset_at, 8), 8);
     close(file);
     assert_true(watchdog_take_over(watchdog, record, true, INT64_MAX));
-    assert_int_equal(watchdog_device(watchdog).running, opens_device);
-    check_written("");
+    assert_true(watchdog_device(watchdog).running); /* or the guard would arm it with the full timeout */
+    assert_int_equal(read(reader, &(char){0}, 1), opens_device ? -1 : 0);
+    hf_error_free(watchdog_stop(watchdog));
+    check_written("V");
+    assert_false(watchdog_device(watchdog).running);
     watchdog_free(watchdog);
     unlink(record);
 }
