@@ -142,6 +142,12 @@ const struct sched_lease_terms *sched_lease_terms(const struct sched_output *out
 
 /* --- nodes without a lease --- */
 
+bool sc_is_too_late_to_park(const struct run *run, const struct resource *rsc, const struct node *node)
+{
+    return run->input->lease_terms && !run->quorate && run->no_quorum_policy != QUORUM_FREEZE &&
+           sc_must_stop(run, rsc, true) && !sc_is_listed(sc_attr(&node->attrs, HISTORY_PARKED), rsc->xml_id);
+}
+
 static bool has_exclusive(const struct run *run, const struct resource *rsc, bool promoted)
 {
     for (int i = 0; i < rsc->children.n; i++)

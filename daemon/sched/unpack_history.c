@@ -490,6 +490,8 @@ static void failure_handling(struct event *event, enum on_fail *on_fail, enum ro
         sc_op_config(event->run, event->rsc, event->task, event->name, event->interval_ms);
 
     *on_fail = parse_on_fail(event, sc_attr(&config->meta, "on-fail"));
+    if (*on_fail == FAIL_BLOCK && event->task != TASK_STOP && sc_is_too_late_to_park(event->run, event->rsc, event->node))
+        *on_fail = FAIL_RESTART;
     if (*on_fail == FAIL_STOP || (*on_fail == FAIL_RESET_REMOTE && event->rsc->remote_reconnect_ms > 0))
         *fail_role = ROLE_STOPPED;
     else

@@ -190,6 +190,20 @@ static void a_stop_does_not_wait_for_a_reload(struct report *report)
     expect_takeover(report, cluster, 0);
 }
 
+static void a_resource_that_is_blocked_too_late_stops_with_the_others(struct report *report)
+{
+    struct cluster *cluster = make_with(
+        report, (struct cluster_options){
+                    .configuration = UNFENCED(R_WITH("timeout='20s' on-fail='block'", "20s") STORY_RESOURCE(
+                        DUMMY("s", "Dummy", "", "20s")) ON("s", "n2"))});
+
+    cluster_slow(cluster, N2, "r", "stop", 15000);
+    cluster_slow(cluster, N2, "s", "stop", 15000);
+    one_resource_cut(cluster, N2);
+    cluster_sicken(cluster, N2, "r");
+    expect_takeover(report, cluster, 0);
+}
+
 static void a_stop_does_not_wait_for_the_batch_limit(struct report *report)
 {
     static const char *const ids[] = {"r", "s"};
@@ -817,6 +831,7 @@ static const struct story stories[] = {
     STORY(a_cut_off_node_that_stops_in_time_is_not_reset),
     STORY(a_rebooted_node_gets_nothing_until_it_has_its_lease),
     STORY(a_stop_does_not_wait_for_a_reload),
+    STORY(a_resource_that_is_blocked_too_late_stops_with_the_others),
     STORY(a_stop_does_not_wait_for_the_batch_limit),
     STORY(a_stop_does_not_wait_for_its_start_delay),
     STORY(a_stop_follows_a_failed_notification),
