@@ -237,9 +237,11 @@ static int settled_state(sd_bus *bus, const char *unit, char **state)
 {
     while (true) {
         HF_CLEANUP(hf_freep) char *detail = NULL;
+        bool is_queued = unit_has_start_job(bus, unit); /* it is inactive until its dependencies have started */
         int code = unit_state(bus, unit, "ActiveState", state);
 
-        if (code != 0 || (strcmp(*state, "activating") != 0 && strcmp(*state, "deactivating") != 0))
+        is_queued = is_queued && code == 0 && (strcmp(*state, "inactive") == 0 || strcmp(*state, "failed") == 0);
+        if (code != 0 || (!is_queued && strcmp(*state, "activating") != 0 && strcmp(*state, "deactivating") != 0))
             return code;
         free(HF_STEAL(*state));
         code = unit_state(bus, unit, "SubState", &detail);
@@ -442,6 +444,8 @@ static int stop_unit(sd_bus *bus, const char *unit, struct job *job)
         hf_sleep_ms(RETRY_MS);
         kill_if_due(bus, unit, job);
     }
+    if (unit_has_start_job(bus, unit))
+        return OVERRULED;
     remove_slice(bus);
     code = probe(bus, unit);
     return code == RUNNER_OCF_NOT_RUNNING ? RUNNER_OCF_OK : code == RUNNER_OCF_OK ? OVERRULED : code;

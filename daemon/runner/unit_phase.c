@@ -116,3 +116,10 @@ bool unit_has_stop_job(sd_bus *bus, const char *unit)
 
     return type != NULL && strcmp(type, "stop") == 0;
 }
+
+bool unit_has_start_job(sd_bus *bus, const char *unit)
+{
+    HF_CLEANUP(hf_freep) char *path = systemd_unit_path(unit);
+
+    return phase_has_start_job(bus, path);
+}

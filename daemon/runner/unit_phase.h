@@ -15,6 +15,7 @@ enum unit_phase unit_phase(sd_bus *bus, const char *unit);
 /* Whether a process that should have ended has outlived its service.  That happens with SendSIGKILL=no or
  * KillMode=none, or if it hangs in the kernel. */
 bool unit_is_abandoned(sd_bus *bus, const char *unit);
+bool unit_has_start_job(sd_bus *bus, const char *unit);
 bool unit_has_stop_job(sd_bus *bus, const char *unit);
 
 #endif

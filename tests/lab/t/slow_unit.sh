@@ -54,4 +54,10 @@ stops_worker outer
 story "a stop waits for a child on which systemd has given up"
 printf '[Service]\nExecStart=/bin/sh -c "sh /run/worker; true"\nSendSIGKILL=no\nTimeoutStopSec=100ms\n' | put_unit wrapped.service
 stops_worker wrapped
+
+story "a probe waits for a start that systemd has queued"
+printf '[Service]\nType=oneshot\nExecStart=/bin/sleep 3\n' | put_unit early.service
+printf '[Unit]\nWants=early.service\nAfter=early.service\n[Service]\nExecStart=/bin/sleep infinity\n' | put_unit late.service
+check "the start is queued" on n1 systemctl start --no-block late
+check "the unit counts as running" agent monitor late
 finish
