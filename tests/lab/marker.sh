@@ -8,6 +8,7 @@ agent() { # NODE
 # Begins to run before it says so, and has stopped when it says so.
 state=/run/marker-$OCF_RESOURCE_INSTANCE
 say() { echo "$(date +%s.%N) $1 $(hostname) $OCF_RESKEY_CRM_meta_lease_token" >>/mnt/marker.log; }
+[ ! -e /run/marker-refuses ] || exit 2
 case $1 in
 start) [ -e "$state" ] || { say start; echo "$OCF_RESKEY_CRM_meta_lease_token" >"$state"; } ;;
 stop) [ ! -e /run/marker-hangs ] || sleep 1000

@@ -372,6 +372,11 @@ static bool has_no_agent(const struct operation_result *result)
            (result->status == RUNNER_DONE && result->rc == RUNNER_OCF_NOT_INSTALLED);
 }
 
+static bool refuses_parameters(const struct operation_result *result)
+{
+    return result->status == RUNNER_DONE && result->rc == RUNNER_OCF_INVALID_PARAM;
+}
+
 /* Nothing is there, or nothing that could be stopped. */
 static bool found_nothing(const struct operation_result *result)
 {
@@ -439,7 +444,7 @@ static bool looked(struct node *node, const struct looking *looking, const struc
         searched(node, result);
         return true;
     }
-    if (found_nothing(result)) {
+    if (found_nothing(result) || (looking->recorded && !looking->overtaken && refuses_parameters(result))) {
         drop(node, result->op.resource);
         if (looking->search)
             executor_forget(node, result->op.resource);
@@ -462,22 +467,35 @@ static bool looked(struct node *node, const struct looking *looking, const struc
     return false;
 }
 
-/* If another agent is configured now, looked() repeats the probe with that one. */
+static bool uses_outdated_record(const struct node *node, uint64_t call_id)
+{
+    for (const struct looking *looking = node->local->looking; looking != NULL; looking = looking->next)
+        if (looking->call_id == call_id)
+            return looking->recorded;
+    return false;
+}
+
+/* The scheduler would take these results for "stopped".  If the agent or the refused parameters have been
+ * corrected since, looked() repeats the probe with the new ones. */
 void started_amend_probe(const struct node *node, struct operation_result *result)
 {
     const struct operation *op = &result->op;
     const struct started *started = find(node, op->resource);
     const xmlNode *configured = cib_document_find(cib_replica_document(node->replica), op->resource);
+    bool is_refused = refuses_parameters(result) && !uses_outdated_record(node, op->call_id);
 
-    if (!has_no_agent(result) || strcmp(op->task, "monitor") != 0 || op->interval_ms > 0 || op->no_record ||
-        started == NULL || started->start.call_id > op->call_id ||
+    if (!(has_no_agent(result) || is_refused) || strcmp(op->task, "monitor") != 0 || op->interval_ms > 0 ||
+        op->no_record || started == NULL || started->start.call_id > op->call_id ||
         !this_boot_has(node, started->start.call_id) ||
         strcmp(hf_xml_get_or(configured, "type", ""), started->start.type) != 0)
         return;
     result->status = RUNNER_DONE;
     result->rc = RUNNER_OCF_ERROR;
-    operation_set(&result->reason,
-                  "its agent or program is not installed, but it was started here and may still be running");
+    operation_set(
+        &result->reason,
+        is_refused
+            ? "its agent rejects the parameters, but it was started here and may still be running"
+            : "its agent or program is not installed, but it was started here and may still be running");
 }
 
 static void reloaded(struct node *node, struct started *started, bool done)

@@ -10,6 +10,8 @@ is_undisturbed() {
     check "the VIP has stayed" has_vip "$owner"
 }
 
+runs_beside_vip() { on "$(hf n1 resource locate vip)" test -e /run/marker-m; }
+
 story "a resource follows a VIP without an order constraint"
 marker_up --lease 2000 --token 3000
 check "a VIP" hf n1 --wait=60 configure vip "$vip/24"
@@ -29,6 +31,15 @@ for node in n1 n2; do check "holdfastd starts on $node" lab start $node holdfast
 within 60 "they are one cluster" whole
 check "the maintenance ends" hf n1 --wait=60 maintenance off
 is_undisturbed
+
+story "the agent rejects its parameters while the resource runs"
+on "$owner" touch /run/marker-refuses
+check "the probe blocks the resource" says "'m' is" hf n1 --wait=60 resource refresh m
+equal "no other node has started it" "$before" "$(cat "$share/marker.log")"
+on "$owner" rm /run/marker-refuses
+check "a cleanup finds it again" hf n1 --wait=60 resource cleanup m
+within 30 "it runs beside the VIP" runs_beside_vip
+owner=$(hf n1 resource locate vip)
 
 story "a stop fails when the owner goes into standby"
 check "the stop has 2 s" hf n1 --wait=60 configure op_defaults timeout=2s
