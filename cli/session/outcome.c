@@ -144,6 +144,16 @@ static bool runs(const struct sched_trouble *trouble)
            (trouble->kind == SCHED_TROUBLE_NO_INSTANCE && trouble->reason.kind != SCHED_CAUSE_FAILED);
 }
 
+/* Whether the resource has stopped because the command has disabled one that it depends on. */
+static bool follows_stop(const struct view *before, const struct sched_trouble *trouble)
+{
+    const struct sched_trouble root = {.resource = trouble->reason.root_resource,
+                                       .kind = SCHED_TROUBLE_STOPPED};
+
+    return trouble->reason.kind == SCHED_CAUSE_DISABLED && root.resource != NULL &&
+           outermost(before, root.resource) != NULL && same_before(before, &root) == NULL;
+}
+
 static bool counts(const struct view *before, const struct view *now, const struct sched_trouble *trouble,
                    const char *named)
 {
@@ -153,7 +163,7 @@ static bool counts(const struct view *before, const struct view *now, const stru
                      is_changed(before, now, trouble->resource);
     bool failed = trouble->reason.rank == SCHED_RANK_FAILURE;
 
-    if (runs(trouble) || trouble->reason.rank == SCHED_RANK_WANTED)
+    if (runs(trouble) || trouble->reason.rank == SCHED_RANK_WANTED || follows_stop(before, trouble))
         return false;
     if (concerned)
         return old == NULL || trouble->reason.rank != SCHED_RANK_LEFT || named != NULL;

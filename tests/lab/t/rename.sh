@@ -27,6 +27,10 @@ group g fs db
 CRM
 within 10 "in order" events_are +disk +database
 
+story "its first member is restarted"
+check "the command succeeds" hf n1 --wait=60 resource restart fs
+check "the whole group has restarted" events_are +disk +database -database -disk +disk +database
+
 story "its first member is renamed"
 on n1 rm /run/events
 check "the command succeeds" hf n1 --force --wait=60 configure rename fs fs2
