@@ -84,7 +84,7 @@ static struct hf_error *run_health(struct session *session, int argc, char **arg
 
 /* --- this machine's services --- */
 
-enum { START_MS = 60000 };
+enum { QUORUM_MS = 15000, START_MS = 60000 };
 
 static struct hf_error *change_units(struct session *session, enum units_action action, const char *done)
 {
@@ -130,6 +130,21 @@ static struct hf_error *run_wait(struct session *session, int argc, char **argv)
     return wait_joined(session, limit_ms);
 }
 
+/* A node is alone until corosync has found the others.  The first node of a cluster may stay without quorum. */
+static void wait_briefly_for_quorum(struct session *session)
+{
+    for (int64_t waited = 0; waited < QUORUM_MS && waited < session->wait_ms; waited += 200) {
+        HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;
+        HF_CLEANUP(hf_error_freep)
+        struct hf_error *error = session_call(session, "<query what=\"node\"/>", SESSION_CALL_MS, &reply);
+
+        if (error != NULL || is_true(hf_xml_child(xmlDocGetRootElement(reply), "node"), "quorate"))
+            return;
+        hf_sleep_ms(200);
+    }
+    hf_print_message("holdfast: warning: this node has no quorum yet\n");
+}
+
 static struct hf_error *bring_up(struct session *session, enum units_action action, const char *done)
 {
     struct hf_error *error = change_units(session, action, done);
@@ -137,6 +152,8 @@ static struct hf_error *bring_up(struct session *session, enum units_action acti
     if (error != NULL || session->wait_ms < 0 || machine_is_arbiter())
         return error;
     error = wait_joined(session, session->wait_ms);
+    if (error == NULL)
+        wait_briefly_for_quorum(session);
     return error != NULL ? error : session_settle(session, session->wait_ms);
 }
 

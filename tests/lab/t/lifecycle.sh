@@ -95,6 +95,7 @@ check "n1 returns" hf n1 --wait=120 node online n1
 within 60 "and has the VIP" has_promoted n1
 check "cluster stop warns" prints "$outage.*without n1.*vip" hf n1 cluster stop
 check "n1 starts" hf n1 --wait=120 cluster start
+check "it has quorum when the command returns" prints "partition with quorum" hf n1 status
 within 60 "the VIP answers" on client ping -c 1 -W 1 10.77.0.100
 within 60 "and the cluster knows it" has_promoted n1
 check "a resource that is slow to stop" hf n1 --wait=120 configure primitive slow ocf:heartbeat:Delay params startdelay=0 stopdelay=5 mondelay=0
