@@ -42,6 +42,8 @@ static bool is_address(const struct resource *rsc)
 /* A failure that blocks the resource on one node leaves an instance on another node running. */
 static bool has_failed_on(const struct resource *rsc, const struct node *node)
 {
+    if (rsc->failed_on == node)
+        return true;
     if (!(rsc->flags & RSC_FAILED) || !(rsc->flags & RSC_BLOCKED) || rsc->active.n < 2)
         return rsc->flags & RSC_FAILED;
     for (int i = 0; i < node->failcounts.n; i++)
