@@ -190,6 +190,21 @@ static void a_stop_does_not_wait_for_a_reload(struct report *report)
     expect_takeover(report, cluster, 0);
 }
 
+static void an_interrupted_start_is_reported_as_such(struct report *report)
+{
+    struct cluster *cluster = make(report, 0);
+    HF_CLEANUP(hf_freep) char *cib = NULL;
+
+    cluster_slow(cluster, N2, "r", "start", 19000);
+    cluster_break(cluster, N2, "r");
+    cluster_elapse(cluster, 3000);
+    one_resource_cut(cluster, N2);
+    cluster_elapse(cluster, 7000);
+    cib = hf_xml_text(cluster_cib(cluster, N2), false);
+    expect(report, strstr(cib, "it was interrupted") != NULL, "the failure has the cause");
+    expect_takeover(report, cluster, 0);
+}
+
 static void a_resource_that_is_blocked_too_late_stops_with_the_others(struct report *report)
 {
     struct cluster *cluster = make_with(
@@ -831,6 +846,7 @@ static const struct story stories[] = {
     STORY(a_cut_off_node_that_stops_in_time_is_not_reset),
     STORY(a_rebooted_node_gets_nothing_until_it_has_its_lease),
     STORY(a_stop_does_not_wait_for_a_reload),
+    STORY(an_interrupted_start_is_reported_as_such),
     STORY(a_resource_that_is_blocked_too_late_stops_with_the_others),
     STORY(a_stop_does_not_wait_for_the_batch_limit),
     STORY(a_stop_does_not_wait_for_its_start_delay),
