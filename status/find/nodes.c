@@ -49,9 +49,11 @@ static struct finding *find_state(const struct status_report *report, const stru
     } else if (evidence_is_joining(report, node)) {
         found = add(findings, FINDING_NODE_OFFLINE, true, node, "has not finished joining");
         finding_set_remedy(found, "if this lasts, run 'holdfast check' on %s", node->name);
-    } else if (!node->online || node->shutdown) {
-        found =
-            add(findings, FINDING_NODE_OFFLINE, true, node, node->online ? "is shutting down" : "is offline");
+    } else if (node->online && node->shutdown) {
+        found = add(findings, FINDING_NODE_OFFLINE, true, node, "is shutting down");
+        finding_set_remedy(found, "to bring it back, run 'holdfast cluster start' on %s", node->name);
+    } else if (!node->online) {
+        found = add(findings, FINDING_NODE_OFFLINE, true, node, "is offline");
         finding_set_remedy(
             found, "check the power and network of %s, then run 'holdfast cluster start' on it", node->name);
     } else if (node->standby_onfail) {

@@ -299,9 +299,14 @@ static bool is_stalled(const struct status_report *report, const struct sched_se
 }
 
 /* A start needs the result of the stop on the previous node. A promotion waits for the starts of all
- * instances. */
+ * instances.  With fencing, the coordinator orders nothing until a missing daemon is back or counts as
+ * failed. */
 static bool awaits_daemon(const struct status_report *report, const struct sched_service *service)
 {
+    if (report->model->fencing_enabled && service->coming_to != NULL &&
+        pending_operation(report, service, service->coming_to) == NULL &&
+        findings_find(&report->findings, FINDING_DAEMON_NOT_RUNNING, "holdfastd", NULL) != NULL)
+        return true;
     for (int i = 0; i < report->model->n_nodes; i++) {
         const char *node = report->model->nodes[i].name;
 
