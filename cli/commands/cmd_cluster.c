@@ -236,7 +236,8 @@ static struct hf_error *run_stop(struct session *session, int argc, char **argv)
     if (argc > 1 || error != NULL)
         return error;
     unmanaged_warn_of_stop(session);
-    return change_units(session, UNITS_STOP, "Stopped");
+    error = change_units(session, UNITS_STOP, "Stopped");
+    return error != NULL ? error : unmanaged_check_stopped();
 }
 
 static struct hf_error *run_restart(struct session *session, int argc, char **argv)

@@ -6,9 +6,14 @@
 
 #include "cli/config/resources.h"
 #include "daemon/cib/query.h"
+#include "lib/clock.h"
+#include "lib/file.h"
 #include "lib/print.h"
 #include "lib/xml.h"
+#include "proto/node_lease.h"
 #include "status/report.h"
+
+enum { GUARD_MS = 3000, LOOK_MS = 100 };
 
 struct search {
     const char *id, *node; /* NULL matches any */
@@ -91,4 +96,28 @@ void unmanaged_warn_of_stop(struct session *session)
                          "maintenance: %s\n"
                          "hint: they may keep running on %s until you stop them\n",
                          found, self);
+}
+
+static bool unmanaged_node_is_occupied(void)
+{
+    HF_CLEANUP(hf_buf_free) struct hf_buf bytes = {0};
+    struct node_lease lease = {0};
+
+    if (hf_read_file(NODE_LEASE_FILE, NODE_LEASE_FILE_MAX, &bytes) == 0)
+        lease = node_lease_decode_file(bytes.data, bytes.length);
+    return lease.order.occupied && lease.valid_until > hf_boottime_ns();
+}
+
+/* A daemon that has not reached corosync since its start exits without stopping anything. */
+struct hf_error *unmanaged_check_stopped(void)
+{
+    for (int waited = 0; unmanaged_node_is_occupied(); waited += LOOK_MS) {
+        if (waited >= GUARD_MS)
+            return hf_error_new(HF_FAILED,
+                                "holdfastd has exited without stopping the resources of this node\n"
+                                "hint: do not disconnect the machine; run 'holdfast --wait cluster start', "
+                                "and stop it again");
+        hf_sleep_ms(LOOK_MS);
+    }
+    return NULL;
 }

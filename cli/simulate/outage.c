@@ -82,7 +82,8 @@ static bool warn(const struct status_report *report, enum node_absence absence, 
 {
     const struct status_node *first = status_report_node(report, nodes.at[0]);
 
-    if (nodes.n == 1 && (first == NULL || !first->online))
+    /* A node without quorum cannot tell what the others are able to run. */
+    if (!report->model->have_quorum || (nodes.n == 1 && (first == NULL || !first->online)))
         return false;
 
     bool no_quorum = absence == ABSENCE_VOTE && loses_quorum(report->model, nodes.n);

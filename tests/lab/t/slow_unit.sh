@@ -32,6 +32,12 @@ check "the network is repaired" lab heal
 within 60 "both nodes are members" online n1 n1 n2
 check "the stop has not failed" status_lacks 'FAILED|blocked'
 
+story "cluster stop cannot stop a unit without holdfastd"
+within 30 "n2 still has the unit" unit_is n2 deaf active
+printf '[Service]\nRestart=no\n' | put_unit holdfastd.service.d/once.conf
+check "holdfastd is killed" on n2 systemctl kill --kill-who=main --signal=KILL holdfastd
+check "the command says so" says "without stopping the resources" hf n2 cluster stop
+
 agent() { on n1 timeout 60 /usr/libexec/holdfast/holdfast-systemd "$@"; } # ACTION UNIT
 stops_worker() { # UNIT
     check "$1 starts" agent start "$1"
