@@ -144,8 +144,9 @@ const struct sched_lease_terms *sched_lease_terms(const struct sched_output *out
 
 bool sc_is_too_late_to_park(const struct run *run, const struct resource *rsc, const struct node *node)
 {
-    return run->input->lease_terms && !run->quorate && run->no_quorum_policy != QUORUM_FREEZE &&
-           sc_must_stop(run, rsc, true) && !sc_is_listed(sc_attr(&node->attrs, HISTORY_PARKED), rsc->xml_id);
+    return run->input->lease_terms && hf_xml_get(node->state, NODE_LEASE_TOKEN) != NULL && !run->quorate &&
+           run->no_quorum_policy != QUORUM_FREEZE && sc_must_stop(run, rsc, true) &&
+           !sc_is_listed(sc_attr(&node->attrs, HISTORY_PARKED), rsc->xml_id);
 }
 
 static bool has_exclusive(const struct run *run, const struct resource *rsc, bool promoted)
