@@ -81,6 +81,11 @@ static bool maintenance_is_outdated(struct run *run, struct node *node, struct r
         (rsc->flags & (RSC_REMOVED | RSC_FENCE_DEVICE)))
         return false;
     if (sc_may_be_running(history, &promoted)) {
+        /* The administrator may have restarted it with the new parameters, and a stop would use the old ones.
+         */
+        if (!sc_has_failed_on(sc_top(rsc), node) && !sc_is_reservation(last) &&
+            sc_op_digest_for(run, rsc, "start", last, node)->result != DIGEST_MATCH)
+            return true;
         /* Scores are lost when all daemons restart, and no monitor has run since.  The probe sets it again.
          */
         return promoted && (sc_top(rsc)->flags & RSC_PROMOTABLE) &&

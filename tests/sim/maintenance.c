@@ -130,6 +130,23 @@ static void a_node_is_probed_before_it_leaves(struct report *report)
     }
 }
 
+static void an_instance_with_the_new_parameters_is_found(struct report *report)
+{
+    struct cluster *cluster = make(report, UNFENCED(R("20s")), N2);
+    struct service *service = service_get(&cluster->machines[N2], "r");
+
+    change(report, cluster, kinds[0].begin);
+    free(service->runs_with);
+    service->runs_with = hf_strdup("blue");
+    change(report, cluster,
+           "<change><create into='r'>" NVPAIR("instance_attributes", SIM_PARAMETER,
+                                              "blue") "</create></change>");
+    change(report, cluster, "<attribute node='n2' name='standby' value='on' lifetime='reboot'/>");
+    change(report, cluster, kinds[0].end);
+    one_resource_expect(report, cluster, N1);
+    cluster_free(cluster);
+}
+
 static void the_probes_restart_nothing(struct report *report)
 {
     for (size_t i = 0; i < HF_ARRAY_LENGTH(kinds); i++) {
@@ -194,6 +211,7 @@ static const struct story stories[] = {
     STORY(a_resource_stays_parked_while_it_is_restarted_by_hand),
     STORY(the_report_of_a_stray_ends_with_its_daemon),
     STORY(a_node_is_probed_before_it_leaves),
+    STORY(an_instance_with_the_new_parameters_is_found),
     STORY(the_probes_restart_nothing),
     STORY(a_failure_still_keeps_the_resource_stopped),
     STORY(a_vip_that_stays_on_a_stopped_node_is_served),
