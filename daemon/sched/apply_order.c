@@ -668,10 +668,22 @@ static bool is_invalid(const struct action *action, struct edge *input)
            action->task == TASK_MIGRATE_TO && sc_has_loop(action, action, input);
 }
 
+/* Nothing starts without quorum, and the other partition does not wait for a stop that is ordered after a start. */
+static bool would_block_stop(const struct run *run, const struct ordering *ordering)
+{
+    enum task first = ordering->first_task, then = ordering->then_task;
+
+    return run->input->executes && !run->quorate && run->no_quorum_policy != QUORUM_IGNORE &&
+           ordering->first_rsc != ordering->then_rsc && (then == TASK_STOP || then == TASK_DEMOTE) &&
+           (first == TASK_START || first == TASK_RUNNING || first == TASK_PROMOTE || first == TASK_PROMOTED);
+}
+
 void sc_apply_orderings(struct run *run)
 {
     for (int i = 0; i < run->orderings.n; i++) {
         struct ordering ordering = run->orderings.at[i];
+        if (would_block_stop(run, &ordering))
+            continue;
         if (ordering.first_rsc != NULL)
             order_from(run, ordering.first_rsc, &ordering);
         else if (ordering.then_rsc != NULL)

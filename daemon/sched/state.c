@@ -174,6 +174,9 @@ bool sc_lacks_device(const struct run *run, const struct resource *rsc)
 {
     if (!run->fencing_enabled || run->have_fencing)
         return false;
+    /* An operator may disable fencing in the other partition, which then expects these stops. */
+    if (run->input->executes && !run->quorate && run->no_quorum_policy == QUORUM_STOP)
+        return false;
     if (!(rsc->flags & RSC_REMOVED))
         return true;
     for (int i = 0; i < rsc->active.n; i++)

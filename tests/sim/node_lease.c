@@ -219,6 +219,21 @@ static void a_resource_that_is_blocked_too_late_stops_with_the_others(struct rep
     expect_takeover(report, cluster, 0);
 }
 
+static void a_stop_does_not_wait_for_a_start(struct report *report)
+{
+    struct cluster *cluster =
+        make_with(report, (struct cluster_options){.configuration = UNFENCED(R("20s") STORY_RESOURCE(
+                                                       DUMMY("s", "Dummy", "", "20s")) ON("s", "n2"))});
+
+    expect_done(report, cluster, N1,
+                "<change><create into='constraints'><rsc_order id='make-before-break' first='s' "
+                "first-action='start' then='r' then-action='stop' symmetrical='false'/></create></change>");
+    cluster_slow(cluster, N2, "r", "stop", 15000);
+    cluster_slow(cluster, N2, "s", "stop", 15000);
+    one_resource_cut(cluster, N2);
+    expect_takeover(report, cluster, 0);
+}
+
 static void a_stop_does_not_wait_for_the_batch_limit(struct report *report)
 {
     static const char *const ids[] = {"r", "s"};
@@ -827,6 +842,19 @@ static void a_lost_node_is_awaited_if_fencing_is_disabled(struct report *report)
     cluster_free(cluster);
 }
 
+/* A replaced configuration may lack stonith-enabled=false. */
+static void a_lost_node_stops_although_it_lacks_a_fence_device(struct report *report)
+{
+    struct cluster *cluster = make(report, WATCHDOG_MS);
+
+    expect_done(report, cluster, N1, "<change><set id='o1'><attr name='value' value='true'/></set></change>");
+    cluster_elapse(cluster, 10000);
+    one_resource_cut(cluster, N2);
+    cluster_elapse(cluster, 10000);
+    expect_done(report, cluster, N1, "<change>" FENCING_OFF "</change>");
+    expect_takeover(report, cluster, 0);
+}
+
 static void a_node_without_a_daemon_is_left_alone_if_fencing_is_disabled(struct report *report)
 {
     struct cluster *cluster = make_with_broken_device(report);
@@ -848,6 +876,7 @@ static const struct story stories[] = {
     STORY(a_stop_does_not_wait_for_a_reload),
     STORY(an_interrupted_start_is_reported_as_such),
     STORY(a_resource_that_is_blocked_too_late_stops_with_the_others),
+    STORY(a_stop_does_not_wait_for_a_start),
     STORY(a_stop_does_not_wait_for_the_batch_limit),
     STORY(a_stop_does_not_wait_for_its_start_delay),
     STORY(a_stop_follows_a_failed_notification),
@@ -881,6 +910,7 @@ static const struct story stories[] = {
     STORY(the_timed_wait_covers_a_slow_watchdog),
     STORY(the_lease_follows_the_fencing_option),
     STORY(a_lost_node_is_awaited_if_fencing_is_disabled),
+    STORY(a_lost_node_stops_although_it_lacks_a_fence_device),
     STORY(a_node_without_a_daemon_is_left_alone_if_fencing_is_disabled),
     {NULL, NULL},
 };
