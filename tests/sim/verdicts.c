@@ -6,6 +6,7 @@
 #include "daemon/cib/query.h"
 #include "daemon/sched/history.h"
 #include "lib/xml.h"
+#include "status/find/evidence.h"
 #include "status/report.h"
 #include "tests/sim/judge.h"
 
@@ -102,6 +103,8 @@ static bool verdicts_is_assumed_on(const struct status_report *report, const cha
 {
     const struct status_vip *vip = status_vips_find(&report->vips, id);
 
+    if (vip != NULL && evidence_unmonitored_owner(report, vip) != NULL)
+        return strcmp(evidence_unmonitored_owner(report, vip)->name, node) == 0;
     if (vip != NULL)
         return vip->owner != NULL && strcmp(vip->owner->node, node) == 0;
     for (int i = 0; i < report->n_services; i++)
@@ -156,6 +159,26 @@ static bool verdicts_any_is_unprobed(const struct machine *machine, const struct
     return false;
 }
 
+/* Whether a service still runs on the source of a migration that has failed, and no stop has followed. */
+static bool verdicts_any_failed_to_migrate(const struct machine *machine, const struct status_report *report)
+{
+    const xmlNode *state = cib_node_state(report->root, machine->name);
+
+    for (const struct service *service = machine->services; service != NULL; service = service->next) {
+        const xmlNode *history = history_resource(state, service->id);
+        HF_CLEANUP(hf_freep) char *id = hf_asprintf("%s_migrate_to_0", service->id);
+        const xmlNode *migration = hf_xml_child_by_id(history, "lrm_rsc_op", id);
+        int64_t rc = 0, call = 0, last_call = 0;
+
+        hf_parse_int64(hf_xml_get(migration, "rc-code"), &rc);
+        hf_parse_int64(hf_xml_get(migration, "call-id"), &call);
+        hf_parse_int64(hf_xml_get(history_last(history), "call-id"), &last_call);
+        if (service->state != SERVICE_STOPPED && rc == RUNNER_OCF_ERROR && call > last_call)
+            return true;
+    }
+    return false;
+}
+
 /* After a failed stop, nobody knows whether the resource still serves. */
 static bool verdicts_service_is_hidden(const struct cluster *cluster, const struct plan *plan,
                                        const struct status_report *report)
@@ -169,6 +192,7 @@ static bool verdicts_service_is_hidden(const struct cluster *cluster, const stru
             return true;
     for (unsigned i = 0; i < plan->nodes; i++)
         if (verdicts_any_is_suspect(&cluster->machines[i], plan) ||
+            verdicts_any_failed_to_migrate(&cluster->machines[i], report) ||
             verdicts_any_is_unprobed(&cluster->machines[i], report))
             return true;
     return cluster->failed_stops > 0;
