@@ -267,6 +267,8 @@ static int probe(sd_bus *bus, const char *unit)
         return code;
     if (is_active(state))
         return RUNNER_OCF_OK;
+    if (unit_parts_are_stopping(bus, unit))
+        return complain(RUNNER_OCF_ERROR, unit, "it has stopped, but a unit that stops with it is still running");
     return unit_is_abandoned(bus, unit)
                ? complain(RUNNER_OCF_ERROR, unit, "systemd has given up on it, but one of its processes is still running")
                : RUNNER_OCF_NOT_RUNNING;

@@ -46,7 +46,7 @@ stops_worker() { # UNIT
     check "the worker had ended" on n1 test ! -e /run/working
 }
 put n1 /run/worker <<'SCRIPT'
-trap 'sleep 2; rm /run/working; exit' TERM
+trap 'sleep 2; while [ -e /run/busy ]; do sleep 0.2; done; rm /run/working; exit' TERM
 touch /run/working
 while :; do sleep 0.2; done
 SCRIPT
@@ -56,6 +56,14 @@ printf '[Unit]\nWants=inner.target\n[Service]\nType=oneshot\nRemainAfterExit=yes
 printf '[Unit]\nPartOf=outer.service\nWants=worker.service\n' | put_unit inner.target
 printf '[Unit]\nBindsTo=inner.target\n[Service]\nExecStart=/bin/sh /run/worker\n' | put_unit worker.service
 stops_worker outer
+
+story "a probe does not overlook a part that is still stopping"
+check "the unit starts" agent start outer
+within 10 "the worker runs" on n1 test -e /run/working
+check "a stop begins" on n1 sh -c 'touch /run/busy && systemctl stop --no-block outer'
+within 10 "the probe fails" exits 1 agent monitor outer
+on n1 rm /run/busy
+check "a stop ends that" agent stop outer
 
 story "a stop waits for a child on which systemd has given up"
 printf '[Service]\nExecStart=/bin/sh -c "sh /run/worker; true"\nSendSIGKILL=no\nTimeoutStopSec=100ms\n' | put_unit wrapped.service
