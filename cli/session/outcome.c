@@ -233,6 +233,35 @@ static int tell_refusals(struct session *session, const struct view *before, con
     return count;
 }
 
+static bool is_blocked(struct view *view, const char *id)
+{
+    int count = 0;
+    const struct sched_change *changes = sched_changes(view->output, &count);
+
+    for (int i = 0; i < count; i++)
+        if (changes[i].blocked && changes[i].resource != NULL && strcmp(changes[i].resource, id) == 0)
+            return true;
+    return false;
+}
+
+/* Returns the number of stops that are blocked.  An unmanaged resource is not expected to stop yet. */
+static int tell_missing_stops(const struct view *before, struct view *now, struct hf_buf *text)
+{
+    int count = 0, bad = 0;
+    const struct sched_service *services = sched_services(now->output, &count);
+
+    for (const struct sched_service *one = services; one < services + count; one++) {
+        if (!one->is_disabled || one->node == NULL || !is_changed(before, now, one->id))
+            continue;
+        if (!is_blocked(now, one->id))
+            hf_print_message("holdfast: warning: %s is disabled, but still runs on %s\n", one->id, one->node);
+        else if (++bad <= TOLD)
+            hf_buf_printf(text, "%s'%s' cannot stop on %s\nhint: run 'holdfast explain %s'",
+                          bad > 1 ? "\n" : "", one->id, one->node, one->id);
+    }
+    return bad;
+}
+
 struct hf_error *outcome_check(struct session *session, const xmlDoc *before, const char *named)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
@@ -248,6 +277,8 @@ struct hf_error *outcome_check(struct session *session, const xmlDoc *before, co
             tell(&now.troubles[i], &text);
     if (error == NULL && now.output != NULL && bad == 0)
         bad = tell_refusals(session, &then, &now, named, &text);
+    if (error == NULL && now.output != NULL && bad == 0)
+        bad = tell_missing_stops(&then, &now, &text);
     view_clear(&then);
     view_clear(&now);
     if (error != NULL || bad == 0)

@@ -50,4 +50,8 @@ check "nothing has stopped" events_are
 put n1 /run/delay <<<8 # The node compares the CIB with its own history meanwhile.
 check "the maintenance ends" hf n1 --wait=60 maintenance off
 within 10 "the group restarts in order, although it has no monitor" events_are -database -disk +disk +database
+
+story "an unmanaged member blocks a stop"
+check "the database is unmanaged" hf n1 --wait=60 resource unmanage db
+check "the command reports it" says "'fs3' cannot stop on n1" hf n1 --wait=60 resource stop fs3
 finish
