@@ -510,6 +510,7 @@ const struct node_effect *node_step(struct node *node, const struct node_event *
     if (node->now >= node->bundle_at)
         node_send_bundle(node);
     silence_settle(node);
+    yield_settle(node, own_lease_is_unused);
     *count = node->n_effects;
     return node->effects;
 }
@@ -530,6 +531,7 @@ int64_t node_deadline(const struct node *node)
                         servers_deadline(node),
                         serve_alone_deadline(node),
                         silence_deadline(node),
+                        yield_deadline(node),
                         discarded_deadline(node),
                         inquiries_deadline(node),
                         alerts_deadline(node),

@@ -19,6 +19,7 @@ enum { LEASE_MS = 1000, PAUSE_MS = 2500, LOOK_MS = 50 };
 #define PROMOTED_ON(id, node, score)                                                                         \
     "<create into='constraints'><rsc_location id='promoted-" node "' rsc='" id                               \
     "' role='Promoted' node='" node "' score='" score "'/></create>"
+#define FENCING_ON "<set id='o1'><attr name='value' value='true'/></set>"
 #define ON(id, node)                                                                                         \
     "<create into='constraints'><rsc_location id='" id "-on' rsc='" id "' node='" node                       \
     "' score='100'/></create>"
@@ -106,26 +107,79 @@ static void a_power_cut_costs_one_hold_time(struct report *report)
     }
 }
 
-static void a_node_that_has_stopped_releases_its_lock(struct report *report)
+/* Both nodes run something. */
+static struct cluster *make_busy(struct report *report, uint32_t watchdog_ms)
+{
+    struct cluster *cluster = make(report, watchdog_ms);
+
+    expect_done(report, cluster, N1,
+                "<change>" STORY_RESOURCE(DUMMY("s", "Dummy", "", "20s")) ON("s", "n1") "</change>");
+    cluster_elapse(cluster, 5000);
+    return cluster;
+}
+
+/* Both nodes still reach the lock servers. */
+static void cut_corosync(struct report *report, struct cluster *cluster)
 {
     static const unsigned sides[WORLD_NODES] = {0, 1};
-    struct cluster *cluster = make(report, 0);
 
     expect(report, cluster_decider(cluster) == N1, "n1 holds the lock 'cluster'");
     world_cut(cluster_world(cluster), sides);
+}
+
+static void an_idle_node_does_not_win_a_partition(struct report *report)
+{
+    for (int64_t delay_ms = 0; delay_ms < 4000; delay_ms += 500) {
+        struct cluster *cluster = make(report, WATCHDOG_MS);
+        unsigned stops = cluster_count(cluster, "stop");
+
+        cluster_elapse(cluster, delay_ms);
+        cut_corosync(report, cluster);
+        expect_undisturbed(report, cluster, stops);
+        cluster_power_off(cluster, N2);
+        expect_takeover(report, cluster, 0);
+    }
+}
+
+static void a_node_that_keeps_its_lease_may_stop_slowly(struct report *report)
+{
+    struct cluster *cluster = make_busy(report, WATCHDOG_MS);
+
+    cluster_slow(cluster, N2, "r", "stop", 19000);
+    cut_corosync(report, cluster);
+    expect_takeover(report, cluster, 0);
+}
+
+static void watchdog_fencing_allows_for_a_slow_stop_under_the_lease(struct report *report)
+{
+    struct cluster *cluster = make_busy(report, WATCHDOG_MS);
+
+    cluster_slow(cluster, N2, "r", "stop", 19900);
+    cut_corosync(report, cluster);
+    cluster_elapse(cluster, 8000);
+    expect_done(report, cluster, N1,
+                "<change>" FENCING_ON PROPERTY("stonith-watchdog-timeout", "10s")
+                    PROPERTY("have-watchdog", "true") "</change>");
+    cluster_elapse(cluster, TAKEOVER_MS);
+    expect_takeover(report, cluster, 0);
+}
+
+static void a_node_that_has_stopped_releases_its_lock(struct report *report)
+{
+    struct cluster *cluster = make_busy(report, 0);
+
+    cut_corosync(report, cluster);
     expect(report, time_until_on(cluster, N1) < 12000, "r starts long before the lock would expire");
     expect_takeover(report, cluster, 0);
 }
 
 static void a_failed_stop_keeps_the_lock_or_ends_in_a_reset(struct report *report)
 {
-    static const unsigned sides[WORLD_NODES] = {0, 1};
-
     for (uint32_t watchdog_ms = 0; watchdog_ms <= WATCHDOG_MS; watchdog_ms += WATCHDOG_MS) {
-        struct cluster *cluster = make(report, watchdog_ms);
+        struct cluster *cluster = make_busy(report, watchdog_ms);
 
         cluster_failures(cluster, 0, 100);
-        world_cut(cluster_world(cluster), sides);
+        cut_corosync(report, cluster);
         cluster_elapse(cluster, TAKEOVER_MS);
         expect(report, *cluster_wrong(cluster) == '\0', cluster_wrong(cluster));
         expect(report, cluster_where(cluster, "r") == (watchdog_ms > 0 ? N1 : N2), "r runs once");
@@ -645,7 +699,6 @@ static void lose_with_parked_resource(struct report *report, struct cluster *clu
 }
 
 #define FENCING_OFF "<set id='o1'><attr name='value' value='false'/></set>"
-#define FENCING_ON "<set id='o1'><attr name='value' value='true'/></set>"
 
 static void no_cluster_option_unparks_a_lost_node(struct report *report)
 {
@@ -868,6 +921,9 @@ static void a_node_without_a_daemon_is_left_alone_if_fencing_is_disabled(struct 
 
 static const struct story stories[] = {
     STORY(a_power_cut_costs_one_hold_time),
+    STORY(an_idle_node_does_not_win_a_partition),
+    STORY(a_node_that_keeps_its_lease_may_stop_slowly),
+    STORY(watchdog_fencing_allows_for_a_slow_stop_under_the_lease),
     STORY(a_node_that_has_stopped_releases_its_lock),
     STORY(a_failed_stop_keeps_the_lock_or_ends_in_a_reset),
     STORY(a_failed_stop_is_forgiven_once_the_resource_has_stopped),

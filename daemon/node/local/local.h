@@ -100,6 +100,8 @@ void own_lease_stir(struct node *node);
 void own_lease_published(struct node *node, bool acknowledged);
 /* Whether the node has left the group because its lease has lapsed. */
 bool own_lease_is_stopping(const struct node *node);
+/* Whether this node has a node lease, but neither a VIP nor an exclusive resource, even a parked one. */
+bool own_lease_is_unused(const struct node *node);
 /* After a lapse, lets the stop of a systemd unit kill it before another node can start it. */
 void own_lease_limit_stop(const struct node *node, struct operation *call);
 /* In each step, before starts are admitted. */

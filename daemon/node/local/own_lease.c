@@ -177,6 +177,12 @@ static bool own_lease_is_occupied(const struct node *node)
     return own_lease_runs_exclusive(node) || witness_awaits_lease(node) || leases_any_waiting(node);
 }
 
+bool own_lease_is_unused(const struct node *node)
+{
+    return own_lease_governs(node) && !own_lease_is_occupied(node) &&
+           parking_record_of(node, node->self) == NULL && !vip_any_promoted(node);
+}
+
 /* --- the order to the guard --- */
 
 /* Corosync tolerates a pause of its token timeout.  The consensus timeout is 1.2 times that. */
@@ -249,6 +255,15 @@ bool own_lease_protects_all(const struct node *node)
 {
     return !own_lease_takes_part(node) || !own_lease_runs_exclusive(node) ||
            (node->local->lease->order.occupied && own_lease_is_settled(node));
+}
+
+int64_t own_lease_time_to_stop_ms(const struct node *node)
+{
+    int64_t ms = (int64_t)node->local->lease->stop_ms;
+
+    if (!own_lease_governs(node) || !own_lease_is_claimed(node) || !own_lease_is_valid(node))
+        return 0;
+    return ms < SELFFENCE_LEASED_STOP_MS ? ms : SELFFENCE_LEASED_STOP_MS;
 }
 
 /* --- the token and the claim --- */

@@ -207,6 +207,8 @@ bool own_lease_is_claimed(const struct node *node);
 bool own_lease_runs_exclusive(const struct node *node);
 /* Whether the lock and the watchdog cover all such resources. */
 bool own_lease_protects_all(const struct node *node);
+/* How long this node may take to stop its resources without quorum, because the others wait for its lock. */
+int64_t own_lease_time_to_stop_ms(const struct node *node);
 bool own_lease_is_needed_by(const struct node *node, struct operation action);
 /* Whether an action that needs the lease may begin. */
 enum admission own_lease_admission(const struct node *node, const struct operation *action);
@@ -305,6 +307,7 @@ bool this_boot_has(const struct node *node, uint64_t call_id);
 bool vip_is_backstop(const struct operation *call);
 /* Whether the guard here has it and says that it is MASTER. */
 bool vip_is_promoted(const struct node *node, const char *resource);
+bool vip_any_promoted(const struct node *node);
 /* Adds the guard's own moves to a status that is being rebuilt. */
 void vip_adopt_into(struct node *node, xmlDoc *scratch);
 /* Records that a promotion did not happen, without counting a failure. */

@@ -101,6 +101,16 @@ bool vip_is(const char *class, const char *provider, const char *type)
            strcmp(type, "VIP") == 0;
 }
 
+bool vip_any_promoted(const struct node *node)
+{
+    const struct vips *vips = node->local->vips;
+
+    for (size_t i = 0; i < vips->n; i++)
+        if (vips->list[i].there && vips->list[i].promoted)
+            return true;
+    return false;
+}
+
 bool vip_is_backstop(const struct operation *call)
 {
     return call->interval_ms > 0 && vip_is(call->class, call->provider, call->type) &&

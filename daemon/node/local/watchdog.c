@@ -21,6 +21,7 @@ struct watchdog_claim {
     bool is_inherited;             /* it was armed for an earlier daemon, and has been needed since */
     bool was_quorate;              /* since this daemon began */
     int64_t stale_until; /* ms: the guard was told to disarm it, and its answer is awaited until then */
+    int64_t stop_by;     /* ms: see watchdog_time_stops(); 0 while this node has quorum */
     int64_t published;   /* the last claim that was sent */
 };
 
@@ -91,12 +92,34 @@ static bool watchdog_is_needed(const struct node *node)
            (node->local->watchdog->is_inherited && started_any_such(node, watchdog_covers));
 }
 
+static bool watchdog_lacks_quorum(const struct node *node)
+{
+    uint32_t term;
+
+    return quorum_now(node, &term) != CIB_QUORUM_YES && quorum_grace(node) == INT64_MAX;
+}
+
+/* A node that loses quorum but keeps its lease is reset only if a stop takes longer than it may. */
+static void watchdog_time_stops(struct node *node)
+{
+    struct watchdog_claim *claim = node->local->watchdog;
+
+    if (!watchdog_lacks_quorum(node))
+        claim->stop_by = 0;
+    else if (claim->stop_by == 0)
+        claim->stop_by = node->now + own_lease_time_to_stop_ms(node);
+}
+
+static bool watchdog_allows_stops(const struct node *node)
+{
+    return node->now < node->local->watchdog->stop_by && own_lease_time_to_stop_ms(node) > 0;
+}
+
 struct node_duty node_duty(const struct node *node)
 {
     const struct watchdog_claim *claim = node->local->watchdog;
     struct node_duty duty = {.known =
                                  leases_are_surveyed(node) && claim->reported.state != NODE_WATCHDOG_UNKNOWN};
-    uint32_t term;
 
     if (selffence_is_ordered(node))
         return (struct node_duty){.known = true, .needed = true, .late = true};
@@ -111,8 +134,7 @@ struct node_duty node_duty(const struct node *node)
     if (!claim->was_quorate && !watchdog_fences(node))
         return (struct node_duty){.known = !claim->is_inherited};
     duty.needed = true;
-    duty.late = leases_any_overdue(node) ||
-                (quorum_now(node, &term) != CIB_QUORUM_YES && quorum_grace(node) == INT64_MAX);
+    duty.late = leases_any_overdue(node) || (watchdog_lacks_quorum(node) && !watchdog_allows_stops(node));
     return duty;
 }
 
@@ -161,6 +183,7 @@ void watchdog_settle(struct node *node)
 
     claim->was_quorate = claim->was_quorate || quorum_now(node, &term) == CIB_QUORUM_YES;
     claim->is_inherited = claim->is_inherited && (!leases_are_surveyed(node) || watchdog_is_needed(node));
+    watchdog_time_stops(node);
     if (watchdog_is_being_released(node))
         claim->stale_until = node->now + RELEASE_MS;
     if (ms == claim->published || !executor_is_published(node) || node->farewell)

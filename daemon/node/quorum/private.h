@@ -29,6 +29,13 @@ struct silence {
     int64_t ping_due; /* ms: the end of PING_PLANNED or PING_SENT */
 };
 
+/* The offer of the lock `cluster' during one silence (yield.c). */
+struct yield {
+    enum { YIELD_NONE, YIELD_WAITING, YIELD_RELEASED, YIELD_DONE } state;
+    int64_t silent_since; /* ms: identifies the silence */
+    int64_t due;          /* ms: the end of YIELD_WAITING or YIELD_RELEASED */
+};
+
 struct quorum {
     /* The lock `cluster' */
     struct node_lock lock; /* as the local guard sees it */
@@ -64,6 +71,7 @@ struct quorum {
     } alone;
 
     struct silence silence;
+    struct yield yield;
     struct copies *copies;
     struct discarded *discarded;
     struct servers *servers;
@@ -91,6 +99,12 @@ bool copies_are_stored(const struct node *node, uint32_t term);
 
 /* Whether the local corosync hangs, so that this node has no use for the lock `cluster'. */
 bool silence_is_hang(const struct node *node);
+/* How long after a delivery this node sends a message, at the latest. */
+int64_t silence_idle_ms(const struct node *node);
+
+/* --- yield.c --- */
+
+bool yield_is_under_way(const struct node *node);
 
 /* --- serve_alone.c --- */
 

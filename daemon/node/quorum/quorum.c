@@ -331,7 +331,7 @@ static void want(struct node *node)
     size_t count, rank = 0;
     const cib_member *members = cib_replica_members(node->replica, &count);
 
-    if (leaves_lock_to_survivor(node) || silence_is_hang(node)) {
+    if (leaves_lock_to_survivor(node) || silence_is_hang(node) || yield_is_under_way(node)) {
         if (node->quorum->lock_wanted)
             give_up_lock(node);
         return;

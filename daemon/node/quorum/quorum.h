@@ -118,6 +118,9 @@ int64_t servers_deadline(const struct node *node);
 
 /* --- selffence.c --- */
 
+/* A node with a valid node lease feeds its watchdog for at most this long without quorum. */
+enum { SELFFENCE_LEASED_STOP_MS = 120000 };
+
 /* Whether the others count on this node's watchdog to fence it. */
 bool selffence_is_relied_on(const struct node *node);
 /* The time from losing target until its watchdog must have reset it, or -1 without a watchdog. */
@@ -154,6 +157,12 @@ bool silence_is_unanswered(const struct node *node);
 /* At the end of each step, after all other messages. */
 void silence_settle(struct node *node);
 int64_t silence_deadline(const struct node *node);
+
+/* --- yield.c --- */
+
+/* After silence_settle().  is_idle tells whether clients would lose nothing if this node lost quorum. */
+void yield_settle(struct node *node, bool (*is_idle)(const struct node *));
+int64_t yield_deadline(const struct node *node);
 
 /* --- vip_quorum.c --- */
 

@@ -20,11 +20,13 @@ int64_t selffence_reset_ms(const struct node *node, uint32_t target)
 {
     const xmlNode *state = node_cib_state(node, target);
     int64_t watchdog_ms = 0;
+    /* Fencing may have been enabled after the loss. */
+    int64_t stop_ms = hf_xml_get(state, NODE_LEASE_HOLD) != NULL ? SELFFENCE_LEASED_STOP_MS : 0;
 
     if (hf_xml_child(state, "lrm") == NULL && hf_xml_get(state, NODE_WATCHDOG) == NULL)
         state = node_cib_state(node, node->self);
     hf_parse_int64(hf_xml_get(state, NODE_WATCHDOG), &watchdog_ms);
-    return watchdog_ms > 0 ? drain_reaction_ms(node, target) + watchdog_ms : -1;
+    return watchdog_ms > 0 ? drain_reaction_ms(node, target) + stop_ms + watchdog_ms : -1;
 }
 
 void selffence_ordered(struct node *node, uint32_t by)

@@ -33,7 +33,7 @@ static int64_t silence_scaled(const struct node *node, int64_t least_ms)
 }
 
 /* The limit of half of notice_ms keeps the delay in proportion if the token timeout is short. */
-static int64_t silence_idle_ms(const struct node *node)
+int64_t silence_idle_ms(const struct node *node)
 {
     int64_t usual_ms = silence_scaled(node, IDLE_MIN_MS);
     int64_t relaxed_ms = node->notice_ms / 2 < IDLE_RELAXED_MS ? node->notice_ms / 2 : IDLE_RELAXED_MS;

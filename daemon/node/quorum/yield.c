@@ -1,0 +1,73 @@
+/* yield.c - lets the node that serves win a partition between two nodes.
+ *
+ * The side that holds the lock `cluster' continues.  If that side is idle, the other one stops its resources
+ * for nothing, and they stay down if they cannot run elsewhere.  An idle node therefore releases the lock
+ * when corosync has been silent for a while, and bids again a moment later.  If the other node works, it has
+ * the lock by then.  If it is dead, this node has the lock back before corosync reports the loss.
+ *
+ * Only availability depends on this.  The node leases protect the resources whichever side continues. */
+#include "daemon/node/quorum/private.h"
+
+enum { BID_MS = 250 }; /* for the other node to learn that the lock is free, and to bid */
+
+/* This is shortly after corosync has lost its token, and well before the next view. */
+static int64_t yield_time(const struct node *node)
+{
+    int64_t expected = node->quorum->silence.since + silence_idle_ms(node);
+
+    return (expected > node->now ? expected : node->now) + node->notice_ms / 16;
+}
+
+/* The junior member delays its bid by a fraction of the lease. */
+static int64_t yield_duration_ms(const struct node *node)
+{
+    return BID_MS + node->quorum->lock.lease_ms / 8;
+}
+
+/* With more nodes, corosync's majority decides. */
+static bool yield_is_useful(const struct node *node)
+{
+    return node->n_names == 2 && node->n_members == 2 && node->quorum->lock.owned &&
+           serve_alone_member(node) == 0 && cib_replica_is_relaxed(node->replica);
+}
+
+bool yield_is_under_way(const struct node *node)
+{
+    return node->quorum->yield.state == YIELD_RELEASED;
+}
+
+static void yield_release(struct node *node)
+{
+    node_log(node, LOG_NOTICE,
+             "offering the lock 'cluster' to the other node: corosync is silent, and this node is idle");
+    node->quorum->yield.state = YIELD_RELEASED;
+    node->quorum->yield.due = node->now + yield_duration_ms(node);
+    quorum_view(node);
+}
+
+void yield_settle(struct node *node, bool (*is_idle)(const struct node *))
+{
+    struct yield *yield = &node->quorum->yield;
+
+    if (yield->state == YIELD_RELEASED) {
+        if (yield->due <= node->now) {
+            yield->state = YIELD_DONE;
+            quorum_view(node);
+        }
+    } else if (node->quorum->silence.state != SILENCE_AWAITING) {
+        yield->state = YIELD_NONE;
+    } else if (yield->state == YIELD_NONE || yield->silent_since != node->quorum->silence.since) {
+        *yield = (struct yield){YIELD_WAITING, node->quorum->silence.since, yield_time(node)};
+    } else if (yield->state == YIELD_WAITING && yield->due <= node->now) {
+        yield->state = YIELD_DONE;
+        if (yield_is_useful(node) && is_idle(node))
+            yield_release(node);
+    }
+}
+
+int64_t yield_deadline(const struct node *node)
+{
+    const struct yield *yield = &node->quorum->yield;
+
+    return yield->state == YIELD_WAITING || yield->state == YIELD_RELEASED ? yield->due : INT64_MAX;
+}
