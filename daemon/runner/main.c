@@ -11,6 +11,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "daemon/runner/keepalive.h"
 #include "daemon/runner/leftover.h"
 #include "daemon/runner/report.h"
 #include "daemon/runner/server.h"
@@ -116,6 +117,7 @@ static void run(qb_loop_t *loop, struct runner_server *server, const char *socke
     qb_loop_signal_add(loop, QB_LOOP_HIGH, SIGTERM, server, on_term, &term);
     qb_loop_signal_add(loop, QB_LOOP_HIGH, SIGINT, server, on_term, &interrupt);
     hf_notice("running agents for %s", socket);
+    runner_keepalive_start(loop);
     qb_loop_run(loop);
     runner_server_free(server);
     hf_notice("ended");

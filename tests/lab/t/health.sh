@@ -83,6 +83,7 @@ within 60 "the cluster is healthy again" healthy
 
 story "daemons and the arbiter"
 on arb systemctl stop holdfast-arbiterd
+on $standby systemctl service-watchdogs no
 on $standby systemctl kill --kill-who=main -s STOP holdfast-runner
 within 60 "a stopped arbiter and a hung runner" reported 'degraded$' \
     "degraded lock-server-unreachable .*arbiter arb .*from n1, n2" "degraded daemon-not-running holdfast-runner $standby: .*not responding"
@@ -91,6 +92,7 @@ check "cluster health fails" exits 1 hf n2 cluster health
 on $standby systemctl kill --kill-who=main -s CONT holdfast-runner
 on arb systemctl start holdfast-arbiterd
 within 60 "both are back" healthy
+on $standby systemctl service-watchdogs yes
 on $standby systemctl stop holdfast-guard
 within 60 "a stopped guard" reported "degraded daemon-not-running holdfast-guard $standby: .*not running"
 check "check fails" exits 1 hf n2 check
