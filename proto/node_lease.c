@@ -3,6 +3,8 @@
 
 #include <stdlib.h>
 
+#include "lib/file.h"
+
 static const uint32_t file_magic = 0x48464e31; /* HFN1 */
 
 bool node_lease_admits(const struct node_lease *lease, const char *token, int64_t now)
@@ -81,4 +83,13 @@ struct node_lease node_lease_decode_file(const void *bytes, size_t length)
     struct node_lease lease = node_lease_get(&reader);
 
     return is_ours && hf_reader_done(&reader) ? lease : (struct node_lease){0};
+}
+
+struct node_lease node_lease_read(void)
+{
+    HF_CLEANUP(hf_buf_free) struct hf_buf bytes = {0};
+
+    if (hf_read_file(NODE_LEASE_FILE, NODE_LEASE_FILE_MAX, &bytes) != 0)
+        return (struct node_lease){0};
+    return node_lease_decode_file(bytes.data, bytes.length);
 }

@@ -1,7 +1,7 @@
 /* node_lease.h - the node lease as holdfastd, the guard and the agent runner share it.
  *
  * holdfastd sends the guard an order, and the guard reports the lease.  The guard also keeps its report in a
- * file, for its successor and for the agent runner.  doc/node-lease.md explains the design.  Pure.  Times are
+ * file, for its successor and for the agent runner.  doc/node-lease.md explains the design.  Times are
  * CLOCK_BOOTTIME, in ns. */
 #ifndef HF_PROTO_NODE_LEASE_H
 #define HF_PROTO_NODE_LEASE_H
@@ -50,5 +50,7 @@ struct node_lease node_lease_get(struct hf_reader *reader);
 void node_lease_encode_file(const struct node_lease *lease, struct hf_buf *buf);
 /* Returns a zeroed lease if the bytes are not such a file. */
 struct node_lease node_lease_decode_file(const void *bytes, size_t length);
+/* Reads NODE_LEASE_FILE.  Returns a zeroed lease if there is no usable file. */
+struct node_lease node_lease_read(void);
 
 #endif

@@ -76,22 +76,13 @@ struct hf_error *watchdog_release_prepare(struct watchdog_release *release, cons
     return NULL;
 }
 
-static struct node_lease release_read_lease(void)
-{
-    HF_CLEANUP(hf_buf_free) struct hf_buf bytes = {0};
-
-    if (hf_read_file(NODE_LEASE_FILE, NODE_LEASE_FILE_MAX, &bytes) != 0)
-        return (struct node_lease){0};
-    return node_lease_decode_file(bytes.data, bytes.length);
-}
-
 /* The lease is read second.  Once the claim is gone, the file is that of the guard without a watchdog. */
 static struct hf_error *release_await_withdrawal(const struct watchdog_release *release, int fd)
 {
     for (int64_t end = hf_monotonic_ms() + WITHDRAWAL_MS; hf_monotonic_ms() < end; hf_sleep_ms(POLL_MS)) {
         struct standing standing = {0};
         struct hf_error *error = release_look(&standing);
-        struct node_lease lease = release_read_lease();
+        struct node_lease lease = node_lease_read();
 
         if (error != NULL)
             return error;

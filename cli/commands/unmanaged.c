@@ -100,11 +100,8 @@ void unmanaged_warn_of_stop(struct session *session)
 
 static bool unmanaged_node_is_occupied(void)
 {
-    HF_CLEANUP(hf_buf_free) struct hf_buf bytes = {0};
-    struct node_lease lease = {0};
+    const struct node_lease lease = node_lease_read();
 
-    if (hf_read_file(NODE_LEASE_FILE, NODE_LEASE_FILE_MAX, &bytes) == 0)
-        lease = node_lease_decode_file(bytes.data, bytes.length);
     return lease.order.occupied && lease.valid_until > hf_boottime_ns();
 }
 

@@ -265,7 +265,7 @@ static int64_t reset_deadline(const struct node_lease *lease)
 void guardd_keep_reset(const struct guardd *guardd)
 {
     char *record HF_CLEANUP(hf_freep) = reset_record(guardd);
-    const struct node_lease lease = node_lease_file_load();
+    const struct node_lease lease = node_lease_read();
 
     watchdog_keep_deadline(guardd->config.orders, record, reset_deadline(&lease));
 }
@@ -278,7 +278,7 @@ static void start_guard(struct guardd *guardd)
     struct survey survey HF_CLEANUP(survey_free) = {.network = guardd->network};
     int64_t *deadlines HF_CLEANUP(hf_freep) = NULL;
     char *record HF_CLEANUP(hf_freep) = reset_record(guardd);
-    const struct node_lease lease = node_lease_file_load();
+    const struct node_lease lease = node_lease_read();
     size_t count = 0, capacity = 0;
 
     for (size_t i = 0; i < orders.vip_count; i++) {

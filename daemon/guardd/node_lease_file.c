@@ -5,17 +5,6 @@
 #include <fcntl.h>
 #include <unistd.h>
 
-#include "lib/file.h"
-
-struct node_lease node_lease_file_load(void)
-{
-    HF_CLEANUP(hf_buf_free) struct hf_buf bytes = {0};
-
-    if (hf_read_file(NODE_LEASE_FILE, NODE_LEASE_FILE_MAX, &bytes) != 0)
-        return (struct node_lease){0};
-    return node_lease_decode_file(bytes.data, bytes.length);
-}
-
 struct hf_error *node_lease_file_save(struct node_lease_file *file, const struct node_lease *lease)
 {
     if (!file->is_open) {

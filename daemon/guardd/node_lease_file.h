@@ -12,8 +12,6 @@ struct node_lease_file {
     struct hf_buf bytes;
 };
 
-/* Returns a zeroed lease if there is no usable file. */
-struct node_lease node_lease_file_load(void);
 struct hf_error *node_lease_file_save(struct node_lease_file *file,
                                       const struct node_lease *lease) HF_MUST_CHECK;
 void node_lease_file_close(struct node_lease_file *file);

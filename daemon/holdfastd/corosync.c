@@ -550,6 +550,10 @@ static void leave(void *data)
     struct corosync *link = data;
 
     link->leave = 0;
+    if (!link->connected) { /* see corosync_assume_self() */
+        be_alone(link);
+        return;
+    }
     link->has_left = true;
     corosync_calls_disconnect(); /* an orderly leave would wait for corosync's answer */
     disconnect(link, link->stays_out ? "holdfastd has left the group" : "the group does not deliver messages");
@@ -562,7 +566,7 @@ void corosync_stay_out(struct corosync *link, bool stays_out)
 
 void corosync_leave(struct corosync *link)
 {
-    if (link->connected && link->leave == 0)
+    if ((link->connected || !link->alone) && link->leave == 0)
         qb_loop_timer_add(link->loop, QB_LOOP_HIGH, 0, link, leave, &link->leave);
 }
 
@@ -642,6 +646,10 @@ static void start(void *data)
     struct corosync *link = data;
 
     link->reconnect = 0;
+    if (link->self != 0) { /* the daemon has work to do, so it must not block */
+        retry(link);
+        return;
+    }
     try_connect(link);
     if (!link->connected)
         hf_warn("corosync: not reachable: this node is inactive until corosync starts");
@@ -677,6 +685,11 @@ void corosync_close(struct corosync *link)
     cancel_timer(link, &link->quorum_wait);
     cancel_timer(link, &link->leave);
     free(link);
+}
+
+void corosync_assume_self(struct corosync *link, uint32_t self)
+{
+    link->self = self;
 }
 
 uint32_t corosync_self(const struct corosync *link)

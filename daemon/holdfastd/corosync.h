@@ -68,6 +68,8 @@ struct corosync;
  * its own id.  nodes() comes first. */
 struct corosync *corosync_open(qb_loop_t *loop, const struct corosync_handlers *handlers);
 void corosync_close(struct corosync *link);
+/* Sets this node's id before the loop runs.  corosync_leave() then works even if corosync was never reached. */
+void corosync_assume_self(struct corosync *link, uint32_t self);
 /* This node's id, 0 before corosync was reached. */
 uint32_t corosync_self(const struct corosync *link);
 /* Whether corosync is there. */

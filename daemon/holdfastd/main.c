@@ -11,6 +11,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "daemon/cib/query.h"
 #include "daemon/cib/replica.h"
 #include "daemon/cib/schema.h"
 #include "daemon/holdfastd/agent_server.h"
@@ -32,6 +33,7 @@
 #include "daemon/holdfastd/networks.h"
 #include "daemon/holdfastd/observe/observer.h"
 #include "daemon/holdfastd/plans.h"
+#include "daemon/holdfastd/recalled_nodes.h"
 #include "daemon/holdfastd/trim.h"
 #include "daemon/holdfastd/client_access.h"
 #include "daemon/holdfastd/reports.h"
@@ -54,6 +56,7 @@
 #include "status/finding.h"
 
 #define NAME "holdfastd"
+#define COROSYNC_WAIT_NS 1000000000
 
 struct options {
     bool foreground, verbose;
@@ -412,9 +415,8 @@ static void check_guard_name(struct daemon *daemon, const struct corosync_node *
     say_trouble(daemon, "name", text);
 }
 
-static void on_nodes(void *context, const struct corosync_node *nodes, int count, const char *cluster)
+static void name_nodes(struct daemon *daemon, const struct corosync_node *nodes, int count, const char *cluster)
 {
-    struct daemon *daemon = context;
     struct node_name names[COROSYNC_NODES_MAX];
     struct node_event event = {.type = NODE_NAMES};
 
@@ -430,8 +432,29 @@ static void on_nodes(void *context, const struct corosync_node *nodes, int count
     event.names.count = count;
     event.names.cluster = cluster;
     event.names.notice_ms = corosync_notice_ms(daemon->corosync);
-    shutdown_request_attach(daemon->consent);
     step(daemon, &event);
+}
+
+/* The node treats the missing first view like any other silence of corosync. */
+static void begin_without_corosync(void *context)
+{
+    struct daemon *daemon = context;
+    struct corosync_node nodes[COROSYNC_NODES_MAX];
+    const xmlNode *cib;
+
+    if (daemon->node != NULL || daemon->saved.document == NULL)
+        return;
+    hf_warn("corosync: not reachable: the resources of this node will be stopped unless it answers soon");
+    cib = cib_document_root(daemon->saved.document);
+    name_nodes(daemon, nodes, recalled_nodes(cib, nodes), cib_property(cib, "cluster-name"));
+}
+
+static void on_nodes(void *context, const struct corosync_node *nodes, int count, const char *cluster)
+{
+    struct daemon *daemon = context;
+
+    shutdown_request_attach(daemon->consent);
+    name_nodes(daemon, nodes, count, cluster);
     observer_set_nodes(daemon->observer, nodes, count);
     networks_set(daemon->networks, nodes, count);
     lock_setup_nodes(daemon->arrange, nodes, count, corosync_notice_ms(daemon->corosync));
@@ -793,6 +816,7 @@ static struct hf_error *start(struct daemon *daemon)
         .context = daemon, .view = on_view, .quorum = on_quorum, .message = on_message, .nodes = on_nodes,
         .pinged = on_pinged};
     qb_loop_signal_handle handle;
+    qb_loop_timer_handle timer;
     struct hf_error *error;
 
     if (mkdir(HF_RUNDIR, 0755) == 0)
@@ -819,6 +843,9 @@ static struct hf_error *start(struct daemon *daemon)
     qb_loop_signal_add(daemon->loop, QB_LOOP_HIGH, SIGINT, daemon, on_signal, &handle);
     daemon->consent = shutdown_request_open(daemon->loop, runs_something, daemon);
     daemon->corosync = corosync_open(daemon->loop, &handlers);
+    corosync_assume_self(daemon->corosync, recalled_self());
+    if (corosync_self(daemon->corosync) != 0)
+        qb_loop_timer_add(daemon->loop, QB_LOOP_HIGH, COROSYNC_WAIT_NS, daemon, begin_without_corosync, &timer);
     return NULL;
 }
 

@@ -85,11 +85,8 @@ static void process_done(void *context, uint64_t run, const struct operation_res
 static bool is_admitted(const struct operation *call)
 {
     const char *token = operation_param(call, NODE_LEASE_TOKEN_PARAM);
-    struct hf_buf bytes HF_CLEANUP(hf_buf_free) = {0};
-    struct node_lease lease = {0};
+    const struct node_lease lease = token != NULL ? node_lease_read() : (struct node_lease){0};
 
-    if (token != NULL && hf_read_file(NODE_LEASE_FILE, NODE_LEASE_FILE_MAX, &bytes) == 0)
-        lease = node_lease_decode_file(bytes.data, bytes.length);
     return token == NULL || node_lease_admits(&lease, token, hf_boottime_ns());
 }
 

@@ -72,6 +72,21 @@ check "corosync continues" signal_corosync CONT "$node"
 within 60 "they are one cluster" whole
 check "never both" never_two
 
+story "holdfastd crashes on the owner while corosync hangs, and the node is cut off"
+check "the resource prefers n1" prefer n1 n1
+within 20 "it runs there" marked n1
+check "corosync hangs" signal_corosync STOP n1
+on n1 pkill -KILL -x holdfastd
+await_exit n1 holdfastd >/dev/null
+check "holdfastd is started again" lab start n1 holdfastd
+lab cut n1 all
+within 60 "the other node starts the resource" marked n2
+check "never both" never_two
+lab heal
+check "corosync continues" signal_corosync CONT n1
+within 60 "they are one cluster" whole
+check "the resource is stopped" hf n1 --wait=60 resource stop m
+
 story "holdfastd crashes on the owner of a VIP while corosync hangs"
 check "a VIP" hf n1 --wait=60 configure vip "$vip/24"
 check "and a resource that follows it" hf n1 --wait=60 configure load update - <<'CRM'
