@@ -307,6 +307,8 @@ static enum quorum_policy effective_policy(struct run *run, struct resource *rsc
 {
     if (run->quorate)
         return QUORUM_IGNORE;
+    if (sc_stays_parked(run, rsc))
+        return QUORUM_FREEZE;
     if (run->no_quorum_policy != QUORUM_DEMOTE)
         return run->no_quorum_policy;
     if (rsc->orig_role != ROLE_PROMOTED && rsc->orig_role != ROLE_UNPROMOTED)

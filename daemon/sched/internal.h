@@ -383,6 +383,8 @@ void sc_rehearse_loss(struct node *node);
 void sc_apply_node_leases(struct run *run);
 /* Whether the node has lost quorum before it has parked the resource, and must therefore stop it. */
 bool sc_is_too_late_to_park(const struct run *run, const struct resource *rsc, const struct node *node);
+/* Whether the other partition waits for an operator in any case, so that a stop would only be an outage. */
+bool sc_stays_parked(struct run *run, struct resource *rsc);
 /* After all decisions. */
 void sc_find_lease_terms(struct run *run);
 /* Of files.c: bans a resource or its promoted role from a node, unless it has that role there already. */

@@ -149,6 +149,15 @@ bool sc_is_too_late_to_park(const struct run *run, const struct resource *rsc, c
            !sc_is_listed(sc_attr(&node->attrs, HISTORY_PARKED), rsc->xml_id);
 }
 
+bool sc_stays_parked(struct run *run, struct resource *rsc)
+{
+    struct node *node = rsc->active.n == 1 ? rsc->active.at[0] : NULL;
+
+    return run->input->lease_terms && rsc->kind == KIND_PRIMITIVE && node != NULL && node->online &&
+           sc_is_listed(sc_attr(&node->attrs, HISTORY_PARKED), rsc->xml_id) &&
+           sc_must_stop(run, rsc, false) && sc_stop_time(run, node, rsc).is_kept;
+}
+
 static bool has_exclusive(const struct run *run, const struct resource *rsc, bool promoted)
 {
     for (int i = 0; i < rsc->children.n; i++)
