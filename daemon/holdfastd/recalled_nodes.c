@@ -10,7 +10,7 @@ uint32_t recalled_self(void)
 {
     const struct node_lease lease = node_lease_read();
 
-    return lease.is_bound ? lease.order.node : 0;
+    return lease.is_bound || lease.order.wanted ? lease.order.node : 0;
 }
 
 int recalled_nodes(const xmlNode *cib, struct corosync_node nodes[COROSYNC_NODES_MAX])

@@ -8,7 +8,7 @@
 #include "daemon/holdfastd/corosync.h"
 #include "lib/xml.h"
 
-/* This node's id, or 0 if no resource runs under its node lease. */
+/* This node's id, or 0 unless an earlier daemon has left a node lease behind. */
 uint32_t recalled_self(void);
 /* Returns the number of nodes in the stored CIB.  They have no addresses. */
 int recalled_nodes(const xmlNode *cib, struct corosync_node nodes[COROSYNC_NODES_MAX]);

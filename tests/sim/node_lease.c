@@ -587,6 +587,24 @@ static void a_parked_resource_needs_no_lease(struct report *report)
     }
 }
 
+static void what_an_unmanaged_resource_needs_keeps_running(struct report *report)
+{
+    struct cluster *cluster =
+        make_with(report, (struct cluster_options){.configuration = UNFENCED(R("20s") STORY_RESOURCE(
+                                                       DUMMY("s", "Dummy", "", "20s")) ON("s", "n2"))});
+    unsigned stops;
+
+    expect_done(
+        report, cluster, N1,
+        "<change><create into='constraints'><rsc_order id='s-first' first='s' then='r'/></create>" META(
+            "is-managed", "false") "</change>");
+    cluster_elapse(cluster, 5000);
+    stops = cluster_count(cluster, "stop");
+    one_resource_cut(cluster, N2);
+    expect_undisturbed(report, cluster, stops);
+    cluster_free(cluster);
+}
+
 static void the_record_outlasts_all_daemons(struct report *report)
 {
     struct cluster *cluster = make(report, WATCHDOG_MS);
@@ -828,6 +846,31 @@ static void a_hung_holder_stops_nothing_on_the_other_node(struct report *report)
     cluster_free(cluster);
 }
 
+static void a_holder_that_loses_its_daemon_and_then_corosync_stops_nothing(struct report *report)
+{
+    struct cluster *cluster = make(report, 0);
+    unsigned stops = cluster_count(cluster, "stop");
+
+    expect(report, cluster_decider(cluster) == N1, "n1 holds the lock 'cluster'");
+    cluster_kill(cluster, N1, 60000);
+    cluster_elapse(cluster, 500);
+    world_corosync(cluster_world(cluster), N1, false);
+    expect_undisturbed(report, cluster, stops);
+    cluster_free(cluster);
+}
+
+static void a_restarted_holder_without_corosync_gives_up_the_lock(struct report *report)
+{
+    struct cluster *cluster = make(report, 0);
+    unsigned stops = cluster_count(cluster, "stop");
+
+    expect(report, cluster_decider(cluster) == N1, "n1 holds the lock 'cluster'");
+    world_hang_corosync(cluster_world(cluster), N1, true);
+    cluster_kill(cluster, N1, 200);
+    expect_undisturbed(report, cluster, stops);
+    cluster_free(cluster);
+}
+
 /* --- nodes without a claim --- */
 
 static void a_short_max_hold_leaves_the_timed_wait(struct report *report)
@@ -949,6 +992,7 @@ static const struct story stories[] = {
     STORY(restarts_and_a_lost_lock_server_stop_nothing),
     STORY(a_started_resource_is_probed_although_probes_are_off),
     STORY(a_parked_resource_needs_no_lease),
+    STORY(what_an_unmanaged_resource_needs_keeps_running),
     STORY(the_record_outlasts_all_daemons),
     STORY(an_early_confirmation_ends_the_parking),
     STORY(a_rollback_does_not_unpark_a_lost_node),
@@ -962,6 +1006,8 @@ static const struct story stories[] = {
     STORY(only_what_was_left_running_waits),
     STORY(a_node_that_has_started_again_is_waited_for),
     STORY(a_hung_holder_stops_nothing_on_the_other_node),
+    STORY(a_holder_that_loses_its_daemon_and_then_corosync_stops_nothing),
+    STORY(a_restarted_holder_without_corosync_gives_up_the_lock),
     STORY(a_short_max_hold_leaves_the_timed_wait),
     STORY(the_timed_wait_covers_a_slow_watchdog),
     STORY(the_lease_follows_the_fencing_option),

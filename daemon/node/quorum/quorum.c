@@ -76,11 +76,11 @@ enum cib_quorum quorum_now(const struct node *node, uint32_t *term)
 }
 
 /* The machine that has the lock is there, and only its daemon is not: its guard keeps the lock meanwhile, so that
- * nobody else decides, and nothing has to stop. */
+ * nobody else decides, and nothing has to stop.  If its corosync stops too, a node with a claim can still wait. */
 static bool is_holder_away(const struct node *node)
 {
     return node->quorum->decider != 0 && !node_is_member(node, node->quorum->decider) &&
-           node_is_heard(node, node->quorum->decider);
+           (node_is_heard(node, node->quorum->decider) || (node->quorum->holder_away && node->quorum->pause_ms != 0));
 }
 
 void quorum_locks(struct node *node, const struct node_own_lock *locks, size_t count)
@@ -378,6 +378,10 @@ void quorum_lock(struct node *node, const struct node_lock *lock)
                      (lock->is_new || cib_replica_generation(node->replica) >> 32 == 0);
     if (node->quorum->lock_new)
         node->quorum->lock.configured = false;
+    if (lock->owned && !node->quorum->lock_wanted) { /* an earlier daemon has asked for it */
+        node->quorum->lock_wanted = true;
+        node->quorum->lock_rank = SIZE_MAX;
+    }
     want(node);
     quorum_say(node);
 }

@@ -85,7 +85,6 @@ check "never both" never_two
 lab heal
 check "corosync continues" signal_corosync CONT n1
 within 60 "they are one cluster" whole
-check "the resource is stopped" hf n1 --wait=60 resource stop m
 
 story "holdfastd crashes on the owner of a VIP while corosync hangs"
 check "a VIP" hf n1 --wait=60 configure vip "$vip/24"
@@ -99,11 +98,12 @@ healthy=$(other "$node")
 check "corosync hangs" signal_corosync STOP "$node"
 on "$node" pkill -KILL -x holdfastd
 await_exit "$node" holdfastd >/dev/null
-check "holdfastd is started again" lab start "$node" holdfastd
 within 30 "the other node says what the resource waits for" \
     says_any "$healthy" "follower is waiting for takeover from $node, which is offline but still holds a VIP"
 check "the owner has kept the VIP" has_vip "$node"
 check "and status shows it there" says_status "$healthy" "vip \($vip/24\): $node"
+check "holdfastd is started again" lab start "$node" holdfastd
+within 30 "the VIP moves to the healthy node" has_vip "$healthy"
 check "corosync continues" signal_corosync CONT "$node"
 within 60 "they are one cluster" whole
 finish
