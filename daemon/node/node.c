@@ -487,6 +487,7 @@ const struct node_effect *node_step(struct node *node, const struct node_event *
     if (node->dismissed)
         node_farewell(node);
     witness_settle(node);
+    deferred_settle(node);
     quorum_look(node);
     vip_quorum_settle(node);
     vip_run(node);
@@ -536,6 +537,7 @@ int64_t node_deadline(const struct node *node)
                         inquiries_deadline(node),
                         alerts_deadline(node),
                         witness_deadline(node),
+                        deferred_deadline(node),
                         own_lease_deadline(node),
                         parking_deadline(node),
                         absent_deadline(node),

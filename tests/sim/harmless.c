@@ -322,17 +322,5 @@ static void run(uint64_t seed, struct report *totals)
 
 int main(int argc, char **argv)
 {
-    int64_t runs = DEFAULT_RUNS, first = 1;
-    struct report totals = {0};
-
-    if (argc > 3 || (argc > 1 && !hf_parse_int64(argv[1], &runs)) ||
-        (argc > 2 && !hf_parse_int64(argv[2], &first))) {
-        fprintf(stderr, "usage: %s [RUNS [FIRST-SEED]]\n", argv[0]);
-        return 2;
-    }
-    totals.print = runs == 1;
-    for (int64_t seed = first; seed < first + runs; seed++)
-        run((uint64_t)seed, &totals);
-    printf("%u passed, %u failed\n", totals.passed, totals.failed);
-    return totals.failed > 0 || totals.passed == 0;
+    return story_main_seeded(run, DEFAULT_RUNS, argc, argv);
 }

@@ -75,3 +75,20 @@ int story_main_twice(const struct story *stories, bool *variant, int argc, char 
     printf("%u passed, %u failed\n", report.passed, report.failed);
     return report.failed > 0;
 }
+
+int story_main_seeded(void (*run)(uint64_t seed, struct report *totals), int64_t runs, int argc, char **argv)
+{
+    struct report totals = {0};
+    int64_t first = 1;
+
+    if (argc > 3 || (argc > 1 && !hf_parse_int64(argv[1], &runs)) ||
+        (argc > 2 && !hf_parse_int64(argv[2], &first))) {
+        fprintf(stderr, "usage: %s [RUNS [FIRST-SEED]]\n", argv[0]);
+        return 2;
+    }
+    totals.print = runs == 1;
+    for (int64_t seed = first; seed < first + runs; seed++)
+        run((uint64_t)seed, &totals);
+    printf("%u passed, %u failed\n", totals.passed, totals.failed);
+    return totals.failed > 0 || totals.passed == 0;
+}

@@ -499,6 +499,7 @@ void executor_detached(struct node *node)
     node_log(node, LOG_WARNING,
              "the connection to the agent runner was lost; operations cannot run until it is restored");
     node->local->executor.attached = false;
+    deferred_begin(node);
     batching_clear(&node->local->executor.batching);
 }
 
@@ -891,7 +892,8 @@ void executor_perform(struct node *node, const struct operation *action)
         return;
     }
     if (!node->local->executor.attached) {
-        executor_fail(node, action, WORDS_NO_RUNNER);
+        if (!deferred_take(node, action))
+            executor_fail(node, action, WORDS_NO_RUNNER);
         return;
     }
     if (strcmp(action->task, "cancel") == 0) {

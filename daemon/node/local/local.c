@@ -22,6 +22,7 @@ void local_init(struct node *node, const struct node_config *config)
 void local_free(struct node *node)
 {
     executor_free(node);
+    deferred_clear(&node->local->deferred);
     metadata_free(node);
     started_free(node);
     observations_free(node->local->observations);

@@ -80,6 +80,11 @@ void leases_settle(struct node *node);
 void leases_locks(struct node *node, const struct node_own_lock *locks, size_t count);
 int64_t leases_deadline(const struct node *node);
 
+/* --- deferred.c --- */
+
+void deferred_settle(struct node *node);
+int64_t deferred_deadline(const struct node *node);
+
 /* --- own_lease.c --- */
 
 /* Whether the cluster has lock servers and relies on quorum instead of fencing. */

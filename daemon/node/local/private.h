@@ -42,6 +42,13 @@ struct this_boot {
     uint64_t first_call;
 };
 
+/* Actions that have arrived while the agent runner was missing (deferred.c). */
+struct deferred {
+    int64_t runner_lost_at, due; /* ms */
+    char **keys;                 /* their transition keys */
+    size_t count, capacity;
+};
+
 struct local {
     struct executor executor;
     struct audit audit;
@@ -58,6 +65,7 @@ struct local {
     struct hidden_attrs *hidden;
     struct watchdog_claim *watchdog;
     struct own_lease *lease;
+    struct deferred deferred;
     struct parking *parking;
     struct witness *witness;
     struct standby *standby;
@@ -192,6 +200,14 @@ void metadata_reload(struct node *node, const struct operation *action);
 void metadata_restart(struct node *node, const struct operation *op);
 void metadata_result(struct node *node, const struct operation_result *result);
 void metadata_free(struct node *node);
+
+/* --- deferred.c --- */
+
+/* The connection to the agent runner was lost. */
+void deferred_begin(struct node *node);
+/* Returns false if the action must fail instead. */
+bool deferred_take(struct node *node, const struct operation *action);
+void deferred_clear(struct deferred *deferred);
 
 /* --- own_lease.c --- */
 
