@@ -460,6 +460,17 @@ static void find_outage(const struct status_report *report, const struct sched_s
     }
 }
 
+/* The history shows a resource as active until its stop or demotion has finished. */
+static void find_moving(const struct sched_service *service, const struct prerequisites *prerequisites,
+                        struct findings *findings)
+{
+    const struct prerequisite *own = service->is_coming ? prerequisite_of(prerequisites, service->id) : NULL;
+
+    if (own != NULL && service->node != NULL && strcmp(own->node, service->node) == 0)
+        findings_add(findings, FINDING_RESOURCE_STARTING, SEVERITY_INFO, service->id, NULL,
+                     "%s is being %s on %s", service->id, own->participle, own->node);
+}
+
 static void find_blocked(const struct status_report *report, struct findings *findings)
 {
     for (int i = 0; i < report->n_troubles; i++) {
@@ -519,6 +530,8 @@ void find_resource_problems(const struct status_report *report, struct findings 
 
         if (!is_served(report, service, vip))
             find_outage(report, service, vip, &prerequisites, findings);
+        else
+            find_moving(service, &prerequisites, findings);
     }
     find_slow_deletions(&prerequisites, findings);
     free(prerequisites.item);

@@ -135,6 +135,10 @@ situation "a monitor has found the resource stopped" 'down resource-stopped (ope
 says "app is not running"
 situation "a stop precedes a planned start" 'healthy (resource-starting)' 'pend n2 app stop'
 says "app is being stopped"
+situation "a move has begun with a stop" 'healthy (resource-starting)' \
+    'holdfast resource move shop n1 && grep "id=\"app_monitor_10000" cib.xml >monitor.xml && pend n2 app stop &&
+     sed -i -e "/op-status=\"-1\"/{s/call-id=\"[0-9]*/&0/; r monitor.xml" -e "}" cib.xml'
+says "app is being stopped on n2"
 situation "that stop hangs" 'down resource-stopped' 'pend n2 app stop 10'
 says "app is still being stopped on n2"
 situation "a start waits for the slow stop of another resource" 'down resource-stopped resource-stopped' \

@@ -84,6 +84,10 @@ static void an_outage_lasts_until_the_start_has_ended(void **state)
     assert_int_equal(hold(&health, &down, &now, 60), 1);
     assert_int_equal(hold(&health, &starting, &now, 60), 0);
     assert_int_equal(hold(&health, &healthy, &now, 60), 1);
+    /* A node returns, and a resource moves back to it. */
+    assert_int_equal(hold(&health, &degraded, &now, 60), 1);
+    assert_int_equal(hold(&health, &starting, &now, 60), 0);
+    assert_int_equal(hold(&health, &healthy, &now, 60), 1);
 }
 
 static void flapping_is_bounded(void **state)

@@ -99,11 +99,10 @@ static void remember_new(struct health *health, int64_t now)
 
 /* --- deciding --- */
 
-/* A start does not begin an outage, but neither does it end one. */
+/* A start or a move does not begin an outage, but the cluster has not recovered until it has finished. */
 static bool is_recovering(const struct health *health, const struct findings *findings)
 {
-    return findings_verdict(&health->reported.findings) == VERDICT_DOWN &&
-           findings_verdict(findings) != VERDICT_DOWN &&
+    return findings_verdict(findings) < findings_verdict(&health->reported.findings) &&
            findings_find(findings, FINDING_RESOURCE_STARTING, NULL, NULL) != NULL;
 }
 
