@@ -99,6 +99,23 @@ static bool is_coming(const struct resource *rsc, const struct node *node)
     return is_planned(rsc, TASK_START, node) || is_planned(rsc, TASK_PROMOTE, node);
 }
 
+/* No start is planned for an unmanaged resource, so only the probe shows that its state is unknown. */
+static bool awaits_probe(const struct resource *rsc, const struct node *node)
+{
+    for (int i = 0; i < rsc->children.n; i++)
+        if (awaits_probe(rsc->children.at[i], node))
+            return true;
+    if (rsc->flags & (RSC_BLOCKED | RSC_FAILED))
+        return false;
+    for (const struct action *action = rsc->actions_of[TASK_MONITOR]; action != NULL;
+         action = action->next_of_key)
+        if (action->task == TASK_MONITOR && action->interval_ms == 0 && (action->flags & ACT_RUNNABLE) &&
+            action->node != NULL && (node == NULL || action->node == node) &&
+            (!(rsc->flags & RSC_MANAGED) || action->node->maintenance))
+            return true;
+    return false;
+}
+
 static struct sched_reason failure_reason(struct run *run, const struct resource *rsc,
                                           const struct node *node)
 {
@@ -152,7 +169,7 @@ static struct sched_reason missing_companion(struct run *run, struct resource *r
 
             if (!is_companion(rsc, with) ||
                 serves_on(with->primary, node, with->primary_role == ROLE_PROMOTED) ||
-                is_coming(with->primary, node) || is_coming(rsc, NULL))
+                is_coming(with->primary, node) || awaits_probe(with->primary, node) || is_coming(rsc, NULL))
                 continue;
             reason = sc_main_reason(run, with->primary, node->name);
             reason.on = with->primary->id;
@@ -326,7 +343,8 @@ static void add_service(struct run *run, struct resource *rsc, struct services *
                                         gateway_is_conntrackd(primitive->provider, primitive->type),
                                     .is_critical = primitive->flags & RSC_CRITICAL,
                                     .is_disabled = run->stop_all || sc_is_disabled(primitive),
-                                    .is_coming = is_coming(rsc, NULL)};
+                                    .is_coming = is_coming(rsc, NULL),
+                                    .awaits_probe = awaits_probe(rsc, NULL)};
 
     for (int i = 0; node == NULL && i < run->by_name.n; i++)
         if (serves_on(rsc, run->by_name.at[i], service.is_promotable))

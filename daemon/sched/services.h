@@ -22,6 +22,7 @@ struct sched_service {
     bool was_left_serving; /* it is held for an absent node whose last report shows it serving */
     bool is_coming;        /* a start or promotion is planned or in progress */
     const char *coming_to; /* a node where that happens, or NULL */
+    bool awaits_probe;     /* it is not managed, and a node has yet to report whether it runs */
     /* Each reason has a cause only if its condition holds. */
     struct sched_reason failed;    /* an instance has failed and has not been recovered yet */
     struct sched_reason barred;    /* earlier failures keep it off an online node */

@@ -424,6 +424,16 @@ static void find_starting(const struct status_report *report, const struct sched
                        slow->service, slow->node);
 }
 
+/* A refresh erases the history of a resource that keeps running. */
+static bool is_briefly_unknown(const struct status_report *report, const struct sched_service *service,
+                               const struct prerequisites *prerequisites)
+{
+    const struct prerequisite *own = prerequisite_of(prerequisites, service->id);
+
+    return service->awaits_probe && report->model->have_quorum && !sched_lacks_fence_device(report->plan) &&
+           (own == NULL || !own->is_slow) && start_obstacle(report, service) == NULL;
+}
+
 static void find_outage(const struct status_report *report, const struct sched_service *service,
                         const struct status_vip *vip, const struct prerequisites *prerequisites,
                         struct findings *findings)
@@ -443,6 +453,9 @@ static void find_outage(const struct status_report *report, const struct sched_s
         find_left_with_vip(service, evidence_unmonitored_host(report, service), SEVERITY_DEGRADED, findings);
     } else if (vip == NULL && offline_vip_owner(report, service) != NULL) {
         find_left_with_vip(service, offline_vip_owner(report, service), SEVERITY_DOWN, findings);
+    } else if ((vip == NULL || vip->n_nodes == 0) && is_briefly_unknown(report, service, prerequisites)) {
+        findings_add(findings, FINDING_RESOURCE_STARTING, SEVERITY_INFO, service->id, NULL,
+                     "%s is being probed", service->id);
     } else if ((service->is_coming || awaits_promotion(report, &reason)) &&
                start_obstacle(report, service) == NULL) {
         find_starting(report, service, vip, prerequisites, findings);

@@ -111,6 +111,11 @@ situation "standby removes the redundancy" 'degraded no-spare-node (node-standby
 situation "standby leaves two nodes" 'healthy (node-standby)' 'third_node && holdfast node standby n3 && settle --node-up n3'
 situation "a node is in maintenance" 'degraded node-maintenance' 'holdfast node maintenance n2'
 situation "the cluster is in maintenance" 'degraded cluster-maintenance' 'holdfast configure property maintenance-mode=true'
+maintain='holdfast configure property maintenance-mode=true'
+situation "a refresh in maintenance" 'degraded cluster-maintenance (resource-starting) (resource-starting)' \
+    "$maintain && forget n2 app && forget n1 proxy && forget n2 proxy"
+situation "its probe is running" 'degraded cluster-maintenance (resource-starting)' "$maintain && pend n2 app monitor"
+situation "its probe finds nothing" 'down resource-stopped cluster-maintenance' "$maintain && forget n2 app && settle"
 situation "no quorum" 'down no-quorum vip-not-served resource-stopped resource-stopped resource-stopped node-offline' \
     'offline n1 && settle --quorum false'
 says "app is not running in this partition"
