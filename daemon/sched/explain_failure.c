@@ -145,6 +145,25 @@ static bool is_banned(const struct resource *rsc, const struct node *there)
     return placement != NULL && placement->score <= -SC_INFINITY && !(rsc->flags & RSC_IGNORE_FAILURE);
 }
 
+/* Whether the cluster answers this failure with a restart.  NULL stands for a fail count without history. */
+static bool is_recoverable(const struct resource *rsc, const struct node *there,
+                           const struct status_failure *failure)
+{
+    if ((rsc->flags & (RSC_FAILED | RSC_BLOCKED | RSC_STAYS_STOPPED)) || there->standby_onfail)
+        return false;
+    return failure == NULL ||
+           (failure->interval_ms > 0 && (failure->rc == OCF_ERROR || failure->rc == OCF_NOT_RUNNING));
+}
+
+static bool can_start(const struct resource *rsc)
+{
+    for (const struct action *action = rsc->actions_of[TASK_START]; action != NULL;
+         action = action->next_of_key)
+        if (action->task == TASK_START && (action->flags & ACT_RUNNABLE))
+            return true;
+    return false;
+}
+
 static void explain_on(struct run *run, struct resource *rsc, struct node *there, struct reasons *list)
 {
     int64_t last = 0;
@@ -162,6 +181,9 @@ static void explain_on(struct run *run, struct resource *rsc, struct node *there
                                       banned || !runs || count <= 0 ? SCHED_RANK_FAILURE : SCHED_RANK_SCORE,
                                   .kind = SCHED_CAUSE_FAILED,
                                   .root_resource = rsc->xml_id};
+    /* Something else prevents the restart, and is the better explanation. */
+    if (!banned && count > 0 && !can_start(rsc) && is_recoverable(rsc, there, last_failure(run, rsc, there)))
+        reason.rank = SCHED_RANK_SCORE;
     sc_failure_remedy(run, rsc, there, &reason);
     reason.cause = hf_arena_printf(run->arena, "%s%s", how != NULL ? how : "the resource failed",
                                    count > 0 ? count_words(run, rsc, there, count, last, banned) : "");

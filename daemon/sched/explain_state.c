@@ -53,7 +53,7 @@ static void blocked_words(struct run *run, const struct resource *rsc, struct sc
         reason->cause = "the resource is blocked because it runs on several nodes (multiple-active=block)";
     for (int i = 0; rsc->children.n == 0 && i < run->by_name.n; i++) {
         const char *how = sc_failure_text(run, rsc, run->by_name.at[i]);
-        if (how == NULL)
+        if (how == NULL || (rsc->active.n > 0 && !sc_nodes_have(&rsc->active, run->by_name.at[i])))
             continue;
         reason->node = run->by_name.at[i]->name;
         reason->cause =

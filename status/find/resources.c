@@ -10,7 +10,7 @@
 #include "status/find/finders.h"
 #include "status/timing.h"
 
-enum { VIP_STALLED_S = 3, SLOW_OPERATION_S = 5 };
+enum { VIP_STALLED_S = 3, SLOW_OPERATION_S = 5, RECOVERY_S = 60 };
 
 /* An unfinished operation that has to end before a start or a promotion can begin. */
 struct prerequisite {
@@ -37,13 +37,35 @@ static const struct sched_trouble *trouble_of(const struct status_report *report
     return NULL;
 }
 
+static bool is_later(const xmlNode *element, const char *attribute, int64_t time)
+{
+    int64_t value;
+
+    return hf_parse_int64(hf_xml_get(element, attribute), &value) && value > time;
+}
+
+/* A stop or the loss of a node long after a failure is not part of the recovery from that failure. */
+static bool is_superseded(const struct status_report *report, const struct status_failure *failure)
+{
+    HF_XML_EACH (state, hf_xml_child(report->root, "status"), "node_state") {
+        const xmlNode *last = history_last(history_resource(state, failure->resource));
+
+        if (is_later(state, HISTORY_LOST_AT, failure->last_change + RECOVERY_S) ||
+            (strcmp(hf_xml_get_or(last, "operation", ""), "stop") == 0 &&
+             is_later(last, "last-rc-change", failure->last_change + failure->exec_ms / 1000 + RECOVERY_S)))
+            return true;
+    }
+    return false;
+}
+
 static bool has_failed_recently(const struct status_report *report, const struct sched_service *service)
 {
     for (int i = 0; i < report->model->n_failures; i++) {
         const struct status_failure *failure = &report->model->failures[i];
         const char *id = sched_service_of(report->plan, failure->resource);
 
-        if (id != NULL && strcmp(id, service->id) == 0 && evidence_is_recent(report, failure->last_change))
+        if (id != NULL && strcmp(id, service->id) == 0 && evidence_is_recent(report, failure->last_change) &&
+            !is_superseded(report, failure))
             return true;
     }
     return false;
@@ -173,9 +195,14 @@ static bool is_waiting(const struct sched_trouble *trouble)
             trouble->kind == SCHED_TROUBLE_UNMONITORED);
 }
 
-static struct sched_reason outage_reason(const struct sched_service *service,
+static struct sched_reason outage_reason(const struct status_report *report,
+                                         const struct sched_service *service,
                                          const struct sched_trouble *trouble)
 {
+    /* An old failure does not delay a planned start. */
+    if (service->is_coming && service->failed.cause == NULL && !has_failed_recently(report, service) &&
+        (trouble == NULL || trouble->reason.kind == SCHED_CAUSE_FAILED))
+        return (struct sched_reason){0};
     if (trouble != NULL && trouble->reason.cause != NULL)
         return trouble->reason;
     return service->failed.cause != NULL ? service->failed : service->barred;
@@ -440,7 +467,7 @@ static void find_outage(const struct status_report *report, const struct sched_s
 {
     const struct sched_trouble *own = trouble_of(report, service->id),
                                *top = trouble_of(report, service->top);
-    struct sched_reason reason = outage_reason(service, own);
+    struct sched_reason reason = outage_reason(report, service, own);
     struct finding *finding;
 
     if (service->is_disabled || reason.kind == SCHED_CAUSE_DISABLED) {

@@ -288,6 +288,15 @@ situation "the lock servers do not hold a lock for long enough" 'healthy (short-
 situation "gated resources need no watchdog" healthy 'fact n2 machine watchdog no && sed -i "/_monitor_10000/d" cib.xml &&
     holdfast configure monitor db 7s && holdfast resource meta shop set requires lease && holdfast resource meta shop set gated true'
 situation "a recovered failure" 'healthy (operation-failed)' crash
+situation "an outage after a recovered failure" 'down resource-stopped resource-stopped (operation-failed)' \
+    'crash && holdfast configure location never shop rule -inf: defined "#uname" && settle'
+same "the failure is not its cause" "" "$(grep 'is not running.*failed' <<<"$brief")"
+old_crash() { crash && sed -i "/app_last_failure_0/s/last-rc-change=\"[0-9]*/last-rc-change=\"$(($(date +%s) - 300))/" cib.xml; }
+stopped() { holdfast resource stop app && settle && holdfast resource start app; }
+situation "a planned start after a recovered failure" 'healthy (resource-starting) (operation-failed)' 'old_crash && stopped'
+situation "that start waits for a daemon" 'down resource-stopped daemon-not-running (operation-failed)' \
+    'old_crash && stopped && fact n2 daemons daemon holdfast-runner hung'
+says "app is not running: its start waits for a daemon"
 situation "a crash loop" 'degraded resource-flapping' 'crash && crash && crash'
 situation "a failure bars a node" 'degraded resource-barred (not-on-preferred-node) (operation-failed)' 'fail_start n2 app'
 situation "it starts nowhere" 'down resource-stopped resource-stopped (operation-failed) (operation-failed)' \
