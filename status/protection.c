@@ -90,6 +90,8 @@ bool status_is_parked(const xmlNode *cib, const struct status_model *model,
     /* A node that does not use the node lease keeps the same resources, but writes no record. */
     if (!node->online || resource->waiting)
         return record_names(cib_transient(state, HISTORY_LOST_STOPS), resource->id);
+    if (node->unmonitored)
+        return model->maintenance_mode || strcmp(model->no_quorum_policy, "freeze") == 0;
     return !resource->managed || resource->blocked || node->maintenance ||
            strcmp(model->no_quorum_policy, "freeze") == 0;
 }

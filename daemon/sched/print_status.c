@@ -156,7 +156,7 @@ static void add_flags(const struct printer *p, const struct status_resource *rsc
     else if (rsc->blocked)
         add_flag(&flags, "blocked");
     else if (rsc->maintenance)
-        add_flag(&flags, "maintenance");
+        add_flag(&flags, rsc->unmonitored ? "not monitored" : "maintenance");
     else if (!rsc->managed)
         add_flag(&flags, "unmanaged");
     if (rsc->failure_ignored)

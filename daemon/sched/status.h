@@ -20,6 +20,7 @@ struct status_node {
     bool standby;
     bool standby_onfail; /* put into standby by an operation's on-fail */
     bool maintenance;
+    bool unmonitored; /* its holdfastd has failed; maintenance is then set too */
     bool shutdown; /* asked to leave */
     bool is_dc;
     int health; /* 1 green, 0 yellow, -1 red */
@@ -69,6 +70,7 @@ struct status_resource {
     bool unseen;  /* it is waiting, although that node has not reported it in this role */
     bool managed;
     bool maintenance;
+    bool unmonitored; /* it runs on an unmonitored node */
     bool removed; /* no longer in the configuration */
     bool unique;
     bool promotable;

@@ -2,9 +2,16 @@
 #include <strings.h>
 
 #include "daemon/cib/monitors.h"
+#include "daemon/sched/history.h"
 #include "daemon/sched/model.h"
 
 /* --- nodes --- */
+
+/* The coordinator uses maintenance to keep the scheduler off a node whose daemon has failed. */
+static bool is_unmonitored(const struct node *node)
+{
+    return node->online && node->expected_up && sc_attr(&node->attrs, HISTORY_LEFT_ALONE) != NULL;
+}
 
 static const char *node_state(const struct node *node)
 {
@@ -12,6 +19,8 @@ static const char *node_state(const struct node *node)
         return node->online ? "UNCLEAN (online)" : node->pending ? "UNCLEAN (pending)" : "UNCLEAN (offline)";
     if (node->pending)
         return "pending";
+    if (is_unmonitored(node))
+        return "not monitored";
     if (node->standby_onfail && node->online)
         return "standby (on-fail)";
     if (node->standby) {
@@ -39,6 +48,7 @@ static void fill_node(const struct run *run, struct status_node *out, const stru
     out->standby = node->standby;
     out->standby_onfail = node->standby_onfail;
     out->maintenance = node->maintenance;
+    out->unmonitored = is_unmonitored(node);
     out->shutdown = node->shutdown;
     out->is_dc = node == run->dc;
     out->health = sc_node_health(run, node);
@@ -193,6 +203,7 @@ static void fill_common(struct run *run, struct status_resource *out, const stru
     out->blocked = (rsc->flags & RSC_BLOCKED) && !out->waiting;
     out->managed = (rsc->flags & RSC_MANAGED) || (out->waiting && !(rsc->flags & RSC_MAINTENANCE));
     out->maintenance = rsc->flags & RSC_MAINTENANCE;
+    out->unmonitored = rsc->active.n == 1 && is_unmonitored(rsc->active.at[0]);
     out->removed = rsc->flags & RSC_REMOVED;
     out->unique = rsc->flags & RSC_UNIQUE;
     out->promotable = rsc->flags & RSC_PROMOTABLE;

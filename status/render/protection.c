@@ -5,6 +5,7 @@
 #include <strings.h>
 
 #include "lib/alloc.h"
+#include "status/find/evidence.h"
 #include "status/render/failover.h"
 
 /* In the order of the PROTECTED_BY bits. */
@@ -69,13 +70,21 @@ static char *words_of(unsigned protection)
     return hf_buf_take(&words);
 }
 
-/* The failover from a node that is already lost has begun, so there is nothing to estimate. */
+/* An estimate does not apply to a node that has already failed.  A VIP does not depend on holdfastd. */
+static bool has_estimate(const struct status_report *report, const struct status_resource *resource,
+                         const struct status_node *node)
+{
+    return node->online &&
+           (status_vips_find(&report->vips, resource->id) != NULL ||
+            !(evidence_daemon_is_gone(report, node) || evidence_daemon_is_silent(report, node)));
+}
+
 static void write_failover(struct survey *survey, const struct status_resource *resource,
                            const struct status_node *node)
 {
     struct failover failover;
 
-    if (!node->online) {
+    if (!has_estimate(survey->report, resource, node)) {
         failover_write_json(survey->writer, NULL);
         return;
     }

@@ -389,7 +389,7 @@ static void line_resource(struct hf_writer *writer, const struct status_resource
     if (resource->disabled)
         hf_buf_puts(&line, " (disabled)");
     if (resource->maintenance)
-        hf_buf_puts(&line, " (maintenance)");
+        hf_buf_puts(&line, resource->unmonitored ? " (not monitored)" : " (maintenance)");
     else if (!resource->managed)
         hf_buf_puts(&line, " (unmanaged)");
     if (resource->pending != NULL)

@@ -153,6 +153,8 @@ situation "no arbiter" 'degraded no-arbiter' 'guard n1 MASTER quorum && guard n2
 situation "the owner has only its guard" 'degraded daemon-not-running' 'left_alone n1'
 situation "a resource is on a node without its daemon" 'degraded daemon-not-running' 'left_alone n2'
 same "it is not said to be in maintenance" "" "$(grep 'in maintenance' <<<"$brief")"
+same "nor in the full status" "" "$(holdfast status | grep 'maintenance\|parked')"
+same "it has no failover time" "" "$(holdfast status | sed -n '/^Expected Failover/,/^$/p' | grep app)"
 situation "a stopped resource is held for that node" 'down resource-waiting daemon-not-running' \
     'left_alone n2 && forget n2 app && attribute n2 "holdfast-private-#lease-awaited" heard'
 situation "its stop is pending there" 'down resource-waiting daemon-not-running' 'left_alone n2 && pend n2 app stop'
