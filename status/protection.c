@@ -77,12 +77,33 @@ static bool record_names(const char *record, const char *id)
     return false;
 }
 
+static bool is_configured(const struct status_resource *list, int count, const char *id)
+{
+    for (int i = 0; i < count; i++)
+        if (!list[i].removed &&
+            (record_names(id, list[i].id) || is_configured(list[i].children, list[i].n_children, id)))
+            return true;
+    return false;
+}
+
+/* A parked resource that was renamed may now have any id (daemon/sched/lease_holds.c). */
+static bool record_is_outdated(const char *record, const struct status_model *model)
+{
+    HF_CLEANUP(hf_freep) char *copy = hf_strdup(record);
+
+    for (char *rest = copy; rest != NULL && *rest != '\0';)
+        if (!is_configured(model->resources, model->n_resources, strsep(&rest, " ")))
+            return true;
+    return false;
+}
+
 bool status_is_parked(const xmlNode *cib, const struct status_model *model,
                       const struct status_resource *resource, const struct status_node *node)
 {
     const xmlNode *state = cib_node_state(cib, node->name);
+    const char *record = cib_node_attribute(cib_node(cib, node->name), HISTORY_PARKED);
 
-    if (record_names(cib_node_attribute(cib_node(cib, node->name), HISTORY_PARKED), resource->id) ||
+    if (record_names(record, resource->id) || (resource->waiting && record_is_outdated(record, model)) ||
         record_names(cib_transient(state, HISTORY_PARKED_AT_LOSS), resource->id))
         return true;
     if (model->fencing_enabled || strcmp(model->no_quorum_policy, "ignore") == 0)
