@@ -59,8 +59,26 @@ static struct hf_error *restart(struct hf_buf *names)
     return error != NULL ? error : systemctl("restart", all_units(), names);
 }
 
+/* systemd reports success even if the guard then refuses its configuration. */
+static struct hf_error *check_guard_config(void)
+{
+    HF_CLEANUP(guard_config_free) struct guard_config config;
+    HF_CLEANUP(hf_error_freep) struct hf_error *error = machine_guard(&config);
+
+    if (error == NULL || access(GUARD_CONF, R_OK) != 0)
+        return NULL;
+    return hf_error_new(hf_error_kind(error),
+                        "%s\n"
+                        "hint: no daemon was stopped or started; correct the file, then repeat the command",
+                        hf_error_text(error));
+}
+
 struct hf_error *units_apply(enum units_action action, struct hf_buf *names)
 {
+    struct hf_error *error = action == UNITS_START || action == UNITS_RESTART ? check_guard_config() : NULL;
+
+    if (error != NULL)
+        return error;
     if (!machine_has_systemd())
         return hf_error_new(HF_FAILED, "this machine does not run systemd\n"
                                        "hint: manage the daemons with your init system; see doc/setup.md");

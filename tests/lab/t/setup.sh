@@ -86,6 +86,13 @@ check "nor has a transient change" says 'cannot preview' hf n1 node standby n1 r
 check "a misspelled node stops no other" says "'n9' does not exist" hf n1 cluster stop n2 n9
 equal "nothing has changed" "$before" "$(fingerprint)"
 
+story "an invalid guard.conf"
+before=$(on n2 systemctl show -p MainPID holdfastd holdfast-guard)
+on n2 sed -i '$a leese = 1s' /etc/holdfast/guard.conf
+for verb in start restart; do check "cluster $verb is refused" says 'guard.conf.*leese' hf n2 cluster $verb; done
+on n2 sed -i /^leese/d /etc/holdfast/guard.conf
+equal "no daemon was stopped" "$before" "$(on n2 systemctl show -p MainPID holdfastd holdfast-guard)"
+
 story "an address"
 check "without a fence device" hf n1 configure property stonith-enabled=false
 check "one command" hf n1 --wait=60 configure vip $vip/24
