@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "cli/commands/cmd_serve_alone.h"
+#include "cli/commands/departure.h"
 #include "cli/commands/failed_stops.h"
 #include "cli/commands/unmanaged.h"
 #include "cli/session/result.h"
@@ -202,7 +203,20 @@ static struct hf_error *stop_all(struct session *session)
     HF_XML_EACH (member, node, "member")
         if (error == NULL && strcmp(hf_xml_get_or(member, "name", ""), self) != 0)
             error = shut_down(session, hf_xml_get_or(member, "name", ""));
-    return error != NULL ? error : shut_down(session, self);
+    if (error == NULL)
+        error = shut_down(session, self);
+    return error != NULL ? error : departure_await(session, node, NULL, 0);
+}
+
+static struct hf_error *stop_nodes(struct session *session, int count, char **names)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;
+    struct hf_error *error = session_call(session, "<query what=\"node\"/>", SESSION_CALL_MS, &reply);
+    const xmlNode *node = hf_xml_child(xmlDocGetRootElement(reply), "node");
+
+    for (int i = 0; i < count && error == NULL; i++)
+        error = shut_down(session, names[i]);
+    return error != NULL ? error : departure_await(session, node, names, count);
 }
 
 /* A misspelled name must be found before the first node is stopped. */
@@ -231,8 +245,8 @@ static struct hf_error *run_stop(struct session *session, int argc, char **argv)
         error = outage_confirm(session, argc > 1 ? ABSENCE_RESOURCES : ABSENCE_VOTE, argv + 1, argc - 1);
     if (error == NULL && argc == 1 && machine_is_arbiter() && arbiter_health_warn_of_stop())
         error = command_confirm(session, "Stop the arbiter?");
-    for (int i = 1; i < argc && error == NULL; i++)
-        error = shut_down(session, argv[i]);
+    if (error == NULL && argc > 1)
+        error = stop_nodes(session, argc - 1, argv + 1);
     if (argc > 1 || error != NULL)
         return error;
     unmanaged_warn_of_stop(session);

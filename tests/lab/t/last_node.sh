@@ -3,8 +3,21 @@
 . "$(dirname "$0")/../stories.sh"
 . "$top/tests/lab/units.sh"
 
-story "the node has left its resources running"
+story "the local daemon is the first to stop"
 units_cluster
+printf '[Service]\nExecStart=/bin/sleep infinity\nExecStop=/bin/sleep 2\n' | put_unit slow.service
+check "a resource on n1 stops slowly" hf n1 --wait=60 configure load update - <<'CRM'
+primitive slow systemd:slow
+location only slow -inf: n2
+CRM
+check "the whole cluster stops" hf n2 --wait=60 cluster stop --all
+check "the command has waited for n1" is_down n1 slow
+for n in n1 n2; do check "$n starts" hf $n cluster start; done
+within 60 "the resource runs again" unit_is n1 slow active
+check "it is deleted" hf n1 --wait=60 --force configure delete slow
+within 60 "the VIP moves to n1" hf n1 --wait=60 resource move vip n1
+
+story "the node has left its resources running"
 check "a resource follows the VIP" hf n1 --wait=60 configure load update - <<'CRM'
 primitive d ocf:heartbeat:Dummy
 colocation follows inf: d vip-clone:Promoted
