@@ -8,6 +8,7 @@
 
 #define COROSYNC_CONF "/etc/corosync/corosync.conf"
 #define GUARD_CONF HF_SYSCONFDIR "/holdfast/guard.conf"
+#define ARRANGED_KEY HF_STATEDIR "/lock-servers.key"
 #define ARBITER_KEY HF_SYSCONFDIR "/holdfast/arbiter.key" /* on nodes */
 
 /* Returns HF_REFUSED if the host name is not a valid node name. */

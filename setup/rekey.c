@@ -18,7 +18,6 @@
 #include "setup/servers.h"
 
 #define KEY_LINE "\nkey "
-#define ARRANGED_KEY HF_STATEDIR "/lock-servers.key"
 
 enum { COROSYNC_KEY_BYTES = 256 };
 

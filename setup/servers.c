@@ -337,7 +337,8 @@ struct hf_error *servers_end(const char *key_file)
     HF_CLEANUP(keydir_release) struct keydir_entry entry = {0};
     struct hf_error *error;
 
-    hf_error_free(lock_server_claim(key_file, &entry));
+    /* A last node that has given up its lock servers no longer names their key. */
+    hf_error_free(lock_server_claim(key_file != NULL ? key_file : ARRANGED_KEY, &entry));
     if (entry.keys.count == 0)
         return NULL;
     error = lock_server_reset(&entry);

@@ -70,4 +70,9 @@ on n2 sed -i '/^[[:space:]]*token:/d; /^totem/a token: 100000' /etc/corosync/cor
 check "another owner would need minutes to notice a partition" on n2 corosync-cfgtool -R
 check "the guard starts" on n2 systemctl start holdfast-guard
 within 30 "the VIP answers" on client ping -c 1 -W 1 "$vip"
+
+story "the last node leaves"
+on n2 sed -i '/^arbiter/d; /^key/d' /etc/holdfast/guard.conf # as in a cluster that never had an arbiter
+check "the command succeeds" hf n2 --force leave
+check "the machine is not taken for an arbiter" says 'holdfastd is not running' hf n2 status
 finish
