@@ -49,6 +49,16 @@ int64_t status_timing_reset(const struct status_timing *timing, int n_nodes)
     return status_timing_reaction(timing, n_nodes) + timing->watchdog;
 }
 
+static int64_t status_timing_needed_hold(const struct status_timing *timing, int64_t stop_ms)
+{
+    return timing->lease + (timing->detection * 10 / 22 + RECONNECT_MS + stop_ms) * 10 / 9;
+}
+
+int64_t status_timing_watchdog_hold(const struct status_timing *timing, int64_t timeout_ms)
+{
+    return status_timing_needed_hold(timing, timeout_ms + RESET_MARGIN_MS);
+}
+
 /* The node holds its lock for the slowest of its resources, which may not run there yet. */
 static int64_t status_timing_hold(const struct status_timing *timing, int64_t stop_ms)
 {
@@ -56,7 +66,7 @@ static int64_t status_timing_hold(const struct status_timing *timing, int64_t st
                  : timing->drains     ? timing->drain
                                       : stop_ms;
 
-    ms = timing->lease + (timing->detection * 10 / 22 + RECONNECT_MS + ms) * 10 / 9;
+    ms = status_timing_needed_hold(timing, ms);
     if (ms < timing->hold)
         ms = timing->hold;
     return ms > timing->detection ? ms : timing->detection;

@@ -28,6 +28,8 @@ int64_t status_timing_takeover(const struct status_timing *timing, int n_nodes, 
 int64_t status_timing_drain(const struct status_timing *timing);
 /* The time from the loss of the node until its watchdog must have reset it. */
 int64_t status_timing_reset(const struct status_timing *timing, int n_nodes);
+/* The hold time that the node lease would need with a watchdog that has this timeout. */
+int64_t status_timing_watchdog_hold(const struct status_timing *timing, int64_t timeout_ms);
 /* Formats an estimate, such as "0.3 s" or "35 s".  The caller frees the result. */
 char *status_timing_text(int64_t ms);
 

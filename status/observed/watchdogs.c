@@ -92,5 +92,8 @@ void observed_find_short_holds(const struct observed *observed)
                            "timeout exceed max-hold in a lock server's arbiter.conf",
                            nodes.data);
     finding->fails_check = true;
+    finding_set_remedy(
+        finding,
+        "shorten those timeouts, or raise max-hold on all lock servers and restart them one at a time");
     finding->nodes = hf_buf_take(&nodes);
 }
