@@ -355,8 +355,8 @@ static struct hf_error *run_delete(struct session *session, int argc, char **arg
         strcmp(hf_xml_get_or(cib_node_state(xmlDocGetRootElement(cib), argv[1]), "in_ccm", ""), "true") == 0)
         error = hf_error_new(HF_REFUSED,
                              "node '%s' is still a cluster member\n"
-                             "hint: run 'holdfast cluster stop' on that node first",
-                             argv[1]);
+                             "hint: run 'holdfast leave' on that node, or 'holdfast leave %s' here if it is lost",
+                             argv[1], argv[1]);
     if (error == NULL && cib != NULL)
         error = command_confirm(session, "Delete node %s and its attributes from the configuration?", argv[1]);
     return error != NULL ? error : session_change(session, &edit, NULL);

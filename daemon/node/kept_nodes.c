@@ -75,8 +75,9 @@ static struct hf_error *kept_restore_node(const struct node *node, const xmlNode
     if (!node_is_member(node, (uint32_t)strtoul(id, NULL, 10)))
         return hf_error_new(HF_REFUSED,
                             "node %s cannot be removed, because it may still be running resources\n"
-                            "hint: bring it back, or power it off and run 'holdfast fence confirm %s'",
-                            name, name);
+                            "hint: to remove it permanently, power it off, then run 'holdfast fence confirm "
+                            "%s' and 'holdfast leave %s'; confirming a running node can corrupt data",
+                            name, name, name);
     if (kept_record(element) == NULL)
         return NULL;
     hf_buf_printf(operations, "<create into=\"nodes\"><node id=\"%s\" uname=\"", id);
