@@ -348,10 +348,14 @@ static void opened(struct node *node, struct cib_saved *saved)
     node->quorum->copies->accepts_loss = false;
     if (saved->document != NULL && saved->generation > cib_replica_generation(node->replica)) {
         node->quorum->others_decided = true;
-        node_log(node, LOG_NOTICE,
-                 "the lock servers keep a newer configuration, revision %" PRIu64 " (here: %" PRIu64
-                 "): taking it over",
-                 cib_document_version(saved->document).epoch, epoch);
+        if (cib_document_version(saved->document).epoch == epoch)
+            node_log(node, LOG_NOTICE, "using the lock servers' copy of the configuration, revision %" PRIu64,
+                     epoch);
+        else
+            node_log(node, LOG_NOTICE,
+                     "the lock servers keep a newer configuration, revision %" PRIu64 " (here: %" PRIu64
+                     "): taking it over",
+                     cib_document_version(saved->document).epoch, epoch);
     }
     node_replica_step(node, &learn);
     quorum_changed(node);
