@@ -37,24 +37,48 @@ static bool loses_quorum(const struct status_model *model, int leaving)
     return configured > 2 && 2 * (online - leaving) <= configured;
 }
 
-/* Returns the names of the resources that the changes would stop, or NULL if there are none. */
-static char *stopped_by(const struct status_input *state, const struct simulate_changes *changes)
+static bool is_listed(const char *const *ids, int count, const char *id)
 {
+    for (int i = 0; i < count; i++)
+        if (strcmp(ids[i], id) == 0)
+            return true;
+    return false;
+}
+
+/* A running resource has no history after a restart of the runner, so the plan has no stop for it. */
+static char *name_outages(const struct status_report *report, struct sched_output *plan)
+{
+    int count = 0, n_services = 0;
+    const char *const *stopped = sched_outages(plan, &count);
+    const struct sched_service *after = sched_services(plan, &n_services), *before = report->services;
+    HF_CLEANUP(hf_freep) const char **ids = hf_calloc((size_t)count + (size_t)n_services + 1, sizeof(*ids));
+
+    memcpy(ids, stopped, (size_t)count * sizeof(*ids));
+    for (int i = 0; i < n_services && i < report->n_services; i++)
+        if (before[i].is_coming && !after[i].is_coming && after[i].node == NULL &&
+            !after[i].is_fence_device && strcmp(before[i].id, after[i].id) == 0 &&
+            !is_listed(ids, count, after[i].top))
+            ids[count++] = after[i].top;
+    return count > 0 ? join_names(ids, count) : NULL;
+}
+
+char *outage_stopped_by(const struct status_report *report, const struct simulate_changes *changes)
+{
+    const struct status_input *state = &report->input;
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = xmlCopyDoc((xmlDoc *)state->cib, 1);
     HF_CLEANUP(simulate_notes_free) struct simulate_notes notes = {0};
     HF_CLEANUP(hf_error_freep)
     struct hf_error *error = simulate_change(cib, changes, state->now, NULL, &notes);
-    const struct sched_input input = {.now = state->now, .utc_offset = state->utc_offset};
+    const struct sched_input input = {
+        .now = state->now, .utc_offset = state->utc_offset, .show_scores = true};
     struct sched_output *plan = NULL;
-    int count = 0;
 
     if (error == NULL)
         error = sched_run(cib, &input, &plan);
     if (error != NULL)
         return NULL;
 
-    const char *const *ids = sched_outages(plan, &count);
-    char *names = count > 0 ? join_names(ids, count) : NULL;
+    char *names = name_outages(report, plan);
 
     sched_output_free(plan);
     return names;
@@ -89,7 +113,7 @@ static bool warn(const struct status_report *report, enum node_absence absence, 
     bool no_quorum = absence == ABSENCE_VOTE && loses_quorum(report->model, nodes.n);
     const struct simulate_changes changes = {.node_standby = nodes, .quorum = no_quorum ? "false" : NULL};
     HF_CLEANUP(hf_freep) char *names = join_names(nodes.at, nodes.n);
-    HF_CLEANUP(hf_freep) char *stopped = stopped_by(&report->input, &changes);
+    HF_CLEANUP(hf_freep) char *stopped = outage_stopped_by(report, &changes);
 
     if (stopped == NULL)
         warn_if_degraded(report, names);

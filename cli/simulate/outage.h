@@ -17,4 +17,10 @@ bool outage_warn(struct session *session, enum node_absence absence, char *const
 struct hf_error *outage_confirm(struct session *session, enum node_absence absence, char *const *nodes,
                                 int count) HF_MUST_CHECK;
 
+struct simulate_changes;
+struct status_report;
+
+/* Returns the names of the resources that the changes would stop, or NULL if there are none. */
+char *outage_stopped_by(const struct status_report *report, const struct simulate_changes *changes);
+
 #endif

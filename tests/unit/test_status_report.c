@@ -9,6 +9,8 @@
 #include <libxml/parser.h>
 #include <string.h>
 
+#include "cli/simulate/outage.h"
+#include "cli/simulate/simulate_change.h"
 #include "lib/xml.h"
 #include "proto/guard/client.h"
 #include "status/report.h"
@@ -102,6 +104,29 @@ static void test_only_a_majority_proves_that_another_node_has_quorum(void **stat
     assert_report("down no-quorum node-offline", false, OFFLINE, "", NULL);
 }
 
+static void test_standby_stops_a_resource_without_history(void **state)
+{
+    HF_CLEANUP(hf_xml_doc_freep)
+    xmlDoc *cib =
+        parse("<cib have-quorum='1'><configuration><crm_config><cluster_property_set id='o'>"
+              "<nvpair id='f' name='stonith-enabled' value='false'/></cluster_property_set></crm_config>"
+              "<nodes><node id='1' uname='n1'/><node id='2' uname='n2'/></nodes>"
+              "<resources><primitive id='r' class='lsb' type='r'/></resources></configuration>"
+              "<status><node_state id='1' uname='n1' " ONLINE "/><node_state id='2' uname='n2' " ONLINE
+              "/></status></cib>");
+    HF_CLEANUP(status_report_freep) struct status_report *report = NULL;
+    HF_CLEANUP(hf_freep) char *stopped = NULL;
+    const char *nodes[] = {"n1", "n2"};
+    const struct simulate_changes one = {.node_standby = {nodes, 1}}, both = {.node_standby = {nodes, 2}};
+    struct status_input input = {.cib = cib, .now = 1};
+
+    assert_null(status_report_build(&input, &report));
+    assert_null(outage_stopped_by(report, &one));
+    stopped = outage_stopped_by(report, &both);
+    assert_non_null(stopped);
+    assert_string_equal(stopped, "r");
+}
+
 static void test_order_and_duplicates(void **state)
 {
     HF_CLEANUP(findings_clear) struct findings list = {0};
@@ -134,6 +159,7 @@ int main(void)
         cmocka_unit_test(test_a_node_that_left_with_its_resources),
         cmocka_unit_test(test_a_member_that_does_not_answer_a_check),
         cmocka_unit_test(test_only_a_majority_proves_that_another_node_has_quorum),
+        cmocka_unit_test(test_standby_stops_a_resource_without_history),
         cmocka_unit_test(test_order_and_duplicates),
         cmocka_unit_test(test_a_message_is_one_line_without_secrets),
     };
