@@ -47,6 +47,24 @@ bool operation_probe_found_state(const struct operation *op, int rc)
            (rc == RUNNER_OCF_OK || rc == RUNNER_OCF_NOT_RUNNING || rc == RUNNER_OCF_RUNNING_PROMOTED);
 }
 
+enum operation_state operation_shown_state(const char *task, int rc)
+{
+    static const char *const activating[] = {"start", "promote", "demote", "migrate_from", "monitor"};
+
+    if (strcmp(task, "stop") == 0 ? rc == RUNNER_OCF_OK
+                                  : strcmp(task, "monitor") == 0 && rc == RUNNER_OCF_NOT_RUNNING)
+        return OPERATION_STOPPED;
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(activating); i++) {
+        if (strcmp(task, activating[i]) != 0)
+            continue;
+        if (rc == RUNNER_OCF_RUNNING_PROMOTED || rc == RUNNER_OCF_DEGRADED_PROMOTED)
+            return OPERATION_PROMOTED;
+        if (rc == RUNNER_OCF_OK || rc == RUNNER_OCF_DEGRADED)
+            return strcmp(task, "promote") == 0 ? OPERATION_PROMOTED : OPERATION_RUNNING;
+    }
+    return OPERATION_UNKNOWN;
+}
+
 /* --- copying and freeing --- */
 
 static void operation_each_text(struct operation *op, void (*visit)(const char **text))

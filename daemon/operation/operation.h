@@ -158,4 +158,10 @@ bool operation_result_failed(const struct operation_result *result);
 void operation_result_copy(struct operation_result *copy, const struct operation_result *result);
 void operation_result_clear(struct operation_result *result);
 
+enum operation_state { OPERATION_UNKNOWN, OPERATION_STOPPED, OPERATION_RUNNING, OPERATION_PROMOTED };
+
+/* The state of a resource according to one result.  It is unknown after most failures, and while rc is
+ * pending. */
+enum operation_state operation_shown_state(const char *task, int rc);
+
 #endif

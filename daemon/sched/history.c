@@ -45,6 +45,15 @@ const xmlNode *history_last(const xmlNode *lrm_resource)
     return hf_xml_child_by_id(lrm_resource, "lrm_rsc_op", id);
 }
 
+enum operation_state history_shown_state(const xmlNode *op)
+{
+    int64_t rc;
+
+    return hf_parse_int64(hf_xml_get(op, "rc-code"), &rc)
+               ? operation_shown_state(hf_xml_get_or(op, "operation", ""), (int)rc)
+               : OPERATION_UNKNOWN;
+}
+
 bool history_fencing_is_outdated(const xmlNode *node_state, const xmlNode *event)
 {
     int64_t lost, time;

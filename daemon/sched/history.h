@@ -103,6 +103,8 @@ xmlNode *history_node_state(xmlNode *cib, const char *node_id, const char *node_
 const xmlNode *history_resource(const xmlNode *node_state, const char *resource);
 /* Its last operation that was not recurring; NULL: none (or lrm_resource is NULL). */
 const xmlNode *history_last(const xmlNode *lrm_resource);
+/* operation_shown_state() of an <lrm_rsc_op>, which may be NULL. */
+enum operation_state history_shown_state(const xmlNode *op);
 /* Whether a <fence-event> dates from before the latest loss of its target, whose state is node_state. */
 bool history_fencing_is_outdated(const xmlNode *node_state, const xmlNode *event);
 /* Records one operation in <status>: the entry is made or replaced as Pacemaker's executor would (one entry

@@ -81,16 +81,7 @@ const struct status_node *evidence_unmonitored_owner(const struct status_report 
 
 static bool reports_role(const xmlNode *op, bool promoted)
 {
-    const char *task = hf_xml_get_or(op, "operation", "");
-    struct operation wanted = {.target_rc = RUNNER_OCF_OK};
-    int64_t rc = RUNNER_OCF_ERROR;
-
-    if (strcmp(task, "monitor") == 0)
-        wanted.target_rc = promoted ? RUNNER_OCF_RUNNING_PROMOTED : RUNNER_OCF_OK;
-    else if (strcmp(task, promoted ? "promote" : "start") != 0 && strcmp(task, "migrate_from") != 0)
-        return false;
-    hf_parse_int64(hf_xml_get(op, "rc-code"), &rc);
-    return operation_accepts(&wanted, (int)rc);
+    return history_shown_state(op) == (promoted ? OPERATION_PROMOTED : OPERATION_RUNNING);
 }
 
 /* The last change of state and every later monitor must agree. */

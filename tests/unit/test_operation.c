@@ -124,9 +124,21 @@ static void a_bundle_and_a_witness_keep_their_bytes(void **state)
     assert_false(node_message_is_bundle(inner, length, &in));
 }
 
+static void test_shown_state(void **state)
+{
+    assert_int_equal(operation_shown_state("stop", RUNNER_OCF_OK), OPERATION_STOPPED);
+    assert_int_equal(operation_shown_state("stop", RUNNER_OCF_PENDING), OPERATION_UNKNOWN);
+    assert_int_equal(operation_shown_state("start", RUNNER_OCF_NOT_RUNNING), OPERATION_UNKNOWN);
+    assert_int_equal(operation_shown_state("monitor", RUNNER_OCF_NOT_RUNNING), OPERATION_STOPPED);
+    assert_int_equal(operation_shown_state("monitor", RUNNER_OCF_DEGRADED), OPERATION_RUNNING);
+    assert_int_equal(operation_shown_state("promote", RUNNER_OCF_OK), OPERATION_PROMOTED);
+    assert_int_equal(operation_shown_state("migrate_to", RUNNER_OCF_OK), OPERATION_UNKNOWN);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_shown_state),
         cmocka_unit_test(an_action_goes_to_a_node),
         cmocka_unit_test(a_bundle_and_a_witness_keep_their_bytes),
         cmocka_unit_test(a_call_goes_to_the_runner),

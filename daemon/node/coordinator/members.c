@@ -164,18 +164,9 @@ static void give_up_on(struct node *node, const char *name, const char *id, stru
 /* Whether its history says that the resource runs. */
 static bool is_running(const xmlNode *lrm_resource)
 {
-    static const char *const starts[] = {"start", "promote", "demote", "migrate_from", "monitor"};
-    const xmlNode *last = history_last(lrm_resource);
-    const char *operation = hf_xml_get_or(last, "operation", "");
-    int64_t rc = -1;
+    enum operation_state state = history_shown_state(history_last(lrm_resource));
 
-    if (!hf_parse_int64(hf_xml_get(last, "rc-code"), &rc) ||
-        (rc != RUNNER_OCF_OK && rc != RUNNER_OCF_RUNNING_PROMOTED))
-        return false;
-    for (size_t i = 0; i < HF_ARRAY_LENGTH(starts); i++)
-        if (strcmp(operation, starts[i]) == 0)
-            return true;
-    return false;
+    return state == OPERATION_RUNNING || state == OPERATION_PROMOTED;
 }
 
 static bool runs_anything(const xmlNode *state)

@@ -58,11 +58,8 @@ static bool forgotten_shows_stopped(const struct operation_result *entry)
 {
     const struct operation *op = &entry->op;
 
-    if (op->interval_ms > 0 || entry->status != RUNNER_DONE)
-        return false;
-    return strcmp(op->task, "stop") == 0
-               ? entry->rc == RUNNER_OCF_OK
-               : strcmp(op->task, "monitor") == 0 && entry->rc == RUNNER_OCF_NOT_RUNNING;
+    return op->interval_ms == 0 && entry->status == RUNNER_DONE &&
+           operation_shown_state(op->task, entry->rc) == OPERATION_STOPPED;
 }
 
 /* A probe that has found the resource running stays in the history as if it had failed. */

@@ -123,8 +123,6 @@ static bool stray_is_stopped_on(const struct node *node, uint32_t number, const 
 {
     const xmlNode *state = node_cib_state(node, number);
     const xmlNode *last = history_last(history_resource(state, resource));
-    const char *task = hf_xml_get_or(last, "operation", "");
-    int64_t rc = RUNNER_OCF_ERROR;
 
     if (!node_is_member(node, number)) {
         const char *lost = cib_transient(state, HISTORY_LOST);
@@ -135,9 +133,7 @@ static bool stray_is_stopped_on(const struct node *node, uint32_t number, const 
         if (last == NULL)
             return true;
     }
-    hf_parse_int64(hf_xml_get(last, "rc-code"), &rc);
-    return strcmp(task, "stop") == 0 ? rc == RUNNER_OCF_OK
-                                     : strcmp(task, "monitor") == 0 && rc == RUNNER_OCF_NOT_RUNNING;
+    return history_shown_state(last) == OPERATION_STOPPED;
 }
 
 bool stray_is_sole(const struct node *node, const xmlNode *primitive)
