@@ -240,6 +240,18 @@ static void await_verification(struct session *session, const struct unit_servic
         hf_error_free(session_settle(session, VERIFICATION_MS));
 }
 
+static void warn_of_leftovers(const struct unit_service *service, const struct unit_inspection *unit)
+{
+    if (unit->leftovers != NULL)
+        hf_print_message("holdfast: warning: processes of %s may keep running after a move, because %s\n"
+                         "hint: set KillMode=mixed in the unit, unless the service has only one process\n",
+                         service->id, unit->leftovers);
+    if (unit->survivors != NULL)
+        hf_print_message("holdfast: warning: parts of %s may run on two nodes after a move, because %s\n"
+                         "hint: add PartOf=%s to the [Unit] section of each unit that must move\n",
+                         service->id, unit->survivors, service->unit);
+}
+
 /* The change has been made, so a failure to describe it is not an error. */
 static void describe(struct session *session, const struct unit_service *service, const struct outset *outset)
 {
@@ -258,10 +270,7 @@ static void describe(struct session *session, const struct unit_service *service
         hf_print_message("holdfast: warning: %s cannot start, because there is no fence device\n"
                          "hint: configure one, or run 'holdfast configure property stonith-enabled=false'\n",
                          id);
-    if (outset->unit.leftovers != NULL && !unit_service_is_gated(primitive))
-        hf_print_message("holdfast: warning: processes of %s may keep running after a move, because %s\n"
-                         "hint: set KillMode=mixed in the unit, unless the service has only one process\n",
-                         id, outset->unit.leftovers);
+    warn_of_leftovers(service, &outset->unit);
     write_gate(session->writer, service, outset, primitive);
     if (unit_service_is_gated(primitive))
         coverage = write_coverage(session->writer, snapshot.report, id, outset);

@@ -65,6 +65,7 @@ struct job {
     char *path;
     char *result; /* NULL until it was removed */
     int64_t kill_at; /* ms: a stop kills the unit's processes then; 0: never */
+    bool has_killed;
 };
 
 /* Says why and gives the code to exit with. */
@@ -267,7 +268,7 @@ static int probe(sd_bus *bus, const char *unit)
         return code;
     if (is_active(state))
         return RUNNER_OCF_OK;
-    if (unit_parts_are_stopping(bus, unit))
+    if (unit_parts_remain(bus, unit_root(), unit))
         return complain(RUNNER_OCF_ERROR, unit, "it has stopped, but a unit that stops with it is still running");
     return unit_is_abandoned(bus, unit)
                ? complain(RUNNER_OCF_ERROR, unit, "systemd has given up on it, but one of its processes is still running")
@@ -342,8 +343,9 @@ static void kill_if_due(sd_bus *bus, const char *unit, struct job *job)
     if (job->kill_at == 0 || hf_monotonic_ms() < job->kill_at)
         return;
     job->kill_at = 0;
+    job->has_killed = true;
     fprintf(stderr, "killing %s, because another node is about to start it\n", unit);
-    unit_parts_kill(bus, unit);
+    unit_parts_kill(bus, unit_root(), unit);
     sd_bus_call_method(bus, MANAGER, "KillUnit", NULL, NULL, "ssi", unit, "all", SIGKILL);
 }
 
@@ -442,7 +444,9 @@ static int stop_unit(sd_bus *bus, const char *unit, struct job *job)
     if (code != 0)
         return code;
     /* The runner's timeout bounds this. */
-    while (unit_is_abandoned(bus, unit) || unit_parts_are_stopping(bus, unit)) {
+    while (unit_parts_stop(bus, unit_root(), unit) || unit_is_abandoned(bus, unit)) {
+        if (job->has_killed) /* an unneeded part begins its stop only after the others have ended */
+            unit_parts_kill(bus, unit_root(), unit);
         hf_sleep_ms(RETRY_MS);
         kill_if_due(bus, unit, job);
     }

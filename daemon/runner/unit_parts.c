@@ -3,84 +3,127 @@
 
 #include <signal.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "daemon/runner/unit_phase.h"
 #include "lib/alloc.h"
+#include "proto/systemd/relations.h"
+#include "proto/systemd/unit.h"
 
-/* The first name is the unit's own. */
 struct parts {
-    char **names;
-    size_t count, capacity;
+    struct unit_set all;       /* the first name is the unit's own */
+    struct unit_set remaining; /* those that may still have processes */
+    struct unit_set unstopped; /* the triggered services that need a stop job */
 };
 
 static void parts_clear(struct parts *parts)
 {
-    for (size_t i = 0; i < parts->count; i++)
-        free(parts->names[i]);
-    free(parts->names);
+    unit_set_clear(&parts->all);
+    unit_set_clear(&parts->remaining);
+    unit_set_clear(&parts->unstopped);
 }
 
-static void parts_add(struct parts *parts, const char *name)
+/* Whether the unit runs or is about to, and has no stop job. */
+static bool parts_is_up(sd_bus *bus, const char *name)
 {
-    for (size_t i = 0; i < parts->count; i++)
-        if (strcmp(parts->names[i], name) == 0)
-            return;
-    hf_grow(&parts->names, &parts->capacity, parts->count + 1, sizeof(*parts->names));
-    parts->names[parts->count++] = hf_strdup(name);
+    HF_CLEANUP(hf_freep) char *path = systemd_unit_path(name), *state = NULL;
+
+    if (unit_has_stop_job(bus, name))
+        return false;
+    if (unit_has_start_job(bus, name))
+        return true;
+    state = systemd_get_text(bus, path, SYSTEMD_UNIT, "ActiveState");
+    return state != NULL && strcmp(state, "inactive") != 0 && strcmp(state, "failed") != 0;
 }
 
-static bool parts_is_target(const char *name)
+static bool parts_is_resource(const char *root, const char *name)
 {
-    return strcmp(strrchr(name, '.'), ".target") == 0;
+    HF_CLEANUP(hf_freep) char *drop_in = hf_asprintf("%s/%s.d/" UNIT_DROP_IN, root, name);
+
+    return access(drop_in, F_OK) == 0;
 }
 
-static void parts_follow(sd_bus *bus, struct parts *parts, const char *path, const char *relation,
-                         bool with_targets)
+/* Whether the cluster runs the service here in its own right, or through another trigger. */
+static bool parts_has_other_owner(sd_bus *bus, const char *root, const char *service)
 {
-    HF_CLEANUP(systemd_list_freep) char **names = systemd_get_list(bus, path, relation);
+    HF_CLEANUP(hf_freep) char *path = systemd_unit_path(service);
+    HF_CLEANUP(systemd_list_freep) char **triggers = systemd_get_list(bus, path, "TriggeredBy");
 
-    for (char **name = names; *name != NULL; name++)
-        if (with_targets || !parts_is_target(*name))
-            parts_add(parts, *name);
+    for (char **trigger = triggers; *trigger != NULL; trigger++)
+        if (parts_is_resource(root, *trigger) && parts_is_up(bus, *trigger))
+            return true;
+    return parts_is_resource(root, service);
 }
 
-/* A target that requires the unit, as local-fs.target does a mount, would lead to the rest of the system. */
-static struct parts parts_find(sd_bus *bus, const char *unit)
+static void parts_add_triggered(sd_bus *bus, const char *root, const char *name, struct parts *parts)
+{
+    HF_CLEANUP(unit_set_clear) struct unit_set services = {0};
+
+    if (unit_is_trigger(name) && !parts_is_up(bus, name))
+        relations_add_triggered(bus, name, &services);
+    for (size_t i = 0; i < services.count; i++) {
+        const char *service = services.names[i];
+
+        if (strcmp(service, parts->all.names[0]) == 0 || parts_has_other_owner(bus, root, service))
+            continue;
+        unit_set_add(&parts->all, service);
+        if (parts_is_up(bus, service)) {
+            unit_set_add(&parts->unstopped, service);
+            unit_set_add(&parts->remaining, service);
+        }
+    }
+}
+
+/* A unit that systemd leaves running is still needed by another one. */
+static void parts_add_unneeded(sd_bus *bus, const char *name, struct parts *parts)
+{
+    HF_CLEANUP(unit_set_clear) struct unit_set wanted = {0};
+
+    relations_add_wanted(bus, name, &wanted);
+    for (size_t i = 0; i < wanted.count; i++)
+        if (relations_stops_when_unneeded(bus, wanted.names[i]) && !parts_is_up(bus, wanted.names[i]))
+            unit_set_add(&parts->all, wanted.names[i]);
+}
+
+/* A part is examined before its relations, because the end of its stop can begin theirs. */
+static struct parts parts_find(sd_bus *bus, const char *root, const char *unit)
 {
     struct parts parts = {0};
 
-    parts_add(&parts, unit);
-    for (size_t i = 0; i < parts.count; i++) {
-        HF_CLEANUP(hf_freep) char *path = systemd_unit_path(parts.names[i]);
+    unit_set_add(&parts.all, unit);
+    for (size_t i = 0; i < parts.all.count; i++) {
+        const char *name = parts.all.names[i];
 
-        parts_follow(bus, &parts, path, "ConsistsOf", true);
-        parts_follow(bus, &parts, path, "BoundBy", true);
-        parts_follow(bus, &parts, path, "PropagatesStopTo", true);
-        parts_follow(bus, &parts, path, "RequiredBy", false);
+        if (i > 0 && !unit_is_target(name) && (unit_has_stop_job(bus, name) || unit_is_abandoned(bus, name)))
+            unit_set_add(&parts.remaining, name);
+        relations_add_parts(bus, name, &parts.all);
+        parts_add_triggered(bus, root, name, &parts);
+        parts_add_unneeded(bus, name, &parts);
     }
     return parts;
 }
 
-static bool parts_is_stopping(sd_bus *bus, const char *name)
+bool unit_parts_remain(sd_bus *bus, const char *root, const char *unit)
 {
-    return !parts_is_target(name) && (unit_has_stop_job(bus, name) || unit_is_abandoned(bus, name));
+    HF_CLEANUP(parts_clear) struct parts parts = parts_find(bus, root, unit);
+
+    return parts.remaining.count > 0;
 }
 
-bool unit_parts_are_stopping(sd_bus *bus, const char *unit)
+bool unit_parts_stop(sd_bus *bus, const char *root, const char *unit)
 {
-    HF_CLEANUP(parts_clear) struct parts parts = parts_find(bus, unit);
+    HF_CLEANUP(parts_clear) struct parts parts = parts_find(bus, root, unit);
 
-    for (size_t i = 1; i < parts.count; i++)
-        if (parts_is_stopping(bus, parts.names[i]))
-            return true;
-    return false;
+    for (size_t i = 0; i < parts.unstopped.count; i++)
+        sd_bus_call_method(bus, MANAGER, "StopUnit", NULL, NULL, "ss", parts.unstopped.names[i], "replace");
+    return parts.remaining.count > 0;
 }
 
-void unit_parts_kill(sd_bus *bus, const char *unit)
+void unit_parts_kill(sd_bus *bus, const char *root, const char *unit)
 {
-    HF_CLEANUP(parts_clear) struct parts parts = parts_find(bus, unit);
+    HF_CLEANUP(parts_clear) struct parts parts = parts_find(bus, root, unit);
 
-    for (size_t i = 1; i < parts.count; i++)
-        if (parts_is_stopping(bus, parts.names[i]))
-            sd_bus_call_method(bus, MANAGER, "KillUnit", NULL, NULL, "ssi", parts.names[i], "all", SIGKILL);
+    for (size_t i = 0; i < parts.remaining.count; i++)
+        sd_bus_call_method(bus, MANAGER, "KillUnit", NULL, NULL, "ssi", parts.remaining.names[i], "all",
+                           SIGKILL);
 }

@@ -1,14 +1,19 @@
-/* unit_parts.h - the units that systemd stops together with a unit, directly or through others.
+/* unit_parts.h - the units that must stop together with a unit, directly or through others.
  *
- * Unless they are ordered after it, the unit's own stop job ends while they are still running. */
+ * systemd stops most of them, but the unit's own stop job can end while they are still running.  It does not
+ * stop the services that a socket, timer or path unit has triggered.
+ *
+ * root is systemd's directory for runtime units. */
 #ifndef HF_RUNNER_UNIT_PARTS_H
 #define HF_RUNNER_UNIT_PARTS_H
 
 #include "proto/systemd/bus.h"
 
-/* Whether one of them has not finished its stop. */
-bool unit_parts_are_stopping(sd_bus *bus, const char *unit);
-/* Sends SIGKILL to all processes of those that have not. */
-void unit_parts_kill(sd_bus *bus, const char *unit);
+/* Whether a part has not finished its stop, or still needs one. */
+bool unit_parts_remain(sd_bus *bus, const char *root, const char *unit);
+/* Begins the stops that systemd omits.  Returns whether a part remains. */
+bool unit_parts_stop(sd_bus *bus, const char *root, const char *unit);
+/* Sends SIGKILL to all processes of the remaining parts. */
+void unit_parts_kill(sd_bus *bus, const char *root, const char *unit);
 
 #endif

@@ -28,9 +28,25 @@ bool unit_name_is_valid(const char *name)
     return *name != '\0' && *name != '.' && strlen(name) <= NAME_MAX_BYTES;
 }
 
-bool unit_is_service(const char *unit)
+static bool unit_has_suffix(const char *unit, const char *suffix)
 {
     const char *dot = strrchr(unit, '.');
 
-    return dot != NULL && strcmp(dot, ".service") == 0;
+    return dot != NULL && strcmp(dot, suffix) == 0;
+}
+
+bool unit_is_service(const char *unit)
+{
+    return unit_has_suffix(unit, ".service");
+}
+
+bool unit_is_target(const char *unit)
+{
+    return unit_has_suffix(unit, ".target");
+}
+
+bool unit_is_trigger(const char *unit)
+{
+    return unit_has_suffix(unit, ".socket") || unit_has_suffix(unit, ".timer") ||
+           unit_has_suffix(unit, ".path");
 }

@@ -23,5 +23,8 @@ char *unit_name(const char *agent);
 /* Whether systemd accepts the characters of the name. */
 bool unit_name_is_valid(const char *name);
 bool unit_is_service(const char *unit);
+bool unit_is_target(const char *unit);
+/* Whether it is a socket, timer or path unit. */
+bool unit_is_trigger(const char *unit);
 
 #endif

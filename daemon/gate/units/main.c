@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "daemon/gate/units/bypass.h"
+#include "daemon/gate/units/leftovers.h"
 #include "daemon/gate/units/standing.h"
 #include "daemon/gate/units/watcher.h"
 #include "lib/file.h"
@@ -50,21 +51,27 @@ static int watch(char *input)
     return HF_OK;
 }
 
+/* Takes ownership of clause, which may be NULL. */
+static void print_clause(const char *key, char *clause)
+{
+    if (clause != NULL)
+        printf("%s%s\n", key, clause);
+    free(clause);
+}
+
 static int describe(char *input)
 {
-    HF_CLEANUP(hf_freep) char *unit = unit_name(strsep(&input, "\n"));
-    HF_CLEANUP(hf_freep) char *path = NULL, *bypass = NULL, *kill_mode = NULL;
+    HF_CLEANUP(hf_freep) char *unit = unit_name(strsep(&input, "\n")), *path = NULL;
     HF_CLEANUP(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
 
-    if (!unit_name_is_valid(unit) || !unit_is_service(unit) || systemd_connect(&bus) < 0)
+    if (!unit_name_is_valid(unit) || systemd_connect(&bus) < 0)
         return HF_OK;
     path = systemd_unit_path(unit);
-    bypass = bypass_find(bus, path);
-    if (bypass != NULL)
-        printf(UNITS_BYPASS "%s\n", bypass);
-    kill_mode = systemd_get_text(bus, path, SYSTEMD ".Service", "KillMode");
-    if (kill_mode != NULL && (strcmp(kill_mode, "process") == 0 || strcmp(kill_mode, "none") == 0))
-        printf(UNITS_LEFTOVERS "the unit has KillMode=%s\n", kill_mode);
+    if (unit_is_service(unit))
+        print_clause(UNITS_BYPASS, bypass_find(bus, path));
+    print_clause(UNITS_LEFTOVERS, leftovers_find_processes(bus, unit));
+    if (unit_is_target(unit))
+        print_clause(UNITS_SURVIVORS, leftovers_find_units(bus, unit));
     return HF_OK;
 }
 
