@@ -68,6 +68,9 @@ static bool watchdog_is_armed(const struct watchdog_state *state)
 
 static bool watchdog_guard_is_outdated(const struct watchdog_state *state)
 {
+    if (state->config.watchdog != NULL && watchdog_is_armed(state) &&
+        !watchdog_is_same(state->config.watchdog, state->device))
+        return true;
     return (state->config.watchdog == NULL) != (state->guard.watchdog.mode == GUARD_WATCHDOG_OFF);
 }
 
@@ -94,7 +97,7 @@ static struct hf_error *watchdog_find_problem(const struct watchdog_state *state
 
     if (watchdog_guard_is_outdated(state))
         return hf_error_new(HF_FAILED,
-                            GUARD_CONF " has changed since the guard started\n"
+                            GUARD_CONF " does not match the watchdog that the guard uses\n"
                                        "hint: run 'holdfast watchdog on' or 'holdfast watchdog off'");
     if (state->device == NULL || watchdog_is_armed(state))
         return watchdog_check_fed(state);
@@ -221,6 +224,14 @@ static struct hf_error *watchdog_restart_guard(void)
     return machine_run("systemctl", "restart", "holdfast-guard", NULL);
 }
 
+/* Keeps the next guard from taking over a device that guard.conf does not name. */
+static void watchdog_remove_note(const struct watchdog_state *state)
+{
+    HF_CLEANUP(hf_freep) char *note = hf_asprintf("%s" WATCHDOG_NOTE_SUFFIX, state->config.orders);
+
+    unlink(note);
+}
+
 /* A new guard does not feed the watchdog until it has renewed the node lease. */
 static struct hf_error *watchdog_await_guard(const char *socket, bool has_watchdog)
 {
@@ -295,6 +306,8 @@ static struct hf_error *watchdog_turn_on(const struct watchdog_state *state, con
         (state->config.watchdog != NULL && watchdog_is_same(state->config.watchdog, device) &&
          !watchdog_guard_is_outdated(state) && state->guard.watchdog.timeout_ms == choice.timeout_ms))
         return error;
+    if (state->guard.watchdog.mode == GUARD_WATCHDOG_MISSING)
+        watchdog_remove_note(state);
     error = watchdog_restart_guard();
     return error != NULL ? error : watchdog_await_guard(state->config.socket, true);
 }
@@ -345,6 +358,7 @@ static struct hf_error *watchdog_turn_off(const struct watchdog_state *state)
         error = watchdog_write_files(NULL, 0);
     if (error != NULL)
         return error;
+    watchdog_remove_note(state);
     error = watchdog_restart_guard();
     if (error == NULL && watchdog_is_left_armed(state))
         error = watchdog_release_finish(&release, state->device);

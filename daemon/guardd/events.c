@@ -347,6 +347,7 @@ struct hf_error *guardd_open(struct guardd *guardd)
     guardd->routing = routing_new(guardd->network, on_routing, guardd);
     guardd->watchdog = watchdog_new(config->watchdog, config->watchdog_ms);
     watchdog_use_mark(guardd->watchdog, config->orders);
+    watchdog_inherit(guardd->watchdog, config->orders);
     guardd->sockets = sockets_new(guardd->loop, guardd->errands, on_packet, guardd);
     guardd->probe = probe_new(guardd->loop, guardd->errands, on_claim, guardd);
     loop_watch(guardd->loop, guardd->signals, EPOLLIN, on_signal, guardd);

@@ -14,10 +14,9 @@
 #include "lib/log.h"
 #include "proto/guard/watchdog_sysfs.h"
 
-#define NOTE_SUFFIX ".device"
-
 struct watchdog {
     char *path, *record, *mark, *note;
+    char *next_path;  /* the configured device, while an inherited one is in use */
     int64_t reset_at; /* CLOCK_BOOTTIME, ms: when the last feeding runs out */
     bool starved;
     bool has_timeout;    /* the device is set to timeout_ms */
@@ -41,10 +40,10 @@ struct watchdog *watchdog_new(const char *path, uint32_t timeout_ms)
 void watchdog_use_mark(struct watchdog *watchdog, const char *orders)
 {
     watchdog->mark = hf_asprintf("%s" WATCHDOG_MARK_SUFFIX, orders);
-    watchdog->note = hf_asprintf("%s" NOTE_SUFFIX, orders);
+    watchdog->note = hf_asprintf("%s" WATCHDOG_NOTE_SUFFIX, orders);
 }
 
-/* For watchdog_keep_deadline(). */
+/* For watchdog_keep_deadline() and watchdog_inherit(). */
 static void write_note(const struct watchdog *watchdog)
 {
     char text[PATH_MAX];
@@ -66,7 +65,7 @@ static void remove_note(const struct watchdog *watchdog)
 /* Returns NULL if no guard has left a device running. */
 static struct watchdog *read_note(const char *orders)
 {
-    HF_CLEANUP(hf_freep) char *note = hf_asprintf("%s" NOTE_SUFFIX, orders);
+    HF_CLEANUP(hf_freep) char *note = hf_asprintf("%s" WATCHDOG_NOTE_SUFFIX, orders);
     char text[PATH_MAX] = "", *end = text;
     int file = open(note, O_RDONLY | O_CLOEXEC);
     uint32_t timeout_ms = 0;
@@ -77,6 +76,23 @@ static struct watchdog *read_note(const char *orders)
         timeout_ms = (uint32_t)strtoul(text, &end, 10);
     close(file);
     return *end == ' ' ? watchdog_new(end + 1, timeout_ms) : NULL;
+}
+
+void watchdog_inherit(struct watchdog *watchdog, const char *orders)
+{
+    struct watchdog *left = read_note(orders);
+
+    if (left != NULL && (watchdog->path == NULL || strcmp(watchdog->path, left->path) != 0) &&
+        access(left->path, F_OK) == 0 && watchdog_may_be_armed(left->path, watchdog->mark)) {
+        hf_warn("guard.conf no longer names the watchdog %s, which stays in use because it is armed; "
+                "hint: run 'holdfast watchdog on' or 'holdfast watchdog off'",
+                left->path);
+        if (watchdog->path == NULL)
+            watchdog->timeout_ms = left->timeout_ms;
+        watchdog->next_path = watchdog->path;
+        watchdog->path = HF_STEAL(left->path);
+    }
+    watchdog_free(left);
 }
 
 static void write_mark(const struct watchdog *watchdog)
@@ -207,10 +223,15 @@ struct hf_error *watchdog_stop(struct watchdog *watchdog)
     end_starving(watchdog);
     if (watchdog->fd < 0)
         return NULL;
-    remove_note(watchdog);
     stopped = write(watchdog->fd, "V", 1) == 1 && watchdog->can_stop;
     close(watchdog->fd);
     watchdog->fd = -1;
+    if (!watchdog_may_be_armed(watchdog->path, NULL))
+        remove_note(watchdog);
+    if (stopped && watchdog->next_path != NULL) {
+        free(watchdog->path);
+        watchdog->path = HF_STEAL(watchdog->next_path);
+    }
     if (stopped)
         return NULL;
     return hf_error_new(HF_FAILED,
@@ -227,6 +248,7 @@ void watchdog_free(struct watchdog *watchdog)
         shorten_timeout(watchdog);
     if (watchdog->fd >= 0)
         close(watchdog->fd);
+    free(watchdog->next_path);
     free(watchdog->note);
     free(watchdog->mark);
     free(watchdog->record);

@@ -15,6 +15,9 @@ struct watchdog *watchdog_new(const char *path, uint32_t timeout_ms);
 /* Keeps a mark beside the file of orders, for a device whose state sysfs does not show.  The mark tells the
  * next guard that the device may be armed. */
 void watchdog_use_mark(struct watchdog *watchdog, const char *orders);
+/* Uses the device that the previous guard left armed instead of the configured one, or instead of none, because
+ * the other nodes rely on it.  A configured device takes its place once it has been stopped. */
+void watchdog_inherit(struct watchdog *watchdog, const char *orders);
 /* Feeds the device, first opening and thereby arming it.  HF_FAILED if it is missing, or would not outlive
  * the guard; the next call retries. */
 struct hf_error *watchdog_feed(struct watchdog *watchdog) HF_MUST_CHECK;

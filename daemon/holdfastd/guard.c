@@ -9,6 +9,7 @@
 
 #include "proto/facts/guard.h"
 #include "proto/guard/client.h"
+#include "proto/guard/watchdog_sysfs.h"
 #include "proto/conf/guard_conf.h"
 #include "lib/log.h"
 
@@ -46,7 +47,7 @@ struct guard_side {
     uint32_t limit_ms;     /* 0: there are no locks, and no heartbeat */
     struct node_duty duty; /* the last that was said */
     struct guard_alive said;
-    bool has_watchdog;              /* guard.conf names one */
+    bool has_watchdog;              /* guard.conf names one, or one is still armed */
     struct guard_watchdog watchdog; /* of the last NODE_WATCHDOG_NEWS event, */
     bool watchdog_current;          /* and whether the guard was attached then */
     enum node_alone alone; /* of the last NODE_LOCK event */
@@ -589,6 +590,14 @@ void guard_side_duty(struct guard_side *side, struct node_duty duty)
     beat(side);
 }
 
+/* A guard keeps an armed watchdog even if guard.conf no longer names it. */
+static bool uses_watchdog(const struct guard_config *config)
+{
+    HF_CLEANUP(hf_freep) char *note = hf_asprintf("%s" WATCHDOG_NOTE_SUFFIX, config->orders);
+
+    return config->watchdog != NULL || access(note, F_OK) == 0;
+}
+
 /* A silent holdfastd has to be noticed, and the machine reset, before the drain is over; without a watchdog
  * it only loses its locks. */
 static uint32_t heartbeat_limit(const struct guard_config *config)
@@ -598,7 +607,7 @@ static uint32_t heartbeat_limit(const struct guard_config *config)
 
     if (config->server_count == 0)
         return 0;
-    if (config->watchdog == NULL)
+    if (!uses_watchdog(config))
         return LIMIT_MAX_MS;
     if (!config->drains)
         return LIMIT_WATCHED_MS;
@@ -649,7 +658,7 @@ static void read_config(struct guard_side *side)
     side->drains = config.drains;
     /* The guard may be running with an earlier file, and would reset the machine without heartbeats. */
     side->limit_ms = side->is_unread ? LIMIT_WATCHED_MS : heartbeat_limit(&config);
-    side->has_watchdog = side->is_unread || config.watchdog != NULL;
+    side->has_watchdog = side->is_unread || uses_watchdog(&config);
     free(side->node);
     free(side->cluster);
     side->node = config.node == NULL ? NULL : hf_strdup(config.node);

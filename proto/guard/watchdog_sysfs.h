@@ -8,6 +8,8 @@
 #include <stdbool.h>
 
 #define WATCHDOG_MARK_SUFFIX ".watchdog"
+/* The note names the device that a guard has armed.  The next guard takes that device over. */
+#define WATCHDOG_NOTE_SUFFIX ".device"
 
 enum { WATCHDOG_SYSFS_PATH = 128 /* bytes */ };
 

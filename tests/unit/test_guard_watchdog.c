@@ -179,6 +179,50 @@ static void test_deadline_without_a_configuration(void **state)
     unlink(mark);
 }
 
+static struct watchdog *start_guard_with(const char *device, uint32_t timeout_ms)
+{
+    HF_CLEANUP(hf_freep) char *record = hf_asprintf("%s.reset", path);
+    struct watchdog *watchdog = watchdog_new(device, timeout_ms);
+
+    watchdog_use_mark(watchdog, path);
+    watchdog_inherit(watchdog, path);
+    watchdog_take_over(watchdog, record, true, INT64_MAX);
+    return watchdog;
+}
+
+static void test_armed_device_outlives_its_setting(void **state)
+{
+    HF_CLEANUP(hf_freep) char *mark = hf_asprintf("%s.watchdog", path);
+    struct watchdog *watchdog = start_guard_with(path, 600000);
+
+    driver.options = WDIOF_MAGICCLOSE;
+    assert_null(watchdog_feed(watchdog));
+    watchdog_free(watchdog);
+    check_written("\1");
+
+    watchdog = start_guard_with(NULL, 5000);
+    check_written("\1");
+    assert_true(watchdog_device(watchdog).configured);
+    assert_int_equal(driver.seconds, 600);
+    watchdog_starve(watchdog);
+    watchdog_free(watchdog);
+
+    driver.options = 0; /* so that it can be stopped */
+    watchdog = start_guard_with("/dev/null", 600000);
+    check_written(""); /* the reset is still pending */
+    assert_null(watchdog_feed(watchdog));
+    assert_null(watchdog_stop(watchdog));
+    check_written("\1V");
+    assert_null(watchdog_feed(watchdog)); /* this goes to the configured device */
+    check_written("");
+    watchdog_free(watchdog);
+
+    watchdog = start_guard_with(NULL, 5000);
+    assert_false(watchdog_device(watchdog).configured);
+    watchdog_free(watchdog);
+    unlink(mark);
+}
+
 static void test_driver_without_magic_close(void **state)
 {
     struct watchdog *watchdog = watchdog_new(path, 5000);
@@ -218,6 +262,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(test_driver_without_magic_close, setup, teardown),
         cmocka_unit_test_setup_teardown(test_stored_record, setup, teardown),
         cmocka_unit_test_setup_teardown(test_deadline_without_a_configuration, setup, teardown),
+        cmocka_unit_test_setup_teardown(test_armed_device_outlives_its_setting, setup, teardown),
         cmocka_unit_test(test_missing),
     };
 

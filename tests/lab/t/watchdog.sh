@@ -83,6 +83,16 @@ check "holdfastd crashes" on n1 systemctl kill --kill-who=main --signal=KILL hol
 is_undisturbed 20
 on n1 sed -i /timout/d /etc/holdfast/guard.conf
 
+story "guard.conf loses the watchdog"
+for edit in 's/watchdog1/watchdog7/' '/^watchdog/d'; do
+    on n1 sed -i "$edit" /etc/holdfast/guard.conf
+    check "the guard restarts after $edit" on n1 systemctl restart holdfast-guard
+    is_undisturbed 10
+    check "the cluster still relies on the watchdog" claims
+    check "status reports the difference" says 'does not match' hf n1 watchdog status
+done
+check "on restores the setting" hf n1 watchdog on --timeout 7s n1
+
 story "a reboot"
 lab off n2 >/dev/null
 check "n2 boots" boot n2

@@ -61,7 +61,7 @@ add_setting n1 'watchdog = /nowhere/watchdog0'
 add_setting n2 'watchdog = /nowhere/watchdog1'
 add_setting n2 'watchdog-timeout = 30s'
 check "different watchdogs are not a difference" agrees
-check "status notices the edit" says 'has changed since the guard started' hf n1 watchdog status
+check "status notices the edit" says 'does not match the watchdog' hf n1 watchdog status
 add_setting n2 'pins = /sys/fs/bpf/holdfast'
 check "another setting is a difference" differs
 for n in n1 n2; do on $n sed -i '/^watchdog/d; /^pins/d' /etc/holdfast/guard.conf; done
