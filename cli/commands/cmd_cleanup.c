@@ -16,7 +16,7 @@ enum { POLL_MS = 250 };
 
 /* The daemons accept only names from the operation history. A primitive's name also covers its instances. */
 static struct hf_error *clean_one(struct session *session, const char *resource, const char *node,
-                                  bool refresh)
+                                  bool refresh, bool confirms_stop)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;
     HF_CLEANUP(hf_buf_free) struct hf_buf request = {0};
@@ -32,6 +32,8 @@ static struct hf_error *clean_one(struct session *session, const char *resource,
         hf_buf_xml(&request, node);
         hf_buf_putc(&request, '"');
     }
+    if (confirms_stop)
+        hf_buf_puts(&request, " stopped=\"true\"");
     hf_buf_printf(&request, "%s/>", refresh ? " refresh=\"true\"" : "");
     return session_call(session, hf_buf_text(&request), SESSION_CALL_MS, &reply);
 }
@@ -43,7 +45,7 @@ static struct hf_error *clean_below(struct session *session, const xmlNode *reso
     struct hf_error *error = NULL;
 
     if (hf_xml_is(resource, "primitive"))
-        return clean_one(session, hf_xml_get_or(resource, "id", ""), node, refresh);
+        return clean_one(session, hf_xml_get_or(resource, "id", ""), node, refresh, false);
     HF_XML_EACH_ANY (child, resource)
         if (error == NULL && crm_is_resource(child))
             error = clean_below(session, child, node, refresh);
@@ -61,7 +63,8 @@ static struct hf_error *clean_bundle(struct session *session, const xmlDoc *cib,
             const char *id = hf_xml_get_or(entry, "id", "");
 
             if (error == NULL && resource_covers(bundle, id))
-                error = clean_one(session, id, node != NULL ? node : hf_xml_get(state, "uname"), refresh);
+                error =
+                    clean_one(session, id, node != NULL ? node : hf_xml_get(state, "uname"), refresh, false);
         }
     return error;
 }
@@ -111,7 +114,7 @@ static struct hf_error *clean(struct session *session, const char *id, const cha
     else if (resource != NULL && crm_is_resource(resource))
         error = clean_below(session, resource, node, refresh);
     else
-        error = clean_one(session, id, node, refresh);
+        error = clean_one(session, id, node, refresh, id != NULL && session->force);
     error =
         result_add(session, error, "Cleared the %s of %s on %s.", refresh ? "operation history" : "failures",
                    id != NULL ? id : "all resources", node != NULL ? node : "all nodes");

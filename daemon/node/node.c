@@ -195,7 +195,7 @@ static void take_message(struct node *node, const struct node_event *event)
             take_action(node, cib_member_make(event->message.from, event->message.pid), &message.action);
             break;
         case NODE_MESSAGE_CLEANUP:
-            node_cleanup(node, message.text, message.refresh);
+            node_cleanup(node, message.text, message.refresh, message.confirms_stop);
             break;
         case NODE_MESSAGE_HURRY:
             node_hurry(node, message.text);

@@ -320,6 +320,9 @@ static void handle_cleanup(struct node *node, uint64_t client, const xmlNode *re
 
     if (!hf_parse_bool(refresh, &message.refresh))
         error = hf_error_new(HF_USAGE, "refresh '%s', expected true or false", refresh);
+    else if (!hf_parse_bool(hf_xml_get_or(request, "stopped", "false"), &message.confirms_stop) ||
+             (message.confirms_stop && *message.text == '\0'))
+        error = hf_error_new(HF_USAGE, "stopped must be true or false, and needs a resource");
     if (error == NULL && hf_xml_get(request, "node") != NULL)
         error = find_node(node, request, &message.to);
     if (error == NULL && message.to != 0 && !node_is_member(node, message.to))
@@ -834,7 +837,7 @@ static const struct request requests[] = {
     {"ask", "what", false, handle_ask},
     {"query", "what user", false, handle_query},
     {"change", "expect origin", true, handle_change},
-    {"cleanup", "resource node refresh", false, handle_cleanup},
+    {"cleanup", "resource node refresh stopped", false, handle_cleanup},
     {"hurry", "resource", false, handle_hurry},
     {"attribute", "node name value lifetime dampening private", false, handle_attribute},
     {"settle", "timeout", false, handle_settle},

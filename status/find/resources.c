@@ -539,7 +539,10 @@ static void find_orphans(const struct status_resource *list, int count, struct f
                                         "%s is no longer configured but may still be running on %s, which "
                                         "can keep other resources from failing over",
                                         orphan->id, orphan->nodes[0]),
-                           "stop it by hand on %s, then run 'holdfast resource cleanup'", orphan->nodes[0]);
+                           "stop it by hand on %s, then run 'holdfast resource cleanup'; if its agent is "
+                           "missing, reinstall the agent, or run 'holdfast --force resource cleanup %s' "
+                           "only when you are sure that it has stopped",
+                           orphan->nodes[0], orphan->id);
     }
 }
 

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+enum { CLEANUP_CONFIRMS_STOP = 2 }; /* version 0.3.0 reads this as a refresh */
 enum { FORMAT = 2, FLAGS_SHIFT = 8 };
 
 static void put_action(struct hf_buf *out, const struct operation *action)
@@ -147,7 +148,7 @@ void node_message_encode(const struct node_message *message, struct hf_buf *out)
         break;
     case NODE_MESSAGE_CLEANUP:
         hf_put_string(out, message->text);
-        hf_put_u8(out, message->refresh);
+        hf_put_u8(out, message->confirms_stop ? CLEANUP_CONFIRMS_STOP : message->refresh);
         break;
     case NODE_MESSAGE_HURRY:
     case NODE_MESSAGE_KEY:
@@ -182,6 +183,16 @@ static void get_lock(struct hf_reader *in, struct node_message *message)
     status = hf_get_u32(in);
     message->status = status != 0;
     message->servers = (uint8_t)(status != 0 ? status >> FLAGS_SHIFT : message->rc == 0 ? message->ticket : 0);
+}
+
+static void get_cleanup(struct hf_reader *in, struct node_message *message)
+{
+    uint8_t mode;
+
+    message->text = hf_get_string(in);
+    mode = hf_get_u8(in);
+    message->refresh = mode != 0;
+    message->confirms_stop = mode == CLEANUP_CONFIRMS_STOP;
 }
 
 static struct hf_error *get_body(struct hf_reader *in, struct node_message *message)
@@ -251,8 +262,7 @@ static struct hf_error *get_body(struct hf_reader *in, struct node_message *mess
             message->boot[i] = hf_get_u8(in);
         break;
     case NODE_MESSAGE_CLEANUP:
-        message->text = hf_get_string(in);
-        message->refresh = hf_get_u8(in) != 0;
+        get_cleanup(in, message);
         break;
     case NODE_MESSAGE_HURRY:
     case NODE_MESSAGE_KEY:

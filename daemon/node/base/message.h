@@ -99,6 +99,7 @@ struct node_message {
     char *text;
     uint8_t boot[16]; /* BOOT */
     bool refresh;    /* CLEANUP: forget the whole history, not only failures */
+    bool confirms_stop; /* CLEANUP: the deleted resource has stopped, says the administrator; implies refresh */
     uint8_t servers; /* LOCK: enum node_servers_flag */
     uint64_t ticket; /* SETTLE, SETTLED, CONFIRM, SHOOT, MOVE, WITNESS: the asker's number; FENCE, FENCED: the run's */
 };

@@ -78,7 +78,7 @@ static bool cleanup_is_migrating(const xmlNode *entry)
     return false;
 }
 
-void node_cleanup(struct node *node, const char *resource, bool refresh)
+void node_cleanup(struct node *node, const char *resource, bool refresh, bool confirms_stop)
 {
     const struct wanted wanted = {.document = cib_replica_document(node->replica), .id = resource};
     char id[12];
@@ -97,6 +97,8 @@ void node_cleanup(struct node *node, const char *resource, bool refresh)
             continue;
         node_effect_add(node, NODE_FORGET)->resource = hf_strdup(name);
         cib_status_remove_history(&update, id, name, NULL);
+        if (confirms_stop)
+            started_confirm_stopped(node, name);
         started_forgotten(node, name);
     }
     if (update.length == 0)

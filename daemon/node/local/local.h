@@ -27,7 +27,7 @@ int64_t audit_deadline(const struct node *node);
 
 /* Clears the local failures of a resource and its members, or of all resources for "".  With refresh, clears
  * the whole history. */
-void node_cleanup(struct node *node, const char *resource, bool refresh);
+void node_cleanup(struct node *node, const char *resource, bool refresh, bool confirms_stop);
 /* Runs the local monitors of a resource and its members now. */
 void node_hurry(struct node *node, const char *resource);
 

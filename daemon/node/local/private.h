@@ -287,6 +287,8 @@ bool started_has_orphans(const struct node *node);
 void started_search(struct node *node, const struct operation_result *entries, size_t count);
 /* The history of a resource was cleaned up. */
 void started_forgotten(struct node *node, const char *resource);
+/* Lets the next search drop the record of a deleted resource even if its agent is missing. */
+void started_confirm_stopped(struct node *node, const char *resource);
 void started_free(struct node *node);
 
 /* --- units.c --- */

@@ -13,7 +13,10 @@
  * A "search" is a probe for a recorded resource that is neither configured nor in the history.  It runs after
  * a boot, after a cleanup, and periodically while the agent is not installed.  A configured resource whose
  * stop failed for lack of its agent is also searched for, so that its state is known once the agent is
- * back. */
+ * back.
+ *
+ * A deleted resource that was started in this boot may be running even though its agent is missing.  Its
+ * search is then recorded as a failure, until the agent is back or the administrator confirms the stop. */
 #include "daemon/cib/query.h"
 #include "daemon/node/local/private.h"
 #include "daemon/node/local/strays.h"
@@ -26,6 +29,7 @@ struct started {
     struct operation start;       /* on disk: its resource, agent, call id and parameters */
     struct operation reload;      /* a running reload, if params is set; only params are on disk */
     uint64_t ending;              /* the call id of a stop or demotion that is under way, or 0 */
+    bool is_confirmed_stopped;    /* by the administrator; this holds for the next search */
 };
 
 /* A probe that is under way. */
@@ -36,6 +40,7 @@ struct looking {
     struct operation *action; /* as it was asked for */
     bool recorded;            /* it uses a record that differs from the configuration */
     bool search, silent;      /* search: started by this file; silent: not recorded in the CIB */
+    bool has_history;         /* a search whose resource has a failed stop in the history */
     bool repeated;            /* the first probe found a second instance, which was then stopped */
 };
 
@@ -413,18 +418,35 @@ static void search_again(struct node *node)
         node->local->search_at = node->now + SEARCH_AGAIN_MS;
 }
 
-/* The first search is silent, so that a failed stop stays in the history until there is a better result. */
-static void searched(struct node *node, const struct operation_result *result)
+static bool is_orphan_of_this_boot(const struct node *node, const struct started *started)
 {
-    const struct started *started = find(node, result->op.resource);
+    HF_CLEANUP(hf_freep)
+    char *id = hf_strndup(started->start.resource, strcspn(started->start.resource, ":"));
 
-    if (has_no_agent(result)) {
+    return !is_configured(node, id) && this_boot_has(node, started->start.call_id) &&
+           strcmp(started->start.class, "stonith") != 0;
+}
+
+/* The first search is silent, so that a failed stop stays in the history until there is a better result. */
+static void searched(struct node *node, const struct looking *looking, const struct operation_result *result)
+{
+    struct started *started = find(node, result->op.resource);
+    bool is_confirmed = started != NULL && started->is_confirmed_stopped;
+
+    if (is_confirmed)
+        started->is_confirmed_stopped = false;
+    if (has_no_agent(result) && !is_confirmed) {
+        if (started != NULL && !looking->has_history && is_orphan_of_this_boot(node, started))
+            search(node, started, false);
         search_again(node);
         return;
     }
     executor_forget(node, result->op.resource);
     if (found_nothing(result)) {
         drop(node, result->op.resource);
+        if (is_confirmed)
+            leases_result(node, &(struct operation_result){
+                                    .op = result->op, .status = RUNNER_DONE, .rc = RUNNER_OCF_NOT_RUNNING});
     } else if (started != NULL) {
         node_log(node, LOG_NOTICE,
                  is_configured(node, result->op.resource)
@@ -441,7 +463,7 @@ static bool looked(struct node *node, const struct looking *looking, const struc
     if (looking->overtaken && found_nothing(result))
         return looking->search;
     if (looking->silent) {
-        searched(node, result);
+        searched(node, looking, result);
         return true;
     }
     if (found_nothing(result) || (looking->recorded && !looking->overtaken && refuses_parameters(result))) {
@@ -486,8 +508,10 @@ void started_amend_probe(const struct node *node, struct operation_result *resul
 
     if (!(has_no_agent(result) || is_refused) || strcmp(op->task, "monitor") != 0 || op->interval_ms > 0 ||
         op->no_record || started == NULL || started->start.call_id > op->call_id ||
-        !this_boot_has(node, started->start.call_id) ||
-        strcmp(hf_xml_get_or(configured, "type", ""), started->start.type) != 0)
+        !this_boot_has(node, started->start.call_id))
+        return;
+    if (strcmp(hf_xml_get_or(configured, "type", ""), started->start.type) != 0 &&
+        !is_orphan_of_this_boot(node, started))
         return;
     result->status = RUNNER_DONE;
     result->rc = RUNNER_OCF_ERROR;
@@ -566,11 +590,13 @@ static void search(struct node *node, const struct started *started, bool silent
 }
 
 /* A silent search of an earlier daemon does not count: nobody acts on what it found. */
-static bool is_among(const struct operation_result *entries, size_t count, const char *resource)
+static bool is_among(const struct node *node, const struct operation_result *entries, size_t count,
+                     const struct started *started)
 {
     for (size_t i = 0; i < count; i++)
-        if (strcmp(entries[i].op.resource, resource) == 0 &&
-            (executor_records(&entries[i]) || has_no_agent(&entries[i])))
+        if (strcmp(entries[i].op.resource, started->start.resource) == 0 &&
+            (executor_records(&entries[i]) ||
+             (has_no_agent(&entries[i]) && !is_orphan_of_this_boot(node, started))))
             return true;
     return false;
 }
@@ -641,16 +667,33 @@ bool started_has_orphans(const struct node *node)
 
 void started_search(struct node *node, const struct operation_result *entries, size_t count)
 {
+    /* The stop may have failed under an earlier daemon, whose periodic search has ended with it. */
+    for (size_t i = 0; i < count; i++)
+        if (has_no_agent(&entries[i]) && find(node, entries[i].op.resource) != NULL)
+            search_again(node);
     for (const struct started *started = node->local->started; started != NULL; started = started->next)
-        if (!is_configured(node, started->start.resource) &&
-            !is_among(entries, count, started->start.resource) && !is_searched(node, started->start.resource))
+        if (!is_configured(node, started->start.resource) && !is_among(node, entries, count, started) &&
+            !is_searched(node, started->start.resource))
             search(node, started, true);
+}
+
+void started_confirm_stopped(struct node *node, const char *resource)
+{
+    struct started *started = find(node, resource);
+
+    if (started == NULL || !is_orphan_of_this_boot(node, started))
+        return;
+    node_log(node, LOG_WARNING, "%s: the administrator has confirmed that it has stopped", resource);
+    started->is_confirmed_stopped = true;
 }
 
 void started_forgotten(struct node *node, const char *resource)
 {
     const struct started *started = find(node, resource);
 
+    for (struct looking *looking = node->local->looking; looking != NULL; looking = looking->next)
+        if (strcmp(looking->action->resource, resource) == 0)
+            looking->has_history = false;
     if (started != NULL && !is_configured(node, resource) && !is_searched(node, resource))
         search(node, started, true);
 }
@@ -704,8 +747,10 @@ void started_tick(struct node *node)
         return;
     }
     for (const struct started *started = node->local->started; started != NULL; started = started->next)
-        if (!is_searched(node, started->start.resource) && is_given_up(node, started->start.resource))
+        if (!is_searched(node, started->start.resource) && is_given_up(node, started->start.resource)) {
             search(node, started, true);
+            node->local->looking->has_history = executor_history_of(node, started->start.resource) != NULL;
+        }
 }
 
 int64_t started_deadline(const struct node *node)
