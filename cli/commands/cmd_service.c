@@ -173,6 +173,9 @@ static struct hf_error *outset_read(struct session *session, const struct unit_s
     outset->existed = old != NULL;
     outset->was_gated = old != NULL && unit_service_is_gated(old);
     outset->unit = unit_inspection_ask(session, service->unit);
+    if (outset->support.obstacle == NULL && outset->unit.no_gate != NULL)
+        outset->support =
+            (struct gate_support){.obstacle = HF_STEAL(outset->unit.no_gate), .is_certain = true};
     return NULL;
 }
 

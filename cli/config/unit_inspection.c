@@ -36,13 +36,15 @@ struct unit_inspection unit_inspection_ask(struct session *session, const char *
     hf_buf_xml(&request, unit);
     hf_buf_puts(&request, "\"/>");
     hf_error_free(session_call(session, hf_buf_text(&request), SESSION_CALL_MS, &reply));
-    return (struct unit_inspection){.bypass = inspection_clause(reply, UNITS_BYPASS),
+    return (struct unit_inspection){.no_gate = inspection_clause(reply, UNITS_NO_GATE),
+                                    .bypass = inspection_clause(reply, UNITS_BYPASS),
                                     .leftovers = inspection_clause(reply, UNITS_LEFTOVERS),
                                     .survivors = inspection_clause(reply, UNITS_SURVIVORS)};
 }
 
 void unit_inspection_clear(struct unit_inspection *inspection)
 {
+    free(inspection->no_gate);
     free(inspection->bypass);
     free(inspection->leftovers);
     free(inspection->survivors);

@@ -6,6 +6,7 @@
 
 /* Each member is a clause that can follow "because", or NULL if no node knows of such a problem. */
 struct unit_inspection {
+    char *no_gate;   /* a node cannot set up the service gate */
     char *bypass;    /* some of the unit's traffic would bypass the service gate */
     char *leftovers; /* a stop may leave processes behind */
     char *survivors; /* a stop leaves other units running */

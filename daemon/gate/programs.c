@@ -5,9 +5,11 @@
 #include <bpf/libbpf.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <linux/magic.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/file.h>
+#include <sys/vfs.h>
 #include <unistd.h>
 
 #include "daemon/gate/binding.h"
@@ -82,6 +84,15 @@ struct hf_error *programs_try(void)
     HF_CLEANUP(close_object) struct bpf_object *object = NULL;
 
     return load(NULL, &object);
+}
+
+struct hf_error *programs_check_pins(const char *pins)
+{
+    struct statfs mounted;
+
+    if (statfs(pins, &mounted) == 0 && (uint32_t)mounted.f_type == BPF_FS_MAGIC)
+        return NULL;
+    return hf_error_new(HF_FAILED, "%s is not on a BPF filesystem that is shared with holdfast-guard", pins);
 }
 
 /* --- attaching --- */

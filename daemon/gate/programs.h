@@ -12,6 +12,8 @@
 
 /* Returns an error if the kernel cannot run the programs. */
 struct hf_error *programs_try(void) HF_MUST_CHECK;
+/* Fails if this process cannot see the directory of the guard's maps. */
+struct hf_error *programs_check_pins(const char *pins) HF_MUST_CHECK;
 /* Binds the cgroup to the lease with this token, or to no lease if the token is 0.  The cgroup's previous
  * programs are removed only when the new ones are in place. */
 struct hf_error *programs_attach(const char *pins, int cgroup, const char *resource,

@@ -18,6 +18,7 @@
 #define UNITS_PROBLEM "problem "
 
 /* The lines of the answer to <ask what="unit NAME"/>.  A clause follows each key. */
+#define UNITS_NO_GATE "no-gate\t"     /* the node cannot gate any unit */
 #define UNITS_BYPASS "bypass\t"       /* something would bypass the gate */
 #define UNITS_LEFTOVERS "leftovers\t" /* a stop may leave processes behind */
 #define UNITS_SURVIVORS "survivors\t" /* a stop leaves other units running */

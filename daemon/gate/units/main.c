@@ -9,11 +9,15 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "daemon/gate/cgroup.h"
+#include "daemon/gate/programs.h"
 #include "daemon/gate/units/bypass.h"
 #include "daemon/gate/units/leftovers.h"
 #include "daemon/gate/units/standing.h"
 #include "daemon/gate/units/watcher.h"
 #include "lib/file.h"
+#include "proto/conf/guard_conf.h"
+#include "proto/guard/gate_map.h"
 #include "proto/systemd/unit.h"
 #include "proto/systemd/watch.h"
 
@@ -51,6 +55,21 @@ static int watch(char *input)
     return HF_OK;
 }
 
+/* The guard's own gate may work even if the service gate does not. */
+static char *find_gate_obstacle(void)
+{
+    HF_CLEANUP(guard_config_free) struct guard_config guard;
+    HF_CLEANUP(hf_error_freep) struct hf_error *error = cgroup_check();
+
+    guard_config_init(&guard);
+    hf_error_free(guard_config_read(GUARD_CONFIG, &guard)); /* the guard reports a broken file */
+    if (error == NULL)
+        error = programs_check_pins(guard.pins != NULL ? guard.pins : GATE_PINS);
+    if (error == NULL)
+        error = programs_try();
+    return error == NULL ? NULL : hf_strdup(hf_error_text(error));
+}
+
 /* Takes ownership of clause, which may be NULL. */
 static void print_clause(const char *key, char *clause)
 {
@@ -67,8 +86,10 @@ static int describe(char *input)
     if (!unit_name_is_valid(unit) || systemd_connect(&bus) < 0)
         return HF_OK;
     path = systemd_unit_path(unit);
-    if (unit_is_service(unit))
+    if (unit_is_service(unit)) {
+        print_clause(UNITS_NO_GATE, find_gate_obstacle());
         print_clause(UNITS_BYPASS, bypass_find(bus, path));
+    }
     print_clause(UNITS_LEFTOVERS, leftovers_find_processes(bus, unit));
     if (unit_is_target(unit))
         print_clause(UNITS_SURVIVORS, leftovers_find_units(bus, unit));
