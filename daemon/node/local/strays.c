@@ -179,6 +179,18 @@ static uint32_t stray_stop_timeout(const xmlNode *primitive)
     return ms < STOP_AT_LEAST_MS ? STOP_AT_LEAST_MS : ms > UINT32_MAX ? UINT32_MAX : (uint32_t)ms;
 }
 
+/* A former owner that rejoins must give way, because its successor's start may be waiting for the lock. */
+static void stray_log_stop(struct node *node, const struct operation *stop)
+{
+    const struct operation *start = started_with(node, stop->resource);
+
+    node_log(node, LOG_WARNING,
+             start != NULL && this_boot_has(node, start->call_id)
+                 ? "%s: the unit %s still runs on this node, but another node is taking over; stopping it"
+                 : "%s: the unit %s was started on this node, but not by the cluster; stopping it",
+             stop->resource, stop->type);
+}
+
 void stray_stop(struct node *node, const xmlNode *primitive)
 {
     HF_CLEANUP(hf_freep)
@@ -198,9 +210,7 @@ void stray_stop(struct node *node, const xmlNode *primitive)
         operation_add_param(&stop, "CRM_meta_requires", "lease");
     if (stray_is_gated(primitive))
         operation_add_param(&stop, GATE_PARAM, "true");
-    node_log(node, LOG_WARNING,
-             "%s: the unit %s was started on this node, but not by the cluster; stopping it", stop.resource,
-             stop.type);
+    stray_log_stop(node, &stop);
     node_record(node, (struct event_record){.kind = RECORD_DETAIL});
     executor_run(node, &stop);
     units_stopping(node, stop.resource, true);
