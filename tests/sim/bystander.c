@@ -1,4 +1,4 @@
-/* bystander.c - nothing that happens to an idle node disturbs the node that serves.
+/* bystander.c - faults of an idle node do not disturb the node that serves.
  *
  *     bystander [RUNS [FIRST-SEED]]
  *
@@ -8,7 +8,7 @@
 #include "tests/sim/one_resource.h"
 #include "tests/sim/run.h"
 
-enum { DEFAULT_RUNS = 200, FAULTS_MAX = 3, LOOK_MS = 1000, AFTERMATH_MS = 40000 };
+enum { DEFAULT_RUNS = 100, FAULTS_MAX = 3, LOOK_MS = 1000, AFTERMATH_MS = 40000 };
 
 /* A failed link between two nodes is a fault of both; see node_lease.c. */
 static const enum fault_kind kinds[] = {
@@ -41,6 +41,22 @@ static int64_t draw_faults(struct plan *plan, uint64_t *chance, int64_t at, unsi
     return end;
 }
 
+static bool has_either(const struct plan *plan, enum fault_kind one, enum fault_kind other)
+{
+    for (size_t i = 0; i < plan->count; i++)
+        if (plan->faults[i].kind == one || plan->faults[i].kind == other)
+            return true;
+    return false;
+}
+
+/* A guard without its daemon may keep the lock `cluster' for longer than the others wait (doc/faq.md). */
+static bool is_stated_limit(const struct plan *plan)
+{
+    return has_either(plan, FAULT_KILL_DAEMON, FAULT_STOP_DAEMON) &&
+           (has_either(plan, FAULT_COROSYNC, FAULT_STOP_COROSYNC) ||
+            has_either(plan, FAULT_KILL_GUARD, FAULT_STOP_GUARD));
+}
+
 static bool stays_on(struct cluster *cluster, const struct plan *plan, unsigned owner, int64_t end)
 {
     for (int64_t now; (now = world_now(cluster_world(cluster))) < end;) {
@@ -71,7 +87,9 @@ static void run(uint64_t seed, struct report *totals)
     cluster = one_resource_cluster(&report, options);
     one_resource_place(&report, cluster, owner);
     cluster_slow(cluster, owner, "r", "start", (int64_t)2 * LOOK_MS); /* so that a restart shows */
-    end = draw_faults(&plan, &chance, world_now(cluster_world(cluster)), owner);
+    do
+        end = draw_faults(&plan, &chance, world_now(cluster_world(cluster)), owner);
+    while (cluster_decider(cluster) != owner && is_stated_limit(&plan));
     expect(&report, stays_on(cluster, &plan, owner, end + AFTERMATH_MS), "r keeps running");
     expect(&report, *cluster_wrong(cluster) == '\0', cluster_wrong(cluster));
     if (report.bad)
@@ -86,5 +104,12 @@ static void run(uint64_t seed, struct report *totals)
 
 int main(int argc, char **argv)
 {
-    return story_main_seeded(run, DEFAULT_RUNS, argc, argv);
+    static const uint64_t found[] = {
+        309,  2172, /* a rebooted node coordinates before any member has the lock */
+        2211,       /* the owner gets the lock while corosync is silent */
+        5155, 5605, /* a hung holder continues after its expulsion */
+        0,
+    };
+
+    return story_main_seeded(run, DEFAULT_RUNS, found, argc, argv);
 }

@@ -322,5 +322,5 @@ static void run(uint64_t seed, struct report *totals)
 
 int main(int argc, char **argv)
 {
-    return story_main_seeded(run, DEFAULT_RUNS, argc, argv);
+    return story_main_seeded(run, DEFAULT_RUNS, NULL, argc, argv);
 }

@@ -846,6 +846,21 @@ static void a_hung_holder_stops_nothing_on_the_other_node(struct report *report)
     cluster_free(cluster);
 }
 
+static void a_probe_without_a_runner_stops_nothing(struct report *report)
+{
+    struct cluster *cluster = make(report, 0);
+    unsigned stops = cluster_count(cluster, "stop");
+
+    expect_done(report, cluster, N1, "<change>" PROPERTY("maintenance-mode", "true") "</change>");
+    cluster_stop_runner(cluster, N1, true);
+    cluster_elapse(cluster, 5000);
+    expect_done(report, cluster, N1, "<change><delete id='maintenance-mode-set'/></change>");
+    expect_undisturbed(report, cluster, stops);
+    cluster_stop_runner(cluster, N1, false);
+    cluster_power_off(cluster, N2);
+    expect_takeover(report, cluster, 0);
+}
+
 static void a_holder_that_loses_its_daemon_and_then_corosync_stops_nothing(struct report *report)
 {
     struct cluster *cluster = make(report, 0);
@@ -1006,6 +1021,7 @@ static const struct story stories[] = {
     STORY(only_what_was_left_running_waits),
     STORY(a_node_that_has_started_again_is_waited_for),
     STORY(a_hung_holder_stops_nothing_on_the_other_node),
+    STORY(a_probe_without_a_runner_stops_nothing),
     STORY(a_holder_that_loses_its_daemon_and_then_corosync_stops_nothing),
     STORY(a_restarted_holder_without_corosync_gives_up_the_lock),
     STORY(a_short_max_hold_leaves_the_timed_wait),

@@ -76,7 +76,8 @@ int story_main_twice(const struct story *stories, bool *variant, int argc, char 
     return report.failed > 0;
 }
 
-int story_main_seeded(void (*run)(uint64_t seed, struct report *totals), int64_t runs, int argc, char **argv)
+int story_main_seeded(void (*run)(uint64_t seed, struct report *totals), int64_t runs, const uint64_t *found,
+                      int argc, char **argv)
 {
     struct report totals = {0};
     int64_t first = 1;
@@ -89,6 +90,8 @@ int story_main_seeded(void (*run)(uint64_t seed, struct report *totals), int64_t
     totals.print = runs == 1;
     for (int64_t seed = first; seed < first + runs; seed++)
         run((uint64_t)seed, &totals);
+    for (; argc == 1 && found != NULL && *found != 0; found++)
+        run(*found, &totals);
     printf("%u passed, %u failed\n", totals.passed, totals.failed);
     return totals.failed > 0 || totals.passed == 0;
 }

@@ -54,7 +54,9 @@ void expect_done(struct report *report, struct cluster *cluster, unsigned node, 
 int story_main(const struct story *stories, int argc, char **argv);
 /* The same, but each story runs twice: with *variant false, and with it true. */
 int story_main_twice(const struct story *stories, bool *variant, int argc, char **argv);
-/* main() of PROGRAM [RUNS [FIRST-SEED]].  run() adds its result to the totals. */
-int story_main_seeded(void (*run)(uint64_t seed, struct report *totals), int64_t runs, int argc, char **argv);
+/* main() of PROGRAM [RUNS [FIRST-SEED]].  run() adds its result to the totals.  Without arguments, the seeds
+ * in found run too; that list ends with 0, or is NULL. */
+int story_main_seeded(void (*run)(uint64_t seed, struct report *totals), int64_t runs, const uint64_t *found,
+                      int argc, char **argv);
 
 #endif

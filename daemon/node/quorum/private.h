@@ -36,6 +36,14 @@ struct yield {
     int64_t due;          /* ms: the end of YIELD_WAITING or YIELD_RELEASED */
 };
 
+/* Why a partition without quorum waits longer than usual before it stops its resources. */
+enum quorum_delay {
+    DELAY_NONE,
+    DELAY_HOLDER_AWAY, /* the machine with the lock is reachable, but its daemon is not a member */
+    DELAY_HOLDER_HUNG, /* the same, after an expulsion */
+    DELAY_OWN_REPORT,  /* this node has the lock, and corosync has yet to deliver that news */
+};
+
 struct quorum {
     /* The lock `cluster' */
     struct node_lock lock; /* as the local guard sees it */
@@ -47,9 +55,10 @@ struct quorum {
     size_t lock_rank;
     int64_t pause_ms; /* see quorum_allow_pause() */
     uint32_t decider; /* the other node that holds the lock, according to the guard; 0: none */
-    bool holder_away; /* that node's machine is reachable, but its daemon is not a member */
+    enum quorum_delay delay;
 
     bool was_quorate;       /* at the last quorum_note() */
+    bool was_majority;      /* the members of the last view were */
     bool was_blind;         /* at the last quorum_look() */
     bool accepts_loss;      /* an operator ran accept-loss for the present members */
     int64_t quorum_left;    /* ms: since when quorum is lost or not yet agreed; 0: present, or never gained */

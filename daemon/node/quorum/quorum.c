@@ -79,8 +79,20 @@ enum cib_quorum quorum_now(const struct node *node, uint32_t *term)
  * nobody else decides, and nothing has to stop.  If its corosync stops too, a node with a claim can still wait. */
 static bool is_holder_away(const struct node *node)
 {
-    return node->quorum->decider != 0 && !node_is_member(node, node->quorum->decider) &&
-           (node_is_heard(node, node->quorum->decider) || (node->quorum->holder_away && node->quorum->pause_ms != 0));
+    const struct quorum *quorum = node->quorum;
+    bool was_away = quorum->delay == DELAY_HOLDER_AWAY || quorum->delay == DELAY_HOLDER_HUNG;
+
+    return quorum->decider != 0 && !node_is_member(node, quorum->decider) &&
+           (node_is_heard(node, quorum->decider) || (was_away && quorum->pause_ms != 0));
+}
+
+static enum quorum_delay find_delay(const struct node *node, bool quorate)
+{
+    if (is_holder_away(node))
+        return node->n_expelled > 0 ? DELAY_HOLDER_HUNG : DELAY_HOLDER_AWAY;
+    if (!quorate && node->quorum->lock.owned && has_votes(node) && node->quorum->pause_ms != 0)
+        return DELAY_OWN_REPORT;
+    return DELAY_NONE;
 }
 
 void quorum_locks(struct node *node, const struct node_own_lock *locks, size_t count)
@@ -96,11 +108,11 @@ void quorum_note(struct node *node)
 {
     uint32_t term;
     bool quorate = quorum_now(node, &term) == CIB_QUORUM_YES, agreed = cib_replica_quorate(node->replica);
-    bool away = is_holder_away(node);
+    enum quorum_delay delay = find_delay(node, quorate);
 
-    if (node->quorum->holder_away && !away && node->quorum->quorum_left != 0)
+    if (node->quorum->delay != DELAY_NONE && delay != node->quorum->delay && node->quorum->quorum_left != 0)
         node->quorum->quorum_left = node->now; /* somebody else may have it now, and says so soon */
-    node->quorum->holder_away = away;
+    node->quorum->delay = delay;
 
     if (quorate && !node->quorum->was_quorate && quorum_needs_lock(node))
         drain_lock_gained(node);
@@ -140,8 +152,8 @@ static int64_t grace_ms(const struct node *node)
     const struct quorum *quorum = node->quorum;
     bool is_elsewhere = quorum->decider != 0 && !node_is_member(node, quorum->decider);
 
-    if (quorum->holder_away)
-        return node->n_expelled > 0 ? HOLDER_HUNG_MS : HOLDER_AWAY_MS;
+    if (quorum->delay != DELAY_NONE)
+        return quorum->delay == DELAY_HOLDER_AWAY ? HOLDER_AWAY_MS : HOLDER_HUNG_MS;
     return 2 * (int64_t)quorum->lock.lease_ms + (is_elsewhere ? 0 : quorum->pause_ms);
 }
 
@@ -384,6 +396,7 @@ void quorum_lock(struct node *node, const struct node_lock *lock)
     }
     want(node);
     quorum_say(node);
+    quorum_note(node);
 }
 
 const struct node_lock *quorum_own_lock(const struct node *node)
@@ -401,6 +414,7 @@ void quorum_leave(struct node *node)
 void quorum_begin_view(struct node *node)
 {
     struct lock_holder *own = find_holder(node, node->self);
+    bool is_majority = node->n_members > 1 && node->n_members * 2 > node->n_names;
 
     for (size_t i = 0; i < node->quorum->n_holders; i++)
         node->quorum->holders[i].servers = 0; /* each says it again, unless its release is another by now */
@@ -408,6 +422,10 @@ void quorum_begin_view(struct node *node)
         quorum_say(node);
     if (own != NULL)
         own->boot.known = false;
+    /* A node that joins a majority may coordinate it, and must allow it the same time to get the lock. */
+    if (is_majority && !node->quorum->was_majority && !node->quorum->was_quorate && has_servers(node))
+        node->quorum->quorum_left = node->now;
+    node->quorum->was_majority = is_majority;
 }
 
 void quorum_view(struct node *node)
