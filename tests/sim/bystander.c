@@ -70,8 +70,29 @@ static bool stays_on(struct cluster *cluster, const struct plan *plan, unsigned 
     return true;
 }
 
+/* As `configure service' does it. */
+static void put_behind_vip(struct report *report, struct cluster *cluster, unsigned owner, bool is_gated)
+{
+    HF_CLEANUP(hf_freep)
+    char *change = hf_asprintf(
+        "<change>" STORY_VIP "<create into='constraints'>"
+        "<rsc_location id='vip-on' rsc='vip-clone' role='Promoted' node='n%u' score='100'/></create>"
+        "<create into='constraints'>"
+        "<rsc_colocation id='with' rsc='r' with-rsc='vip-clone' with-rsc-role='Promoted' "
+        "score='INFINITY'/></create>"
+        "<create into='constraints'>"
+        "<rsc_order id='after' first='vip-clone' first-action='promote' then='r' "
+        "then-action='start'/></create>"
+        "%s</change>",
+        owner + 1, is_gated ? META("requires", "lease") META("gated", "true") : "");
+
+    expect_done(report, cluster, N1, change);
+    cluster_elapse(cluster, AFTERMATH_MS / 4);
+}
+
 static void run(uint64_t seed, struct report *totals)
 {
+    static const char *const vips[] = {"vip", NULL};
     uint64_t chance = seed;
     struct report report = {.story = "bystander", .print = totals->print};
     struct cluster_options options = {
@@ -84,8 +105,11 @@ static void run(uint64_t seed, struct report *totals)
     plan.nodes = options.nodes += (unsigned)(sim_random(&chance, 4) == 0);
     options.lease_ms = sim_random(&chance, 2) == 0 ? 300 : 2000;
     options.watchdog_ms = sim_random(&chance, 2) == 0 ? 0 : WATCHDOG_MS;
+    options.vips = seed % 4 == 2 ? vips : NULL;
     cluster = one_resource_cluster(&report, options);
     one_resource_place(&report, cluster, owner);
+    if (options.vips != NULL)
+        put_behind_vip(&report, cluster, owner, seed % 8 == 2);
     cluster_slow(cluster, owner, "r", "start", (int64_t)2 * LOOK_MS); /* so that a restart shows */
     do
         end = draw_faults(&plan, &chance, world_now(cluster_world(cluster)), owner);
