@@ -32,17 +32,25 @@ static bool requires_is(const struct status_resource *resource, const char *word
     return resource->required != NULL && strcasecmp(resource->required, word) == 0;
 }
 
+/* A node that has left the cluster reports nothing, but its guard competes for the same lock as the others.
+ */
+static bool vip_has_lock(const struct status_vip *vip, const char *node)
+{
+    const struct status_vip_node *state = status_vip_on(vip, node);
+
+    if (state == NULL && vip != NULL && vip->n_nodes > 0)
+        state = &vip->nodes[0];
+    return state != NULL && strcmp(state->right, "lock") == 0;
+}
+
 static unsigned protection_of(const struct status_report *report, const struct status_resource *resource,
                               const struct status_node *node)
 {
     unsigned protection;
 
-    if (strcmp(resource->agent, "ocf:holdfast:VIP") == 0) { /* a VIP moves without waiting for fencing */
-        const struct status_vip_node *state =
-            status_vip_on(status_vips_find(&report->vips, resource->id), node->name);
-
-        return state != NULL && strcmp(state->right, "lock") == 0 ? PROTECTED_BY_GATE : 0;
-    }
+    if (strcmp(resource->agent, "ocf:holdfast:VIP") == 0) /* a VIP moves without waiting for fencing */
+        return vip_has_lock(status_vips_find(&report->vips, resource->id), node->name) ? PROTECTED_BY_GATE
+                                                                                       : 0;
     if (requires_is(resource, "quorum") || requires_is(resource, "nothing"))
         return 0;
     protection = report->protection.of_node[node - report->model->nodes] |

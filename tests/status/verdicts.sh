@@ -151,6 +151,8 @@ situation "a start waits for the slow stop of another resource" 'down resource-s
 says "its start may have to wait for the slow stop of db on n2"
 situation "no arbiter" 'degraded no-arbiter' 'guard n1 MASTER quorum && guard n2 BACKUP quorum'
 situation "the owner has only its guard" 'degraded daemon-not-running' 'left_alone n1'
+sed -i /n1-guard/d cib.xml
+same "its VIP has a lease even without a report" 1 "$(holdfast status protection | grep -c 'lease and gate.* vip')"
 situation "a resource is on a node without its daemon" 'degraded daemon-not-running' 'left_alone n2'
 same "it is not said to be in maintenance" "" "$(grep 'in maintenance' <<<"$brief")"
 same "nor in the full status" "" "$(holdfast status | grep 'maintenance\|parked')"
