@@ -35,6 +35,13 @@ marked() { on "$1" test -e /run/marker-m; }
 unmarked() { on "$1" test ! -e /run/marker-m; }
 power_off() { lab off "$1" >/dev/null; echo "$(date +%s.%N) stop $1" >>"$share/marker.log"; }
 prefer() { hf "$1" --wait=60 configure load update - <<<"location here m 1000: $2"; } # ASKED NODE
+# An idle node would offer the lock "cluster" to the other one in a partition.
+occupy() { # NODE
+    hf "$1" --wait=60 configure load update - <<CRM
+primitive busy ocf:heartbeat:Dummy
+location busy-here busy inf: $1
+CRM
+}
 never_two() { # what ran on two nodes at once
     sort -n "$share/marker.log" | awk '
         $2 == "start" { for (n in runs) if (n != $3) { print n " and " $3 " at " $1; bad = 1 } runs[$3] }

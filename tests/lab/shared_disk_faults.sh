@@ -1,6 +1,6 @@
 # shared_disk_faults.sh - the faults of t/shared_disk.sh, which sources this file.
 #
-# A fault hits $victim, which is $owner or $standby.  $decider holds the lock `cluster'.  A fault's function returns when the cluster has
+# A fault hits $victim, which is $owner or $standby.  A fault's function returns when the cluster has
 # had to react, and fails if the service is not back.  repair() then undoes all faults.
 # shellcheck shell=bash disable=SC2034,SC2154,SC2317
 
@@ -23,11 +23,8 @@ goes_on() { sleep "$1" && await $takeover_s is_served; } # SECONDS
 # The owner's service must restart somewhere.  A node that was reset may be back in time to get it.
 recovers() { if [ "$victim" = "$owner" ]; then comes_back "$@"; else goes_on $tempt_s; fi; } # [NODE]
 
-# After a split, the node with the lock `cluster' has the service.
-decider_serves() {
-    await $takeover_s online "$standby" "$standby" || return 1
-    if [ "$owner" = "$decider" ]; then goes_on $tempt_s; else comes_back "$standby"; fi
-}
+# After a split, the idle node leaves the lock `cluster' to the owner.
+owner_serves() { await $takeover_s online "$standby" "$standby" && goes_on $tempt_s; }
 has_failures() { hf "$standby" --json status | jq -e '.failures != []'; }
 
 # --- means ---
@@ -61,8 +58,8 @@ repair() {
 fault_power() { lab off "$victim" && recovers "$standby"; }
 fault_reset() { lab off "$victim" && power_on "$victim" && recovers; }
 fault_cut() { lab cut "$victim" all && recovers "$standby"; }
-fault_cut_nodes() { lab cut n1 n2 && decider_serves; }
-fault_cut_corosync() { drop_corosync && decider_serves; }
+fault_cut_nodes() { lab cut n1 n2 && owner_serves; }
+fault_cut_corosync() { drop_corosync && owner_serves; }
 fault_cut_one_way() { lab cut "$victim" all --one-way && recovers "$standby"; }
 fault_lose_arbiter() { lab off arb && goes_on 5; }
 fault_lose_lock_server() { on "$victim" systemctl stop holdfast-arbiterd && goes_on 5; }

@@ -33,6 +33,18 @@ b=$(other "$a")
 within 20 "$a claims a lease that covers the stop" claims_lease "$a" $hold_ms
 before=$(changes)
 
+story "the link between the nodes fails while the idle node holds the lock"
+if holds "$a"; then
+    a=$b b=$(other "$b")
+    check "the resource moves away from the lock" prefer "$a" "$a"
+    before=$(changes)
+fi
+lab cut n1 n2
+within 30 "$a is the only member" online "$a" "$a"
+check "it has the lock" holds "$a"
+lab heal
+undisturbed
+
 story "a pause that corosync tolerates"
 lab stop "$a" && sleep 2 && lab cont "$a"
 undisturbed

@@ -37,6 +37,7 @@ check "status names lock servers, lock and term" says_status $a 'Lock cluster: o
 within 30 "and, on the other node, who holds it" says_status $b "Lock cluster: held by $a"
 
 story "the cable between the nodes is cut: the part with the lock has quorum"
+check "the holder runs something too" occupy $a
 within 30 "the arbiter has a copy" arbiter_has_copy
 lab cut n1 n2
 within 15 "$b has no quorum" not_quorate $b
@@ -48,6 +49,8 @@ lab heal
 within 60 "healed, they are one cluster" whole
 within 30 "and the resource is back on $b" marked $b
 check "never both" never_two
+
+check "the other resource goes" hf $a --force --wait=60 configure delete busy-here busy
 
 story "the holder is cut off from everybody"
 check "the resource is told to be where the lock is" prefer $a $(holder)

@@ -36,6 +36,7 @@ for n in n1 n2; do within 15 "$n is quorate to both" both_say $n yes; done
 
 story "the cable between the nodes is cut"
 a=$(holder) b=$(other $a)
+check "the holder runs something" occupy $a
 lab cut n1 n2
 within 20 "$b is quorate to neither" both_say $b no
 within 10 "and has stopped the resource" unmarked $b
