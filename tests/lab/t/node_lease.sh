@@ -37,6 +37,7 @@ story "the link between the nodes fails while the idle node holds the lock"
 if holds "$a"; then
     a=$b b=$(other "$b")
     check "the resource moves away from the lock" prefer "$a" "$a"
+    check "and stays there" hf "$a" --wait=60 configure delete here
     before=$(changes)
 fi
 lab cut n1 n2
