@@ -846,6 +846,20 @@ static void a_hung_holder_stops_nothing_on_the_other_node(struct report *report)
     cluster_free(cluster);
 }
 
+static void a_problem_with_the_copy_ends_when_the_node_rejoins(struct report *report)
+{
+    struct cluster *cluster = make(report, 0);
+
+    for (unsigned i = 0; i < cluster->n_servers; i++)
+        cluster->machines[i].ailments.server_disk_full = true;
+    cluster_kill(cluster, N2, 20000);
+    cluster_elapse(cluster, 15000);
+    expect(report, one_resource_status_says(cluster, N1, "cannot store the configuration"), "n1 reports it");
+    cluster_elapse(cluster, 30000);
+    expect(report, !one_resource_status_says(cluster, N1, "cannot store the configuration"), "it has ended");
+    cluster_free(cluster);
+}
+
 static void a_probe_without_a_runner_stops_nothing(struct report *report)
 {
     struct cluster *cluster = make(report, 0);
@@ -1021,6 +1035,7 @@ static const struct story stories[] = {
     STORY(only_what_was_left_running_waits),
     STORY(a_node_that_has_started_again_is_waited_for),
     STORY(a_hung_holder_stops_nothing_on_the_other_node),
+    STORY(a_problem_with_the_copy_ends_when_the_node_rejoins),
     STORY(a_probe_without_a_runner_stops_nothing),
     STORY(a_holder_that_loses_its_daemon_and_then_corosync_stops_nothing),
     STORY(a_restarted_holder_without_corosync_gives_up_the_lock),

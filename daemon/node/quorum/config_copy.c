@@ -119,6 +119,14 @@ static bool is_needed(const struct node *node)
     return is_there(node) && node->n_names > node->n_members;
 }
 
+static void say(struct node *node, const char *trouble)
+{
+    if (trouble == NULL && !node->quorum->copies->said)
+        return;
+    node->quorum->copies->said = trouble != NULL;
+    problems_take(node, "copy", trouble);
+}
+
 static bool is_ready(const struct node *node, uint32_t term)
 {
     return node->quorum->copies->state == COPY_OPEN && node->quorum->copies->based &&
@@ -310,6 +318,8 @@ void copies_settle(struct node *node)
 
     if (coordinates)
         share_key(node);
+    if (cib_replica_in_sync(node->replica) && (!coordinates || !is_needed(node)))
+        say(node, NULL);
     if (coordinates && is_there(node) && quorum_now(node, &term) == CIB_QUORUM_YES)
         keep_open(node, term);
     else
@@ -373,14 +383,6 @@ static void kept(struct node *node, uint64_t ticket)
         return;
     copies->based = copies->learned = true;
     quorum_changed(node);
-}
-
-static void say(struct node *node, const char *trouble)
-{
-    if (trouble == NULL && !node->quorum->copies->said)
-        return;
-    node->quorum->copies->said = trouble != NULL;
-    problems_take(node, "copy", trouble);
 }
 
 void copies_reset(struct node *node)
