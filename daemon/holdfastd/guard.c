@@ -288,7 +288,7 @@ static void tell_vips(struct guard_side *side)
 static void beat(struct guard_side *side);
 static void on_beat(void *data);
 static void read_config(struct guard_side *side);
-static void follow_watchdog(struct guard_side *side);
+static void follow_config(struct guard_side *side);
 
 /* The nodes have become lock servers since this daemon began. */
 static void take_new_servers(struct guard_side *side)
@@ -345,7 +345,7 @@ static void on_attached(void *context, bool same)
         read_config(side);
     if (!side->locks && guard_client_status(side->client)->server_count > 0) /* They are being removed. */
         guard_client_unwant(side->client, NODE_CLUSTER_LOCK);
-    follow_watchdog(side);
+    follow_config(side);
     follow_lease(side);
     if (side->silence != 0)
         qb_loop_timer_del(side->loop, side->silence);
@@ -619,8 +619,8 @@ static uint32_t heartbeat_limit(const struct guard_config *config)
     return limit < least ? least : limit > LIMIT_MAX_MS ? LIMIT_MAX_MS : limit;
 }
 
-/* `holdfast watchdog' restarts only the guard, but the limit depends on the watchdog. */
-static void follow_watchdog(struct guard_side *side)
+/* A restart of only the guard can change its name and its watchdog, on which the limit depends. */
+static void follow_config(struct guard_side *side)
 {
     HF_CLEANUP(guard_config_free) struct guard_config config;
     HF_CLEANUP(hf_error_freep) struct hf_error *error = NULL;
@@ -628,6 +628,10 @@ static void follow_watchdog(struct guard_side *side)
 
     guard_config_init(&config);
     error = guard_config_read(side->path, &config);
+    if (error == NULL) {
+        free(side->node);
+        side->node = hf_strdup(config.node);
+    }
     limit_ms = error == NULL && side->limit_ms != 0 ? heartbeat_limit(&config) : 0;
     if (limit_ms == 0 || limit_ms == side->limit_ms)
         return;

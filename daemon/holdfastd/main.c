@@ -99,6 +99,7 @@ struct daemon {
     struct event_log *event_log;
     struct client_access *readers;
     struct node *node; /* NULL until corosync said who we are */
+    char name[256];    /* in corosync.conf */
     struct timer *timer;
     struct operation_result *history; /* what runner_client_list() has brought so far */
     size_t n_history, history_capacity;
@@ -337,11 +338,15 @@ static void on_event(void *context, struct node_event *event)
     step(context, event);
 }
 
+static void check_guard_name(struct daemon *daemon);
+
 static void on_guard(void *context, struct node_event *event)
 {
     struct daemon *daemon = context;
 
     step(daemon, event);
+    if (event->type == NODE_LEASE_NEWS && event->node_lease.is_first)
+        check_guard_name(daemon);
     lock_setup_guard(daemon->arrange);
     tickle_process_set_needed(daemon->tickle, guard_side_status(daemon->guard)->address_count > 0);
 }
@@ -401,17 +406,16 @@ static void say_trouble(struct daemon *daemon, const char *name, const char *tex
 }
 
 /* The locks and the VIPs know this node by the name that the guard's file has. */
-static void check_guard_name(struct daemon *daemon, const struct corosync_node *nodes, int count)
+static void check_guard_name(struct daemon *daemon)
 {
     const char *known = guard_side_node(daemon->guard);
     HF_CLEANUP(hf_freep) char *text = NULL;
 
-    for (int i = 0; i < count; i++)
-        if (nodes[i].id == corosync_self(daemon->corosync) && known != NULL && strcmp(known, nodes[i].name) != 0)
-            text = hf_asprintf("%s calls this node %s, and corosync.conf calls it %s\n"
-                               "hint: correct 'node =' in the guard's file, then run "
-                               "'systemctl restart holdfast-guard holdfastd'",
-                               daemon->options.guard_config, known, nodes[i].name);
+    if (known != NULL && *daemon->name != '\0' && strcmp(known, daemon->name) != 0)
+        text = hf_asprintf("%s calls this node %s, and corosync.conf calls it %s\n"
+                           "hint: correct 'node =' in the guard's file, then run "
+                           "'systemctl restart holdfast-guard holdfastd'",
+                           daemon->options.guard_config, known, daemon->name);
     say_trouble(daemon, "name", text);
 }
 
@@ -425,7 +429,10 @@ static void name_nodes(struct daemon *daemon, const struct corosync_node *nodes,
         say_trouble(daemon, "disk", daemon->disk_trouble);
         say_trouble(daemon, "given-up", daemon->given_up);
     }
-    check_guard_name(daemon, nodes, count);
+    for (int i = 0; i < count; i++)
+        if (nodes[i].id == corosync_self(daemon->corosync))
+            memcpy(daemon->name, nodes[i].name, sizeof(daemon->name));
+    check_guard_name(daemon);
     for (int i = 0; i < count; i++)
         names[i] = (struct node_name){nodes[i].id, nodes[i].name};
     event.names.names = names;

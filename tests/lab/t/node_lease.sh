@@ -62,6 +62,15 @@ sleep 4
 undisturbed
 check "it boots" lab on arb
 
+story "the idle node's guard restarts with a wrong name"
+on "$b" sed -i "s/^node = .*/node = wrong/" /etc/holdfast/guard.conf
+check "it restarts" restart "$b" holdfast-guard
+within 20 "status names the mistake" reports "$b" "calls this node wrong"
+on "$b" sed -i "s/^node = .*/node = $b/" /etc/holdfast/guard.conf
+check "it restarts with its own name" restart "$b" holdfast-guard
+within 20 "the finding goes" exits 1 reports "$b" "calls this node"
+undisturbed
+
 story "the node is lost while the resource is unmanaged"
 revision=$(hf "$b" --json configure history | jq '[.revisions[].number | tonumber] | max')
 check "the resource is unmanaged" hf "$b" --wait=60 resource unmanage m
