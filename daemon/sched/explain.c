@@ -32,11 +32,21 @@ static const char *root_words(struct run *run, const struct resource *other, con
         root->node != NULL ? " on " : "", root->node != NULL ? root->node : "", root->cause);
 }
 
+static bool comes_after(const struct resource *rsc, const struct resource *other)
+{
+    const struct resource *group = rsc->parent;
+
+    for (int i = 0; group != NULL && group->kind == KIND_GROUP && group->children.at[i] != rsc; i++)
+        if (group->children.at[i] == other)
+            return true;
+    return false;
+}
+
 void sc_follow(struct run *run, const struct resource *rsc, const struct resource *other, bool promoted,
                struct sched_reason *reason)
 {
     struct sched_reason root = sc_main_reason(run, (struct resource *)other, NULL);
-    const char *link = rsc->parent != NULL && rsc->parent == other->parent && rsc->parent->kind == KIND_GROUP
+    const char *link = comes_after(rsc, other)
                            ? hf_arena_printf(run->arena, "%s comes after %s in group %s", rsc->xml_id,
                                              other->xml_id, rsc->parent->xml_id)
                            : hf_arena_printf(run->arena, "%s depends on %s", rsc->xml_id, other->xml_id);

@@ -317,6 +317,9 @@ same "explain does not claim that it runs" "  now: may run on n2" "$(holdfast ex
 situation "a parked resource of a lost node is renamed" 'down resource-waiting node-offline' \
     'holdfast --force node attribute n2 set holdfast-parked "db app" && offline n2 && holdfast --force configure rename app store'
 same "it is still parked" 1 "$(holdfast status protection | grep -c 'parked.* store')"
+situation "only the last member of a group is parked" 'down resource-waiting node-offline' \
+    'holdfast --force node attribute n2 set holdfast-parked app && forget n2 db && offline n2'
+same "the order of the group is not reversed" 0 "$(holdfast status | grep -c 'db comes after app')"
 
 situation "fencing without a device" 'degraded no-fence-device' 'holdfast --force configure property stonith-enabled=true'
 situation "fencing works" healthy 'device "n1 n2"'
