@@ -185,3 +185,12 @@ void findings_clear(struct findings *list)
     free(list->item);
     *list = (struct findings){0};
 }
+
+bool findings_resolve(const struct findings *list, const struct finding *earlier)
+{
+    if (findings_find(list, earlier->code, earlier->subject, earlier->node) != NULL)
+        return false;
+    return earlier->node == NULL || earlier->code == FINDING_NODE_UNCLEAN ||
+           (findings_find(list, FINDING_NODE_OFFLINE, NULL, earlier->node) == NULL &&
+            findings_find(list, FINDING_NODE_UNCLEAN, NULL, earlier->node) == NULL);
+}

@@ -137,6 +137,19 @@ static struct notice *notice_of(const char *cluster, const struct findings *befo
                                              .events = &no_events});
 }
 
+static void the_loss_of_a_node_resolves_none_of_its_problems(void **state)
+{
+    struct findings before = {0}, now = {0};
+    const struct finding *problem =
+        findings_add(&before, FINDING_DAEMON_NOT_RUNNING, SEVERITY_DEGRADED, "corosync", "b", "hung");
+
+    assert_true(findings_resolve(&now, problem));
+    findings_add(&now, FINDING_NODE_OFFLINE, SEVERITY_DEGRADED, "b", "b", "offline");
+    assert_false(findings_resolve(&now, problem));
+    findings_clear(&before);
+    findings_clear(&now);
+}
+
 static void a_notice_has_the_cause_and_the_remedy(void **state)
 {
     struct notice *notice = notice_of("web", &degraded, &down);
@@ -265,6 +278,7 @@ int main(void)
         cmocka_unit_test(an_outage_lasts_until_the_start_has_ended),
         cmocka_unit_test(flapping_is_bounded),
         cmocka_unit_test(a_stored_record_is_continued),
+        cmocka_unit_test(the_loss_of_a_node_resolves_none_of_its_problems),
         cmocka_unit_test(a_notice_has_the_cause_and_the_remedy),
         cmocka_unit_test(a_node_without_quorum_reports_no_recovery),
         cmocka_unit_test(a_subject_omits_why_a_vip_is_not_served),

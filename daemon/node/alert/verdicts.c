@@ -133,7 +133,7 @@ static void log_changes(struct node *node, const struct health *health)
     for (size_t i = 0; i < before->count && verdict != VERDICT_HEALTHY; i++) {
         const struct finding *old = &before->item[i];
 
-        if (old->cause == FINDING_NONE && findings_find(now, old->code, old->subject, old->node) == NULL)
+        if (old->cause == FINDING_NONE && findings_resolve(now, old))
             log_finding(node, RECORD_RESOLVED, old);
     }
 }
