@@ -273,7 +273,7 @@ static void cancelled(struct node *node, const struct operation_result *result)
 
     cib_status_remove_history(&update, node_id_text(node->self, id), result->op.resource, entry);
     node_status_update(node, &update, result->sequence == 0 ? 0 : TICKET_RESULT | result->sequence);
-    for (size_t i = 0; i < executor->n_cancelling; i++) {
+    for (size_t i = executor->n_cancelling; i-- > 0;) { /* an earlier request may have had no answer */
         struct operation *wanted = &executor->cancelling[i];
 
         if (!operation_same(wanted, &result->op))
@@ -281,7 +281,6 @@ static void cancelled(struct node *node, const struct operation_result *result)
         executor_done(node, wanted->transition_key, 0, RUNNER_DONE, NULL);
         operation_clear(wanted);
         *wanted = executor->cancelling[--executor->n_cancelling];
-        return;
     }
 }
 
