@@ -860,6 +860,24 @@ static void a_problem_with_the_copy_ends_when_the_node_rejoins(struct report *re
     cluster_free(cluster);
 }
 
+static void a_node_does_not_leave_while_it_looks_for_a_deleted_resource(struct report *report)
+{
+    struct cluster *cluster = make(report, WATCHDOG_MS);
+
+    cluster_failures(cluster, 0, 100);
+    daemon_sigterm(&cluster->machines[N2]);
+    cluster_elapse(cluster, 5000);
+    expect_done(report, cluster, N1, "<change><delete id='r-on'/><delete id='r'/></change>");
+    cluster_failures(cluster, 0, 0);
+    cluster_slow(cluster, N2, "r", "monitor", 3000);
+    cluster_elapse(cluster, 5000);
+    expect_done(report, cluster, N1, "<cleanup/>");
+    cluster_elapse(cluster, 60000);
+    expect(report, cluster_exits(cluster) == 1 && cluster_where(cluster, "r") == -1, "n2 stops r and leaves");
+    expect(report, cluster_resets(cluster) == 0, "no machine was reset");
+    cluster_free(cluster);
+}
+
 static void a_probe_without_a_runner_stops_nothing(struct report *report)
 {
     struct cluster *cluster = make(report, 0);
@@ -1036,6 +1054,7 @@ static const struct story stories[] = {
     STORY(a_node_that_has_started_again_is_waited_for),
     STORY(a_hung_holder_stops_nothing_on_the_other_node),
     STORY(a_problem_with_the_copy_ends_when_the_node_rejoins),
+    STORY(a_node_does_not_leave_while_it_looks_for_a_deleted_resource),
     STORY(a_probe_without_a_runner_stops_nothing),
     STORY(a_holder_that_loses_its_daemon_and_then_corosync_stops_nothing),
     STORY(a_restarted_holder_without_corosync_gives_up_the_lock),

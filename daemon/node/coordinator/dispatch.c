@@ -68,6 +68,8 @@ static bool is_probed(const struct node *node, const char *id)
     const xmlNode *lrm =
         hf_xml_child(cib_document_node_state(cib_replica_document(node->replica), id), "lrm");
 
+    if (cib_document_attribute(cib_replica_document(node->replica), id, HISTORY_SEARCHING) != NULL)
+        return true;
     for (const struct graph_action *at = graph->actions; at < graph->actions + graph->n_actions; at++)
         if (at->kind == GRAPH_RSC_OP && strcmp(at->op.task, "monitor") == 0 && at->op.interval_ms == 0 &&
             at->node_id != NULL && strcmp(at->node_id, id) == 0)
