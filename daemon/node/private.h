@@ -43,6 +43,10 @@ int64_t inquiries_deadline(const struct node *node);
  * node that may be running resources. */
 struct hf_error *kept_nodes_amend(const struct node *node, const xmlNode *change, char **text) HF_MUST_CHECK;
 
+/* --- kept_vips.c --- */
+
+struct hf_error *kept_vips_check(const struct node *node, const xmlNode *change) HF_MUST_CHECK;
+
 /* --- replication.c --- */
 
 /* The node's on_update. */

@@ -214,6 +214,8 @@ static void client_change(struct node *node, uint64_t client, const xmlNode *cha
 
     if (error == NULL)
         error = access_change(node, change);
+    if (error == NULL)
+        error = kept_vips_check(node, change);
     if (error == NULL) {
         sent = sent_change(node, change, text, length);
         error = kept_nodes_amend(node, change, &sent);

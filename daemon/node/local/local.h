@@ -182,6 +182,10 @@ void vip_priority(struct node *node, const struct node_message *message);
 void vip_applied(struct node *node, bool configuration);
 /* Does what is due; called at the end of every step. */
 void vip_run(struct node *node);
+/* Whether the guard here has it and says that it is MASTER. */
+bool vip_is_promoted(const struct node *node, const char *resource);
+/* Iterates over the VIPs that some node owns, according to the guard.  *at begins at 0; NULL is the end. */
+const char *vip_next_owned(const struct node *node, size_t *at);
 int64_t vip_deadline(const struct node *node);
 
 /* --- watchdog.c --- */

@@ -323,8 +323,6 @@ bool this_boot_has(const struct node *node, uint64_t call_id);
 
 /* Whether the call is a VIP's monitor that can only confirm what the guard reports. */
 bool vip_is_backstop(const struct operation *call);
-/* Whether the guard here has it and says that it is MASTER. */
-bool vip_is_promoted(const struct node *node, const char *resource);
 bool vip_any_promoted(const struct node *node);
 /* Adds the guard's own moves to a status that is being rebuilt. */
 void vip_adopt_into(struct node *node, xmlDoc *scratch);

@@ -71,7 +71,7 @@ static bool stray_may_have(const xmlNode *primitive, const char *name, bool valu
            stray_rule_may_set(cib_section(primitive, "rsc_defaults"), CIB_META, name, value);
 }
 
-static bool stray_node_is_in_maintenance(const struct node *node, uint32_t id)
+bool stray_node_is_in_maintenance(const struct node *node, uint32_t id)
 {
     const xmlNode *state = node_cib_state(node, id);
     const xmlNode *configured = cib_node(node_cib(node), hf_xml_get_or(state, "uname", ""));

@@ -111,6 +111,17 @@ bool vip_any_promoted(const struct node *node)
     return false;
 }
 
+const char *vip_next_owned(const struct node *node, size_t *at)
+{
+    while (*at < node->local->vips->n) {
+        const struct vip *vip = &node->local->vips->list[(*at)++];
+
+        if (vip->there && (vip->promoted || vip->taken))
+            return vip->resource;
+    }
+    return NULL;
+}
+
 bool vip_is_backstop(const struct operation *call)
 {
     return call->interval_ms > 0 && vip_is(call->class, call->provider, call->type) &&
