@@ -42,7 +42,7 @@ struct own_lease {
     bool has_terms, awaits_migration;
     uint32_t stop_ms;
     struct id_set shared;
-    char *to_park;
+    struct id_set to_park;
 
     bool runs_exclusive, is_stale; /* is_stale: runs_exclusive must be computed again */
 
@@ -63,7 +63,7 @@ struct own_lease *own_lease_new(void)
 void own_lease_free(struct own_lease *lease)
 {
     id_set_clear(&lease->shared);
-    free(lease->to_park);
+    id_set_clear(&lease->to_park);
     free(lease);
 }
 
@@ -136,8 +136,8 @@ void own_lease_terms(struct node *node, const struct node_message *message)
     lease->stop_ms = (uint32_t)message->ticket;
     lease->awaits_migration = message->rc != 0;
     id_set_assign(&lease->shared, message->text);
-    free(lease->to_park);
-    lease->to_park = hf_strdup(message->key);
+    if (!node->dismissed)
+        id_set_assign(&lease->to_park, message->key);
 }
 
 void own_lease_stir(struct node *node)
@@ -484,14 +484,28 @@ static void own_lease_follow_lapse(struct node *node, bool is_idle)
 
 /* --- each step --- */
 
+/* Whatever the last plan has assumed, nothing stops a resource once this daemon has left. */
+static void own_lease_park_leftover(struct node *node, const struct operation *start)
+{
+    HF_CLEANUP(hf_freep) char *id = hf_strndup(start->resource, strcspn(start->resource, ":"));
+    HF_CLEANUP(id_set_clear) struct id_set leftover = {0};
+
+    if (!own_lease_covers(node, *start))
+        return;
+    id_set_assign(&leftover, id);
+    id_set_add_all(&node->local->lease->to_park, &leftover);
+}
+
 void own_lease_settle(struct node *node)
 {
     struct own_lease *lease = node->local->lease;
 
     if (!own_lease_applies(node))
         lease->has_terms = lease->awaits_migration = false;
+    if (node->dismissed && own_lease_governs(node))
+        started_each(node, own_lease_park_leftover);
     if (own_lease_governs(node))
-        parking_wanted(node, lease->to_park, units_left_running(node));
+        parking_wanted(node, id_set_text(&lease->to_park), units_left_running(node));
     else
         parking_wanted(node, watchdog_needs_parking(node) ? HISTORY_PARKED_ALL : NULL, NULL);
     own_lease_report_view(node);
