@@ -53,7 +53,7 @@ static void fill_node(const struct run *run, struct status_node *out, const stru
     out->is_dc = node == run->dc;
     out->health = sc_node_health(run, node);
     out->n_resources = node->running.n;
-    out->state = node->vanished ? "OFFLINE (maintenance)" : node_state(node);
+    out->state = node->vanished ? "OFFLINE (not monitored)" : node_state(node);
     if (sc_is_guest(node))
         host = sc_current(node->connection->launcher);
     out->host = host == NULL ? NULL : host->name;

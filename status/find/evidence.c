@@ -113,6 +113,20 @@ const struct status_node *evidence_unmonitored_host(const struct status_report *
     return NULL;
 }
 
+const struct status_node *evidence_departed_owner(const struct status_report *report,
+                                                  const struct status_vip *vip)
+{
+    for (int i = 0; vip->n_nodes == 0 && i < report->model->n_nodes; i++) {
+        const struct status_node *node = &report->model->nodes[i];
+        const xmlNode *state = cib_node_state(report->root, node->name);
+
+        if (!node->online && strcmp(hf_xml_get_or(state, "expected", ""), "down") == 0 &&
+            was_serving(history_resource(state, vip->id), true))
+            return node;
+    }
+    return NULL;
+}
+
 bool evidence_quorum_is_elsewhere(const struct status_report *report)
 {
     return findings_find(&report->findings, FINDING_QUORUM_ELSEWHERE, NULL, NULL) != NULL;

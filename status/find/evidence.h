@@ -20,6 +20,9 @@ const struct status_node *evidence_unmonitored_owner(const struct status_report 
 /* An offline node that still holds a VIP's lock, and whose last report shows the service serving; or NULL. */
 const struct status_node *evidence_unmonitored_host(const struct status_report *report,
                                                     const struct sched_service *service);
+/* A node that has left while it owned the VIP, if no guard can tell whether it still does; or NULL. */
+const struct status_node *evidence_departed_owner(const struct status_report *report,
+                                                  const struct status_vip *vip);
 /* Whether this node has no quorum because another node has it, so that the CIB here is incomplete. */
 bool evidence_quorum_is_elsewhere(const struct status_report *report);
 /* Whether the coordinator has cleared the service's failures in order to try it again. */

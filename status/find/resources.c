@@ -419,6 +419,17 @@ static void find_left_with_vip(const struct sched_service *service, const struct
     finding->cause = FINDING_NODE_OFFLINE;
 }
 
+static void find_departed_vip(const struct status_vip *vip, const struct status_node *owner,
+                              struct findings *findings)
+{
+    struct finding *finding =
+        findings_add(findings, FINDING_VIP_NOT_SERVED, SEVERITY_DOWN, vip->id, NULL,
+                     "%s is on no online node: %s has left the cluster with it, and may still be serving it",
+                     vip->name, owner->name);
+
+    finding_set_remedy(finding, "run 'holdfast cluster start' on %s", owner->name);
+}
+
 /* Reports a planned start that only other operations can delay.  A short delay is an ordinary transition:
  * during a probe the service may well be running, for example after a restart of the agent runner. */
 static void find_starting(const struct status_report *report, const struct sched_service *service,
@@ -474,6 +485,8 @@ static void find_outage(const struct status_report *report, const struct sched_s
         finding = findings_add(findings, FINDING_RESOURCE_DISABLED, SEVERITY_INFO, service->id, NULL,
                                "%s is %s", service->id, service->is_promotable ? "not promoted" : "stopped");
         evidence_explain(findings, finding, &reason);
+    } else if (vip != NULL && evidence_departed_owner(report, vip) != NULL) {
+        find_departed_vip(vip, evidence_departed_owner(report, vip), findings);
     } else if (vip == NULL && is_waiting(top)) {
         find_waiting(report, top, service, findings);
     } else if (vip == NULL && evidence_unmonitored_host(report, service) != NULL) {
