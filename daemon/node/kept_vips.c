@@ -20,17 +20,18 @@ static bool kept_can_all_react(const struct node *node)
     return true;
 }
 
+static bool kept_shows_promoted(const xmlNode *history)
+{
+    return history_shown_state(history_last(history)) == OPERATION_PROMOTED;
+}
+
 static bool kept_owner_can_react(const struct node *node, const char *vip)
 {
     if (vip_is_promoted(node, vip))
         return kept_can_react(node, node->self);
-    for (size_t i = 0; i < node->n_members; i++) {
-        const xmlNode *lrm = hf_xml_child(node_cib_state(node, node->members[i].id), "lrm");
-        const xmlNode *history = hf_xml_child_by_id(hf_xml_child(lrm, "lrm_resources"), "lrm_resource", vip);
-
-        if (history_shown_state(history_last(history)) == OPERATION_PROMOTED)
+    for (size_t i = 0; i < node->n_members; i++)
+        if (kept_shows_promoted(history_resource(node_cib_state(node, node->members[i].id), vip)))
             return kept_can_react(node, node->members[i].id);
-    }
     return false;
 }
 
@@ -57,40 +58,69 @@ static bool kept_loses_lock(const struct cib_document *before, const struct cib_
     return was != NULL && (is == NULL || strcmp(was, is) != 0);
 }
 
-static const char *kept_next_stuck(const struct node *node, size_t *at)
+static void kept_add_if_stuck(const struct node *node, const char *vip, struct hf_buf *stuck)
 {
-    const char *vip;
+    if (!kept_owner_can_react(node, vip))
+        hf_buf_printf(stuck, "%s ", vip);
+}
 
-    do
-        vip = vip_next_owned(node, at);
-    while (vip != NULL && kept_owner_can_react(node, vip));
-    return vip;
+/* The guard of a node in standby knows no VIP, so the history counts too, unless its node has failed. */
+static void kept_add_from_history(const struct node *node, uint32_t id, struct hf_buf *stuck)
+{
+    const xmlNode *state = node_cib_state(node, id);
+
+    if (kept_can_react(node, id) || !(node_is_heard(node, id) || node_left_cleanly(node, id)))
+        return;
+    HF_XML_EACH (history, hf_xml_child(hf_xml_child(state, "lrm"), "lrm_resources"), "lrm_resource")
+        if (vip_is(hf_xml_get_or(history, "class", ""), hf_xml_get(history, "provider"),
+                   hf_xml_get_or(history, "type", "")) &&
+            kept_shows_promoted(history))
+            kept_add_if_stuck(node, hf_xml_get_or(history, "id", ""), stuck);
+}
+
+/* Each id is followed by a space. */
+static void kept_list_stuck(const struct node *node, struct hf_buf *stuck)
+{
+    size_t at = 0;
+
+    for (const char *vip; (vip = vip_next_owned(node, &at)) != NULL;)
+        kept_add_if_stuck(node, vip, stuck);
+    for (size_t i = 0; i < node->n_names; i++)
+        kept_add_from_history(node, node->names[i].id, stuck);
+}
+
+static struct hf_error *kept_refusal(const char *vip)
+{
+    return hf_error_new(HF_REFUSED,
+                        "VIP %s cannot be deleted, renamed or given another lock, because its owner is in "
+                        "maintenance or offline "
+                        "and would keep the address\nhint: end that node's maintenance or start it; if it is "
+                        "off, run 'holdfast fence confirm NODE'",
+                        vip);
 }
 
 struct hf_error *kept_vips_check(const struct node *node, const xmlNode *change)
 {
     HF_CLEANUP(cib_document_freep) struct cib_document *after = NULL;
     HF_CLEANUP(hf_error_freep) struct hf_error *invalid = NULL;
+    HF_CLEANUP(hf_buf_free) struct hf_buf stuck = {0};
     struct hf_error *error;
-    const char *vip;
-    size_t at = 0;
 
-    if (!quorum_own_lock(node)->configured || kept_can_all_react(node))
-        return NULL;
-    vip = kept_next_stuck(node, &at);
-    if (vip == NULL)
+    if (quorum_own_lock(node)->configured && !kept_can_all_react(node))
+        kept_list_stuck(node, &stuck);
+    if (stuck.length == 0)
         return NULL;
     error = access_copy_cib(node, &after);
     if (error != NULL)
         return error;
     invalid = cib_document_change(after, change);
-    for (; invalid == NULL && vip != NULL; vip = kept_next_stuck(node, &at))
+    if (invalid != NULL)
+        return NULL; /* The replica refuses it too. */
+    for (char *rest = stuck.data; *rest != '\0';) {
+        const char *vip = strsep(&rest, " ");
+
         if (kept_loses_lock(cib_replica_document(node->replica), after, vip))
-            return hf_error_new(HF_REFUSED,
-                                "VIP %s cannot be deleted, renamed or given another lock, because its owner "
-                                "is in maintenance or offline "
-                                "and would keep the address\nhint: end that node's maintenance, start "
-                                "holdfastd there, or power it off",
-                                vip);
-    return NULL; /* The replica refuses an invalid change. */
+            return kept_refusal(vip);
+    }
+    return NULL;
 }

@@ -14,11 +14,15 @@ check "other changes are accepted" hf n2 configure tag t: vip-clone
 check "the maintenance ends" hf n2 --wait=60 node ready n1
 
 story "the owner has only its guard"
+check "n2 is in standby, so its guard knows no VIP" hf n1 --wait=60 node standby n2
 check "the cluster is in maintenance" hf n1 --wait=60 maintenance on
-check "n1 leaves" on n1 systemctl stop holdfastd
+check "n1 leaves" hf n1 --force cluster stop
 within 30 "a rename is refused" says "would keep the address" hf n2 configure rename vip web
+check "status allows that n1 serves" says "n1 has left the cluster with it" eval 'hf n2 status; false'
 lab off n1
+within 30 "that is confirmed" hf n2 --force fence confirm n1
 within 30 "it is accepted once n1 is off" hf n2 --force configure rename vip web
 within 30 "the maintenance ends" hf n2 maintenance off
+check "n2 is online" hf n2 node online n2
 within 60 "n2 has the address" has_vip n2
 finish
