@@ -154,6 +154,10 @@ enum stray_verdict stray_judge(const struct node *node, const xmlNode *primitive
         return STRAY_LEAVE;
     if (stray_is_cloned(primitive))
         return STRAY_PROBE;
+    /* The owner may be in another partition. */
+    if (owner == 0 && !cib_replica_quorate(node->replica) && own_lease_applies(node) &&
+        !stray_meta_is(primitive, "requires", "nothing"))
+        return STRAY_SECOND;
     if (owner == 0)
         return stray_is_gated(primitive) || stray_meta_is(primitive, "target-role", "stopped") ? STRAY_STOP
                                                                                                : STRAY_PROBE;

@@ -321,4 +321,15 @@ check "it is silent" is_silent n2
 check "gated=false" hf n1 --wait=60 resource meta web set gated false
 within 10 "it answers" answers n2
 for n in n1 n2; do within 10 "$n has no standing gate" on $n sh -c '! ls /etc/systemd/system.control/*'; done
+
+story "a unit is started on a node without quorum"
+printf '[Service]\nExecStart=/bin/sleep infinity\n' | put_unit lone.service
+check "it runs on n1" hf n1 --wait=60 configure load update - <<'CRM'
+primitive lone systemd:lone
+location lone-here lone 1000: n1
+CRM
+lab cut n2 all
+within 30 "n2 is alone" online n2 n2
+check "it is started there" on n2 systemctl start lone
+within 30 "n2 stops it without a probe" eval 'on n2 journalctl -u holdfastd | grep "lone: .*not by the cluster; stopping it"'
 finish
