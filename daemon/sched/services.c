@@ -222,6 +222,30 @@ static struct sched_reason stopped_follower(struct run *run, struct resource *rs
     return reason;
 }
 
+static bool is_stranded(const struct resource *rsc, const struct node *node)
+{
+    for (int i = 0; rsc->kind == KIND_GROUP && i < rsc->children.n; i++)
+        if (is_stranded(rsc->children.at[i], node))
+            return true;
+    return rsc->kind == KIND_PRIMITIVE && !(rsc->flags & (RSC_MANAGED | RSC_FAILED)) && rsc->active.n == 1 &&
+           rsc->active.at[0] != node && rsc->active.at[0]->online && rsc->held_by == NULL;
+}
+
+/* A VIP fails over even in maintenance, but the resources that need it cannot follow. */
+static struct sched_reason stranded_follower(const struct resource *rsc, const struct node *node)
+{
+    for (int i = 0; is_address(rsc) && i < rsc->with_this.n; i++) {
+        const struct colocation *with = rsc->with_this.at[i];
+
+        if (with->score >= SC_INFINITY && with->attribute == NULL && with->primary_role == ROLE_PROMOTED &&
+            is_stranded(with->dependent, node))
+            return (struct sched_reason){.on = with->dependent->id,
+                                         .cause = "it cannot follow the address while it is not managed",
+                                         .remedy = "end the maintenance, or manage the resource again"};
+    }
+    return (struct sched_reason){0};
+}
+
 /* --- after the loss of its node --- */
 
 static bool is_usable(const struct node *node)
@@ -361,6 +385,8 @@ static void add_service(struct run *run, struct resource *rsc, struct services *
         service.alone = missing_companion(run, rsc, node);
         if (service.alone.cause == NULL)
             service.alone = stopped_follower(run, rsc, node);
+        if (service.alone.cause == NULL)
+            service.alone = stranded_follower(rsc, node);
         service.no_spare = missing_spare(run, rsc, node);
     }
     SC_PUSH(run, list, service);

@@ -233,6 +233,9 @@ situation "the proxy in a group with its address is stopped" 'down vip-without-s
     'follower systemd:haproxy && holdfast configure group site ip lb && settle && holdfast resource stop lb && settle'
 situation "the proxy that follows the VIP is stopped" 'down vip-without-service (resource-disabled)' \
     'follower systemd:haproxy && holdfast configure colocation with inf: lb vip-clone:Promoted && holdfast resource stop lb && settle'
+situation "the VIP has left a follower in maintenance" 'down vip-without-service node-maintenance' \
+    'holdfast node maintenance n2 && holdfast configure colocation with inf: shop vip-clone:Promoted'
+says "cannot follow the address"
 situation "another follower is stopped" 'healthy (resource-disabled)' \
     'follower ocf:heartbeat:MailTo && holdfast configure group site ip lb && holdfast resource stop lb && settle'
 situation "the address is stopping with its proxy" healthy \
