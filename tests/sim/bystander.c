@@ -41,6 +41,15 @@ static int64_t draw_faults(struct plan *plan, uint64_t *chance, int64_t at, unsi
     return end;
 }
 
+/* The owner's daemon restarts shortly after the first fault. */
+static void add_restart(struct plan *plan, uint64_t *chance, unsigned owner)
+{
+    int64_t at = plan->faults[0].at + 1 + (int64_t)sim_random(chance, (uint64_t)3 * TOKEN_MS);
+
+    plan->faults[plan->count++] = (struct fault){
+        .kind = FAULT_KILL_DAEMON, .at = at, .lasts = 200, .on = owner + 1, .other = owner + 1};
+}
+
 static bool has_either(const struct plan *plan, enum fault_kind one, enum fault_kind other)
 {
     for (size_t i = 0; i < plan->count; i++)
@@ -114,6 +123,8 @@ static void run(uint64_t seed, struct report *totals)
     do
         end = draw_faults(&plan, &chance, world_now(cluster_world(cluster)), owner);
     while (cluster_decider(cluster) != owner && is_stated_limit(&plan));
+    if (plan.count == 1 && seed % 5 >= 3)
+        add_restart(&plan, &chance, owner);
     expect(&report, stays_on(cluster, &plan, owner, end + AFTERMATH_MS), "r keeps running");
     expect(&report, *cluster_wrong(cluster) == '\0', cluster_wrong(cluster));
     if (report.bad)
@@ -132,6 +143,7 @@ int main(int argc, char **argv)
         309,  2172, /* a rebooted node coordinates before any member has the lock */
         2211,       /* the owner gets the lock while corosync is silent */
         5155, 5605, /* a hung holder continues after its expulsion */
+        419,        /* the owner's daemon restarts while the holder has none */
         0,
     };
 

@@ -878,6 +878,22 @@ static void a_node_does_not_leave_while_it_looks_for_a_deleted_resource(struct r
     cluster_free(cluster);
 }
 
+static void a_restarted_daemon_may_wait_for_its_first_view(struct report *report)
+{
+    struct cluster *cluster =
+        make_with(report, (struct cluster_options){.watchdog_ms = 2000, .corosync_answers = true});
+    unsigned stops = cluster_count(cluster, "stop");
+
+    cluster_power_off(cluster, N1);
+    cluster_elapse(cluster, 15000);
+    world_hang_corosync(cluster_world(cluster), N2, true);
+    cluster_crash(cluster, N2, 200);
+    cluster_elapse(cluster, 8000);
+    world_hang_corosync(cluster_world(cluster), N2, false);
+    expect_undisturbed(report, cluster, stops);
+    cluster_free(cluster);
+}
+
 static void a_probe_without_a_runner_stops_nothing(struct report *report)
 {
     struct cluster *cluster = make(report, 0);
@@ -1055,6 +1071,7 @@ static const struct story stories[] = {
     STORY(a_hung_holder_stops_nothing_on_the_other_node),
     STORY(a_problem_with_the_copy_ends_when_the_node_rejoins),
     STORY(a_node_does_not_leave_while_it_looks_for_a_deleted_resource),
+    STORY(a_restarted_daemon_may_wait_for_its_first_view),
     STORY(a_probe_without_a_runner_stops_nothing),
     STORY(a_holder_that_loses_its_daemon_and_then_corosync_stops_nothing),
     STORY(a_restarted_holder_without_corosync_gives_up_the_lock),

@@ -266,6 +266,14 @@ int64_t own_lease_time_to_stop_ms(const struct node *node)
     return ms < SELFFENCE_LEASED_STOP_MS ? ms : SELFFENCE_LEASED_STOP_MS;
 }
 
+bool own_lease_is_inherited(const struct node *node)
+{
+    const struct node_lease *report = &node->local->lease->report;
+
+    return own_lease_is_configured(node) && report->is_bound && report->is_sufficient &&
+           own_lease_is_valid(node);
+}
+
 /* --- the token and the claim --- */
 
 static struct statement own_lease_statement(const struct node *node)

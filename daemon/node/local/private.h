@@ -225,6 +225,8 @@ bool own_lease_runs_exclusive(const struct node *node);
 bool own_lease_protects_all(const struct node *node);
 /* How long this node may take to stop its resources without quorum, because the others wait for its lock. */
 int64_t own_lease_time_to_stop_ms(const struct node *node);
+/* For a new daemon: whether the guard holds a valid lease for the resources of an earlier one. */
+bool own_lease_is_inherited(const struct node *node);
 bool own_lease_is_needed_by(const struct node *node, struct operation action);
 /* Whether an action that needs the lease may begin. */
 enum admission own_lease_admission(const struct node *node, const struct operation *action);

@@ -13,7 +13,7 @@
 #include "proto/attributes.h"
 
 enum { NO_WATCHDOG = -1, NOT_ARMED = 0 }; /* claims other than a time in ms */
-enum { RELEASE_MS = 1000 };
+enum { RELEASE_MS = 1000, JOINING_MS = SELFFENCE_LEASED_STOP_MS / 2 };
 
 struct watchdog_claim {
     struct node_watchdog reported; /* without its fault */
@@ -21,6 +21,7 @@ struct watchdog_claim {
     bool is_inherited;             /* it was armed for an earlier daemon, and has been needed since */
     bool was_quorate;              /* since this daemon began */
     int64_t stale_until; /* ms: the guard was told to disarm it, and its answer is awaited until then */
+    int64_t join_by;     /* ms: see watchdog_allows_joining() */
     int64_t stop_by;     /* ms: see watchdog_time_stops(); 0 while this node has quorum */
     int64_t published;   /* the last claim that was sent */
 };
@@ -48,8 +49,10 @@ void watchdog_news(struct node *node, const struct node_watchdog *news)
         watchdog_report_fault(node, news->fault);
     else if (claim->reported.state == NODE_WATCHDOG_MISSING)
         problems_take(node, "watchdog", NULL);
-    if (claim->reported.state == NODE_WATCHDOG_UNKNOWN)
+    if (claim->reported.state == NODE_WATCHDOG_UNKNOWN) {
         claim->is_inherited = news->is_on_duty;
+        claim->join_by = node->now + JOINING_MS;
+    }
     if (news->state != NODE_WATCHDOG_IDLE) /* an idle guard does not try the device */
         claim->is_broken = news->state == NODE_WATCHDOG_MISSING;
     claim->stale_until = 0;
@@ -115,6 +118,16 @@ static bool watchdog_allows_stops(const struct node *node)
     return node->now < node->local->watchdog->stop_by && own_lease_time_to_stop_ms(node) > 0;
 }
 
+/* If another node fails during a restart, the first view takes longer than the guard waits for a heartbeat.
+ */
+static bool watchdog_allows_joining(const struct node *node)
+{
+    const struct watchdog_claim *claim = node->local->watchdog;
+
+    return (!claim->was_quorate || !leases_are_surveyed(node)) && node->now < claim->join_by &&
+           own_lease_is_inherited(node);
+}
+
 struct node_duty node_duty(const struct node *node)
 {
     const struct watchdog_claim *claim = node->local->watchdog;
@@ -123,14 +136,16 @@ struct node_duty node_duty(const struct node *node)
 
     if (selffence_is_ordered(node))
         return (struct node_duty){.known = true, .needed = true, .late = true};
+    if (watchdog_allows_joining(node))
+        return (struct node_duty){.known = true, .needed = true, .late = leases_any_overdue(node)};
     if (!duty.known || !watchdog_applies(node))
         return duty;
     if (!watchdog_is_needed(node)) {
         duty.needed = witness_holds_any(node) || leases_any_waiting(node); /* it is armed before a start */
         return duty;
     }
-    /* A machine that boots without quorum is not reset.  A restarted daemon sends no heartbeat until it has
-     * quorum, so the guard keeps to the previous daemon's deadline. */
+    /* A machine that boots without quorum is not reset.  Without the node lease, a restarted daemon sends no
+     * heartbeat until it has quorum, so the guard keeps to the previous daemon's deadline. */
     if (!claim->was_quorate && !watchdog_fences(node))
         return (struct node_duty){.known = !claim->is_inherited};
     duty.needed = true;

@@ -112,6 +112,8 @@ void quorum_note(struct node *node)
 
     if (node->quorum->delay != DELAY_NONE && delay != node->quorum->delay && node->quorum->quorum_left != 0)
         node->quorum->quorum_left = node->now; /* somebody else may have it now, and says so soon */
+    if (delay != DELAY_NONE && !quorate && node->quorum->quorum_left == 0)
+        node->quorum->quorum_left = node->now; /* a new daemon waits too */
     node->quorum->delay = delay;
 
     if (quorate && !node->quorum->was_quorate && quorum_needs_lock(node))
