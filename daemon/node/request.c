@@ -129,6 +129,8 @@ static void query_node(struct node *node, uint64_t client)
         hf_buf_puts(&text, " stalled=\"true\"");
     if (silence_is_unanswered(node))
         hf_buf_puts(&text, " corosync-hung=\"true\"");
+    else if (silence_is_stale(node))
+        hf_buf_puts(&text, " stale=\"true\"");
     put_unreachable(node, &text);
     hf_buf_puts(&text, " cluster=\"");
     hf_buf_xml(&text, node->cluster == NULL ? "" : node->cluster);

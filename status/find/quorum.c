@@ -40,6 +40,17 @@ static void find_hung_corosync(const struct status_report *report, struct findin
                            REMEDY_HUNG_COROSYNC);
 }
 
+static void find_stale_view(const struct status_report *report, struct findings *findings)
+{
+    const char *self = hf_xml_get(report->input.node, "name");
+
+    if (self != NULL && hf_xml_get(report->input.node, "stale") != NULL)
+        finding_set_remedy(findings_add(findings, FINDING_LINK_DOWN, SEVERITY_DEGRADED, "corosync", self,
+                                        "corosync delivers nothing on %s, so this status may be out of date",
+                                        self),
+                           "check the network between each pair of nodes with 'corosync-cfgtool -s'");
+}
+
 /* Without its own corosync, a node reaches nobody, however well the network and the other nodes are. */
 static void blame_local_corosync(const struct status_report *report, struct findings *findings)
 {
@@ -82,6 +93,7 @@ void find_quorum_problems(const struct status_report *report, struct findings *f
         online += node->type == STATUS_NODE_CLUSTER && (node->online || node->pending);
     }
     find_hung_corosync(report, findings);
+    find_stale_view(report, findings);
     if (!report->model->have_quorum) {
         find_no_quorum(report, findings);
         blame_local_corosync(report, findings);

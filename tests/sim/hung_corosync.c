@@ -127,6 +127,8 @@ static void a_ring_that_forms_slowly_stops_nothing(struct report *report)
         stops = cluster_count(cluster, "stop");
         for (unsigned node = 0; node < nodes; node++)
             world_hold_deliveries(cluster->world, node, 40000);
+        cluster_elapse(cluster, 15000);
+        expect(report, one_resource_status_says(cluster, N1, "may be out of date"), "status is not healthy");
         expect_no_stop(report, cluster, stops);
     }
 }

@@ -154,6 +154,8 @@ void silence_broken(struct node *node);
 void silence_pinged(struct node *node);
 /* Whether the local corosync has failed to answer a ping, while this node still has its last view. */
 bool silence_is_unanswered(const struct node *node);
+/* Whether corosync has delivered nothing for longer than the loss of a node would explain. */
+bool silence_is_stale(const struct node *node);
 /* At the end of each step, after all other messages. */
 void silence_settle(struct node *node);
 int64_t silence_deadline(const struct node *node);

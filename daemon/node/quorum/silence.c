@@ -54,6 +54,14 @@ bool silence_is_unanswered(const struct node *node)
     return node->quorum->silence.ping == PING_UNANSWERED;
 }
 
+bool silence_is_stale(const struct node *node)
+{
+    const struct silence *silence = &node->quorum->silence;
+
+    return (silence->state == SILENCE_AWAITING || silence->state == SILENCE_OVERDUE) &&
+           node->now > silence->since + silence_idle_ms(node) + node->notice_ms;
+}
+
 bool silence_is_hang(const struct node *node)
 {
     return silence_is_unanswered(node) && node->quorum->lock.alone == NODE_NOT_ALONE;
