@@ -14,12 +14,15 @@
 
 #define ANY_DIGEST "*"
 
+enum { SERIAL_MAX = 16 }; /* more stops in a row would take too long */
+
 /* A deleted resource that still runs on the current node. */
 struct removed {
     struct action *stop;
     const char *digest;           /* of what it was started with */
     int64_t call, started, begun; /* of its start: call id, end and beginning (seconds) */
     bool stopping;                /* a pending stop has replaced the start in the history */
+    bool probed;                  /* so has a probe */
 };
 
 struct removed_list {
@@ -42,6 +45,7 @@ static void take_start(const struct history *history, struct removed *removed)
             continue;
         removed->digest = sc_op_says(op, OP_DIGEST);
         removed->call = op->call;
+        removed->probed = op->task == TASK_MONITOR;
         removed->stopping = op->task == TASK_STOP && sc_eq(sc_op_says(op, OP_STATUS), "-1");
         removed->begun = sc_xml_long(op->xml, "last-rc-change", 0);
         removed->started = removed->begun + sc_xml_long(op->xml, "exec-time", 0) / 1000;
@@ -109,6 +113,14 @@ static void await_stop(struct run *run, const struct removed_list *list, int ind
             sc_order_actions(run, list->at[index].stop, list->at[i].stop, AR_ORDERED);
 }
 
+/* Probes run concurrently, but they begin in the order of the configuration, which is that of a group. */
+static void order_probed(struct run *run, const struct removed_list *list, int index)
+{
+    for (int i = 0; list->n <= SERIAL_MAX && list->at[index].probed && i < index; i++)
+        if (list->at[i].probed)
+            sc_order_actions(run, list->at[index].stop, list->at[i].stop, AR_ORDERED);
+}
+
 static void order_stops(struct run *run, struct removed_list *list)
 {
     if (list->n == 0)
@@ -119,6 +131,8 @@ static void order_stops(struct run *run, struct removed_list *list)
             await_stop(run, list, i);
         else
             order_stop(run, list, i);
+    for (int i = 0; i < list->n; i++)
+        order_probed(run, list, i);
 }
 
 /* --- probes of renamed resources --- */

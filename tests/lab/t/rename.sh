@@ -13,8 +13,8 @@ put n1 /usr/lib/ocf/resource.d/lab/named <<'AGENT'
 state=/run/named-$OCF_RESKEY_name
 case $1 in
 start) touch "$state" && echo "+$OCF_RESKEY_name" >>/run/events ;;
-stop) [ ! -e "$state" ] || { sleep "$(cat /run/delay 2>/dev/null || echo 0.3)" && rm "$state" && echo "-$OCF_RESKEY_name" >>/run/events; } ;;
-monitor) [ -e "$state" ] || exit 7 ;;
+stop) [ ! -e "$state" ] || { sleep "$(cat /run/delay 2>/dev/null || cat "/run/delay-$OCF_RESKEY_name" 2>/dev/null || echo 0.3)" && rm "$state" && echo "-$OCF_RESKEY_name" >>/run/events; } ;;
+monitor) [ ! -e /run/slow-probes ] || sleep 2; [ -e "$state" ] || exit 7 ;;
 *) exit 3 ;;
 esac
 AGENT
@@ -41,6 +41,15 @@ on n1 truncate -s 0 /run/events
 hf n1 configure show | sed 's/fs2/fs1/; s/name=disk/& options=sync/' >"$scratch/edited"
 check "the command succeeds" hf n1 --force --wait=60 configure load replace - <"$scratch/edited"
 within 10 "the group restarts in order" events_are -database -disk +disk +database
+
+story "the group is deleted after a refresh"
+on n1 sh -c 'truncate -s 0 /run/events && touch /run/slow-probes && echo 2 >/run/delay-database'
+check "the probes replace the starts" hf n1 --wait=60 resource refresh
+on n1 rm /run/slow-probes
+check "it is deleted" hf n1 --force --wait=60 configure load replace - <<<'property stonith-enabled=false'
+within 10 "it stops in order" events_are -database -disk
+on n1 rm /run/delay-database
+check "it is created again" hf n1 --force --wait=60 configure load replace - <"$scratch/edited"
 
 story "it is renamed during maintenance"
 on n1 truncate -s 0 /run/events
