@@ -190,6 +190,9 @@ bool findings_resolve(const struct findings *list, const struct finding *earlier
 {
     if (findings_find(list, earlier->code, earlier->subject, earlier->node) != NULL)
         return false;
+    if (findings_find(list, FINDING_NO_QUORUM, NULL, NULL) != NULL ||
+        findings_find(list, FINDING_QUORUM_ELSEWHERE, NULL, NULL) != NULL)
+        return false;
     return earlier->node == NULL || earlier->code == FINDING_NODE_UNCLEAN ||
            (findings_find(list, FINDING_NODE_OFFLINE, NULL, earlier->node) == NULL &&
             findings_find(list, FINDING_NODE_UNCLEAN, NULL, earlier->node) == NULL);

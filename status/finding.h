@@ -168,7 +168,8 @@ void finding_set_remedy(struct finding *finding, const char *format, ...) HF_PRI
 /* Returns the first finding with this code, or NULL. A NULL subject or node matches any. */
 struct finding *findings_find(const struct findings *list, enum finding_code code, const char *subject,
                               const char *node);
-/* Whether an earlier finding is known to have ended.  Nothing is known about a node that was lost since. */
+/* Whether an earlier finding is known to have ended.  Nothing is known without quorum, or about a node that
+ * was lost since. */
 bool findings_resolve(const struct findings *list, const struct finding *earlier);
 /* Whether two findings have the same identity. */
 bool finding_is_same(const struct finding *a, const struct finding *b);

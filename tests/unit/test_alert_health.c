@@ -146,6 +146,9 @@ static void the_loss_of_a_node_resolves_none_of_its_problems(void **state)
     assert_true(findings_resolve(&now, problem));
     findings_add(&now, FINDING_NODE_OFFLINE, SEVERITY_DEGRADED, "b", "b", "offline");
     assert_false(findings_resolve(&now, problem));
+    findings_clear(&now);
+    findings_add(&now, FINDING_NO_QUORUM, SEVERITY_DOWN, "", NULL, "no quorum");
+    assert_false(findings_resolve(&now, problem));
     findings_clear(&before);
     findings_clear(&now);
 }
