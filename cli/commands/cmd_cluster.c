@@ -167,10 +167,23 @@ static bool is_leaving(struct session *session)
     return error == NULL && is_true(hf_xml_child(xmlDocGetRootElement(reply), "node"), "leaving");
 }
 
+/* A failed stop can delay a shutdown for as long as systemd waits. */
+static struct hf_error *await_shutdown(struct session *session)
+{
+    for (int64_t end = hf_monotonic_ms() + session->wait_ms; is_leaving(session); hf_sleep_ms(200))
+        if (hf_monotonic_ms() >= end)
+            return hf_error_new(HF_TIMED_OUT, "Holdfast is still shutting down on this node, and was not started again\n"
+                                              "hint: 'holdfast status' shows what has not stopped");
+    return NULL;
+}
+
 /* A daemon that is shutting down still counts as active, so systemd would have nothing to start. */
 static struct hf_error *run_start(struct session *session, int argc, char **argv)
 {
-    return bring_up(session, !machine_is_arbiter() && is_leaving(session) ? UNITS_RESTART : UNITS_START, "Started");
+    bool was_leaving = !machine_is_arbiter() && is_leaving(session);
+    struct hf_error *error = was_leaving && session->wait_ms > 0 ? await_shutdown(session) : NULL;
+
+    return error != NULL ? error : bring_up(session, was_leaving ? UNITS_RESTART : UNITS_START, "Started");
 }
 
 static struct hf_error *shut_down(struct session *session, const char *node)

@@ -67,4 +67,12 @@ replace_without_agent
 power_off n1
 lab on n1
 within 90 "the successor starts" successor_runs
+
+story "a missing agent blocks a shutdown"
+on n2 rm /usr/lib/ocf/resource.d/lab/marker
+check "the shutdown begins" on n2 systemctl stop --no-block holdfastd
+within 30 "the stop fails" says_any n2 blocked
+check "cluster start keeps to its time limit" says "still shutting down" on n2 timeout 60 holdfast --wait=2 cluster start
+agent n2
+check "it succeeds once the agent is back" hf n2 --wait=120 cluster start
 finish
