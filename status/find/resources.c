@@ -141,6 +141,14 @@ static enum finding_severity outage_severity(const struct sched_service *service
     return service->is_fence_device || service->is_conntrackd ? SEVERITY_DEGRADED : SEVERITY_DOWN;
 }
 
+/* The other nodes are then probably well. */
+static bool lacks_corosync(const struct status_report *report)
+{
+    return !report->model->have_quorum && report->input.local_node != NULL &&
+           findings_find(&report->findings, FINDING_DAEMON_NOT_RUNNING, "corosync",
+                         report->input.local_node) != NULL;
+}
+
 static struct finding *add_outage(const struct status_report *report, struct findings *findings,
                                   const struct sched_service *service, const struct status_vip *vip,
                                   const struct sched_reason *reason)
@@ -149,6 +157,9 @@ static struct finding *add_outage(const struct status_report *report, struct fin
     enum finding_severity severity =
         reason->kind == SCHED_CAUSE_TICKET ? SEVERITY_DEGRADED : outage_severity(service);
 
+    if (vip != NULL && lacks_corosync(report))
+        return findings_add(findings, FINDING_VIP_NOT_SERVED, severity, vip->id, NULL,
+                            "%s is not served by this node", vip->name);
     if (vip != NULL)
         return add_vip_outage(findings, vip, severity);
     return findings_add(findings, FINDING_RESOURCE_STOPPED, severity, service->id, NULL, "%s %s", service->id,

@@ -106,4 +106,9 @@ check "holdfastd is started again" lab start "$node" holdfastd
 within 30 "the VIP moves to the healthy node" has_vip "$healthy"
 check "corosync continues" signal_corosync CONT "$node"
 within 60 "they are one cluster" whole
+
+story "a node that has given up the lock knows nothing about the VIP"
+node=$(holder)
+check "corosync hangs" signal_corosync STOP "$node"
+within 30 "it speaks only for itself" says_any "$node" "$vip is not served by this node"
 finish
