@@ -141,6 +141,17 @@ static void an_idle_node_does_not_win_a_partition(struct report *report)
     }
 }
 
+static void a_winner_that_goes_to_standby_gives_way(struct report *report)
+{
+    struct cluster *cluster = make_busy(report, 0);
+
+    cut_corosync(report, cluster);
+    one_resource_expect(report, cluster, N1);
+    expect_done(report, cluster, N1, "<attribute node='n1' name='standby' value='on' lifetime='forever'/>");
+    one_resource_expect(report, cluster, N2);
+    cluster_free(cluster);
+}
+
 static void a_node_that_keeps_its_lease_may_stop_slowly(struct report *report)
 {
     struct cluster *cluster = make_busy(report, WATCHDOG_MS);
@@ -1028,6 +1039,7 @@ static void a_node_without_a_daemon_is_left_alone_if_fencing_is_disabled(struct 
 static const struct story stories[] = {
     STORY(a_power_cut_costs_one_hold_time),
     STORY(an_idle_node_does_not_win_a_partition),
+    STORY(a_winner_that_goes_to_standby_gives_way),
     STORY(a_node_that_keeps_its_lease_may_stop_slowly),
     STORY(watchdog_fencing_allows_for_a_slow_stop_under_the_lease),
     STORY(a_node_that_has_stopped_releases_its_lock),

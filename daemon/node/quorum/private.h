@@ -34,6 +34,7 @@ struct yield {
     enum { YIELD_NONE, YIELD_WAITING, YIELD_RELEASED, YIELD_DONE } state;
     int64_t silent_since; /* ms: identifies the silence */
     int64_t due;          /* ms: the end of YIELD_WAITING or YIELD_RELEASED */
+    int64_t standby_due;  /* ms: the offer of a lone node in standby; 0: none, INT64_MAX: it was made */
 };
 
 /* Why a partition without quorum waits longer than usual before it stops its resources. */

@@ -5,8 +5,12 @@
  * when corosync has been silent for a while, and bids again a moment later.  If the other node works, it has
  * the lock by then.  If it is dead, this node has the lock back before corosync reports the loss.
  *
+ * A node that has won and then goes to standby makes the same offer.
+ *
  * Only availability depends on this.  The node leases protect the resources whichever side continues. */
 #include "daemon/node/quorum/private.h"
+
+#include "daemon/cib/query.h"
 
 enum { BID_MS = 250 }; /* for the other node to learn that the lock is free, and to bid */
 
@@ -39,16 +43,47 @@ bool yield_is_under_way(const struct node *node)
 static void yield_release(struct node *node)
 {
     node_log(node, LOG_NOTICE,
-             "offering the lock 'cluster' to the other node: corosync is silent, and this node is idle");
+             "offering the lock 'cluster' to the other node: it is unreachable, and this node is idle");
     node->quorum->yield.state = YIELD_RELEASED;
     node->quorum->yield.due = node->now + yield_duration_ms(node);
     quorum_view(node);
+}
+
+static bool yield_is_stranded(struct node *node)
+{
+    bool in_standby = false;
+    uint32_t other;
+
+    if (node->n_names != 2 || node->machines != 1 || serve_alone_member(node) != 0)
+        return false;
+    other = node->names[node->names[0].id == node->self].id;
+    hf_parse_bool(cib_node_attribute(cib_node(node_cib(node), node_name(node, node->self)), "standby"),
+                  &in_standby);
+    hf_parse_bool(cib_transient(node_cib_state(node, node->self), "standby"), &in_standby);
+    return in_standby && !node_left_cleanly(node, other);
+}
+
+/* The delay lets the command that has set the standby finish. */
+static void yield_in_standby(struct node *node, bool (*is_idle)(const struct node *))
+{
+    struct yield *yield = &node->quorum->yield;
+
+    if (!yield_is_stranded(node) || !is_idle(node)) {
+        yield->standby_due = 0;
+    } else if (yield->standby_due == 0) {
+        yield->standby_due = node->now + node->notice_ms;
+    } else if (yield->standby_due <= node->now) {
+        yield->standby_due = INT64_MAX;
+        if (node->quorum->lock.owned)
+            yield_release(node);
+    }
 }
 
 void yield_settle(struct node *node, bool (*is_idle)(const struct node *))
 {
     struct yield *yield = &node->quorum->yield;
 
+    yield_in_standby(node, is_idle);
     if (yield->state == YIELD_RELEASED) {
         if (yield->due <= node->now) {
             yield->state = YIELD_DONE;
@@ -57,7 +92,9 @@ void yield_settle(struct node *node, bool (*is_idle)(const struct node *))
     } else if (node->quorum->silence.state != SILENCE_AWAITING) {
         yield->state = YIELD_NONE;
     } else if (yield->state == YIELD_NONE || yield->silent_since != node->quorum->silence.since) {
-        *yield = (struct yield){YIELD_WAITING, node->quorum->silence.since, yield_time(node)};
+        yield->state = YIELD_WAITING;
+        yield->silent_since = node->quorum->silence.since;
+        yield->due = yield_time(node);
     } else if (yield->state == YIELD_WAITING && yield->due <= node->now) {
         yield->state = YIELD_DONE;
         if (yield_is_useful(node) && is_idle(node))
@@ -68,6 +105,7 @@ void yield_settle(struct node *node, bool (*is_idle)(const struct node *))
 int64_t yield_deadline(const struct node *node)
 {
     const struct yield *yield = &node->quorum->yield;
+    int64_t due = yield->state == YIELD_WAITING || yield->state == YIELD_RELEASED ? yield->due : INT64_MAX;
 
-    return yield->state == YIELD_WAITING || yield->state == YIELD_RELEASED ? yield->due : INT64_MAX;
+    return yield->standby_due != 0 && yield->standby_due < due ? yield->standby_due : due;
 }
