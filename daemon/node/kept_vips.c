@@ -1,38 +1,38 @@
-/* kept_vips.c - keeps clients from taking a VIP's lock out of the configuration while its owner cannot react.
+/* kept_vips.c - keeps clients from taking a VIP's lock out of the configuration while a node that runs the
+ * VIP cannot react.
  *
- * The lock is named after the VIP or its sync group.  An owner that is in maintenance, or has only its guard,
- * keeps the address under the old name.  Another node could then take the same address under a new one. */
+ * The lock is named after the VIP or its sync group.  A node that is in maintenance, or has only its guard,
+ * keeps the address under the old name, or takes it over when the owner releases it.  Another node could then
+ * take the same address under a new name. */
 #include "daemon/cib/query.h"
 #include "daemon/node/local/strays.h"
 #include "daemon/node/private.h"
 #include "daemon/sched/history.h"
 
-static bool kept_can_react(const struct node *node, uint32_t id)
+/* A node that has failed is not waited for. */
+static bool kept_is_stuck(const struct node *node, uint32_t id)
 {
-    return node_is_member(node, id) && !stray_node_is_in_maintenance(node, id);
+    if (node_is_member(node, id))
+        return stray_node_is_in_maintenance(node, id);
+    return node_is_heard(node, id) || node_left_cleanly(node, id);
 }
 
-static bool kept_can_all_react(const struct node *node)
+static bool kept_is_running_vip(const xmlNode *history)
 {
-    for (size_t i = 0; i < node->n_names; i++)
-        if (!kept_can_react(node, node->names[i].id))
-            return false;
-    return true;
+    enum operation_state state = history_shown_state(history_last(history));
+
+    return vip_is(hf_xml_get_or(history, "class", ""), hf_xml_get(history, "provider"),
+                  hf_xml_get_or(history, "type", "")) &&
+           (state == OPERATION_RUNNING || state == OPERATION_PROMOTED);
 }
 
-static bool kept_shows_promoted(const xmlNode *history)
+static bool kept_has_member_as_owner(const struct node *node, const char *vip)
 {
-    return history_shown_state(history_last(history)) == OPERATION_PROMOTED;
-}
-
-static bool kept_owner_can_react(const struct node *node, const char *vip)
-{
-    if (vip_is_promoted(node, vip))
-        return kept_can_react(node, node->self);
     for (size_t i = 0; i < node->n_members; i++)
-        if (kept_shows_promoted(history_resource(node_cib_state(node, node->members[i].id), vip)))
-            return kept_can_react(node, node->members[i].id);
-    return false;
+        if (history_shown_state(history_last(
+                history_resource(node_cib_state(node, node->members[i].id), vip))) == OPERATION_PROMOTED)
+            return true;
+    return vip_is_promoted(node, vip);
 }
 
 /* NULL if the VIP is not configured, or has no lock. */
@@ -58,45 +58,37 @@ static bool kept_loses_lock(const struct cib_document *before, const struct cib_
     return was != NULL && (is == NULL || strcmp(was, is) != 0);
 }
 
-static void kept_add_if_stuck(const struct node *node, const char *vip, struct hf_buf *stuck)
-{
-    if (!kept_owner_can_react(node, vip))
-        hf_buf_printf(stuck, "%s ", vip);
-}
-
-/* The guard of a node in standby knows no VIP, so the history counts too, unless its node has failed. */
 static void kept_add_from_history(const struct node *node, uint32_t id, struct hf_buf *stuck)
 {
-    const xmlNode *state = node_cib_state(node, id);
+    const xmlNode *lrm = hf_xml_child(node_cib_state(node, id), "lrm");
 
-    if (kept_can_react(node, id) || !(node_is_heard(node, id) || node_left_cleanly(node, id)))
-        return;
-    HF_XML_EACH (history, hf_xml_child(hf_xml_child(state, "lrm"), "lrm_resources"), "lrm_resource")
-        if (vip_is(hf_xml_get_or(history, "class", ""), hf_xml_get(history, "provider"),
-                   hf_xml_get_or(history, "type", "")) &&
-            kept_shows_promoted(history))
-            kept_add_if_stuck(node, hf_xml_get_or(history, "id", ""), stuck);
+    HF_XML_EACH (history, hf_xml_child(lrm, "lrm_resources"), "lrm_resource")
+        if (kept_is_running_vip(history))
+            hf_buf_printf(stuck, "%s ", hf_xml_get_or(history, "id", ""));
 }
 
-/* Each id is followed by a space. */
+/* Each id is followed by a space.  This node's guard also knows of an owner that is missing from the status.
+ */
 static void kept_list_stuck(const struct node *node, struct hf_buf *stuck)
 {
     size_t at = 0;
 
-    for (const char *vip; (vip = vip_next_owned(node, &at)) != NULL;)
-        kept_add_if_stuck(node, vip, stuck);
+    for (const char *vip; node->n_members < node->n_names && (vip = vip_next_owned(node, &at)) != NULL;)
+        if (!kept_has_member_as_owner(node, vip))
+            hf_buf_printf(stuck, "%s ", vip);
     for (size_t i = 0; i < node->n_names; i++)
-        kept_add_from_history(node, node->names[i].id, stuck);
+        if (kept_is_stuck(node, node->names[i].id))
+            kept_add_from_history(node, node->names[i].id, stuck);
 }
 
 static struct hf_error *kept_refusal(const char *vip)
 {
-    return hf_error_new(HF_REFUSED,
-                        "VIP %s cannot be deleted, renamed or given another lock, because its owner is in "
-                        "maintenance or offline "
-                        "and would keep the address\nhint: end that node's maintenance or start it; if it is "
-                        "off, run 'holdfast fence confirm NODE'",
-                        vip);
+    return hf_error_new(
+        HF_REFUSED,
+        "VIP %s cannot be deleted, renamed or given another lock, because a node that runs it is "
+        "in maintenance or offline and would keep the address\nhint: end that node's "
+        "maintenance or start it; if it is off, run 'holdfast fence confirm NODE'",
+        vip);
 }
 
 struct hf_error *kept_vips_check(const struct node *node, const xmlNode *change)
@@ -106,7 +98,7 @@ struct hf_error *kept_vips_check(const struct node *node, const xmlNode *change)
     HF_CLEANUP(hf_buf_free) struct hf_buf stuck = {0};
     struct hf_error *error;
 
-    if (quorum_own_lock(node)->configured && !kept_can_all_react(node))
+    if (quorum_own_lock(node)->configured)
         kept_list_stuck(node, &stuck);
     if (stuck.length == 0)
         return NULL;

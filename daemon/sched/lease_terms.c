@@ -90,6 +90,18 @@ static void survey_stopped_by_hand(struct survey *survey, struct resource *rsc)
         add_to_list(survey, rsc);
 }
 
+/* No other node competes for the lock of a deleted VIP, so a new VIP with the same address has to wait for
+ * this node (replacements.c). */
+static void survey_deleted_vip(struct survey *survey, struct resource *rsc)
+{
+    bool promoted = false;
+
+    if ((rsc->flags & RSC_REMOVED) && sc_is_vip(rsc) && sc_nodes_have(&rsc->active, survey->node) &&
+        sc_may_be_running(sc_instance_history(survey->run, survey->node, rsc), &promoted) && promoted &&
+        sc_stop_time(survey->run, survey->node, rsc).is_kept)
+        add_to_list(survey, rsc);
+}
+
 static void survey_node(struct survey *survey, const struct resources *list)
 {
     for (int i = 0; i < list->n; i++) {
@@ -100,6 +112,7 @@ static void survey_node(struct survey *survey, const struct resources *list)
         survey_primitive(survey, list->at[i]);
         survey_unprobed(survey, list->at[i]);
         survey_stopped_by_hand(survey, list->at[i]);
+        survey_deleted_vip(survey, list->at[i]);
     }
 }
 

@@ -1,7 +1,10 @@
 /* replacements.c - keeps a new resource from starting while a deleted one with the same agent still runs.
  *
  * One change can give a resource another id, other parameters and another node.  Nothing then shows that both
- * use the same disk, except that they have the same agent and that the new one has never run. */
+ * use the same disk, except that they have the same agent and that the new one has never run.
+ *
+ * A new VIP may likewise have the address of a deleted one.  The two have different locks, so only the order
+ * keeps them from answering at the same time. */
 #include "daemon/sched/history.h"
 #include "daemon/sched/takeover.h"
 
@@ -11,10 +14,8 @@ static bool has_same_agent(const struct resource *one, const struct resource *ot
            (one->provider == NULL ? other->provider == NULL : sc_eq(one->provider, other->provider));
 }
 
-bool sc_may_be_replacement(struct run *run, const struct resource *rsc)
+static bool has_never_run(struct run *run, const struct resource *rsc)
 {
-    if (!run->input->probes_first || rsc->active.n > 0 || !sc_is_exclusive(run, rsc, false))
-        return false;
     for (int i = 0; i < run->nodes.n; i++) {
         const struct past_op *last = sc_last_change(sc_instance_history(run, run->nodes.at[i], rsc));
 
@@ -22,6 +23,20 @@ bool sc_may_be_replacement(struct run *run, const struct resource *rsc)
             return false;
     }
     return true;
+}
+
+bool sc_may_be_replacement(struct run *run, const struct resource *rsc)
+{
+    return run->input->probes_first && rsc->active.n == 0 && sc_is_exclusive(run, rsc, false) &&
+           has_never_run(run, rsc);
+}
+
+/* NULL unless the resource is a stopped primitive that is about to start. */
+static struct action *first_start(const struct resource *rsc)
+{
+    if (rsc->kind != KIND_PRIMITIVE || rsc->active.n > 0 || rsc->assigned == NULL)
+        return NULL;
+    return sc_find_action(rsc, sc_key(TASK_START), rsc->assigned);
 }
 
 static void block_start(struct action *start, const char *reason)
@@ -61,9 +76,7 @@ static void order_new_resources(struct run *run, const struct resources *deleted
 {
     for (int i = 0; i < list->n; i++) {
         struct resource *rsc = list->at[i];
-        struct action *start = rsc->kind == KIND_PRIMITIVE && rsc->active.n == 0 && rsc->assigned != NULL
-                                   ? sc_find_action(rsc, sc_key(TASK_START), rsc->assigned)
-                                   : NULL;
+        struct action *start = first_start(rsc);
 
         order_new_resources(run, deleted, &rsc->children);
         if (start == NULL || !sc_may_be_replacement(run, rsc))
@@ -76,10 +89,99 @@ static void order_new_resources(struct run *run, const struct resources *deleted
     }
 }
 
+/* --- VIPs --- */
+
+struct deleted_vips {
+    struct actions stops;
+    struct action *stopped; /* follows all stops, to save edges */
+    const char *obstacle;   /* names a VIP that its owner will not stop */
+};
+
+static bool is_deleted_vip_owned(struct run *run, const struct history *history)
+{
+    const struct resource *rsc = history->id != NULL ? sc_rsc_find(run, history->id) : NULL;
+    bool promoted = false;
+
+    return history->id != NULL && (rsc == NULL || (rsc->flags & RSC_REMOVED)) &&
+           sc_eq(hf_xml_get(history->entry, "provider"), "holdfast") &&
+           sc_eq(hf_xml_get(history->entry, "type"), "VIP") && sc_may_be_running(history, &promoted) &&
+           promoted;
+}
+
+/* A node that was lost stops a deleted VIP for lack of quorum, unless it has parked it. */
+static bool keeps_vip(const struct node *node, const char *id, const struct resource *rsc)
+{
+    if (node->online)
+        return node->maintenance || (rsc != NULL && !(rsc->flags & RSC_MANAGED));
+    return sc_eq(hf_xml_get(node->state, "expected"), "down") ||
+           sc_is_listed(sc_attr(&node->attrs, HISTORY_PARKED), id);
+}
+
+static void find_deleted_vips(struct run *run, struct node *node, struct deleted_vips *found)
+{
+    const struct histories *all = node->state != NULL ? sc_histories(run, node) : NULL;
+
+    for (int i = 0; all != NULL && i < all->n; i++) {
+        const char *id = all->at[i].id;
+        const struct resource *rsc;
+        struct action *stop;
+
+        if (!is_deleted_vip_owned(run, &all->at[i]))
+            continue;
+        rsc = sc_rsc_find(run, id);
+        stop = rsc != NULL ? sc_find_action(rsc, sc_key(TASK_STOP), node) : NULL;
+        if (keeps_vip(node, id, rsc))
+            found->obstacle = hf_arena_printf(
+                run->arena, "the deleted VIP %s, which may have the same address and has not stopped on %s",
+                id, node->name);
+        else if (stop != NULL)
+            SC_PUSH(run, &found->stops, stop);
+    }
+}
+
+static struct action *all_stopped(struct run *run, struct deleted_vips *deleted)
+{
+    if (deleted->stopped != NULL)
+        return deleted->stopped;
+    deleted->stopped = sc_pseudo_global(run, "deleted_vips_stopped");
+    deleted->stopped->flags &= ~(unsigned)ACT_OPTIONAL;
+    for (int i = 0; i < deleted->stops.n; i++)
+        sc_order_actions(run, deleted->stops.at[i], deleted->stopped, AR_ORDERED);
+    return deleted->stopped;
+}
+
+static void order_new_vips(struct run *run, struct deleted_vips *deleted, const struct resources *list)
+{
+    for (int i = 0; i < list->n; i++) {
+        struct resource *rsc = list->at[i];
+        struct action *start = first_start(rsc);
+
+        order_new_vips(run, deleted, &rsc->children);
+        if (start == NULL || !sc_is_vip(rsc) || !has_never_run(run, rsc))
+            continue;
+        if (deleted->obstacle != NULL)
+            block_start(start, deleted->obstacle);
+        else
+            sc_order_actions(run, all_stopped(run, deleted), start, AR_ORDERED);
+    }
+}
+
+static void order_replaced_vips(struct run *run)
+{
+    struct deleted_vips deleted = {0};
+
+    for (int i = 0; i < run->nodes.n; i++)
+        find_deleted_vips(run, run->nodes.at[i], &deleted);
+    if (deleted.obstacle != NULL || deleted.stops.n > 0)
+        order_new_vips(run, &deleted, &run->resources);
+}
+
 void sc_order_replacements(struct run *run)
 {
     struct resources deleted = {0};
 
+    if (run->input->probes_first)
+        order_replaced_vips(run);
     for (int i = 0; i < run->resources.n && run->input->probes_first; i++) {
         struct resource *rsc = run->resources.at[i];
 

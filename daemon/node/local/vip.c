@@ -58,6 +58,7 @@ struct vip {
     int64_t settle_at;   /* ms */
     int priority;        /* as the coordinator said; -1: it has not */
     int rank;
+    bool abstains; /* it is deleted and not owned, so the guard has priority 0 instead */
     int track_weight;
     uint64_t contested; /* the guard's counter */
     int64_t contested_until;
@@ -397,12 +398,26 @@ static void order_priority(struct node *node, const struct vip *vip)
 {
     struct node_effect *effect;
 
-    if (vip->priority < 0 || !vip->there)
+    if ((vip->priority < 0 && !vip->abstains) || !vip->there)
         return;
     effect = node_effect_add(node, NODE_VIP_PRIORITY);
     effect->resource = hf_strdup(vip->resource);
-    effect->level = vip->priority;
+    effect->level = vip->abstains ? 0 : vip->priority;
     effect->interval_ms = (uint32_t)vip->rank;
+}
+
+/* A node may leave in maintenance without stopping a deleted VIP.  Its guard must not take the address over when the owner
+ * releases it, because a new VIP may have that address under another lock. */
+static void abstain_if_deleted(struct node *node, struct vip *vip)
+{
+    bool abstains = vip->there && !vip->promoted &&
+                    cib_document_find(cib_replica_document(node->replica), vip->resource) == NULL &&
+                    started_with(node, vip->resource) != NULL;
+
+    if (abstains == vip->abstains || !cib_replica_in_sync(node->replica))
+        return;
+    vip->abstains = abstains;
+    order_priority(node, vip);
 }
 
 /* The runner may have put its monitor off. */
@@ -887,6 +902,7 @@ void vip_run(struct node *node)
             vips->list[i].contested_until = 0;
         time_delay(node, &vips->list[i]);
         rescore(node, &vips->list[i]);
+        abstain_if_deleted(node, &vips->list[i]);
     }
     publish_lines(node); /* before the coordinator learns that the guard let a VIP go */
     compare(node);
