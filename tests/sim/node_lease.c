@@ -844,6 +844,53 @@ static void a_node_that_has_started_again_is_waited_for(struct report *report)
     }
 }
 
+static void reboot_n1(struct cluster *cluster)
+{
+    cluster_request(cluster, N1, "<shutdown/>", 10000);
+    cluster_elapse(cluster, 10000);
+    cluster_power_off(cluster, N1);
+    cluster_elapse(cluster, 60000);
+    cluster_power_on(cluster, N1);
+}
+
+static void a_lone_survivor_restarts_without_the_timed_wait(struct report *report)
+{
+    struct cluster *cluster = make(report, 0);
+
+    cluster_power_off(cluster, N2);
+    one_resource_expect(report, cluster, N1);
+    for (int i = 0; i < 2; i++) {
+        reboot_n1(cluster);
+        expect(report, time_until_on(cluster, N1) < 15000, "r starts as soon as n1 has quorum");
+    }
+    expect_takeover(report, cluster, 0);
+}
+
+static void a_lone_survivor_still_waits_for_what_is_parked(struct report *report)
+{
+    struct cluster *cluster = make(report, 0);
+
+    lose_with_parked_resource(report, cluster);
+    reboot_n1(cluster);
+    one_resource_expect(report, cluster, N2);
+    cluster_free(cluster);
+}
+
+static void a_claim_on_disk_ends_when_its_node_has_had_quorum(struct report *report)
+{
+    struct cluster *cluster = make(report, 0);
+
+    cluster_power_off(cluster, N1);
+    cluster_elapse(cluster, 60000);
+    cluster_power_off(cluster, N2);
+    cluster_elapse(cluster, 60000);
+    cluster_power_on(cluster, N1);
+    cluster_elapse(cluster, 15000);
+    reboot_n1(cluster);
+    expect(report, time_until_on(cluster, N1) > 25000, "r waits for the timed wait");
+    expect_takeover(report, cluster, 0);
+}
+
 /* The guard of the hung daemon keeps the lock `cluster' for 20 s. */
 static void a_hung_holder_stops_nothing_on_the_other_node(struct report *report)
 {
@@ -1080,6 +1127,9 @@ static const struct story stories[] = {
     STORY(either_node_can_start_alone),
     STORY(only_what_was_left_running_waits),
     STORY(a_node_that_has_started_again_is_waited_for),
+    STORY(a_lone_survivor_restarts_without_the_timed_wait),
+    STORY(a_lone_survivor_still_waits_for_what_is_parked),
+    STORY(a_claim_on_disk_ends_when_its_node_has_had_quorum),
     STORY(a_hung_holder_stops_nothing_on_the_other_node),
     STORY(a_problem_with_the_copy_ends_when_the_node_rejoins),
     STORY(a_node_does_not_leave_while_it_looks_for_a_deleted_resource),

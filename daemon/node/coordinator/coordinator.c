@@ -16,6 +16,7 @@ void coordinator_free(struct node *node)
     hf_buf_free(&node->coordinator->journal);
     hf_buf_free(&node->coordinator->peers);
     hf_buf_free(&node->coordinator->leased_peers);
+    hf_buf_free(&node->coordinator->claims);
     free(node->coordinator->lost);
     free(node->coordinator->absent.list);
     fencing_end(node);

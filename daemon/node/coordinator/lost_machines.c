@@ -182,14 +182,23 @@ static void mark_unattended(struct node *node, const struct known_node *peer, co
     put_mark(node, peer->id, " " HISTORY_LOST_UNKNOWN " " HISTORY_LOST_HEARD, update);
 }
 
-/* After an orderly stop, a free lock shows that the node runs no exclusive resource, except what it has
- * parked. */
-static void end_unattended(struct node *node, const struct known_node *peer, const xmlNode *state,
-                           struct hf_buf *update)
+/* The status has lost the node's claim, but this node's disk has it.  A reachable node must also have stopped
+ * cleanly, because it keeps its resources if its daemon has died. */
+static bool is_claim_on_disk(const struct node *node, uint32_t id, const xmlNode *state)
+{
+    if (node_is_heard(node, id))
+        return lost_is_unattended(state) && peers_parted_under_lease(node, id);
+    return is_marked(state, HISTORY_LOST_UNKNOWN) && !lost_is_unattended(state) &&
+           peers_claim_stands(node, id);
+}
+
+/* The free lock then shows that the node runs no exclusive resource, except what it has parked. */
+static void end_by_lease(struct node *node, const struct known_node *peer, const xmlNode *state,
+                         struct hf_buf *update)
 {
     struct lost_machine *lost = lost_find(node, peer->id);
 
-    if (!lost_is_unattended(state) || !peers_parted_under_lease(node, peer->id) || !own_lease_applies(node) ||
+    if (!is_claim_on_disk(node, peer->id, state) || !own_lease_applies(node) ||
         !absent_lock_is_owned(node, peer->id))
         return;
     node_log(node, LOG_NOTICE, "%s has no node lease, so only resources that are parked there wait for it",
@@ -197,7 +206,7 @@ static void end_unattended(struct node *node, const struct known_node *peer, con
     cib_status_set_attribute(update, hf_xml_get(state, "id"), HISTORY_LOST, HISTORY_LOST_OVER);
     cib_status_set_attribute(update, hf_xml_get(state, "id"), HISTORY_LOST_STOPS, NULL);
     if (lost != NULL)
-        lost->marked = NULL;
+        *lost = (struct lost_machine){.id = lost->id, .since = lost->since};
 }
 
 /* A node that is a member again no longer stops its resources, and its watchdog no longer resets it.  If it
@@ -258,11 +267,11 @@ void lost_mark_unknown(struct node *node, struct hf_buf *update)
         }
         if (has_escaped_fencing(node, state))
             mark_unknown(node, number, update);
-        if (node_is_heard(node, number)) {
+        if (node_is_heard(node, number))
             mark_unattended(node, &node->names[i], state, update);
-            end_unattended(node, &node->names[i], state, update);
+        end_by_lease(node, &node->names[i], state, update);
+        if (node_is_heard(node, number))
             continue;
-        }
         if (lost_is_unattended(state)) {
             lost_note(node, number);
             mark_unknown(node, number, update);
@@ -277,6 +286,8 @@ void lost_mark_unknown(struct node *node, struct hf_buf *update)
         cib_status_set_node(update, id, "join", "down");
         mark_unknown(node, number, update);
     }
+    if (copies_others_decided(node))
+        peers_status_applied(node);
     copies_clear_others_decided(node);
 }
 

@@ -6,7 +6,10 @@
  * corosync (lost_machines.c).
  *
  * A second list has the nodes that relied on the node lease when they or this node left cleanly.  This node
- * has not seen them fail, so their locks and parking records show what they may be running. */
+ * has not seen them fail, so their locks and parking records show what they may be running.
+ *
+ * A third list has the other node of a pair, if it claimed the node lease when it was last seen.  It cannot
+ * withdraw that claim without quorum, and the lock servers' copy shows whether it has had quorum since. */
 #include "daemon/node/coordinator/private.h"
 
 #include "daemon/cib/query.h"
@@ -14,6 +17,7 @@
 /* These are not valid resource names. */
 #define PEERS_RECORD "#peers"
 #define LEASED_RECORD "#leased-peers"
+#define CLAIMS_RECORD "#claims"
 enum { PEERS_VERSION = 128 }; /* differs from the record versions of start_records.c */
 
 void peers_load(struct node *node, const struct node_kept *kept, size_t count)
@@ -23,6 +27,8 @@ void peers_load(struct node *node, const struct node_kept *kept, size_t count)
             hf_buf_add(&node->coordinator->peers, kept[i].bytes, kept[i].length);
         else if (strcmp(kept[i].resource, LEASED_RECORD) == 0)
             hf_buf_add(&node->coordinator->leased_peers, kept[i].bytes, kept[i].length);
+        else if (strcmp(kept[i].resource, CLAIMS_RECORD) == 0)
+            hf_buf_add(&node->coordinator->claims, kept[i].bytes, kept[i].length);
     }
 }
 
@@ -46,6 +52,20 @@ bool peers_has(const struct node *node, uint32_t id)
 bool peers_parted_under_lease(const struct node *node, uint32_t id)
 {
     return peers_record_has(&node->coordinator->leased_peers, id);
+}
+
+/* With more nodes, the others could have seen a withdrawal while this node was away. */
+bool peers_claim_stands(const struct node *node, uint32_t id)
+{
+    return node->n_names == 2 && !copies_others_decided(node) &&
+           peers_record_has(&node->coordinator->claims, id);
+}
+
+static bool peers_claims(const struct node *node, uint32_t id)
+{
+    if (!node_is_member(node, id))
+        return peers_claim_stands(node, id);
+    return node->n_names == 2 && hf_xml_get(node_cib_state(node, id), NODE_LEASE_HOLD) != NULL;
 }
 
 static bool peers_in_maintenance(const struct cib_document *cib, const char *id)
@@ -112,4 +132,5 @@ void peers_status_applied(struct node *node)
         return;
     peers_keep(node, PEERS_RECORD, &node->coordinator->peers, peers_may_run);
     peers_keep(node, LEASED_RECORD, &node->coordinator->leased_peers, peers_parts_under_lease);
+    peers_keep(node, CLAIMS_RECORD, &node->coordinator->claims, peers_claims);
 }

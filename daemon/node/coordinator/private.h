@@ -86,6 +86,7 @@ struct coordinator {
     int64_t lost_tracked_since; /* ms: a missing machine without an entry was lost before this time */
     struct hf_buf peers;        /* the record of peers.c, as it is on disk */
     struct hf_buf leased_peers; /* its second record */
+    struct hf_buf claims;       /* its third */
 
     /* Fencing */
     struct fencing *fencing;
@@ -377,6 +378,7 @@ bool peers_has(const struct node *node, uint32_t id);
 /* Whether the node had a claim to the node lease when it or this node left cleanly, and has not been seen
  * since. */
 bool peers_parted_under_lease(const struct node *node, uint32_t id);
+bool peers_claim_stands(const struct node *node, uint32_t id);
 
 /* --- pending_ops.c --- */
 
