@@ -91,6 +91,7 @@
     X(RESOURCE_STOPPED, "resource-stopped")                                                                  \
     X(RESOURCE_WAITING, "resource-waiting")                                                                  \
     X(RESOURCE_BLOCKED, "resource-blocked")                                                                  \
+    X(RESOURCE_DUPLICATED, "resource-duplicated")                                                            \
     X(INSTANCE_STOPPED, "instance-stopped")                                                                  \
     X(VIP_WITHOUT_SERVICE, "vip-without-service")                                                            \
     X(RESOURCE_BARRED, "resource-barred")                                                                    \

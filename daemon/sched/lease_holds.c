@@ -95,6 +95,13 @@ static bool names_unknown_resource(const struct run *run, const char *record)
     return false;
 }
 
+bool sc_is_parked_on(const struct run *run, const struct node *node, const struct resource *rsc)
+{
+    const char *record = sc_attr(&node->attrs, HISTORY_PARKED);
+
+    return sc_is_listed(record, rsc->xml_id) || names_unknown_resource(run, record);
+}
+
 static void hold_as_parked(const struct visit *visit, struct resource *rsc, bool promoted)
 {
     if (needs_hold(visit, rsc, promoted))

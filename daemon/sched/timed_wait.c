@@ -204,7 +204,7 @@ int64_t sc_takeover_stop_ms(struct run *run, const struct node *node, struct res
 
     if (!would_wait(run, node, rsc))
         return SCHED_NO_WAIT;
-    if (sc_is_listed(sc_attr(&node->attrs, HISTORY_PARKED), rsc->xml_id))
+    if (sc_is_parked_on(run, node, rsc))
         return SCHED_NO_END;
     if (*slowest_ms == 0)
         *slowest_ms = slowest_stop_ms(run, node);

@@ -101,6 +101,24 @@ static void find_for_service(const struct status_report *report, const struct sc
         find_no_spare(service, subject, name, findings);
 }
 
+/* The cluster resolves this by itself, unless the resource is unmanaged. */
+static void find_duplicates(const struct status_resource *list, int count, struct findings *findings)
+{
+    for (const struct status_resource *resource = list; resource < list + count; resource++) {
+        if (resource->kind == STATUS_GROUP)
+            find_duplicates(resource->children, resource->n_children, findings);
+        if (resource->kind != STATUS_PRIMITIVE || resource->n_nodes < 2 || resource->managed ||
+            resource->removed || resource->waiting || resource->blocked || resource->unmonitored)
+            continue;
+        finding_set_remedy(
+            findings_add(findings, FINDING_RESOURCE_DUPLICATED, SEVERITY_DEGRADED, resource->id, NULL,
+                         "%s was found active on both %s and %s, and the cluster does not stop "
+                         "either instance because it is not managed",
+                         resource->id, resource->nodes[0], resource->nodes[1]),
+            "stop one instance by hand, then run 'holdfast resource refresh %s'", resource->id);
+    }
+}
+
 static int recent_failcount(const struct status_report *report, const struct status_failure *failure,
                             const struct sched_failcount *list, int count)
 {
@@ -167,5 +185,6 @@ void find_redundancy_problems(const struct status_report *report, struct finding
     for (int i = 0; i < report->n_services; i++)
         if (report->services[i].node != NULL)
             find_for_service(report, &report->services[i], findings);
+    find_duplicates(report->model->resources, report->model->n_resources, findings);
     find_past_failures(report, findings);
 }

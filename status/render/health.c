@@ -32,6 +32,7 @@ static enum check check_of(const struct finding *finding)
     case FINDING_RESOURCE_STOPPED:
     case FINDING_RESOURCE_WAITING:
     case FINDING_RESOURCE_BLOCKED:
+    case FINDING_RESOURCE_DUPLICATED:
     case FINDING_INSTANCE_STOPPED:
         return CHECK_RESOURCES;
     case FINDING_CLUSTER_MAINTENANCE:

@@ -116,6 +116,10 @@ situation "a refresh in maintenance" 'degraded cluster-maintenance (resource-sta
     "$maintain && forget n2 app && forget n1 proxy && forget n2 proxy"
 situation "its probe is running" 'degraded cluster-maintenance (resource-starting)' "$maintain && pend n2 app monitor"
 situation "its probe finds nothing" 'down resource-stopped cluster-maintenance' "$maintain && forget n2 app && settle"
+second_instance() { sed -i '/<node_state id="1"/,/<\/node_state>/{/id="app_last_0"/s/rc-code="7"/rc-code="0"/}' cib.xml; }
+situation "a probe finds a second instance in maintenance" 'degraded cluster-maintenance resource-duplicated' \
+    "$maintain && second_instance"
+says "app was found active on both n1 and n2"
 situation "no quorum" 'down no-quorum vip-not-served resource-stopped resource-stopped resource-stopped node-offline' \
     'offline n1 && settle --quorum false'
 says "app is not running in this partition"
@@ -124,6 +128,8 @@ says "app has failed, and may still be running"
 situation "the resource is then deleted" 'degraded resource-blocked (operation-failed)' \
     'simulate --op-inject app_stop_0@n2=1 && holdfast --force configure delete app'
 says "app is no longer configured but may still be running on n2"
+holdfast node attribute n2 set holdfast-parked app >/dev/null
+same "the rest of that node would wait for an operator" 1 "$(holdfast status protection | grep -c 'no automatic failover.* db ')"
 situation "the stop of a deleted resource hangs" 'degraded resource-blocked' \
     'pend n2 app stop 10 && holdfast --force configure delete app'
 says "app is no longer configured, but is still being stopped on n2"
