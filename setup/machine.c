@@ -301,6 +301,11 @@ bool machine_unit_is_enabled(const char *unit)
     return succeeds(machine_run("systemctl", "is-enabled", unit, NULL));
 }
 
+bool machine_unit_has_failed(const char *unit)
+{
+    return succeeds(machine_run("systemctl", "is-failed", unit, NULL));
+}
+
 bool machine_serves_at_boot(void)
 {
     return machine_unit_is_enabled("holdfastd");

@@ -43,6 +43,7 @@ bool machine_has(const char *address);
 /* Whether this machine is a lock server for clusters without being a node of any. */
 bool machine_is_arbiter(void);
 bool machine_unit_is_enabled(const char *unit);
+bool machine_unit_has_failed(const char *unit);
 /* Whether holdfastd is started at a boot. */
 bool machine_serves_at_boot(void);
 /* Stops and disables the node's units, optionally including corosync. */

@@ -94,6 +94,8 @@ static struct hf_error *change_units(struct session *session, enum units_action 
     struct hf_error *error = units_apply(action, &names);
 
     failed_stops_end(watcher);
+    if (error == NULL && action == UNITS_STOP)
+        error = unmanaged_check_stopped();
     if (error == NULL)
         hf_write_line(session->writer, "%s %s.", done, hf_buf_text(&names));
     return error;
@@ -263,8 +265,7 @@ static struct hf_error *run_stop(struct session *session, int argc, char **argv)
     if (argc > 1 || error != NULL)
         return error;
     unmanaged_warn_of_stop(session);
-    error = change_units(session, UNITS_STOP, "Stopped");
-    return error != NULL ? error : unmanaged_check_stopped();
+    return change_units(session, UNITS_STOP, "Stopped");
 }
 
 static struct hf_error *run_restart(struct session *session, int argc, char **argv)

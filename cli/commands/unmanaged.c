@@ -11,6 +11,7 @@
 #include "lib/print.h"
 #include "lib/xml.h"
 #include "proto/node_lease.h"
+#include "setup/machine.h"
 #include "status/report.h"
 
 enum { GUARD_MS = 3000, LOOK_MS = 100 };
@@ -105,15 +106,23 @@ static bool unmanaged_node_is_occupied(void)
     return lease.order.occupied && lease.valid_until > hf_boottime_ns();
 }
 
-/* A daemon that has not reached corosync since its start exits without stopping anything. */
+static struct hf_error *unmanaged_left_running(void)
+{
+    return hf_error_new(HF_FAILED,
+                        "holdfastd has exited without stopping the resources of this node\n"
+                        "hint: do not disconnect the machine; run 'holdfast --wait cluster start', "
+                        "and stop it again");
+}
+
+/* A daemon that has not reached corosync since its start exits without stopping anything.  systemctl also
+ * reports success if the daemon is killed while it stops. */
 struct hf_error *unmanaged_check_stopped(void)
 {
+    if (machine_unit_has_failed("holdfastd"))
+        return unmanaged_left_running();
     for (int waited = 0; unmanaged_node_is_occupied(); waited += LOOK_MS) {
         if (waited >= GUARD_MS)
-            return hf_error_new(HF_FAILED,
-                                "holdfastd has exited without stopping the resources of this node\n"
-                                "hint: do not disconnect the machine; run 'holdfast --wait cluster start', "
-                                "and stop it again");
+            return unmanaged_left_running();
         hf_sleep_ms(LOOK_MS);
     }
     return NULL;
