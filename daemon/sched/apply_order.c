@@ -698,6 +698,9 @@ void sc_apply_orderings(struct run *run)
     sc_order_replacements(run);
     for (int i = run->actions.n - 1; i >= 0; i--)
         sc_update_for_orderings(run, run->actions.at[i]);
+    /* One pass, as in Pacemaker, can miss a restart.  The next plan would add it, but a deleted resource has stopped by then. */
+    for (int i = 0; run->predecessors != NULL && i < run->actions.n; i++)
+        sc_update_for_orderings(run, run->actions.at[i]);
     for (int i = run->actions.n - 1; i >= 0; i--)
         for (struct edge *input = run->actions.at[i]->before.first; input != NULL; input = input->next)
             if (is_invalid(run->actions.at[i], input))

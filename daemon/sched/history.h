@@ -88,6 +88,8 @@ struct history_place {
 #define HISTORY_ABSENCE_MARKS {HISTORY_LOST, HISTORY_LOST_STOPS, HISTORY_LEASE_AWAITED, HISTORY_PARKED_AT_LOSS}
 /* The stop timeouts that deleted resources had, for as long as they may be running: ID=MS, separated by spaces. */
 #define HISTORY_STOP_TIMEOUTS HISTORY_PRIVATE "#stop-timeouts"
+/* The order in which they stop: FIRST>THEN for two primitives, of which at least one is deleted, separated by spaces. */
+#define HISTORY_STOP_ORDER HISTORY_PRIVATE "#stop-order"
 /* The resources that the node had started when it last lost history, in the format of HISTORY_PARKED.  They are probed there
  * even if probes are turned off, and no healthy resource is disturbed before that. */
 #define HISTORY_STARTED_HERE HISTORY_PRIVATE "#started"

@@ -290,8 +290,10 @@ void sc_order_replacements(struct run *run);
 void sc_order_provisional(struct run *run);
 /* The stops, on that node, of the deleted resources that rsc may have been renamed from.  Needs sc_order_removed(). */
 struct actions sc_predecessor_stops(struct run *run, struct resource *rsc, const struct node *node);
-/* Makes one of those stops wait for the stops of the resources that depend on rsc. */
-void sc_order_before_predecessor(struct run *run, struct action *old_stop, const struct actions *stops);
+/* Whether a node is probing deleted resources that are missing from its history. */
+bool sc_is_any_node_searching(const struct run *run);
+/* Makes the action wait for the stops, except for those that already wait for it. */
+void sc_order_unless_later(struct run *run, const struct actions *stops, struct action *then);
 
 /* --- services.c --- */
 
@@ -406,6 +408,14 @@ void sc_recall_stop_timeout(const struct run *run, xmlNode *primitive, const cha
 /* Whether a primitive is on the node before or after the transition, and whether it may be promoted there. */
 bool sc_is_planned_on(const struct resource *rsc, const struct node *node, bool *promoted);
 void sc_list_stop_timeouts(struct run *run);
+
+/* --- stop_order.c --- */
+
+/* Sets has_stop_order. */
+void sc_mark_recorded_stops(struct run *run);
+/* It omits an ordering that would form a cycle with the existing ones. */
+void sc_apply_stop_order(struct run *run);
+void sc_list_stop_order(struct run *run);
 bool sc_awaits_probe(const struct resource *rsc, const struct node *node);
 /* Whether the resource runs according to this history, or may; a failed operation leaves that open. */
 bool sc_may_be_running(const struct history *history, bool *promoted);

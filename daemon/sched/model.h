@@ -579,6 +579,7 @@ struct resource {
     struct clone_data *clone;
     struct bundle_data *bundle;
     bool group_ordered, group_colocated;
+    bool has_stop_order; /* HISTORY_STOP_ORDER names it */
     int priority, promotion_priority, stickiness;
     int promotion_wish; /* from the agent and the location constraints, without colocations */
     int ban_after_failures;
@@ -707,6 +708,7 @@ struct run {
     } orderings;
     struct names *predecessors; /* the deleted resources that are to stop (removed.c); NULL if there are none */
     const char *stop_timeouts; /* for sched_stop_timeouts() */
+    const char *stop_order;    /* for sched_stop_order() */
     bool is_planned;   /* stop times are for what the plan leaves on a node, not for what its history shows */
     bool orders_known; /* the orderings of the configuration are among them */
     bool orders_complete; /* further orderings are the scheduler's own */

@@ -307,8 +307,8 @@ static void as_for_stop(struct run *run, const struct ordering *ordering)
     if (ordering->flags == AR_IF_REQUIRED_ON_SAME_NODE || ordering->flags == AR_IF_ON_SAME_NODE_OR_TARGET)
         flags = ordering->flags;
     struct actions probes = sc_find_actions(run, ordering->first_rsc, sc_key(TASK_MONITOR), NULL, false);
-    if (probes.n == 0)
-        return;
+    if (probes.n == 0 || predecessor_stops(run, ordering->first_rsc, &probes).n > 0)
+        return; /* a renamed resource is probed only after the stops */
     if (ordering->then != NULL)
         SC_PUSH(run, &thens, ordering->then);
     else if (ordering->then_rsc != NULL)
@@ -327,6 +327,7 @@ void sc_order_probes(struct run *run)
         order_restarts(run, run->resources.at[i], &successions);
     for (int i = 0; i < run->orderings.n; i++)
         as_for_stop(run, &run->orderings.at[i]);
+    sc_apply_stop_order(run); /* it is exact, so it takes precedence */
     for (int i = 0; i < successions.n; i++)
-        sc_order_before_predecessor(run, successions.at[i].old_stop, successions.at[i].stops);
+        sc_order_unless_later(run, successions.at[i].stops, successions.at[i].old_stop);
 }

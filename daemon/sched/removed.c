@@ -1,9 +1,9 @@
 /* removed.c - orders the stops of deleted resources.
  *
  * A deleted resource has lost its constraints and its group, so the configuration no longer says that a
- * database must stop before its file system.  The history still has the start times.  A resource that had
- * started before another began may be a dependency, so it stops later.  Resources that started concurrently
- * stop concurrently.
+ * database must stop before its file system.  If that order was not recorded (stop_order.c), the start times
+ * in the history decide.  A resource that had started before another began may be a dependency, so it stops
+ * later.  Resources that started concurrently stop concurrently.
  *
  * A renamed resource looks like one deleted and one new resource.  The new one's probe would find the old
  * one's service, which would then be stopped with the old resource.  A probe therefore waits until deleted
@@ -121,8 +121,13 @@ static void order_probed(struct run *run, const struct removed_list *list, int i
             sc_order_actions(run, list->at[index].stop, list->at[i].stop, AR_ORDERED);
 }
 
-static void order_stops(struct run *run, struct removed_list *list)
+static void order_stops(struct run *run, const struct removed_list *all)
 {
+    struct removed_list unrecorded = {0}, *list = &unrecorded;
+
+    for (int i = 0; i < all->n; i++)
+        if (!all->at[i].stop->rsc->has_stop_order)
+            SC_PUSH(run, list, all->at[i]);
     if (list->n == 0)
         return;
     qsort(list->at, (size_t)list->n, sizeof(*list->at), by_call);
@@ -206,6 +211,7 @@ static void order_probes(struct run *run, struct resource *rsc)
 
 void sc_order_removed(struct run *run)
 {
+    sc_mark_recorded_stops(run);
     for (int n = 0; n < run->by_name.n; n++) {
         struct removed_list list = {0};
 
@@ -224,21 +230,37 @@ void sc_order_removed(struct run *run)
 
 /* --- what depends on a renamed resource --- */
 
+/* What is ordered after the stop of a group or clone will wait for its end (apply_order.c). */
+static const struct action *beginning_of(const struct action *action)
+{
+    if (action->rsc == NULL || action->rsc->kind < KIND_GROUP ||
+        (action->task != TASK_STOPPED && action->task != TASK_DEMOTED))
+        return NULL;
+    return sc_first_action(action->rsc, action->task == TASK_STOPPED ? TASK_STOP : TASK_DEMOTE, NULL);
+}
+
 static void visit_successors(struct run *run, struct action *action)
 {
+    const struct action *beginning;
+
     if (action->visit == run->visit)
         return;
     action->visit = run->visit;
     for (struct edge *edge = action->after.first; edge != NULL; edge = edge->next)
         visit_successors(run, edge->action);
+    beginning = beginning_of(action);
+    for (struct edge *edge = beginning != NULL ? beginning->after.first : NULL; edge != NULL;
+         edge = edge->next)
+        if (edge->action->rsc == NULL || sc_top(edge->action->rsc) != sc_top(action->rsc))
+            visit_successors(run, edge->action);
 }
 
 /* The same change may have reversed an order, so a stop that already comes later is left there. */
-void sc_order_before_predecessor(struct run *run, struct action *old_stop, const struct actions *stops)
+void sc_order_unless_later(struct run *run, const struct actions *stops, struct action *then)
 {
     run->visit++;
-    visit_successors(run, old_stop);
+    visit_successors(run, then);
     for (int i = 0; i < stops->n; i++)
         if (stops->at[i]->visit != run->visit)
-            sc_order_actions(run, stops->at[i], old_stop, AR_ORDERED);
+            sc_order_actions(run, stops->at[i], then, AR_ORDERED);
 }

@@ -27,8 +27,8 @@ static bool has_never_run(struct run *run, const struct resource *rsc)
 
 bool sc_may_be_replacement(struct run *run, const struct resource *rsc)
 {
-    return run->input->probes_first && rsc->active.n == 0 && sc_is_exclusive(run, rsc, false) &&
-           has_never_run(run, rsc);
+    return run->input->probes_first && rsc->active.n == 0 && !(rsc->flags & RSC_FENCE_DEVICE) &&
+           !sc_is_vip(rsc) && has_never_run(run, rsc);
 }
 
 /* NULL unless the resource is a stopped primitive that is about to start. */
@@ -46,21 +46,46 @@ static void block_start(struct action *start, const char *reason)
     start->cause.kind = DUE_TO_DELETED;
 }
 
+static bool is_exclusive_in_any_role(const struct run *run, const struct resource *rsc)
+{
+    return sc_is_exclusive(run, rsc, (sc_top(rsc)->flags & RSC_PROMOTABLE) != 0);
+}
+
+/* What needs the clone's promotion restarts, because the deleted resource has been serving it. */
+static void restart_after_demotion(struct run *run, const struct resource *old, const struct resource *clone)
+{
+    struct action *demotion = sc_first_action(old, TASK_DEMOTE, NULL);
+    const struct action *promotion =
+        clone->kind == KIND_CLONE ? sc_first_action(clone, TASK_PROMOTE, NULL) : NULL;
+
+    if (demotion == NULL || promotion == NULL)
+        return;
+    for (const struct edge *edge = promotion->after.first; edge != NULL; edge = edge->next)
+        if ((edge->flags & AR_FIRST_IMPLIES_THEN) && edge->action->rsc != NULL &&
+            sc_top(edge->action->rsc) != clone)
+            sc_order_actions(run, demotion, edge->action, AR_FIRST_IMPLIES_THEN);
+}
+
+/* A resource that may run on several nodes waits only for stops that will happen. */
 static void order_after_stop(struct run *run, struct resource *old, struct action *start)
 {
     struct actions stops = sc_find_actions(run, old, sc_key(TASK_STOP), NULL, false);
+    const struct node *kept_on = old->active.at[0];
 
-    if ((old->flags & RSC_BLOCKED) || old->active.at[0]->maintenance)
+    for (int i = 0; i < old->active.n; i++)
+        if (old->active.at[i]->maintenance)
+            kept_on = old->active.at[i];
+    if (((old->flags & RSC_BLOCKED) || kept_on->maintenance) && is_exclusive_in_any_role(run, start->rsc))
         block_start(start, hf_arena_printf(
                                run->arena,
                                "the deleted resource %s, which has the same agent and has not stopped on %s",
-                               old->id, old->active.at[0]->name));
+                               old->id, kept_on->name));
     for (int i = 0; i < stops.n; i++)
         sc_order_actions(run, stops.at[i], start, AR_ORDERED);
+    restart_after_demotion(run, old, sc_top(start->rsc));
 }
 
-/* The agents of the resources that such a node is looking for are unknown. */
-static bool is_any_node_searching(const struct run *run)
+bool sc_is_any_node_searching(const struct run *run)
 {
     for (int i = 0; i < run->nodes.n; i++) {
         const struct node *node = run->nodes.at[i];
@@ -81,7 +106,7 @@ static void order_new_resources(struct run *run, const struct resources *deleted
         order_new_resources(run, deleted, &rsc->children);
         if (start == NULL || !sc_may_be_replacement(run, rsc))
             continue;
-        if (is_any_node_searching(run))
+        if (sc_is_any_node_searching(run) && is_exclusive_in_any_role(run, rsc)) /* its agent is unknown */
             block_start(start, "a deleted resource that is being probed");
         for (int k = 0; k < deleted->n; k++)
             if (has_same_agent(rsc, deleted->at[k]))
@@ -188,6 +213,6 @@ void sc_order_replacements(struct run *run)
         if ((rsc->flags & RSC_REMOVED) && rsc->kind == KIND_PRIMITIVE && rsc->active.n > 0)
             SC_PUSH(run, &deleted, rsc);
     }
-    if (deleted.n > 0 || is_any_node_searching(run))
+    if (deleted.n > 0 || sc_is_any_node_searching(run))
         order_new_resources(run, &deleted, &run->resources);
 }

@@ -61,8 +61,10 @@ static void decide(struct run *run)
     sc_schedule_fencing(run);
     sc_apply_orderings(run);
     sc_build_graph(run);
-    if (run->input->executes)
+    if (run->input->executes) {
         sc_list_stop_timeouts(run);
+        sc_list_stop_order(run);
+    }
     if (run->input->lease_terms)
         sc_find_lease_terms(run);
 }

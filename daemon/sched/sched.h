@@ -233,6 +233,8 @@ char *sched_record_loss(struct sched_output *output, const struct sched_loss *lo
 /* Returns the stop timeouts of the primitives that run or are to run, in the format of HISTORY_STOP_TIMEOUTS.  The default
  * may be left out.  The caller frees the text, which is NULL unless the input has executes. */
 char *sched_stop_timeouts(const struct sched_output *output);
+/* The same for HISTORY_STOP_ORDER: all pairs of primitives that stop one after the other. */
+char *sched_stop_order(const struct sched_output *output);
 /* Whether this <node_state> shows that the node's guard is not running.  The node then cannot get a lock. */
 bool sched_lacks_guard(const xmlNode *state);
 /* Whether something is not started elsewhere because it may still run on node, which is lost. */

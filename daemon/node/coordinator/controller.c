@@ -241,7 +241,7 @@ void controller_free(struct controller *controller)
     free(controller->reserving);
     free(controller->why);
     free(controller->warned);
-    free(controller->stop_timeouts);
+    deletions_free(&controller->deletions);
     free(controller->left_alone);
     free(controller->waiters);
     free(controller->awaited);

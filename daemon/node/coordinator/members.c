@@ -262,7 +262,7 @@ void members_mark_lost(struct node *node)
         absent_mark(node, &update);
     if (update.length == 0 && cib_replica_quorate(node->replica))
         confirm_absent(node, &update);
-    stop_timeouts_mark(node, &update);
+    deletions_mark(node, &update);
     node->controller->marking = update.length > 0;
     node_status_update(node, &update, TICKET_OWN | OWN_MARK);
 }

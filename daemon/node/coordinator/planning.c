@@ -133,7 +133,7 @@ static void adopt(struct node *node, struct sched_output *plan, struct hf_error 
              sched_graph(controller->plan)->n_actions,
              controller->why == NULL ? "the previous transition was aborted" : controller->why);
     note_failures(node);
-    stop_timeouts_planned(controller);
+    deletions_planned(controller);
     lost_planned(node, controller->plan);
     controller->awaits_takeover = lost_awaited(node);
     vip_distribute(node, controller->plan);
@@ -259,7 +259,7 @@ void controller_applied(struct node *node, const struct cib_update *update)
         controller->nodes_written = false;
     if (update->configuration) {
         recovery_changed(controller->recovery, node->now);
-        controller->stop_timeouts_due = true;
+        controller->deletions.is_due = true;
     }
 }
 

@@ -55,6 +55,13 @@ struct lost_machine {
     struct sched_loss loss; /* for that record */
 };
 
+/* What the last plan said about stopping resources (deletions.c). */
+struct deletions {
+    char *timeouts, *order; /* sched_stop_timeouts() and sched_stop_order(), or NULL */
+    bool is_recorded;       /* the status has some of the entries */
+    bool is_due;            /* the record may have to change */
+};
+
 /* Another node's lease, as this node bids for it (absent_locks.c).  Times are in ms. */
 struct absent_node {
     uint32_t id;
@@ -202,14 +209,13 @@ struct controller {
     int64_t join_by;   /* ms: deadline for members to publish their state; 0: all have */
     uint32_t *joiners; /* members whose status may stem from their previous daemon */
     size_t n_joiners;
-    int64_t joiners_by;     /* ms: they are waited for until then */
-    char *stop_timeouts;    /* sched_stop_timeouts() of the last plan, or NULL */
-    bool stop_timeouts_due; /* they or the configuration have changed since stop_timeouts_mark() */
-    char *left_alone;       /* sched_left_alone() of the last plan, or NULL */
-    bool marking;           /* an update that marks lost nodes is not applied yet */
-    bool recording_fence;   /* nor is the result of fencing that the previous coordinator ordered */
-    bool nodes_written;     /* <nodes> has them all, or is about to */
-    int64_t nodes_retry;    /* ms: retry time after a refused write of <nodes> */
+    int64_t joiners_by; /* ms: they are waited for until then */
+    struct deletions deletions;
+    char *left_alone;     /* sched_left_alone() of the last plan, or NULL */
+    bool marking;         /* an update that marks lost nodes is not applied yet */
+    bool recording_fence; /* nor is the result of fencing that the previous coordinator ordered */
+    bool nodes_written;   /* <nodes> has them all, or is about to */
+    int64_t nodes_retry;  /* ms: retry time after a refused write of <nodes> */
     /* What version_bans.c has examined last. */
     struct cib_digest bans_configuration;
     uint64_t bans_members;
@@ -301,12 +307,13 @@ void handover_complete(struct node *node, const struct graph_action *action, str
  */
 bool reprobe_outdates(struct node *node, struct sched_output *plan);
 
-/* --- stop_timeouts.c --- */
+/* --- deletions.c --- */
 
-/* Remembers the stop timeouts of the plan that was just adopted. */
-void stop_timeouts_planned(struct controller *controller);
+/* Remembers the stop timeouts and the stop order of the plan that was just adopted. */
+void deletions_planned(struct controller *controller);
 /* Adds to the update what the next plan must know about the resources that were deleted since. */
-void stop_timeouts_mark(struct node *node, struct hf_buf *update);
+void deletions_mark(struct node *node, struct hf_buf *update);
+void deletions_free(struct deletions *deletions);
 
 /* --- lease_terms.c --- */
 
