@@ -691,6 +691,7 @@ void sc_apply_orderings(struct run *run)
         else
             sc_order_actions(run, ordering.first, ordering.then, ordering.flags);
     }
+    sc_block_demotions(run);
     for (int i = run->actions.n - 1; i >= 0; i--)
         sc_block_dependents(run, run->actions.at[i]);
     sc_order_removed(run);

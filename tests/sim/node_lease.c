@@ -200,6 +200,55 @@ static void a_failed_stop_keeps_the_lock_or_ends_in_a_reset(struct report *repor
     }
 }
 
+#define VIP_BEFORE_R                                                                                         \
+    "<create into='constraints'><rsc_order id='after' first='vip-clone' first-action='promote' then='r' "    \
+    "then-action='start'/></create><create into='constraints'><rsc_colocation id='with' score='INFINITY' "   \
+    "rsc='r' with-rsc='vip-clone' with-rsc-role='Promoted'/></create>"
+#define VIP_MONITOR                                                                                          \
+    "<create into='vip'><operations><op id='vip-monitor' name='monitor' interval='10ms' role='Promoted' "    \
+    "timeout='20s'/></operations></create>"
+
+static struct cluster *make_with_vip(struct report *report, const char *configuration)
+{
+    static const char *const vips[] = {"vip", NULL};
+    struct cluster *cluster = one_resource_cluster(
+        report, (struct cluster_options){.lease_ms = LEASE_MS, .vips = vips, .configuration = configuration});
+
+    expect(report, cluster_where(cluster, "vip") == N1 && cluster_where(cluster, "r") == N1, "n1 serves");
+    return cluster;
+}
+
+static void a_vip_stays_with_a_service_whose_stop_has_failed(struct report *report)
+{
+    struct cluster *cluster = make_with_vip(report, UNFENCED(STORY_VIP R("20s") VIP_BEFORE_R));
+
+    cluster_failures(cluster, 0, 100);
+    expect_done(report, cluster, N1, "<attribute node='n1' name='standby' value='on' lifetime='forever'/>");
+    cluster_elapse(cluster, 30000);
+    expect(report, cluster_where(cluster, "vip") == N1, "the VIP stays");
+    cluster_failures(cluster, 0, 0);
+    expect_done(report, cluster, N1, "<cleanup resource='r'/>");
+    one_resource_expect(report, cluster, N2);
+    expect(report, cluster_where(cluster, "vip") == N2, "it moves after the cleanup");
+    cluster_free(cluster);
+}
+
+static void a_monitor_during_a_restart_of_the_guard_is_no_failure(struct report *report)
+{
+    struct cluster *cluster = make_with_vip(report, UNFENCED(STORY_VIP VIP_MONITOR R("20s") VIP_BEFORE_R));
+    unsigned stops = cluster_count(cluster, "stop");
+
+    for (int i = 0; i < 20; i++) {
+        sim_guard_kill(&cluster->machines[N1]);
+        cluster_elapse(cluster, 10 + i);
+        sim_guard_start(&cluster->machines[N1]);
+        cluster_elapse(cluster, 3000);
+    }
+    expect(report, !one_resource_status_says(cluster, N1, "monitor failed"), "no failure is recorded");
+    expect(report, cluster_count(cluster, "stop") == stops, "nothing was stopped");
+    cluster_free(cluster);
+}
+
 static void a_failed_stop_is_forgiven_once_the_resource_has_stopped(struct report *report)
 {
     struct cluster *cluster = make(report, 0);
@@ -1091,6 +1140,8 @@ static const struct story stories[] = {
     STORY(watchdog_fencing_allows_for_a_slow_stop_under_the_lease),
     STORY(a_node_that_has_stopped_releases_its_lock),
     STORY(a_failed_stop_keeps_the_lock_or_ends_in_a_reset),
+    STORY(a_vip_stays_with_a_service_whose_stop_has_failed),
+    STORY(a_monitor_during_a_restart_of_the_guard_is_no_failure),
     STORY(a_failed_stop_is_forgiven_once_the_resource_has_stopped),
     STORY(a_cut_off_node_that_stops_in_time_is_not_reset),
     STORY(a_rebooted_node_gets_nothing_until_it_has_its_lease),

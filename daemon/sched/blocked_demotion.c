@@ -1,0 +1,71 @@
+/* blocked_demotion.c - keeps an instance promoted while a blocked resource on its node needs that role.
+ *
+ * After a failed stop, the resource may still be running.  Pacemaker blocks only the clone's pseudo action,
+ * and demotes the instance all the same, which takes a disk or an address away from under that resource. */
+#include "daemon/sched/model.h"
+
+static const struct resource *blocked_on(const struct resource *rsc, const struct node *node)
+{
+    for (int i = 0; i < rsc->children.n; i++) {
+        const struct resource *found = blocked_on(rsc->children.at[i], node);
+
+        if (found != NULL)
+            return found;
+    }
+    return rsc->kind == KIND_PRIMITIVE && (rsc->flags & RSC_BLOCKED) && rsc->held_by == NULL &&
+                   sc_nodes_have(&rsc->active, node)
+               ? rsc
+               : NULL;
+}
+
+/* A blocked resource that must stop before the clone is demoted, or NULL. */
+static const struct resource *blocked_dependent(const struct run *run, const struct resource *clone,
+                                                const struct node *node)
+{
+    for (int i = 0; i < clone->orderings.n; i++) {
+        const struct ordering *order = &run->orderings.at[clone->orderings.at[i]];
+
+        if (order->first_rsc != NULL && sc_top(order->first_rsc) != clone && order->first_task == TASK_STOP &&
+            order->then_task == TASK_DEMOTE && (order->flags & AR_THEN_IMPLIES_FIRST) &&
+            blocked_on(order->first_rsc, node) != NULL)
+            return blocked_on(order->first_rsc, node);
+    }
+    return NULL;
+}
+
+static void blocked_forbid(struct run *run, struct action *action, const struct resource *dependent)
+{
+    if (action == NULL || (action->flags & (ACT_RUNNABLE | ACT_OPTIONAL)) != ACT_RUNNABLE)
+        return;
+    action->flags &= ~(unsigned)ACT_RUNNABLE;
+    action->reason = hf_arena_printf(run->arena, "unrunnable %s stop", dependent->id);
+}
+
+static void blocked_keep_promoted(struct run *run, const struct resource *clone,
+                                  const struct resource *instance)
+{
+    struct action *demotion = sc_first_action(instance, TASK_DEMOTE, NULL);
+    const struct resource *dependent;
+
+    if (demotion == NULL || demotion->node == NULL || (demotion->flags & (ACT_PSEUDO | ACT_OPTIONAL)) ||
+        (instance->flags & RSC_FAILED))
+        return;
+    dependent = blocked_dependent(run, clone, demotion->node);
+    if (dependent == NULL)
+        return;
+    blocked_forbid(run, demotion, dependent);
+    blocked_forbid(run, sc_first_action(instance, TASK_STOP, NULL), dependent);
+    for (int i = 0; i < clone->children.n; i++)
+        blocked_forbid(run, sc_first_action(clone->children.at[i], TASK_PROMOTE, NULL), dependent);
+}
+
+/* A node without quorum gives up its roles in any case. */
+void sc_block_demotions(struct run *run)
+{
+    for (int i = 0; run->input->probes_first && run->quorate && i < run->resources.n; i++) {
+        const struct resource *clone = run->resources.at[i];
+
+        for (int k = 0; clone->kind == KIND_CLONE && k < clone->children.n; k++)
+            blocked_keep_promoted(run, clone, clone->children.at[k]);
+    }
+}
