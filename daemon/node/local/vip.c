@@ -82,6 +82,7 @@ struct doubt {
 struct vips {
     bool expected; /* there is a guard to be heard */
     bool attached;
+    int64_t resumes_until; /* ms: a guard that has just started may not have its locks again before then */
     int64_t wait_until; /* ms: until then the guard is waited for; 0: it is not waited for any more */
     bool look;          /* something changed: guard and history have to be compared */
     int64_t look_at;    /* ms: but not before, where there are many */
@@ -511,8 +512,10 @@ void vip_guard_news(struct node *node, const struct node_event *event)
     vips->attached = event->vips.attached;
     if (!vips->attached)
         return; /* what it said holds: who else takes a VIP has a newer lock */
-    if (again)
+    if (again) {
+        vips->resumes_until = node->now + GUARD_LIMIT_MS;
         vip_quorum(node);
+    }
     /* If a VIP has lapsed during the guard's restart, no other node can have taken it. */
     if (again && node->n_names == 1 && node->machines == 1 && node->corosync_quorate)
         vip_hint(node, node_name(node, node->self), true);
@@ -642,6 +645,10 @@ enum vip_verdict vip_judge(struct node *node, const struct operation_result *res
     if (!again)
         drop_doubts(node, result);
     if (vip != NULL && finds_other_role(result) && result->op.call_id < vip->last_call)
+        return VIP_OUTDATED;
+    /* A new guard is a backup for a moment.  If it stays one, its own report corrects the history. */
+    if (vip != NULL && vip->there && finds_other_role(result) &&
+        (!node->local->vips->attached || node->now < node->local->vips->resumes_until))
         return VIP_OUTDATED;
     if (vip == NULL || !vip->there || !node->local->vips->attached)
         return VIP_RECORD;
