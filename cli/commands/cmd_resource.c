@@ -1,6 +1,7 @@
 /* cmd_resource.c - `holdfast resource`: what operators do with resources day by day. */
 #include <string.h>
 
+#include "cli/commands/safety_net.h"
 #include "cli/config/agents.h"
 #include "cli/shell/command.h"
 #include "cli/config/hosts.h"
@@ -162,6 +163,18 @@ static struct hf_error *set_own_role(struct session *session, char **id, const c
     return session_change(session, &edit, NULL);
 }
 
+struct former_role {
+    char **id;
+    const char *role;
+};
+
+static struct hf_error *restore_role(struct session *session, void *context)
+{
+    const struct former_role *former = context;
+
+    return set_own_role(session, former->id, former->role);
+}
+
 /* Stops, waits, and puts back what was said before. */
 static struct hf_error *restart_one(struct session *session, char **argv)
 {
@@ -169,6 +182,7 @@ static struct hf_error *restart_one(struct session *session, char **argv)
     HF_CLEANUP(hf_freep) char *before = NULL;
     struct hf_error *error = session_configuration(session, &cib), *back;
     int64_t wait_ms = session->wait_ms >= 0 ? session->wait_ms : 120000;
+    struct safety_net net;
     struct crm_edit look;
     xmlNode *resource;
 
@@ -190,8 +204,10 @@ static struct hf_error *restart_one(struct session *session, char **argv)
     if (error != NULL)
         return error;
     session->wait_ms = wait_ms;
+    net = safety_net_spread(session, restore_role, &(struct former_role){argv + 1, before});
     error = set_own_role(session, argv + 1, "Stopped");
     back = set_own_role(session, argv + 1, before);
+    safety_net_remove(net);
     if (error == NULL)
         return hf_error_wrap(back, "'%s' was stopped, but did not start again", argv[1]);
     hf_error_free(back);
