@@ -119,20 +119,35 @@ static bool stray_is_cloned(const xmlNode *primitive)
     return hf_xml_is(primitive->parent, "clone") || hf_xml_is(primitive->parent->parent, "clone");
 }
 
+/* Whether the cluster waits for this node's lease, for an operator or for the timed wait. */
+static bool stray_awaits_absent(const struct node *node, uint32_t number)
+{
+    const xmlNode *state = node_cib_state(node, number);
+    const char *lost = cib_transient(state, HISTORY_LOST);
+
+    return !node_is_member(node, number) &&
+           (parking_record_of(node, number) != NULL || cib_transient(state, HISTORY_LEASE_AWAITED) != NULL ||
+            (lost != NULL && strcmp(lost, HISTORY_LOST_OVER) != 0));
+}
+
+static bool stray_may_run_on_absent(const struct node *node, const xmlNode *primitive)
+{
+    for (size_t i = 0; i < node->n_names; i++)
+        if (stray_awaits_absent(node, node->names[i].id))
+            return !stray_meta_is(primitive, "requires", "nothing") &&
+                   !stray_meta_is(primitive, "requires", "quorum");
+    return false;
+}
+
 static bool stray_is_stopped_on(const struct node *node, uint32_t number, const char *resource)
 {
     const xmlNode *state = node_cib_state(node, number);
     const xmlNode *last = history_last(history_resource(state, resource));
 
-    if (!node_is_member(node, number)) {
-        const char *lost = cib_transient(state, HISTORY_LOST);
-
-        if (parking_record_of(node, number) != NULL || cib_transient(state, HISTORY_LEASE_AWAITED) != NULL ||
-            (lost != NULL && strcmp(lost, HISTORY_LOST_OVER) != 0))
-            return false;
-        if (last == NULL)
-            return true;
-    }
+    if (stray_awaits_absent(node, number))
+        return false;
+    if (!node_is_member(node, number) && last == NULL)
+        return true;
     return history_shown_state(last) == OPERATION_STOPPED;
 }
 
@@ -157,6 +172,8 @@ enum stray_verdict stray_judge(const struct node *node, const xmlNode *primitive
     /* The owner may be in another partition. */
     if (owner == 0 && !cib_replica_quorate(node->replica) && own_lease_applies(node) &&
         !stray_meta_is(primitive, "requires", "nothing"))
+        return STRAY_SECOND;
+    if (owner == 0 && stray_may_run_on_absent(node, primitive))
         return STRAY_SECOND;
     if (owner == 0)
         return stray_is_gated(primitive) || stray_meta_is(primitive, "target-role", "stopped") ? STRAY_STOP

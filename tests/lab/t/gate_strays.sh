@@ -222,6 +222,8 @@ lab cut n2 all
 within 60 "n1 is alone" online n1 n1
 within 60 "the resource is managed again" hf n1 resource manage plain
 within 60 "it waits for n2" status_has 'plain.*parked'
+check "someone starts it on n1" on n1 systemctl start plain@1
+within 20 "n1 stops it instead of adopting it" is_down n1 plain@1
 sleep 10 # longer than the lease of n2
 check "n1 has not started it" is_down n1 plain@1
 lab heal
