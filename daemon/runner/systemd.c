@@ -299,6 +299,8 @@ static int monitor(sd_bus *bus, const char *unit)
         return GATE_UNIT_RESTARTING;
     if (phase == UNIT_ACTIVE || phase == UNIT_RESTARTING)
         return RUNNER_OCF_OK;
+    if (phase == UNIT_STOPPING)
+        return complain(RUNNER_OCF_ERROR, unit, "it has exited or was stopped, and systemd is still cleaning up");
 
     int code = probe(bus, unit);
 

@@ -73,7 +73,7 @@ enum unit_phase unit_phase(sd_bus *bus, const char *unit)
         return phase_is_stuck(bus, path) ? UNIT_OTHER : UNIT_RESTARTING;
     if ((strcmp(state, "inactive") == 0 || strcmp(state, "deactivating") == 0) && phase_packages_are_locked())
         return UNIT_UPGRADING;
-    return UNIT_OTHER;
+    return strcmp(state, "deactivating") == 0 ? UNIT_STOPPING : UNIT_OTHER;
 }
 
 /* With the other values of KillMode, processes such as ssh sessions are meant to outlive their service. */

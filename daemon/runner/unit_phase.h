@@ -8,6 +8,7 @@ enum unit_phase {
     UNIT_ACTIVE,
     UNIT_RESTARTING, /* systemd has a job that will start it */
     UNIT_UPGRADING,  /* it has stopped cleanly while a package manager is at work */
+    UNIT_STOPPING,   /* it has crashed or is being stopped, and will stay down */
     UNIT_OTHER,      /* or systemd did not answer */
 };
 

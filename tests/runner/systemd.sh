@@ -46,6 +46,8 @@ equal "a monitor finds it" "0 " "$(with active done monitor old)"
 check "and adds the drop-in" grep -qx 'Restart=no' "$dir/old.service.d/zz-holdfast.conf"
 with active done monitor old >/dev/null
 refute "the next monitor does not reload systemd" grep Reload "$dir/calls"
+equal "a monitor does not wait for the end of a crashed unit" \
+    "1 ocf-exit-reason:old.service: it has exited or was stopped, and systemd is still cleaning up" "$(with deactivating done monitor old)"
 
 story "systemd is unreachable for a while"
 DBUS_SYSTEM_BUS_ADDRESS=unix:path=$dir/late HOLDFAST_SYSTEMD_RUN=$dir timeout 120 "$build/holdfast-systemd" monitor old 2>"$dir/out" &
