@@ -15,6 +15,9 @@
 /* The name of the problem of a unit that runs although the cluster did not start it; the resource id follows.
  */
 #define NODE_STRAY_TROUBLE "stray-"
+/* The name of the problem of a unit that the cluster has started, but that is not active; the resource id
+ * follows. */
+#define NODE_INACTIVE_TROUBLE "inactive-"
 /* The name of the problem of a node that serves alone. */
 #define NODE_ALONE_TROUBLE "alone"
 /* An attribute of <node_state>: the watchdog resets the machine after this many ms without quorum.  0 means

@@ -32,6 +32,10 @@ static struct status_problem classify(const xmlNode *state, const struct cib_pai
     for (size_t i = 0; i < HF_ARRAY_LENGTH(codes); i++)
         if (strcmp(codes[i].name, problem.name) == 0)
             problem.code = codes[i].code;
+    if (strncmp(problem.name, NODE_INACTIVE_TROUBLE, strlen(NODE_INACTIVE_TROUBLE)) == 0) {
+        problem.code = FINDING_RESOURCE_STOPPED;
+        problem.name += strlen(NODE_INACTIVE_TROUBLE);
+    }
     if (strncmp(problem.name, NODE_FENCE_TROUBLE, strlen(NODE_FENCE_TROUBLE)) == 0) {
         problem.code = FINDING_FENCE_TEST_FAILED;
         problem.node = problem.name + strlen(NODE_FENCE_TROUBLE);

@@ -71,14 +71,16 @@ static void unit_watch_succeed(struct unit_watch *watch)
 
 static void unit_watch_take_line(struct unit_watch *watch, const char *line)
 {
-    bool active = strncmp(line, UNITS_ACTIVE, strlen(UNITS_ACTIVE)) == 0;
+    bool is_starting = strncmp(line, UNITS_STARTING, strlen(UNITS_STARTING)) == 0;
+    bool active = is_starting || strncmp(line, UNITS_ACTIVE, strlen(UNITS_ACTIVE)) == 0;
 
     if (strncmp(line, UNITS_PROBLEM, strlen(UNITS_PROBLEM)) == 0) {
         unit_watch_fail(watch, line + strlen(UNITS_PROBLEM));
     } else if (active || strncmp(line, UNITS_INACTIVE, strlen(UNITS_INACTIVE)) == 0) {
         unit_watch_succeed(watch);
-        watch->step(watch->context,
-                    &(struct node_event){.type = NODE_UNIT, .unit = {strchr(line, ' ') + 1, active}});
+        watch->step(
+            watch->context,
+            &(struct node_event){.type = NODE_UNIT, .unit = {strchr(line, ' ') + 1, active, is_starting}});
     }
 }
 

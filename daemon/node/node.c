@@ -456,7 +456,7 @@ static void dispatch(struct node *node, const struct node_event *event)
         observations_take(node, event->facts.source, event->facts.text);
         break;
     case NODE_UNIT:
-        units_changed(node, event->unit.resource, event->unit.active);
+        units_changed(node, event->unit.resource, event->unit.active, event->unit.is_starting);
         break;
     case NODE_SHUTDOWN:
         begin_to_leave(node);

@@ -243,7 +243,7 @@ struct node_event {
         } facts;
         struct {
             const char *resource;
-            bool active;
+            bool active, is_starting; /* a unit that is starting counts as active too */
         } unit;
         struct {
             uint32_t asker;  /* client of the effect, */

@@ -1,8 +1,8 @@
 /* watch.h - what holdfastd and `holdfast-units watch' say to each other, and the answer to a query.
  *
  * The program's standard input has a line "MODE RESOURCE UNIT" for each unit.  It prints the state of each,
- * and then every change, as "active RESOURCE" or "inactive RESOURCE".  "problem TEXT" says that a gate could
- * not be set up. */
+ * and then every change, as "active RESOURCE", "starting RESOURCE" or "inactive RESOURCE".  "problem TEXT"
+ * says that a gate could not be set up. */
 #ifndef HF_PROTO_SYSTEMD_WATCH_H
 #define HF_PROTO_SYSTEMD_WATCH_H
 
@@ -14,6 +14,7 @@
 #define UNITS_UNDECIDED "undecided" /* it stays if it exists */
 
 #define UNITS_ACTIVE "active "
+#define UNITS_STARTING "starting "
 #define UNITS_INACTIVE "inactive "
 #define UNITS_PROBLEM "problem "
 

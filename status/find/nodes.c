@@ -152,6 +152,14 @@ static void find_unanswered(const struct status_report *report, struct findings 
                 "run 'holdfast check' on %s", fresh->node);
 }
 
+static bool is_instance(const struct status_report *report, const char *primitive)
+{
+    for (int i = 0; i < report->n_services; i++)
+        if (strcmp(report->services[i].primitive, primitive) == 0)
+            return report->services[i].is_clone;
+    return false;
+}
+
 void find_node_problems(const struct status_report *report, struct findings *findings)
 {
     find_states(report, findings);
@@ -159,10 +167,12 @@ void find_node_problems(const struct status_report *report, struct findings *fin
     for (size_t i = 0; i < report->problems.count; i++) {
         const struct status_problem *problem = &report->problems.item[i];
         bool fencing = problem->code == FINDING_FENCE_TEST_FAILED;
+        bool is_outage = problem->code == FINDING_RESOURCE_STOPPED;
         struct finding *finding = findings_add(
-            findings, problem->code, SEVERITY_DEGRADED,
-            problem->code == FINDING_NODE_PROBLEM ? problem->name : problem->node, problem->node, "%s%s %.*s",
-            problem->node, fencing ? "" : ":", problem->message_length, problem->text);
+            findings, problem->code,
+            is_outage && !is_instance(report, problem->name) ? SEVERITY_DOWN : SEVERITY_DEGRADED,
+            problem->code == FINDING_NODE_PROBLEM || is_outage ? problem->name : problem->node, problem->node,
+            "%s%s %.*s", problem->node, fencing ? "" : ":", problem->message_length, problem->text);
 
         if (problem->hint != NULL)
             finding_set_remedy(finding, "%s", problem->hint);

@@ -17,7 +17,7 @@ enum { RECONNECT_MS = 500 };
 
 struct watched {
     char *path; /* of systemd's object, or NULL if it is unknown; an alias has the path of its unit */
-    bool reported, active;
+    const char *reported; /* UNITS_ACTIVE or one of its kin, or NULL */
 };
 
 struct watcher {
@@ -33,17 +33,20 @@ static bool watcher_counts_as_active(const char *state)
            strcmp(state, "deactivating") != 0;
 }
 
-static void watcher_report(struct watcher *watcher, size_t index, const char *path, bool active)
+/* state is the unit's ActiveState. */
+static void watcher_report(struct watcher *watcher, size_t index, const char *path, const char *state)
 {
     struct watched *watched = &watcher->watched[index];
+    const char *word = watcher_counts_as_active(state) ? UNITS_ACTIVE : UNITS_INACTIVE;
 
+    if (strcmp(state, "activating") == 0)
+        word = UNITS_STARTING;
     free(watched->path);
     watched->path = hf_strdup(path);
-    if (watched->reported && watched->active == active)
+    if (watched->reported != NULL && strcmp(watched->reported, word) == 0)
         return;
-    watched->reported = true;
-    watched->active = active;
-    printf("%s%s\n", active ? UNITS_ACTIVE : UNITS_INACTIVE, watcher->units->at[index].resource);
+    watched->reported = word;
+    printf("%s%s\n", word, watcher->units->at[index].resource);
 }
 
 /* Returns false if systemd did not answer. */
@@ -58,14 +61,14 @@ static bool watcher_ask(struct watcher *watcher, size_t index)
                            watcher->units->at[index].name) < 0) {
         if (!sd_bus_error_has_name(&error, SYSTEMD ".NoSuchUnit"))
             return false;
-        watcher_report(watcher, index, NULL, false);
+        watcher_report(watcher, index, NULL, "inactive");
         return true;
     }
     if (sd_bus_message_read(reply, "o", &path) < 0)
         return false;
     state = systemd_get_text(watcher->bus, path, SYSTEMD_UNIT, "ActiveState");
     if (state != NULL)
-        watcher_report(watcher, index, path, watcher_counts_as_active(state));
+        watcher_report(watcher, index, path, state);
     return state != NULL;
 }
 
@@ -88,37 +91,36 @@ static const char *watcher_state_in(sd_bus_message *signal)
 }
 
 /* Returns whether a watched unit has this path. */
-static bool watcher_report_path(struct watcher *watcher, const char *path, bool active)
+static bool watcher_report_path(struct watcher *watcher, const char *path, const char *state)
 {
     bool known = false;
 
     for (size_t i = 0; i < watcher->units->count; i++) {
         if (watcher->watched[i].path == NULL || strcmp(watcher->watched[i].path, path) != 0)
             continue;
-        watcher_report(watcher, i, path, active);
+        watcher_report(watcher, i, path, state);
         known = true;
     }
     return known;
 }
 
 /* A unit that was not loaded before is recognized by one of its names. */
-static void watcher_report_names(struct watcher *watcher, const char *path)
+static void watcher_report_names(struct watcher *watcher, const char *path, const char *state)
 {
     HF_CLEANUP(systemd_list_freep) char **names = systemd_get_list(watcher->bus, path, "Names");
 
     for (char **name = names; *name != NULL; name++)
         for (size_t i = 0; i < watcher->units->count; i++)
             if (strcmp(watcher->units->at[i].name, *name) == 0)
-                watcher_report(watcher, i, path, true);
+                watcher_report(watcher, i, path, state);
 }
 
 static int watcher_on_change(sd_bus_message *signal, void *data, sd_bus_error *error)
 {
     const char *state = watcher_state_in(signal), *path = sd_bus_message_get_path(signal);
 
-    if (state != NULL && !watcher_report_path(data, path, watcher_counts_as_active(state)) &&
-        watcher_counts_as_active(state))
-        watcher_report_names(data, path);
+    if (state != NULL && !watcher_report_path(data, path, state) && watcher_counts_as_active(state))
+        watcher_report_names(data, path, state);
     return 0;
 }
 

@@ -162,7 +162,7 @@ int64_t started_deadline(const struct node *node);
 /* --- units.c --- */
 
 /* Handles NODE_UNIT. */
-void units_changed(struct node *node, const char *resource, bool active);
+void units_changed(struct node *node, const char *resource, bool active, bool is_starting);
 /* At the end of each step. */
 void units_settle(struct node *node);
 int64_t units_deadline(const struct node *node);

@@ -6,6 +6,7 @@
 #include "daemon/cib/query.h"
 #include "daemon/node/local/private.h"
 #include "daemon/node/local/strays.h"
+#include "daemon/sched/history.h"
 #include "proto/systemd/unit.h"
 #include "proto/systemd/watch.h"
 
@@ -16,6 +17,7 @@ enum {
     /* Another resource may have pulled the unit in, just before the cluster starts it here. */
     SOLE_GRACE_MS = 3000,
     SLOW_STOP_MS = 3000, /* a stray that takes longer to stop is reported */
+    OUTAGE_MS = 5000,    /* a longer restart of the cluster's instance is reported */
     CLAIM_MS = 10000,    /* for the coordinator to order the probe of an adopted unit */
 };
 
@@ -25,12 +27,15 @@ struct unit {
     bool gated;  /* it needs a standing gate */
     bool probed; /* the cluster controls it on this node */
     bool active;
-    bool handled;        /* something has been done since it became active */
-    bool is_new;         /* it has become active, and units_adopt() has not decided about it yet */
-    int64_t lock_until;  /* ms: its adoption waits for its lock until then, or 0 */
-    bool reported;       /* as a problem of this node */
-    int64_t stray_since; /* ms, or 0 */
-    int64_t stop_since;  /* ms: when the stop of the stray began, or 0 */
+    bool handled;         /* something has been done since it became active */
+    bool is_new;          /* it has become active, and units_adopt() has not decided about it yet */
+    int64_t lock_until;   /* ms: its adoption waits for its lock until then, or 0 */
+    bool reported;        /* as a problem of this node */
+    int64_t stray_since;  /* ms, or 0 */
+    int64_t stop_since;   /* ms: when the stop of the stray began, or 0 */
+    bool is_down;         /* it is known to be inactive or starting */
+    int64_t missed_since; /* ms: since when the history has shown it running all the same, or 0 */
+    bool is_outage_reported;
 };
 
 struct units {
@@ -88,6 +93,22 @@ static void units_report(struct node *node, struct unit *unit, const char *text)
         return;
     unit->reported = text != NULL;
     name = hf_asprintf(NODE_STRAY_TROUBLE "%s", unit->resource);
+    problems_take(node, name, text);
+}
+
+static void units_report_outage(struct node *node, struct unit *unit, bool is_down)
+{
+    HF_CLEANUP(hf_freep) char *name = NULL, *text = NULL;
+
+    if (unit->is_outage_reported == is_down)
+        return;
+    unit->is_outage_reported = is_down;
+    name = hf_asprintf(NODE_INACTIVE_TROUBLE "%s", unit->resource);
+    if (is_down)
+        text = hf_asprintf(
+            "%s is not running, because the unit %s was stopped or restarted outside the cluster and is not "
+            "active yet\nhint: run 'systemctl status %s' on that node",
+            unit->resource, unit->name, unit->name);
     problems_take(node, name, text);
 }
 
@@ -155,6 +176,7 @@ static void units_configure(struct node *node, struct units *units)
 
         if (unit == NULL || unit->shared || strcmp(unit->name, was->name) != 0) {
             units_report(node, was, NULL);
+            units_report_outage(node, was, false);
             continue;
         }
         unit->active = was->active;
@@ -164,6 +186,9 @@ static void units_configure(struct node *node, struct units *units)
         unit->reported = was->reported;
         unit->stray_since = was->stray_since;
         unit->stop_since = was->stop_since;
+        unit->is_down = was->is_down;
+        unit->missed_since = was->missed_since;
+        unit->is_outage_reported = was->is_outage_reported;
     }
     units_clear(&old);
 }
@@ -220,17 +245,21 @@ struct node_units node_units(const struct node *node)
 
 /* --- strays --- */
 
-void units_changed(struct node *node, const char *resource, bool active)
+void units_changed(struct node *node, const char *resource, bool active, bool is_starting)
 {
     struct unit *unit = units_find(node->local->units, resource);
 
-    if (unit == NULL || unit->shared || unit->active == active)
+    if (unit == NULL || unit->shared)
+        return;
+    unit->is_down = !active || is_starting;
+    unit->missed_since = unit->is_down ? unit->missed_since : 0;
+    units_look_by(node->local->units, node->now + LOOK_MS);
+    if (unit->active == active)
         return;
     unit->active = active;
     unit->handled = false;
     unit->is_new = active;
     unit->stray_since = unit->lock_until = 0;
-    units_look_by(node->local->units, node->now + LOOK_MS);
 }
 
 /* The history does not show this stop, so nothing else would report the second instance. */
@@ -368,6 +397,21 @@ static void units_look(struct node *node, struct unit *unit)
     units_handle(node, unit, primitive, stray_judge(node, primitive));
 }
 
+/* The monitor tolerates a restart by hand or by a package upgrade, but clients are not served meanwhile. */
+static void units_look_for_outage(struct node *node, struct unit *unit)
+{
+    bool is_missed =
+        unit->is_down &&
+        history_shown_state(history_last(executor_history_of(node, unit->resource))) == OPERATION_RUNNING &&
+        !stray_is_unmanaged(node, cib_document_find(cib_replica_document(node->replica), unit->resource));
+
+    if (!is_missed || unit->missed_since == 0)
+        unit->missed_since = is_missed ? node->now : 0;
+    if (is_missed && node->now < unit->missed_since + OUTAGE_MS)
+        units_look_by(node->local->units, unit->missed_since + OUTAGE_MS);
+    units_report_outage(node, unit, is_missed && node->now >= unit->missed_since + OUTAGE_MS);
+}
+
 static void units_list_left_running(struct units *units)
 {
     struct hf_buf list = {0};
@@ -405,8 +449,10 @@ void units_settle(struct node *node)
         return;
     units->look_at = INT64_MAX;
     units_write_list(node, units);
-    for (size_t i = 0; i < units->count; i++)
+    for (size_t i = 0; i < units->count; i++) {
         units_look(node, &units->at[i]);
+        units_look_for_outage(node, &units->at[i]);
+    }
     units_list_left_running(units);
 }
 

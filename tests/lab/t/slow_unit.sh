@@ -32,11 +32,25 @@ check "the network is repaired" lab heal
 within 60 "both nodes are members" online n1 n1 n2
 check "the stop has not failed" status_lacks 'FAILED|blocked'
 
+story "a restart is interrupted"
+instance=$(invocation n2 deaf)
+check "the command is killed during the stop" exits 137 on n2 timeout -s KILL 3 holdfast resource restart deaf
+check "the unit ends" on n2 systemctl kill --signal=KILL deaf
+within 60 "it starts again" eval 'unit_is n2 deaf active && [ "$(invocation n2 deaf)" != "$instance" ]'
+
+story "a restart by hand is slow"
+check "it begins" on n2 systemctl --no-block restart deaf
+within 30 "status reports the outage" eval 'status_has "deaf.service was stopped or restarted" && status_has "Health: down"'
+check "the old process ends" on n2 systemctl kill --signal=KILL deaf
+within 30 "the finding is gone" status_lacks 'was stopped or restarted'
+
 story "cluster stop cannot stop a unit without holdfastd"
 within 30 "n2 still has the unit" unit_is n2 deaf active
 printf '[Service]\nRestart=no\n' | put_unit holdfastd.service.d/once.conf
 check "holdfastd is killed" on n2 systemctl kill --kill-who=main --signal=KILL holdfastd
 check "the command says so" says "without stopping the resources" hf n2 cluster stop
+on n2 rm /run/holdfast/node-lease
+check "it does not need a node lease to know that" says "without stopping the resources" hf n2 cluster stop
 
 agent() { on n1 timeout 60 /usr/libexec/holdfast/holdfast-systemd "$@"; } # ACTION UNIT
 stops_worker() { # UNIT
