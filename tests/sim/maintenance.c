@@ -204,7 +204,21 @@ static void a_vip_that_stays_on_a_stopped_node_is_served(struct report *report)
     }
 }
 
+static void an_idle_node_that_is_off_for_maintenance_blocks_nothing(struct report *report)
+{
+    struct cluster *cluster = make(report, UNFENCED(R("20s")), N1);
+
+    change(report, cluster, "<attribute node='n2' name='maintenance' value='on' lifetime='forever'/>");
+    cluster_power_off(cluster, N2);
+    cluster_elapse(cluster, TAKEOVER_MS);
+    cluster_power_off(cluster, N1);
+    cluster_power_on(cluster, N1);
+    one_resource_expect(report, cluster, N1);
+    cluster_free(cluster);
+}
+
 static const struct story stories[] = {
+    STORY(an_idle_node_that_is_off_for_maintenance_blocks_nothing),
     STORY(a_resource_that_was_moved_by_hand_is_found),
     STORY(a_second_instance_is_found),
     STORY(a_node_that_has_missed_the_end_is_probed_too),
