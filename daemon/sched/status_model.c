@@ -160,6 +160,9 @@ static void fill_primitive(struct run *run, struct status_resource *out, const s
 {
     enum role role = shown_role(rsc);
 
+    /* The instances of a deleted clone form one resource, which has the highest of their roles. */
+    if (run->input->probes_first && (rsc->flags & RSC_REMOVED) && rsc->active.n > 1 && role == ROLE_PROMOTED)
+        role = ROLE_STARTED;
     out->kind = STATUS_PRIMITIVE;
     out->agent = agent_text(run, rsc);
     out->role = status_role(role);

@@ -133,6 +133,9 @@ same "the rest of that node would wait for an operator" 1 "$(holdfast status pro
 situation "the stop of a deleted resource hangs" 'degraded resource-blocked' \
     'pend n2 app stop 10 && holdfast --force configure delete app'
 says "app is no longer configured, but is still being stopped on n2"
+situation "a promotable clone is deleted in maintenance" 'degraded cluster-maintenance' \
+    "replicated pgsql && $maintain && holdfast --force configure delete sqls sql"
+same "its instances are not all shown as promoted" "" "$(holdfast status | grep 'sql.*Promoted')"
 situation "a probe has not finished" 'healthy (resource-starting)' 'pend n2 app monitor'
 says "app is being probed"
 situation "the probe hangs" 'down resource-stopped' 'pend n2 app monitor 10'
