@@ -249,6 +249,25 @@ static void a_monitor_during_a_restart_of_the_guard_is_no_failure(struct report 
     cluster_free(cluster);
 }
 
+static void a_parked_resource_outlives_its_own_lock(struct report *report)
+{
+    struct cluster *cluster = make_with(
+        report, (struct cluster_options){.watchdog_ms = WATCHDOG_MS,
+                                         .configuration = UNFENCED(R("20s") META("requires", "lease"))});
+    unsigned stops = cluster_count(cluster, "stop");
+
+    expect_done(report, cluster, N1, "<change>" META("is-managed", "false") "</change>");
+    cluster_elapse(cluster, 3000);
+    cluster_slow(cluster, N2, "r", "stop", 15000);
+    one_resource_cut(cluster, N2);
+    expect_undisturbed(report, cluster, stops);
+    cluster_heal(cluster);
+    expect_undisturbed(report, cluster, stops);
+    expect_done(report, cluster, N1, "<change><delete id='is-managed-set'/></change>");
+    expect_undisturbed(report, cluster, stops);
+    cluster_free(cluster);
+}
+
 static void a_failed_stop_is_forgiven_once_the_resource_has_stopped(struct report *report)
 {
     struct cluster *cluster = make(report, 0);
@@ -1142,6 +1161,7 @@ static const struct story stories[] = {
     STORY(a_failed_stop_keeps_the_lock_or_ends_in_a_reset),
     STORY(a_vip_stays_with_a_service_whose_stop_has_failed),
     STORY(a_monitor_during_a_restart_of_the_guard_is_no_failure),
+    STORY(a_parked_resource_outlives_its_own_lock),
     STORY(a_failed_stop_is_forgiven_once_the_resource_has_stopped),
     STORY(a_cut_off_node_that_stops_in_time_is_not_reset),
     STORY(a_rebooted_node_gets_nothing_until_it_has_its_lease),

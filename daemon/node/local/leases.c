@@ -609,9 +609,19 @@ static void adopt(struct node *node, struct tenant *tenant, bool own)
         tenant->adopt_until = node->now + quorum_own_lock(node)->lease_ms + ADOPTION_MS;
 }
 
+/* No other node starts a parked resource, unless its gate silences it here. */
+static bool may_stay(const struct node *node, const struct tenant *tenant)
+{
+    const xmlNode *primitive = cib_document_find(cib_replica_document(node->replica), tenant->last.resource);
+
+    return own_lease_governs(node) && parking_has(node, tenant->last.resource) && !tenant->interrupted &&
+           primitive != NULL && !stray_is_gated(primitive);
+}
+
 static bool is_overdue(const struct node *node, const struct tenant *tenant)
 {
-    return tenant->using && node->local->leases->known && !owns(node, tenant) && tenant->adopt_until == 0;
+    return tenant->using && node->local->leases->known && !owns(node, tenant) && tenant->adopt_until == 0 &&
+           !may_stay(node, tenant);
 }
 
 static void settle_tenant(struct node *node, struct tenant *tenant)
@@ -762,7 +772,8 @@ bool leases_any_overdue(const struct node *node)
     const struct leases *leases = node->local->leases;
 
     for (const struct tenant *tenant = leases->leased; tenant != NULL; tenant = tenant->next_leased)
-        if (tenant->last.leased && is_overdue(node, tenant))
+        if (tenant->last.leased && is_overdue(node, tenant) &&
+            !(own_lease_governs(node) && parking_has(node, tenant->last.resource)))
             return true;
     return false;
 }
