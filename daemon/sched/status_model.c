@@ -206,7 +206,8 @@ static void fill_common(struct run *run, struct status_resource *out, const stru
     out->blocked = (rsc->flags & RSC_BLOCKED) && !out->waiting;
     out->managed = (rsc->flags & RSC_MANAGED) || (out->waiting && !(rsc->flags & RSC_MAINTENANCE));
     out->maintenance = rsc->flags & RSC_MAINTENANCE;
-    out->unmonitored = rsc->active.n == 1 && is_unmonitored(rsc->active.at[0]);
+    for (int i = 0; i < rsc->active.n; i++)
+        out->unmonitored = out->unmonitored || is_unmonitored(rsc->active.at[i]);
     out->removed = rsc->flags & RSC_REMOVED;
     out->unique = rsc->flags & RSC_UNIQUE;
     out->promotable = rsc->flags & RSC_PROMOTABLE;

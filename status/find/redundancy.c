@@ -108,7 +108,7 @@ static void find_duplicates(const struct status_resource *list, int count, struc
         if (resource->kind == STATUS_GROUP)
             find_duplicates(resource->children, resource->n_children, findings);
         if (resource->kind != STATUS_PRIMITIVE || resource->n_nodes < 2 || resource->managed ||
-            resource->removed || resource->waiting || resource->blocked || resource->unmonitored)
+            resource->removed || resource->waiting || resource->blocked)
             continue;
         finding_set_remedy(
             findings_add(findings, FINDING_RESOURCE_DUPLICATED, SEVERITY_DEGRADED, resource->id, NULL,

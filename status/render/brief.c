@@ -144,9 +144,10 @@ static void add_resource(struct brief *brief, const struct status_report *report
         hf_buf_puts(&says, ", FAILED");
     if (places.waiting)
         hf_buf_puts(&says, ", waiting");
-    else if (resource->maintenance && resource->node != NULL &&
-             findings_find(&report->findings, FINDING_DAEMON_NOT_RUNNING, "holdfastd", resource->node) !=
-                 NULL)
+    else if (resource->maintenance &&
+             (resource->unmonitored ||
+              (resource->node != NULL && findings_find(&report->findings, FINDING_DAEMON_NOT_RUNNING,
+                                                       "holdfastd", resource->node) != NULL)))
         hf_buf_puts(&says, ", not monitored");
     else if (resource->maintenance)
         hf_buf_puts(&says, ", in maintenance");

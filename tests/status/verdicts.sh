@@ -245,6 +245,9 @@ situation "the proxy that follows the VIP is stopped" 'down vip-without-service 
 situation "the VIP has left a follower in maintenance" 'down vip-without-service node-maintenance' \
     'holdfast node maintenance n2 && holdfast configure colocation with inf: shop vip-clone:Promoted'
 says "cannot follow the address"
+situation "that node has lost its daemon instead" 'down vip-without-service daemon-not-running' \
+    'left_alone n2 && holdfast configure colocation with inf: shop vip-clone:Promoted'
+same "no maintenance is blamed" "" "$(grep maintenance <<<"$brief")"
 situation "another follower is stopped" 'healthy (resource-disabled)' \
     'follower ocf:heartbeat:MailTo && holdfast configure group site ip lb && holdfast resource stop lb && settle'
 situation "the address is stopping with its proxy" healthy \

@@ -133,7 +133,8 @@ static bool stray_awaits_absent(const struct node *node, uint32_t number)
 static bool stray_may_run_on_absent(const struct node *node, const xmlNode *primitive)
 {
     for (size_t i = 0; i < node->n_names; i++)
-        if (stray_awaits_absent(node, node->names[i].id))
+        if (stray_awaits_absent(node, node->names[i].id) ||
+            cib_transient(node_cib_state(node, node->names[i].id), HISTORY_LEFT_ALONE) != NULL)
             return !stray_meta_is(primitive, "requires", "nothing") &&
                    !stray_meta_is(primitive, "requires", "quorum");
     return false;

@@ -77,6 +77,14 @@ signal_holdfastd n2 CONT
 stops_by_itself web
 owner_is_untouched
 
+story "the owner's holdfastd hangs"
+signal_holdfastd n1 STOP
+within 60 "n2 has given up on it" eval 'hf n2 status | grep "n1: not monitored"'
+check "the ungated unit starts on n2" start_on_backup start plain@1
+stops_by_itself plain@1
+signal_holdfastd n1 CONT
+within 60 "both nodes are members" online n1 n1 n2
+
 story "a socket activates the unit on the backup node"
 printf '[Socket]\nListenStream=8090\nService=plain@1.service\n' | put n2 /etc/systemd/system/plain.socket
 check "the socket listens" start_on_backup start plain.socket
@@ -222,6 +230,8 @@ lab cut n2 all
 within 60 "n1 is alone" online n1 n1
 within 60 "the resource is managed again" hf n1 resource manage plain
 within 60 "it waits for n2" status_has 'plain.*parked'
+check "n1 forgets its own instance" hf n1 resource refresh plain
+sleep 3
 check "someone starts it on n1" on n1 systemctl start plain@1
 within 20 "n1 stops it instead of adopting it" is_down n1 plain@1
 sleep 10 # longer than the lease of n2

@@ -49,8 +49,15 @@ within 30 "n2 still has the unit" unit_is n2 deaf active
 printf '[Service]\nRestart=no\n' | put_unit holdfastd.service.d/once.conf
 check "holdfastd is killed" on n2 systemctl kill --kill-who=main --signal=KILL holdfastd
 check "the command says so" says "without stopping the resources" hf n2 cluster stop
-on n2 rm /run/holdfast/node-lease
-check "it does not need a node lease to know that" says "without stopping the resources" hf n2 cluster stop
+check "the cluster starts again" hf n2 --wait=60 cluster start
+
+story "holdfastd is killed during cluster stop, while the unit is parked"
+within 30 "n2 still has the unit" unit_is n2 deaf active
+check "the node is in maintenance" hf n1 --wait=60 node maintenance n2
+within 30 "the unit is parked" eval 'hf n1 node attribute n2 show holdfast-parked | grep -w deaf'
+printf '[Service]\nExecStop=/bin/kill -KILL $MAINPID\nExecStop=/bin/sleep 1\n' | put n2 /etc/systemd/system/holdfastd.service.d/kill.conf
+on n2 systemctl daemon-reload
+check "the command says so" says "without stopping the resources" hf n2 --force cluster stop
 
 agent() { on n1 timeout 60 /usr/libexec/holdfast/holdfast-systemd "$@"; } # ACTION UNIT
 stops_worker() { # UNIT
