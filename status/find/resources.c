@@ -441,6 +441,33 @@ static void find_departed_vip(const struct status_vip *vip, const struct status_
     finding_set_remedy(finding, "run 'holdfast cluster start' on %s", owner->name);
 }
 
+/* A VIP that no guard knows may be the new name of a deleted one, which the cluster leaves alone. */
+static const struct status_resource *kept_predecessor(const struct status_report *report,
+                                                      const struct status_vip *vip)
+{
+    const struct status_model *model = report->model;
+
+    for (int i = 0; vip != NULL && vip->n_nodes == 0 && i < model->n_resources; i++) {
+        const struct status_resource *old = &model->resources[i];
+
+        if (old->removed && old->n_nodes > 0 && !old->managed && !old->failed && old->agent != NULL &&
+            strcmp(old->agent, "ocf:holdfast:VIP") == 0)
+            return old;
+    }
+    return NULL;
+}
+
+static void find_renamed_vip(const struct status_vip *vip, const struct status_resource *old,
+                             struct findings *findings)
+{
+    finding_set_remedy(
+        findings_add(
+            findings, FINDING_RESOURCE_WAITING, SEVERITY_DEGRADED, vip->id, NULL,
+            "%s has not started, because the deleted VIP %s is not managed and may still be serving %s",
+            vip->id, old->id, vip->name),
+        "end the maintenance, and make sure that holdfastd runs on every node");
+}
+
 /* Reports a planned start that only other operations can delay.  A short delay is an ordinary transition:
  * during a probe the service may well be running, for example after a restart of the agent runner. */
 static void find_starting(const struct status_report *report, const struct sched_service *service,
@@ -496,6 +523,8 @@ static void find_outage(const struct status_report *report, const struct sched_s
         finding = findings_add(findings, FINDING_RESOURCE_DISABLED, SEVERITY_INFO, service->id, NULL,
                                "%s is %s", service->id, service->is_promotable ? "not promoted" : "stopped");
         evidence_explain(findings, finding, &reason);
+    } else if (kept_predecessor(report, vip) != NULL) {
+        find_renamed_vip(vip, kept_predecessor(report, vip), findings);
     } else if (vip != NULL && evidence_departed_owner(report, vip) != NULL) {
         find_departed_vip(vip, evidence_departed_owner(report, vip), findings);
     } else if (vip == NULL && is_waiting(top)) {

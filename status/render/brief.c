@@ -67,7 +67,7 @@ static void add_finding(struct brief *brief, const struct status_report *report,
 struct places {
     struct hf_buf promoted, other, ineligible, unseen;
     const char *pending;
-    bool failed, waiting;
+    bool failed, waiting, unmonitored;
 };
 
 static void add_place(struct hf_buf *list, const char *node)
@@ -100,6 +100,7 @@ static void find_places(const struct status_report *report, const struct status_
     if (places->pending == NULL)
         places->pending = resource->pending;
     places->failed = places->failed || resource->failed || resource->blocked;
+    places->unmonitored = places->unmonitored || (resource->n_children == 0 && resource->unmonitored);
     places->waiting = places->waiting || resource->waiting || resource->node_unclean;
     for (int i = 0; i < resource->n_nodes && resource->n_children == 0; i++)
         add_place(list_for(report, resource, resource->nodes[i], places), resource->nodes[i]);
@@ -144,10 +145,10 @@ static void add_resource(struct brief *brief, const struct status_report *report
         hf_buf_puts(&says, ", FAILED");
     if (places.waiting)
         hf_buf_puts(&says, ", waiting");
-    else if (resource->maintenance &&
-             (resource->unmonitored ||
-              (resource->node != NULL && findings_find(&report->findings, FINDING_DAEMON_NOT_RUNNING,
-                                                       "holdfastd", resource->node) != NULL)))
+    else if ((places.unmonitored && resource->kind != STATUS_CLONE) ||
+             (resource->maintenance && resource->node != NULL &&
+              findings_find(&report->findings, FINDING_DAEMON_NOT_RUNNING, "holdfastd", resource->node) !=
+                  NULL))
         hf_buf_puts(&says, ", not monitored");
     else if (resource->maintenance)
         hf_buf_puts(&says, ", in maintenance");

@@ -136,6 +136,9 @@ says "app is no longer configured, but is still being stopped on n2"
 situation "a promotable clone is deleted in maintenance" 'degraded cluster-maintenance' \
     "replicated pgsql && $maintain && holdfast --force configure delete sqls sql"
 same "its instances are not all shown as promoted" "" "$(holdfast status | grep 'sql.*Promoted')"
+situation "a VIP is renamed in maintenance" 'degraded cluster-maintenance resource-waiting' \
+    "$maintain && holdfast --force configure rename vip web && settle"
+says "the deleted VIP vip is not managed and may still be serving 192.0.2.10"
 situation "a probe has not finished" 'healthy (resource-starting)' 'pend n2 app monitor'
 says "app is being probed"
 situation "the probe hangs" 'down resource-stopped' 'pend n2 app monitor 10'
@@ -163,6 +166,7 @@ situation "the owner has only its guard" 'degraded daemon-not-running' 'left_alo
 sed -i /n1-guard/d cib.xml
 same "its VIP has a lease even without a report" 1 "$(holdfast status protection | grep -c 'lease and gate.* vip')"
 situation "a resource is on a node without its daemon" 'degraded daemon-not-running' 'left_alone n2'
+says "n2, not monitored"
 same "it is not said to be in maintenance" "" "$(grep 'in maintenance' <<<"$brief")"
 same "nor in the full status" "" "$(holdfast status | grep 'maintenance\|parked')"
 same "it has no failover time" "" "$(holdfast status | sed -n '/^Expected Failover/,/^$/p' | grep app)"

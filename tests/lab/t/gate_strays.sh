@@ -78,6 +78,8 @@ stops_by_itself web
 owner_is_untouched
 
 story "the owner's holdfastd hangs"
+signal_holdfastd n1 KILL
+within 60 "n2 coordinates" eval 'online n1 n1 n2 && hf n1 cluster status | grep "Coordinator: *n2"'
 signal_holdfastd n1 STOP
 within 60 "n2 has given up on it" eval 'hf n2 status | grep "n1: not monitored"'
 check "the ungated unit starts on n2" start_on_backup start plain@1
