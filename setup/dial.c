@@ -3,8 +3,6 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <netdb.h>
-#include <poll.h>
 #include <signal.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -13,50 +11,9 @@
 
 #include "lib/clock.h"
 #include "lib/privilege.h"
+#include "setup/tcp.h"
 
 enum { CONNECT_MS = 5000, ATTEMPTS = 4, PAUSE_MS = 500, DIAL_S = 300 };
-
-static struct hf_error *try_address(const struct addrinfo *at, int *fd)
-{
-    struct pollfd wait = {.fd = socket(at->ai_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0),
-                          .events = POLLOUT};
-    int failed = 0;
-    socklen_t length = sizeof(failed);
-
-    if (wait.fd < 0)
-        return hf_error_errno(errno, "no socket");
-    if (connect(wait.fd, at->ai_addr, at->ai_addrlen) != 0) {
-        failed = errno;
-        if (failed == EINPROGRESS) {
-            failed = ETIMEDOUT;
-            if (poll(&wait, 1, CONNECT_MS) == 1)
-                getsockopt(wait.fd, SOL_SOCKET, SO_ERROR, &failed, &length);
-        }
-    }
-    if (failed != 0) {
-        close(wait.fd);
-        return hf_error_new(HF_FAILED, "%s", strerror(failed));
-    }
-    *fd = wait.fd;
-    return NULL;
-}
-
-static struct hf_error *reach(const char *host, uint32_t port, int *fd)
-{
-    const struct addrinfo hints = {.ai_socktype = SOCK_STREAM, .ai_flags = AI_NUMERICSERV};
-    struct addrinfo *found;
-    struct hf_error *error;
-    char number[8];
-    int code;
-
-    snprintf(number, sizeof(number), "%u", port);
-    code = getaddrinfo(host, number, &hints, &found);
-    if (code != 0)
-        return hf_error_new(HF_FAILED, "%s", gai_strerror(code));
-    error = try_address(found, fd);
-    freeaddrinfo(found);
-    return error;
-}
 
 static struct hf_error *connect_any(const struct setup_token *token, const char *name,
                                     struct channel **channel)
@@ -68,7 +25,7 @@ static struct hf_error *connect_any(const struct setup_token *token, const char 
     int fd = -1;
 
     while (fd < 0 && (host = strsep(&rest, ",")) != NULL) {
-        struct hf_error *error = reach(host, token->port, &fd);
+        struct hf_error *error = tcp_connect(host, token->port, CONNECT_MS, &fd);
 
         if (error != NULL)
             hf_buf_printf(&why, "%s%s: %s", why.length > 0 ? ", " : "", host, hf_error_text(error));

@@ -1,13 +1,17 @@
 /* cmd_fence.c - `holdfast fence`: fencing by hand, and what was fenced. */
 #include <inttypes.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "cli/session/result.h"
 #include "cli/shell/command.h"
 #include "status/render/status.h"
 #include "lib/xml.h"
+#include "proto/lock/config.h"
+#include "setup/machine.h"
+#include "setup/tcp.h"
 
-enum { FENCE_WAIT_MS = 120000 };
+enum { FENCE_WAIT_MS = 120000, SIGN_OF_LIFE_MS = 300 };
 
 static void put_attribute(struct hf_buf *request, const char *name, const char *value)
 {
@@ -44,6 +48,25 @@ struct hf_error *run_fence(struct session *session, int argc, char **argv)
                       "%s node %s.", argc > 2 && strcmp(argv[2], "on") == 0 ? "Unfenced" : "Fenced", argv[1]);
 }
 
+/* A node that has left the cluster keeps its lock server, and may keep resources that were in maintenance. */
+static struct hf_error *check_silent(const char *node)
+{
+    HF_CLEANUP(hf_freep) char *conf = machine_conf(), *address = conf != NULL ? plan_address_of(conf, node) : NULL;
+    HF_CLEANUP(hf_error_freep) struct hf_error *silence = NULL;
+    int fd;
+
+    if (address == NULL)
+        return NULL;
+    silence = tcp_connect(address, ARBITER_PORT, SIGN_OF_LIFE_MS, &fd);
+    if (silence != NULL)
+        return NULL;
+    close(fd);
+    return hf_error_new(HF_REFUSED,
+                        "node '%s' is still reachable: its lock server answers\n"
+                        "hint: start Holdfast there, or power it off; use --force only if you have stopped all its resources by hand",
+                        node);
+}
+
 struct hf_error *run_confirm(struct session *session, int argc, char **argv)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;
@@ -52,7 +75,10 @@ struct hf_error *run_confirm(struct session *session, int argc, char **argv)
     char *question = hf_asprintf("Warning: confirming a node that is still running can corrupt data.\nIs %s "
                                  "off, or disconnected from all shared storage and networks?",
                                  argv[1]);
+    struct hf_error *alive = session->force ? NULL : check_silent(argv[1]);
 
+    if (alive != NULL)
+        return alive;
     if (session->interactive && !session->force && !ask_yes(session, question))
         return hf_error_new(HF_REFUSED, "not confirmed");
     hf_buf_puts(&request, "<confirm-off");

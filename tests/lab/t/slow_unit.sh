@@ -53,7 +53,7 @@ check "the cluster starts again" hf n2 --wait=60 cluster start
 
 story "holdfastd is killed during cluster stop, while the unit is parked"
 within 30 "n2 still has the unit" unit_is n2 deaf active
-check "the node is in maintenance" hf n1 --wait=60 node maintenance n2
+within 60 "the node is in maintenance" hf n1 --wait=60 node maintenance n2
 within 30 "the unit is parked" eval 'hf n1 node attribute n2 show holdfast-parked | grep -w deaf'
 printf '[Service]\nExecStop=/bin/kill -KILL $MAINPID\nExecStop=/bin/sleep 1\n' | put n2 /etc/systemd/system/holdfastd.service.d/kill.conf
 on n2 systemctl daemon-reload

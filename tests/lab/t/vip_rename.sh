@@ -19,8 +19,9 @@ check "the cluster is in maintenance" hf n1 --wait=60 maintenance on
 check "n1 leaves" hf n1 --force cluster stop
 within 30 "a rename is refused" says "would keep the address" hf n2 configure rename vip web
 check "status allows that n1 serves" says "n1 has left the cluster with it" eval 'hf n2 status; false'
+check "n1 cannot be confirmed as off" says "its lock server answers" hf n2 fence confirm n1
 lab off n1
-within 30 "that is confirmed" hf n2 --force fence confirm n1
+within 30 "that is confirmed" hf n2 fence confirm n1
 within 30 "it is accepted once n1 is off" hf n2 --force configure rename vip web
 within 30 "the maintenance ends" hf n2 maintenance off
 check "n2 is online" hf n2 node online n2
