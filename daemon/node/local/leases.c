@@ -609,13 +609,17 @@ static void adopt(struct node *node, struct tenant *tenant, bool own)
         tenant->adopt_until = node->now + quorum_own_lock(node)->lease_ms + ADOPTION_MS;
 }
 
+/* A resource that is parked only because its stop has failed is better ended by a reset. */
+static bool is_parked_on_request(const struct node *node, const struct tenant *tenant)
+{
+    return own_lease_governs(node) && parking_has(node, tenant->last.resource) && is_unmanaged(node, tenant);
+}
+
 /* No other node starts a parked resource, unless its gate silences it here. */
 static bool may_stay(const struct node *node, const struct tenant *tenant)
 {
-    const xmlNode *primitive = cib_document_find(cib_replica_document(node->replica), tenant->last.resource);
-
-    return own_lease_governs(node) && parking_has(node, tenant->last.resource) && !tenant->interrupted &&
-           primitive != NULL && !stray_is_gated(primitive);
+    return is_parked_on_request(node, tenant) && !tenant->interrupted &&
+           !stray_is_gated(cib_document_find(cib_replica_document(node->replica), tenant->last.resource));
 }
 
 static bool is_overdue(const struct node *node, const struct tenant *tenant)
@@ -773,7 +777,7 @@ bool leases_any_overdue(const struct node *node)
 
     for (const struct tenant *tenant = leases->leased; tenant != NULL; tenant = tenant->next_leased)
         if (tenant->last.leased && is_overdue(node, tenant) &&
-            !(own_lease_governs(node) && parking_has(node, tenant->last.resource)))
+            !is_parked_on_request(node, tenant))
             return true;
     return false;
 }
