@@ -286,6 +286,8 @@ void sc_order_removed(struct run *run);
 /* Whether the resource is exclusive and has never run, so that it may be a deleted one under another id. */
 bool sc_may_be_replacement(struct run *run, const struct resource *rsc);
 void sc_order_replacements(struct run *run);
+/* Of promotable.c: whether the stop of an instance has failed while it may have been promoted. */
+bool sc_may_be_promoted_still(struct run *run, const struct resource *rsc);
 /* Of blocked_demotion.c.  Call it before the orderings update the actions. */
 void sc_block_demotions(struct run *run);
 /* Of provisional.c.  It must be known by now which actions are required. */

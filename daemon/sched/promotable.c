@@ -319,13 +319,13 @@ static void note_candidate(struct run *run, const struct resource *instance)
 
 /* Its stop failed while it may have been promoted, and nobody fences.  A node before 0.4.0 does not mark such a stop;
  * there the failcount tells of a failed demotion.  A VIP is silenced by its gate. */
-static bool may_be_promoted_still(struct run *run, struct resource *rsc)
+bool sc_may_be_promoted_still(struct run *run, const struct resource *rsc)
 {
     struct node *node = sc_current(rsc);
     const struct past_op *last;
 
     for (int i = 0; i < rsc->children.n; i++)
-        if (may_be_promoted_still(run, rsc->children.at[i]))
+        if (sc_may_be_promoted_still(run, rsc->children.at[i]))
             return true;
     if (rsc->children.n > 0 || node == NULL || !(rsc->flags & RSC_BLOCKED) || !(rsc->flags & RSC_FAILED) ||
         (sc_eq(rsc->provider, "holdfast") && sc_eq(rsc->type, "VIP")))
@@ -333,7 +333,7 @@ static bool may_be_promoted_still(struct run *run, struct resource *rsc)
     last = sc_last_change(sc_instance_history(run, node, rsc));
     if (last != NULL && sc_get(last->xml, HISTORY_WAS_PROMOTED) != NULL)
         return true;
-    if (sc_failcount(run, node, rsc, NULL, FC_EFFECTIVE, NULL) == 0)
+    if (sc_failcount(run, node, (struct resource *)rsc, NULL, FC_EFFECTIVE, NULL) == 0)
         return false;
     for (int i = 0; i < node->failcounts.n; i++)
         if (sc_eq(node->failcounts.at[i].operation, "demote_0") &&
@@ -354,7 +354,7 @@ static bool is_held(const struct resource *rsc)
 static bool is_doubtful(struct run *run, struct resource *instance)
 {
     if (sc_role(instance, true) != ROLE_PROMOTED)
-        return may_be_promoted_still(run, instance);
+        return sc_may_be_promoted_still(run, instance);
     return (instance->flags & RSC_REMOVED) && is_held(instance);
 }
 

@@ -147,6 +147,8 @@ static void inspect_instances(struct run *run, struct resource *rsc, struct sche
         return;
     if (rsc->flags & RSC_FAILED) {
         service->failed = failure_reason(run, rsc, node);
+        service->may_be_promoted |=
+            (sc_top(rsc)->flags & RSC_PROMOTABLE) && sc_may_be_promoted_still(run, rsc);
     } else if (!(rsc->flags & (RSC_MANAGED | RSC_BLOCKED)) && !node->maintenance && !run->maintenance_mode &&
                !sc_lacks_device(run, rsc)) {
         service->unmanaged = sc_main_reason(run, rsc, node->name);

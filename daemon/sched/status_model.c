@@ -163,6 +163,8 @@ static void fill_primitive(struct run *run, struct status_resource *out, const s
     /* The instances of a deleted clone form one resource, which has the highest of their roles. */
     if (run->input->probes_first && (rsc->flags & RSC_REMOVED) && rsc->active.n > 1 && role == ROLE_PROMOTED)
         role = ROLE_STARTED;
+    if (run->input->probes_first && (sc_top(rsc)->flags & RSC_PROMOTABLE) && sc_may_be_promoted_still(run, rsc))
+        role = ROLE_PROMOTED;
     out->kind = STATUS_PRIMITIVE;
     out->agent = agent_text(run, rsc);
     out->role = status_role(role);

@@ -125,6 +125,8 @@ static const char *outage_words(const struct status_report *report, const struct
 {
     const struct sched_trouble *trouble = trouble_of(report, service->id);
 
+    if (service->may_be_promoted)
+        return "has failed, and may still be promoted";
     if ((trouble != NULL && trouble->kind == SCHED_TROUBLE_BLOCKED) ||
         (!service->is_promotable && may_have_survived(report, service)) ||
         (service->failed.node != NULL &&
