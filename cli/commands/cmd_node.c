@@ -3,6 +3,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "cli/commands/unmanaged.h"
 #include "cli/session/result.h"
 #include "cli/shell/command.h"
 #include "cli/simulate/outage.h"
@@ -84,6 +85,8 @@ static struct hf_error *set_mode_until(struct session *session, int argc, char *
 
     if (error != NULL)
         return error;
+    if (strcmp(name, "standby") == 0)
+        unmanaged_warn_of_standby(session, node);
     if (strcmp(lifetime, "forever") == 0)
         return result_replace(session, change_mode(session, node, name, until),
                               "Node %s is now in %s mode%s%s.", node, name,

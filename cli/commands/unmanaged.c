@@ -99,6 +99,20 @@ void unmanaged_warn_of_stop(struct session *session)
                          found, self);
 }
 
+void unmanaged_warn_of_standby(struct session *session, const char *node)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
+    HF_CLEANUP(hf_error_freep) struct hf_error *error = session_cib(session, &cib);
+    HF_CLEANUP(hf_freep)
+    char *found = error == NULL ? unmanaged_find(cib, (struct search){.node = node}) : NULL;
+
+    if (found != NULL && *found != '\0')
+        hf_print_message("holdfast: warning: resources that are unmanaged or in maintenance stay on %s: %s\n"
+                         "hint: a managed VIP, file system or other resource that they need leaves the node "
+                         "without them\n",
+                         node, found);
+}
+
 static bool unmanaged_node_is_occupied(void)
 {
     const struct node_lease lease = node_lease_read();

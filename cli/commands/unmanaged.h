@@ -9,6 +9,8 @@
 struct hf_error *unmanaged_check_rename(struct session *session, const char *id) HF_MUST_CHECK;
 /* Warns about the resources that keep running when holdfastd stops on this node. */
 void unmanaged_warn_of_stop(struct session *session);
+/* Warns about the resources that stay on the node if it goes into standby. */
+void unmanaged_warn_of_standby(struct session *session, const char *node);
 /* Call after holdfastd has stopped.  Fails if it has left resources behind that are not parked. */
 struct hf_error *unmanaged_check_stopped(void) HF_MUST_CHECK;
 

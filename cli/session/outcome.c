@@ -154,6 +154,22 @@ static bool follows_stop(const struct view *before, const struct sched_trouble *
            outermost(before, root.resource) != NULL && same_before(before, &root) == NULL;
 }
 
+static bool is_told_to_start(const struct view *view, const char *id)
+{
+    const char *role = cib_own_value(crm_edit_find(&view->ids, id), CIB_META, "target-role");
+
+    return role != NULL && strcasecmp(role, "Started") == 0;
+}
+
+/* Whether the command has started a resource that still needs a disabled one. */
+static bool is_started_in_vain(const struct view *before, const struct view *now,
+                               const struct sched_trouble *trouble)
+{
+    return trouble->kind == SCHED_TROUBLE_STOPPED && same_before(before, trouble) != NULL &&
+           outermost(before, trouble->resource) != NULL && outermost(now, trouble->resource) != NULL &&
+           !is_told_to_start(before, trouble->resource) && is_told_to_start(now, trouble->resource);
+}
+
 static bool counts(const struct view *before, const struct view *now, const struct sched_trouble *trouble,
                    const char *named)
 {
@@ -163,6 +179,8 @@ static bool counts(const struct view *before, const struct view *now, const stru
                      is_changed(before, now, trouble->resource);
     bool failed = trouble->reason.rank == SCHED_RANK_FAILURE;
 
+    if (trouble->reason.kind == SCHED_CAUSE_DISABLED && is_started_in_vain(before, now, trouble))
+        return true;
     if (runs(trouble) || trouble->reason.rank == SCHED_RANK_WANTED || follows_stop(before, trouble))
         return false;
     if (concerned)

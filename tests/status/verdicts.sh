@@ -139,6 +139,12 @@ same "its instances are not all shown as promoted" "" "$(holdfast status | grep 
 situation "a VIP is renamed in maintenance" 'degraded cluster-maintenance resource-waiting' \
     "$maintain && holdfast --force configure rename vip web && settle"
 says "the deleted VIP vip is not managed and may still be serving 192.0.2.10"
+situation "a demotion and a stop have failed" 'down resource-stopped (operation-failed)' \
+    'replicated pgsql && settle --op-inject sql_demote_0@n1=1 --op-fail sql_stop_0@n1=1'
+says "sqls has failed, and may still be promoted"
+says "promoted on n1"
+situation "an unmanaged resource stays on a standby node" 'degraded resource-unmanaged resource-unmanaged no-spare-node (node-standby)' \
+    'holdfast resource unmanage shop && holdfast node standby n2 2>&1 | grep "stay on n2: db, app"'
 situation "a probe has not finished" 'healthy (resource-starting)' 'pend n2 app monitor'
 says "app is being probed"
 situation "the probe hangs" 'down resource-stopped' 'pend n2 app monitor 10'

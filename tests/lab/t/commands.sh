@@ -92,6 +92,12 @@ table() {
 0 none --wait=60 resource restart d1
 0 none --wait=60 resource stop d1
 0 none --wait=60 resource start d1
+0 none --wait=60 configure primitive follower ocf:pacemaker:Dummy
+0 none --wait=60 configure order d1-first Mandatory: d1 follower
+0 none --wait=60 resource stop d1
+1 json --wait=60 resource start follower
+0 none --wait=60 --force configure delete d1-first follower
+0 none --wait=60 resource start d1
 0 none resource failcount d1 set n1 2
 3 json resource failcount d1 set n9 2
 0 none --wait=60 resource cleanup d1
