@@ -14,6 +14,7 @@
 #include <systemd/sd-bus.h>
 #include <unistd.h>
 
+#include "daemon/runner/unit_notes.h"
 #include "daemon/runner/unit_parts.h"
 #include "daemon/runner/unit_phase.h"
 #include "daemon/runner/unit_triggers.h"
@@ -464,6 +465,8 @@ static int stop(sd_bus *bus, const char *unit, struct job *job)
 {
     int code = stop_unit(bus, unit, job);
 
+    if (code == RUNNER_OCF_OK)
+        unit_notes_forget(unit_root(), unit);
     if (code != ASK_AGAIN && code != OVERRULED && remove_drop_in(unit))
         reload_briefly(bus);
     return code;
@@ -490,6 +493,8 @@ static int attempt(const char *action, const char *unit, int64_t kill_at)
         code = probe(bus, unit);
     else
         code = monitor(bus, unit);
+    if (code == RUNNER_OCF_OK && strcmp(action, "stop") != 0)
+        unit_notes_take(bus, unit_root(), unit);
     sd_bus_close(bus);
     sd_bus_unref(bus);
     free(job.path);

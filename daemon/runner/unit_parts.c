@@ -5,6 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "daemon/runner/unit_notes.h"
 #include "daemon/runner/unit_phase.h"
 #include "lib/alloc.h"
 #include "proto/systemd/relations.h"
@@ -59,8 +60,10 @@ static void parts_add_triggered(sd_bus *bus, const char *root, const char *name,
 {
     HF_CLEANUP(unit_set_clear) struct unit_set services = {0};
 
-    if (unit_is_trigger(name) && !parts_is_up(bus, name))
-        relations_add_triggered(bus, name, &services);
+    unit_notes_recall(root, name, &services);
+    if ((services.count == 0 && !unit_is_trigger(name)) || parts_is_up(bus, name))
+        return;
+    relations_add_triggered(bus, name, &services);
     for (size_t i = 0; i < services.count; i++) {
         const char *service = services.names[i];
 

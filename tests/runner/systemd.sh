@@ -28,7 +28,7 @@ equal "a failed unit does not run" "7 " "$(with failed done monitor web.socket)"
 
 story "start and stop wait for the end of the job"
 equal "a start that succeeds" "0 " "$(with inactive done start web)"
-equal "and what it asked of systemd" "Reload AddMatch Subscribe StartUnit Get LoadUnit Get" \
+equal "and what it asked of systemd" "Reload AddMatch Subscribe StartUnit Get LoadUnit Get Get" \
     "$(grep -v '^RemoveMatch' "$dir/calls" | tr '\n' ' ' | sed 's/ $//')"
 check "the drop-in keeps systemd's hands off" grep -qx 'Restart=no' "$dir/web.service.d/50-holdfast.conf"
 equal "a start that fails says how" "1 ocf-exit-reason:web.service: failed" "$(with inactive failed start web)"
