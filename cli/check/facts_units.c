@@ -117,12 +117,32 @@ static bool triggers(const char *path, const char *unit)
     return strcmp(target, unit) == 0 && !is_masked(name);
 }
 
+/* The name of the unit for which this one is an alias, or NULL.  The caller frees the result. */
+static char *unit_behind_alias(const char *unit)
+{
+    static const char *const directories[] = {UNITS, "/usr/lib/systemd/system"};
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(directories); i++) {
+        HF_CLEANUP(hf_freep)
+        char *path = hf_asprintf("%s/%s", directories[i], unit),
+             *file = realpath(path, NULL);
+
+        if (file != NULL)
+            return has_suffix(file, strrchr(unit, '.')) && strcmp(strrchr(file, '/') + 1, unit) != 0
+                       ? hf_strdup(strrchr(file, '/') + 1)
+                       : NULL;
+    }
+    return NULL;
+}
+
 static void look_at_unit(struct survey *survey, const char *name, const char *resource, const char *kind)
 {
-    HF_CLEANUP(hf_freep) char *unit = unit_full_name(name);
+    HF_CLEANUP(hf_freep) char *unit = unit_full_name(name), *real = unit_behind_alias(unit);
     glob_t found = {0};
 
-    if (is_enabled(name) || (is_wanted_in(INIT_SCRIPT_UNITS, name) && !is_masked(name)))
+    if (real != NULL && is_enabled(real))
+        SURVEY_FACT(survey, FACT_UNIT, real, resource, kind);
+    else if (is_enabled(name) || (is_wanted_in(INIT_SCRIPT_UNITS, name) && !is_masked(name)))
         SURVEY_FACT(survey, FACT_UNIT, name, resource, kind);
     else if (!has_suffix(unit, ".service") && is_wanted_in(GENERATED_UNITS, name))
         SURVEY_FACT(survey, FACT_UNIT, name, resource, "fstab");

@@ -37,6 +37,17 @@ stops_worker each.socket connect each
 stops_worker job.timer
 stops_worker job.path
 
+story "a stop ends the job of a timer that has changed since"
+for change in 'rm /etc/systemd/system/job.timer' 'echo Unit=one.service >>/etc/systemd/system/job.timer'; do
+    stops_worker job.timer eval "await 10 works && on n1 sh -c '$change'"
+    printf '[Timer]\nOnActiveSec=1ms\nAccuracySec=1ms\n' | put_unit job.timer
+    on n1 systemctl daemon-reload
+done
+
+story "a stop ends a unit whose alias has been removed since"
+on n1 sh -c 'ln -s job.service /etc/systemd/system/nickname.service && systemctl daemon-reload'
+stops_worker nickname on n1 rm /etc/systemd/system/nickname.service
+
 story "a probe finds a service that has outlived its trigger"
 on n1 systemctl start job
 check "the probe fails" exits 1 act monitor job.timer
@@ -65,4 +76,10 @@ check "a target" equal_text "$(warnings loose.target | xargs)" 'does not stop lo
 refute "but not one whose services stop" warnings tidy.target
 put_worker one KillMode=process
 check "the service of a socket" equal_text "$(warnings one.socket)" 'one.service has KillMode=process'
+
+story "check finds an enabled unit behind an alias"
+put_worker mailer '[Install]\nWantedBy=multi-user.target\nAlias=mta.service'
+for node in n1 n2; do on $node systemctl -q enable mailer; done
+check "the resource names the alias" hf n1 configure primitive mta systemd:mta meta target-role=Stopped
+within 30 "the real unit is reported" eval '{ hf n1 check || true; } | grep "mailer.service"'
 finish
