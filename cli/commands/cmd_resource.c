@@ -39,10 +39,20 @@ static void override_members(struct crm_edit *edit, const xmlNode *container, co
     }
 }
 
+/* A member that was put into maintenance on its own stays there when its container leaves it. */
+static bool covers_members(const struct meta_edit *wanted)
+{
+    if (strcmp(wanted->name, "maintenance") == 0)
+        return strcmp(wanted->value, "true") == 0;
+    if (strcmp(wanted->name, "is-managed") == 0)
+        return strcmp(wanted->value, "false") == 0;
+    return !wanted->shallow && strcmp(wanted->name, "target-role") == 0;
+}
+
 static void set_on_resource(struct crm_edit *edit, xmlNode *resource, const struct meta_edit *wanted)
 {
     crm_edit_set_attribute(edit, resource, CIB_META, wanted->name, wanted->value);
-    if (!wanted->shallow && strcmp(wanted->name, "target-role") == 0)
+    if (covers_members(wanted))
         override_members(edit, resource, wanted->name, wanted->value);
 }
 
@@ -101,13 +111,18 @@ static struct hf_error *run_unmanage(struct session *session, int argc, char **a
     return set_meta(session, argv + 1, argc - 1, "is-managed", "false");
 }
 
+struct hf_error *change_maintenance(struct session *session, char *id, bool on)
+{
+    return set_meta(session, &id, 1, "maintenance", on ? "true" : "false");
+}
+
 static struct hf_error *run_maintenance(struct session *session, int argc, char **argv)
 {
     bool on = true;
 
     if (argc > 2 && !hf_parse_bool(argv[2], &on))
         return hf_error_new(HF_USAGE, "found '%s', expected on or off", argv[2]);
-    return set_meta(session, argv + 1, 1, "maintenance", on ? "true" : "false");
+    return change_maintenance(session, argv[1], on);
 }
 
 /* --- promote, demote --- */

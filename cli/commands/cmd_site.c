@@ -138,7 +138,7 @@ static struct hf_error *set_maintenance(struct session *session, int argc, char 
 {
     struct session_edit edit = {.editor = mode_editor, .context = (void *)value};
 
-    return argc > 1 ? change_attribute(session, argv[1], false, "meta_attributes", "maintenance", value)
+    return argc > 1 ? change_maintenance(session, argv[1], strcmp(value, "true") == 0)
                     : session_change(session, &edit, NULL);
 }
 

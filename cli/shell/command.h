@@ -147,6 +147,8 @@ session_editor attribute_editor;
 struct hf_error *change_attribute(struct session *session, const char *id, bool node, const char *set,
                                   const char *name, const char *value);
 /* The same that removes, and tells if there was nothing to remove. */
+/* Begins or ends the maintenance of a resource. */
+struct hf_error *change_maintenance(struct session *session, char *id, bool on) HF_MUST_CHECK;
 struct hf_error *remove_attribute(struct session *session, const char *id, bool node, const char *set,
                                   const char *name);
 /* HF_USAGE where nobody is there to edit: no terminal, and no EDITOR. */

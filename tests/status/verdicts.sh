@@ -145,6 +145,9 @@ says "sqls has failed, and may still be promoted"
 says "promoted on n1"
 situation "an unmanaged resource stays on a standby node" 'degraded resource-unmanaged resource-unmanaged no-spare-node (node-standby)' \
     'holdfast resource unmanage shop && holdfast node standby n2 2>&1 | grep "stay on n2: db, app"'
+situation "an earlier maintenance of a member does not exempt it" 'degraded resource-unmanaged resource-unmanaged' \
+    'holdfast maintenance on app && holdfast maintenance off app && holdfast maintenance on shop'
+same "the member has no setting of its own" "" "$(holdfast configure show app | grep maintenance)"
 situation "a probe has not finished" 'healthy (resource-starting)' 'pend n2 app monitor'
 says "app is being probed"
 situation "the probe hangs" 'down resource-stopped' 'pend n2 app monitor 10'
