@@ -18,19 +18,26 @@ static const struct resource *blocked_on(const struct resource *rsc, const struc
                : NULL;
 }
 
-/* A blocked resource that must stop before the clone is demoted, or NULL. */
+/* A blocked resource that must stop before the clone is demoted, or NULL.  An address holds no data, so it
+ * moves all the same if another resource needs it on the new node. */
 static const struct resource *blocked_dependent(const struct run *run, const struct resource *clone,
                                                 const struct node *node)
 {
+    const struct resource *found = NULL;
+
     for (int i = 0; i < clone->orderings.n; i++) {
         const struct ordering *order = &run->orderings.at[clone->orderings.at[i]];
+        const struct resource *first = order->first_rsc;
 
-        if (order->first_rsc != NULL && sc_top(order->first_rsc) != clone && order->first_task == TASK_STOP &&
-            order->then_task == TASK_DEMOTE && (order->flags & AR_THEN_IMPLIES_FIRST) &&
-            blocked_on(order->first_rsc, node) != NULL)
-            return blocked_on(order->first_rsc, node);
+        if (first == NULL || sc_top(first) == clone || order->first_task != TASK_STOP ||
+            order->then_task != TASK_DEMOTE || !(order->flags & AR_THEN_IMPLIES_FIRST))
+            continue;
+        if (blocked_on(first, node) != NULL)
+            found = blocked_on(first, node);
+        else if (sc_is_vip(clone->children.at[0]) && !sc_is_disabled(first))
+            return NULL;
     }
-    return NULL;
+    return found;
 }
 
 static void blocked_forbid(struct run *run, struct action *action, const struct resource *dependent)

@@ -233,6 +233,22 @@ static void a_vip_stays_with_a_service_whose_stop_has_failed(struct report *repo
     cluster_free(cluster);
 }
 
+static void a_vip_moves_for_the_services_that_can_follow(struct report *report)
+{
+    struct cluster *cluster = make_with_vip(
+        report,
+        UNFENCED(STORY_VIP R("20s") VIP_BEFORE_R STORY_RESOURCE(DUMMY(
+            "s", "Dummy", "", "20s")) "<create into='constraints'><rsc_order id='s-after' first='vip-clone' "
+                                      "first-action='promote' then='s' then-action='start'/></create>"));
+
+    cluster_slow(cluster, N1, "r", "stop", 25000);
+    expect_done(report, cluster, N1, "<attribute node='n1' name='standby' value='on' lifetime='forever'/>");
+    cluster_elapse(cluster, 40000);
+    expect(report, cluster_where(cluster, "vip") == N2 && cluster_where(cluster, "s") == N2,
+           "s serves on n2");
+    cluster_free(cluster);
+}
+
 static void a_monitor_during_a_restart_of_the_guard_is_no_failure(struct report *report)
 {
     struct cluster *cluster = make_with_vip(report, UNFENCED(STORY_VIP VIP_MONITOR R("20s") VIP_BEFORE_R));
@@ -1160,6 +1176,7 @@ static const struct story stories[] = {
     STORY(a_node_that_has_stopped_releases_its_lock),
     STORY(a_failed_stop_keeps_the_lock_or_ends_in_a_reset),
     STORY(a_vip_stays_with_a_service_whose_stop_has_failed),
+    STORY(a_vip_moves_for_the_services_that_can_follow),
     STORY(a_monitor_during_a_restart_of_the_guard_is_no_failure),
     STORY(a_parked_resource_outlives_its_own_lock),
     STORY(a_failed_stop_is_forgiven_once_the_resource_has_stopped),
