@@ -217,7 +217,31 @@ static void an_idle_node_that_is_off_for_maintenance_blocks_nothing(struct repor
     cluster_free(cluster);
 }
 
+static void nothing_starts_on_a_dependency_that_was_stopped_by_hand(struct report *report)
+{
+    struct cluster *cluster = one_resource_cluster(
+        report, (struct cluster_options){.configuration =
+                                             UNFENCED(STORY_RESOURCE("<group id='g'>" STORY_PRIMITIVE("disk")
+                                                                         STORY_PRIMITIVE("r") "</group>"))});
+    unsigned owner = (unsigned)cluster_where(cluster, "r");
+    bool has_run_alone = false;
+
+    change(report, cluster, kinds[0].begin);
+    cluster_break(cluster, owner, "r");
+    cluster_break(cluster, owner, "disk");
+    cluster_slow(cluster, owner, "disk", "monitor", 2000);
+    expect_done(report, cluster, N1, kinds[0].end);
+    for (int ms = 0; ms < SETTLE_MS; ms += 10) {
+        cluster_elapse(cluster, 10);
+        has_run_alone =
+            has_run_alone || (cluster_where(cluster, "r") >= 0 && cluster_where(cluster, "disk") < 0);
+    }
+    expect(report, !has_run_alone && cluster_where(cluster, "r") >= 0, "r starts only after its disk");
+    cluster_free(cluster);
+}
+
 static const struct story stories[] = {
+    STORY(nothing_starts_on_a_dependency_that_was_stopped_by_hand),
     STORY(an_idle_node_that_is_off_for_maintenance_blocks_nothing),
     STORY(a_resource_that_was_moved_by_hand_is_found),
     STORY(a_second_instance_is_found),
