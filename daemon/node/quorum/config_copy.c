@@ -259,10 +259,12 @@ void copies_servers(struct node *node, int64_t at)
     node->quorum->copies->servers_at = at;
 }
 
-/* A server that lost its disk is of no use to a node that has to go on alone, until it has a copy again. */
+/* A server that lost its disk is of no use to a node that has to go on alone, until it has a copy again.  It
+ * counts as healthy as soon as it grants locks, so it gets the copy at that moment. */
 static int64_t anew_at(const struct copies *copies)
 {
-    int64_t regular = copies->brought_at + ANEW_MS, for_server = copies->servers_at + BEHIND_MS;
+    int64_t regular = copies->brought_at + ANEW_MS, soonest = copies->brought_at + AGAIN_MS;
+    int64_t for_server = copies->servers_at > soonest ? copies->servers_at : soonest;
 
     return copies->servers_at > copies->brought_at && for_server < regular ? for_server : regular;
 }
