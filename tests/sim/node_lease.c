@@ -8,6 +8,7 @@
 #include "tests/sim/one_resource.h"
 
 enum { LEASE_MS = 1000, PAUSE_MS = 2500, LOOK_MS = 50 };
+enum { ARBITER = N3 };
 
 #define UNFENCED(more) STORY_BEGIN("false") more "</change>"
 #define DUMMY(id, type, more, stop_timeout)                                                                  \
@@ -972,6 +973,25 @@ static void a_claim_on_disk_ends_when_its_node_has_had_quorum(struct report *rep
     cluster_elapse(cluster, 15000);
     reboot_n1(cluster);
     expect(report, time_until_on(cluster, N1) > 25000, "r waits for the timed wait");
+    cluster_elapse(cluster, 3000);
+    reboot_n1(cluster);
+    expect(report, time_until_on(cluster, N1) < 15000, "that wait is not repeated");
+    expect_takeover(report, cluster, 0);
+}
+
+static void a_replaced_lock_server_has_the_copy_when_it_grants(struct report *report)
+{
+    struct cluster *cluster = make_with(report, (struct cluster_options){.max_hold_ms = 30000});
+
+    cluster_power_off(cluster, ARBITER);
+    sim_server_lose_disk(&cluster->machines[ARBITER]);
+    cluster_elapse(cluster, 10000);
+    cluster_power_on(cluster, ARBITER);
+    for (int ms = 0; ms < TAKEOVER_MS && !sim_server_accepts(&cluster->machines[ARBITER], true);
+         ms += LOOK_MS)
+        cluster_elapse(cluster, LOOK_MS);
+    cluster_elapse(cluster, 1000);
+    cluster_power_off(cluster, N2);
     expect_takeover(report, cluster, 0);
 }
 
@@ -1218,6 +1238,7 @@ static const struct story stories[] = {
     STORY(a_lone_survivor_restarts_without_the_timed_wait),
     STORY(a_lone_survivor_still_waits_for_what_is_parked),
     STORY(a_claim_on_disk_ends_when_its_node_has_had_quorum),
+    STORY(a_replaced_lock_server_has_the_copy_when_it_grants),
     STORY(a_hung_holder_stops_nothing_on_the_other_node),
     STORY(a_problem_with_the_copy_ends_when_the_node_rejoins),
     STORY(a_node_does_not_leave_while_it_looks_for_a_deleted_resource),

@@ -9,10 +9,12 @@
  * has not seen them fail, so their locks and parking records show what they may be running.
  *
  * A third list has the other node of a pair, if it claimed the node lease when it was last seen.  It cannot
- * withdraw that claim without quorum, and the lock servers' copy shows whether it has had quorum since. */
+ * withdraw that claim without quorum, and the lock servers' copy shows whether it has had quorum since.  A
+ * node is also listed once the timed wait for it has ended. */
 #include "daemon/node/coordinator/private.h"
 
 #include "daemon/cib/query.h"
+#include "daemon/sched/history.h"
 
 /* These are not valid resource names. */
 #define PEERS_RECORD "#peers"
@@ -61,10 +63,19 @@ bool peers_claim_stands(const struct node *node, uint32_t id)
            peers_record_has(&node->coordinator->claims, id);
 }
 
+/* A new mark may be on its way while the status still shows the end of an earlier wait. */
+static bool peers_was_awaited(const struct node *node, uint32_t id)
+{
+    const char *mark = cib_transient(node_cib_state(node, id), HISTORY_LOST);
+
+    return mark != NULL && strcmp(mark, HISTORY_LOST_OVER) == 0 && cib_replica_quorate(node->replica) &&
+           node->controller != NULL && !node->controller->marking && !copies_others_decided(node);
+}
+
 static bool peers_claims(const struct node *node, uint32_t id)
 {
     if (!node_is_member(node, id))
-        return peers_claim_stands(node, id);
+        return peers_claim_stands(node, id) || (node->n_names == 2 && peers_was_awaited(node, id));
     return node->n_names == 2 && hf_xml_get(node_cib_state(node, id), NODE_LEASE_HOLD) != NULL;
 }
 
