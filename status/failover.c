@@ -67,7 +67,9 @@ static const char *find_standby(const struct failover_context *context,
     const struct status_model *model = context->report->model;
 
     for (int i = 0; resource->gate == STATUS_GATE_VERIFIED && i < model->n_nodes; i++)
-        if (&model->nodes[i] != owner && has_word(context->nodes[i].stands_by_for, resource->id))
+        if (&model->nodes[i] != owner && has_word(context->nodes[i].stands_by_for, resource->id) &&
+            findings_find(&context->report->findings, FINDING_AGENT_MISSING, resource->id,
+                          model->nodes[i].name) == NULL)
             return model->nodes[i].name;
     return NULL;
 }
