@@ -123,9 +123,8 @@ static char *unit_behind_alias(const char *unit)
     static const char *const directories[] = {UNITS, "/usr/lib/systemd/system"};
 
     for (size_t i = 0; i < HF_ARRAY_LENGTH(directories); i++) {
-        HF_CLEANUP(hf_freep)
-        char *path = hf_asprintf("%s/%s", directories[i], unit),
-             *file = realpath(path, NULL);
+        HF_CLEANUP(hf_freep) char *path = hf_asprintf("%s/%s", directories[i], unit);
+        HF_CLEANUP(hf_freep) char *file = realpath(path, NULL);
 
         if (file != NULL)
             return has_suffix(file, strrchr(unit, '.')) && strcmp(strrchr(file, '/') + 1, unit) != 0

@@ -28,9 +28,8 @@ static void notes_add(const char *root, const char *unit, const char *name)
 /* The services of a socket's single connections come and go, so they are left out. */
 void unit_notes_take(sd_bus *bus, const char *root, const char *unit)
 {
-    HF_CLEANUP(hf_freep)
-    char *path = systemd_unit_path(unit),
-         *id = systemd_get_text(bus, path, SYSTEMD_UNIT, "Id");
+    HF_CLEANUP(hf_freep) char *path = systemd_unit_path(unit);
+    HF_CLEANUP(hf_freep) char *id = systemd_get_text(bus, path, SYSTEMD_UNIT, "Id");
     HF_CLEANUP(unit_set_clear) struct unit_set services = {0};
     bool is_socket = strcmp(strrchr(unit, '.'), ".socket") == 0;
 

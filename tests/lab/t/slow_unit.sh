@@ -34,9 +34,10 @@ check "the stop has not failed" status_lacks 'FAILED|blocked'
 
 story "a restart is interrupted"
 instance=$(invocation n2 deaf)
+has_restarted() { unit_is n2 deaf active && [ "$(invocation n2 deaf)" != "$instance" ]; }
 check "the command is killed during the stop" exits 137 on n2 timeout -s KILL 3 holdfast resource restart deaf
 check "the unit ends" on n2 systemctl kill --signal=KILL deaf
-within 60 "it starts again" eval 'unit_is n2 deaf active && [ "$(invocation n2 deaf)" != "$instance" ]'
+within 60 "it starts again" has_restarted
 
 story "a restart by hand is slow"
 check "it begins" on n2 systemctl --no-block restart deaf
