@@ -103,6 +103,28 @@ void sc_mark_recorded_stops(struct run *run)
     }
 }
 
+/* A node without quorum stops what it can. */
+static const struct resource *stop_order_obstacle(const struct run *run, const struct namesakes *first)
+{
+    const struct resource *rsc = first->all.at[0];
+
+    return run->quorate && first->is_deleted_and_active && (rsc->flags & RSC_BLOCKED) && rsc->held_by == NULL
+               ? rsc
+               : NULL;
+}
+
+/* An address holds no data, so it need not stay. */
+static void stop_order_block(struct run *run, struct action *action, const struct resource *obstacle)
+{
+    if (obstacle == NULL || sc_is_vip(action->rsc) || !sc_nodes_have(&obstacle->active, action->node) ||
+        (action->rsc->flags & RSC_FAILED))
+        return;
+    action->flags &= ~(unsigned)ACT_RUNNABLE;
+    action->reason =
+        hf_arena_printf(run->arena, "the deleted resource %s, which has not stopped", obstacle->id);
+    action->cause.kind = DUE_TO_DELETED;
+}
+
 void sc_apply_stop_order(struct run *run)
 {
     static const enum task ends[] = {TASK_DEMOTE, TASK_STOP};
@@ -111,11 +133,13 @@ void sc_apply_stop_order(struct run *run)
     for (const struct stop_pair *pair = pairs.at; pair < pairs.at + pairs.n; pair++) {
         const struct actions stops = stop_order_actions(run, pair->first, TASK_STOP);
 
-        for (size_t e = 0; stops.n > 0 && e < HF_ARRAY_LENGTH(ends); e++) {
+        for (size_t e = 0; e < HF_ARRAY_LENGTH(ends); e++) {
             const struct actions later = stop_order_actions(run, pair->then, ends[e]);
 
-            for (int i = 0; i < later.n; i++)
+            for (int i = 0; i < later.n; i++) {
                 sc_order_unless_later(run, &stops, later.at[i]);
+                stop_order_block(run, later.at[i], stop_order_obstacle(run, pair->first));
+            }
         }
     }
 }

@@ -168,7 +168,24 @@ static void a_replacement_waits_for_a_node_in_maintenance(struct report *report)
     cluster_free(cluster);
 }
 
+static void a_dependency_stays_under_a_deleted_resource_that_is_blocked(struct report *report)
+{
+    struct cluster *cluster = one_resource_cluster(
+        report, (struct cluster_options){.configuration = UNFENCED(GROUP("g", DUMMY("r") DUMMY("app")))});
+
+    cluster_slow(cluster, N1, "app", "stop", 25000);
+    expect_done(report, cluster, N1, STANDBY("on"));
+    cluster_elapse(cluster, 30000);
+    expect_done(report, cluster, N1, "<change><delete id='app'/></change>");
+    one_resource_expect(report, cluster, N1);
+    cluster_slow(cluster, N1, "app", "stop", 0);
+    expect_done(report, cluster, N1, "<cleanup/>");
+    one_resource_expect(report, cluster, N2);
+    cluster_free(cluster);
+}
+
 static const struct story stories[] = {
+    STORY(a_dependency_stays_under_a_deleted_resource_that_is_blocked),
     STORY(nothing_moves_for_balance),
     STORY(no_group_moves_for_balance),
     STORY(no_dependent_restarts),
