@@ -98,7 +98,7 @@ void relations_add_triggered(sd_bus *bus, const char *unit, struct unit_set *set
 {
     if (!unit_is_trigger(unit))
         return;
-    relations_follow(bus, unit, "Triggers", unit_is_service, set);
+    relations_follow(bus, unit, "Triggers", NULL, set);
     if (relations_get_flag(bus, unit, SYSTEMD ".Socket", "Accept"))
         relations_add_connections(bus, unit, set);
 }

@@ -20,7 +20,7 @@ void unit_set_clear(struct unit_set *set);
 void relations_add_parts(sd_bus *bus, const char *unit, struct unit_set *set);
 /* Adds the services, targets and triggers to which systemd passes on a start. */
 void relations_add_wanted(sd_bus *bus, const char *unit, struct unit_set *set);
-/* Adds the services of a socket, timer or path unit, including those that serve a single connection. */
+/* Adds what a socket, timer or path unit triggers, including the services of single connections. */
 void relations_add_triggered(sd_bus *bus, const char *unit, struct unit_set *set);
 
 bool relations_stops_when_unneeded(sd_bus *bus, const char *unit);

@@ -36,6 +36,10 @@ stops_worker one.socket connect one
 stops_worker each.socket connect each
 stops_worker job.timer
 stops_worker job.path
+put_worker step '[Unit]\nPartOf=steps.target'
+printf '[Unit]\nWants=step.service\n' | put_unit steps.target
+printf '[Timer]\nOnActiveSec=1ms\nAccuracySec=1ms\nUnit=steps.target\n' | put_unit steps.timer
+stops_worker steps.timer
 
 story "a stop ends the job of a timer that has changed since"
 for change in 'rm /etc/systemd/system/job.timer' 'echo Unit=one.service >>/etc/systemd/system/job.timer'; do
