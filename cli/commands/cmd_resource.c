@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "cli/commands/safety_net.h"
+#include "cli/commands/unmanaged.h"
 #include "cli/config/agents.h"
 #include "cli/shell/command.h"
 #include "cli/config/hosts.h"
@@ -216,6 +217,8 @@ static struct hf_error *restart_one(struct session *session, char **argv)
                                  "hint: run 'holdfast resource start %s'",
                                  argv[1], hf_xml_get_or(resource, "id", ""));
     crm_edit_end(&look);
+    if (error == NULL)
+        error = unmanaged_check_restart(session, argv[1]);
     if (error != NULL)
         return error;
     session->wait_ms = wait_ms;

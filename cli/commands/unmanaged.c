@@ -18,13 +18,15 @@ enum { GUARD_MS = 3000, LOOK_MS = 100 };
 
 struct search {
     const char *id, *node; /* NULL matches any */
+    const xmlNode *within; /* a resource or its container; NULL matches any */
     struct hf_buf found;
 };
 
 static bool unmanaged_matches(const struct search *search, const struct status_resource *resource)
 {
     if (resource->agent == NULL || resource->managed ||
-        (search->id != NULL && strcmp(search->id, resource->id) != 0))
+        (search->id != NULL && strcmp(search->id, resource->id) != 0) ||
+        (search->within != NULL && !resource_covers(search->within, resource->id)))
         return false;
     for (int i = 0; i < resource->n_nodes; i++)
         if (search->node == NULL || strcmp(search->node, resource->nodes[i]) == 0)
@@ -77,6 +79,22 @@ struct hf_error *unmanaged_check_rename(struct session *session, const char *id)
                         "renaming %s would stop it, and it would stay stopped because it is not managed\n"
                         "hint: let the cluster manage it first, or use --force",
                         id);
+}
+
+struct hf_error *unmanaged_check_restart(struct session *session, const char *id)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
+    HF_CLEANUP(hf_error_freep) struct hf_error *error = session_cib(session, &cib);
+    const xmlNode *resource = error == NULL ? resource_in(cib, id) : NULL;
+    HF_CLEANUP(hf_freep)
+    char *found = resource == NULL ? NULL : unmanaged_find(cib, (struct search){.within = resource});
+
+    if (found == NULL || *found == '\0')
+        return NULL;
+    return hf_error_new(HF_REFUSED,
+                        "the cluster does not restart resources that are unmanaged or in maintenance: %s\n"
+                        "hint: let the cluster manage them first",
+                        found);
 }
 
 void unmanaged_warn_of_stop(struct session *session)

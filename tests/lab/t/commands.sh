@@ -72,6 +72,7 @@ table() {
 0 none cib delete try
 0 json cib list
 0 none --wait=60 maintenance on
+3 json resource restart d1
 0 none --wait=60 maintenance off
 2 json configure edit
 2 json cluster init
