@@ -86,15 +86,28 @@ static bool is_configured(const struct status_resource *list, int count, const c
     return false;
 }
 
-/* A parked resource that was renamed may now have any id (daemon/sched/lease_holds.c). */
-static bool record_is_outdated(const char *record, const struct status_model *model)
+char *status_parked_but_deleted(const xmlNode *cib, const struct status_model *model,
+                                const struct status_node *node)
 {
-    HF_CLEANUP(hf_freep) char *copy = hf_strdup(record);
+    HF_CLEANUP(hf_freep)
+    char *record = hf_strdup(cib_node_attribute(cib_node(cib, node->name), HISTORY_PARKED));
 
-    for (char *rest = copy; rest != NULL && *rest != '\0';)
-        if (!is_configured(model->resources, model->n_resources, strsep(&rest, " ")))
-            return true;
-    return false;
+    for (char *rest = record; rest != NULL && *rest != '\0';) {
+        const char *id = strsep(&rest, " ");
+
+        if (strcmp(id, HISTORY_PARKED_ALL) != 0 && !is_configured(model->resources, model->n_resources, id))
+            return hf_strdup(id);
+    }
+    return NULL;
+}
+
+/* A parked resource that was renamed may now have any id (daemon/sched/lease_holds.c). */
+static bool record_is_outdated(const xmlNode *cib, const struct status_model *model,
+                               const struct status_node *node)
+{
+    HF_CLEANUP(hf_freep) char *id = status_parked_but_deleted(cib, model, node);
+
+    return id != NULL;
 }
 
 bool status_is_parked(const xmlNode *cib, const struct status_model *model,
@@ -103,7 +116,7 @@ bool status_is_parked(const xmlNode *cib, const struct status_model *model,
     const xmlNode *state = cib_node_state(cib, node->name);
     const char *record = cib_node_attribute(cib_node(cib, node->name), HISTORY_PARKED);
 
-    if (record_names(record, resource->id) || (resource->waiting && record_is_outdated(record, model)) ||
+    if (record_names(record, resource->id) || (resource->waiting && record_is_outdated(cib, model, node)) ||
         record_names(cib_transient(state, HISTORY_PARKED_AT_LOSS), resource->id))
         return true;
     if (model->fencing_enabled || strcmp(model->no_quorum_policy, "ignore") == 0)

@@ -29,5 +29,9 @@ struct status_protection status_protection_read(const xmlNode *cib, const struct
 /* Whether the node would keep the resource running if it were cut off, so that no watchdog would end it. */
 bool status_is_parked(const xmlNode *cib, const struct status_model *model,
                       const struct status_resource *resource, const struct status_node *node);
+/* Returns the id of a resource that the node has parked and that is no longer configured, or NULL.  The
+ * caller frees it. */
+char *status_parked_but_deleted(const xmlNode *cib, const struct status_model *model,
+                                const struct status_node *node);
 
 #endif

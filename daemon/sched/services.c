@@ -140,6 +140,9 @@ static void inspect_instances(struct run *run, struct resource *rsc, struct sche
     if (rsc->kind != KIND_PRIMITIVE)
         return;
     service->was_left_serving |= rsc->held_by != NULL && !rsc->held_unseen;
+    if (node != NULL && (rsc->held_by != NULL || !node->online) &&
+        (!service->is_promotable || rsc->orig_role == ROLE_PROMOTED))
+        service->lost_on = rsc->held_by != NULL ? rsc->held_by->name : node->name;
     for (int i = 0; run->failed.n > 0 && service->barred.cause == NULL && i < run->by_name.n; i++)
         if (run->by_name.at[i]->online && sc_threshold_reached(run, rsc, run->by_name.at[i], NULL))
             service->barred = failure_reason(run, rsc, run->by_name.at[i]);

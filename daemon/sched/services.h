@@ -20,6 +20,7 @@ struct sched_service {
     /* An online node where it has started, has not failed, and is promoted if it is promotable; or NULL. */
     const char *node;
     bool was_left_serving; /* it is held for an absent node whose last report shows it serving */
+    const char *lost_on;   /* a node that is out of reach and may still serve it, or NULL */
     bool may_be_promoted;  /* an instance has failed to stop, and may not have been demoted */
     bool is_coming;        /* a start or promotion is planned or in progress */
     const char *coming_to; /* a node where that happens, or NULL */

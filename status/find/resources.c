@@ -8,6 +8,7 @@
 #include "lib/xml.h"
 #include "status/find/evidence.h"
 #include "status/find/finders.h"
+#include "status/protection.h"
 #include "status/timing.h"
 
 enum { VIP_STALLED_S = 3, SLOW_OPERATION_S = 5, RECOVERY_S = 60 };
@@ -512,6 +513,14 @@ static bool is_briefly_unknown(const struct status_report *report, const struct 
            (own == NULL || !own->is_slow) && start_obstacle(report, service) == NULL;
 }
 
+static void find_left_behind(const char *id, const char *state, const char *node, struct findings *findings)
+{
+    finding_set_remedy(findings_add(findings, FINDING_RESOURCE_WAITING, SEVERITY_DEGRADED, id, node,
+                                    "%s %s but may still be running on %s, which is out of reach", id, state,
+                                    node),
+                       "bring %s back, or power it off and run 'holdfast fence confirm %s'", node, node);
+}
+
 static void find_outage(const struct status_report *report, const struct sched_service *service,
                         const struct status_vip *vip, const struct prerequisites *prerequisites,
                         struct findings *findings)
@@ -521,7 +530,9 @@ static void find_outage(const struct status_report *report, const struct sched_s
     struct sched_reason reason = outage_reason(report, service, own);
     struct finding *finding;
 
-    if (service->is_disabled || reason.kind == SCHED_CAUSE_DISABLED) {
+    if ((service->is_disabled || reason.kind == SCHED_CAUSE_DISABLED) && service->lost_on != NULL) {
+        find_left_behind(service->id, "is meant to stop", service->lost_on, findings);
+    } else if (service->is_disabled || reason.kind == SCHED_CAUSE_DISABLED) {
         finding = findings_add(findings, FINDING_RESOURCE_DISABLED, SEVERITY_INFO, service->id, NULL,
                                "%s is %s", service->id, service->is_promotable ? "not promoted" : "stopped");
         evidence_explain(findings, finding, &reason);
@@ -601,6 +612,20 @@ static void find_orphans(const struct status_resource *list, int count, struct f
     }
 }
 
+/* The scheduler does not hold a deleted resource for a lost node, so only the parking record shows it. */
+static void find_parked_orphans(const struct status_report *report, struct findings *findings)
+{
+    const struct status_model *model = report->model;
+
+    for (const struct status_node *node = model->nodes; node < model->nodes + model->n_nodes; node++) {
+        HF_CLEANUP(hf_freep)
+        char *id = node->online ? NULL : status_parked_but_deleted(report->root, model, node);
+
+        if (id != NULL)
+            find_left_behind(id, "is no longer configured", node->name, findings);
+    }
+}
+
 static void find_slow_deletions(const struct prerequisites *list, struct findings *findings)
 {
     for (size_t i = 0; i < list->count; i++) {
@@ -635,4 +660,5 @@ void find_resource_problems(const struct status_report *report, struct findings 
     free(prerequisites.item);
     find_blocked(report, findings);
     find_orphans(report->model->resources, report->model->n_resources, findings);
+    find_parked_orphans(report, findings);
 }

@@ -342,9 +342,16 @@ situation "the node also has a lease of unknown length" 'down resource-waiting n
     'offline n2 && attribute n2 machine-lost "$(date +%s) 3600000 0" && attribute n2 "holdfast-private-#lease-awaited" 0'
 says "for at least another"
 same "explain does not claim that it runs" "  now: may run on n2" "$(holdfast explain db | grep now:)"
-situation "a parked resource of a lost node is renamed" 'down resource-waiting node-offline' \
+situation "a parked resource of a lost node is renamed" 'down resource-waiting node-offline resource-waiting' \
     'holdfast --force node attribute n2 set holdfast-parked "db app" && offline n2 && holdfast --force configure rename app store'
 same "it is still parked" 1 "$(holdfast status protection | grep -c 'parked.* store')"
+parked_and_lost='holdfast --force node attribute n2 set holdfast-parked "db app" && offline n2'
+situation "parked resources of a lost node are disabled" 'degraded node-offline resource-waiting resource-waiting' \
+    "$parked_and_lost && holdfast resource stop shop"
+says "app is meant to stop but may still be running on n2"
+situation "they are deleted" 'degraded node-offline resource-waiting' \
+    "$parked_and_lost && holdfast --force configure delete shop db app"
+says "db is no longer configured but may still be running on n2"
 situation "only the last member of a group is parked" 'down resource-waiting node-offline' \
     'holdfast --force node attribute n2 set holdfast-parked app && forget n2 db && offline n2'
 same "the order of the group is not reversed" 0 "$(holdfast status | grep -c 'db comes after app')"
@@ -354,6 +361,8 @@ situation "fencing works" healthy 'device "n1 n2"'
 situation "no device covers a node" 'degraded no-fence-device' 'device n1'
 situation "the fence test failed" 'degraded fence-test-failed' \
     'device "n1 n2" && attribute n1 holdfast-trouble-fencing-n2 "cannot be fenced: pdu: no route"'
+situation "a group is disabled before its node is fenced" 'degraded node-unclean resource-waiting resource-waiting' \
+    'device "n1 n2" && offline n2 && holdfast resource stop shop'
 situation "fencing fails" 'down resource-waiting node-unclean fencing-failed' 'device "n1 n2" && offline n2 &&
     sed -i "s|</status>|<fence-history><fence-event target=\"n2\" state=\"failed\" reason=\"pdu: no route\"/></fence-history>&|" cib.xml'
 situation "fencing failed before the latest loss" 'down resource-waiting node-unclean' 'device "n1 n2" && offline n2 &&
