@@ -378,6 +378,8 @@ bool sc_is_only_suspected(struct run *run, const struct resource *rsc);
 /* --- timed_wait.c --- */
 /* Reads whether the node is lost, and may run things still; after that is known of its being online. */
 void sc_unpack_lost(struct run *run, struct node *node);
+/* Whether the other partition may have missed a failure on a node without a lease, and so expects a stop there. */
+bool sc_is_unknown_to_majority(const struct run *run, const struct resource *rsc, const struct node *node, int64_t failed_at);
 /* How long a lost node would be given to stop an instance that is active there, in ms, or SCHED_NO_WAIT or
  * SCHED_NO_END. */
 int64_t sc_takeover_stop_ms(struct run *run, const struct node *node, struct resource *rsc);

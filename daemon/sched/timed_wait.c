@@ -59,6 +59,27 @@ void sc_unpack_lost(struct run *run, struct node *node)
     unpack_record(node);
 }
 
+/* The latest loss is the one that ended the quorum.  The partition began at most the notice time before it.
+ */
+bool sc_is_unknown_to_majority(const struct run *run, const struct resource *rsc, const struct node *node,
+                               int64_t failed_at)
+{
+    int64_t cut_off_at = 0;
+
+    if (run->quorate || run->fencing_enabled || run->no_quorum_policy == QUORUM_FREEZE ||
+        hf_xml_get(node->state, NODE_LEASE_TOKEN) != NULL || !sc_must_stop(run, rsc, true))
+        return false;
+    for (int i = 0; i < run->nodes.n; i++) {
+        const struct node *other = run->nodes.at[i];
+        const char *end = other->online ? NULL : sc_attr(&other->attrs, HISTORY_LOST);
+        int64_t since = end != NULL ? sc_number(end, &end) : 0;
+
+        if (since > 0)
+            cut_off_at = longer(cut_off_at, since - sc_number(end, &end) / 1000 - 1);
+    }
+    return cut_off_at > 0 && failed_at >= cut_off_at;
+}
+
 void sc_rehearse_loss(struct node *node)
 {
     node->online = false;

@@ -484,13 +484,20 @@ static enum on_fail parse_on_fail(struct event *event, const char *value)
     return FAIL_RESTART;
 }
 
+/* The other partition takes the resource over unless it knows that the resource is blocked. */
+static bool is_too_late_to_block(const struct event *event)
+{
+    return sc_is_too_late_to_park(event->run, event->rsc, event->node) ||
+           sc_is_unknown_to_majority(event->run, event->rsc, event->node, sc_xml_long(event->op->xml, "last-rc-change", 0));
+}
+
 static void failure_handling(struct event *event, enum on_fail *on_fail, enum role *fail_role)
 {
     const struct op_config *config =
         sc_op_config(event->run, event->rsc, event->task, event->name, event->interval_ms);
 
     *on_fail = parse_on_fail(event, sc_attr(&config->meta, "on-fail"));
-    if (*on_fail == FAIL_BLOCK && event->task != TASK_STOP && sc_is_too_late_to_park(event->run, event->rsc, event->node))
+    if (*on_fail == FAIL_BLOCK && event->task != TASK_STOP && is_too_late_to_block(event))
         *on_fail = FAIL_RESTART;
     if (*on_fail == FAIL_STOP || (*on_fail == FAIL_RESET_REMOTE && event->rsc->remote_reconnect_ms > 0))
         *fail_role = ROLE_STOPPED;

@@ -233,9 +233,18 @@ static void a_blocked_resource_stays(struct report *report)
     struct cluster *cluster = make(report, UNFENCED(R_WITH("timeout='20s' on-fail='block'", "20s")));
 
     cluster_sicken(cluster, N2, "r");
-    cluster_elapse(cluster, 5000);
+    cluster_elapse(cluster, 30000);
     lose_n2(cluster);
     expect_held(report, cluster);
+}
+
+static void a_failure_in_the_minority_does_not_block(struct report *report)
+{
+    struct cluster *cluster = make(report, UNFENCED(R_WITH("timeout='20s' on-fail='block'", "20s")));
+
+    cluster_sicken(cluster, N2, "r");
+    lose_n2(cluster);
+    expect_takeover(report, cluster);
 }
 
 static void a_resource_stays_after_a_failed_stop(struct report *report)
@@ -336,6 +345,7 @@ static const struct story stories[] = {
     STORY(a_confirmed_node_is_not_held_again),
     STORY(a_hold_ends_when_the_node_returns),
     STORY(a_blocked_resource_stays),
+    STORY(a_failure_in_the_minority_does_not_block),
     STORY(a_resource_stays_after_a_failed_stop),
     STORY(maintenance_until_the_reboot_outlasts_the_loss),
     STORY(a_lost_node_misses_the_end_of_maintenance),
