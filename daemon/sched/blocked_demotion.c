@@ -48,6 +48,21 @@ static void blocked_forbid(struct run *run, struct action *action, const struct 
     action->reason = hf_arena_printf(run->arena, "unrunnable %s stop", dependent->id);
 }
 
+/* The instance keeps its role, and needs the monitor for it.  An earlier transition may have cancelled that.
+ */
+static void blocked_keep_role(struct run *run, struct resource *instance, const struct resource *dependent)
+{
+    blocked_forbid(run, sc_first_action(instance, TASK_PROMOTE, NULL), dependent);
+    for (struct action *action = instance->actions_of[TASK_MONITOR]; action != NULL;
+         action = action->next_of_key)
+        if (action->task == TASK_CANCEL)
+            blocked_forbid(run, action, dependent);
+    if (instance->kind == KIND_PRIMITIVE && instance->active.n == 1 && instance->active.at[0]->online &&
+        (instance->flags & (RSC_MANAGED | RSC_FAILED)) == RSC_MANAGED &&
+        instance->next_role != instance->orig_role)
+        sc_resume_monitors(run, instance, instance->active.at[0]);
+}
+
 static void blocked_keep_promoted(struct run *run, const struct resource *clone,
                                   const struct resource *instance)
 {
@@ -63,7 +78,7 @@ static void blocked_keep_promoted(struct run *run, const struct resource *clone,
     blocked_forbid(run, demotion, dependent);
     blocked_forbid(run, sc_first_action(instance, TASK_STOP, NULL), dependent);
     for (int i = 0; i < clone->children.n; i++)
-        blocked_forbid(run, sc_first_action(clone->children.at[i], TASK_PROMOTE, NULL), dependent);
+        blocked_keep_role(run, clone->children.at[i], dependent);
 }
 
 /* A node without quorum gives up its roles in any case. */

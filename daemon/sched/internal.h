@@ -320,6 +320,8 @@ struct action *sc_cancel(struct run *run, struct resource *rsc, const char *name
                          struct node *node);
 void sc_schedule_cancel(struct run *run, struct resource *rsc, const xmlNode *op, struct node *node);
 void sc_create_recurring(struct run *run, struct resource *rsc);
+/* Starts the missing monitors for the present role, because a planned change of role cannot take place. */
+void sc_resume_monitors(struct run *run, struct resource *rsc, struct node *node);
 void sc_reschedule(struct run *run, struct resource *rsc, const char *name, int64_t interval_ms,
                    struct node *node);
 

@@ -125,18 +125,19 @@ static void order_monitor(struct run *run, struct resource *rsc, enum task after
     sc_ordering(run, ordering);
 }
 
+static bool is_for_role(const struct recurring *op, enum role role)
+{
+    return op->role == ROLE_UNKNOWN ? role != ROLE_PROMOTED : role == op->role;
+}
+
 static void for_active(struct run *run, struct resource *rsc, struct action *start, struct node *node,
                        const struct recurring *op)
 {
-    bool optional = runs_already(run, rsc, node, op, start), matches;
+    bool optional = runs_already(run, rsc, node, op, start);
 
     if (op->role == ROLE_STOPPED)
         return;
-    if (op->role == ROLE_UNKNOWN)
-        matches = rsc->next_role != ROLE_PROMOTED;
-    else
-        matches = rsc->next_role == op->role;
-    if (!matches) {
+    if (!is_for_role(op, rsc->next_role)) {
         if (optional)
             cancel_for_other_role(run, rsc, node, op);
         return;
@@ -245,6 +246,19 @@ void sc_create_recurring(struct run *run, struct resource *rsc)
         if (start != NULL)
             for_active(run, rsc, start, rsc->assigned, &op);
         for_inactive(run, rsc, rsc->assigned, &op);
+    }
+}
+
+void sc_resume_monitors(struct run *run, struct resource *rsc, struct node *node)
+{
+    HF_XML_EACH (xml, rsc->ops, "op") {
+        struct recurring op;
+        if (!read_recurring(run, rsc, xml, &op) || !is_for_role(&op, rsc->orig_role) ||
+            sc_find_actions(run, rsc, key_of(&op), node, true).n > 0)
+            continue;
+        struct action *monitor = sc_action_named(run, rsc, op.name, op.interval_ms, node, false);
+        if (rsc->orig_role == ROLE_PROMOTED)
+            sc_expect(run, monitor, 8);
     }
 }
 

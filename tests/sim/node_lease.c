@@ -250,6 +250,21 @@ static void a_vip_moves_for_the_services_that_can_follow(struct report *report)
     cluster_free(cluster);
 }
 
+static void an_instance_that_stays_promoted_is_monitored(struct report *report)
+{
+    struct cluster *cluster = make_with_vip(report, UNFENCED(STORY_VIP VIP_MONITOR R("20s") VIP_BEFORE_R));
+    unsigned monitors = cluster_count(cluster, "monitor");
+
+    cluster_failures(cluster, 0, 100);
+    expect_done(report, cluster, N1,
+                "<change><create into='constraints'><rsc_location id='away' rsc='vip-clone' role='Promoted' "
+                "node='n1' score='-INFINITY'/></create></change>");
+    cluster_elapse(cluster, 5000);
+    expect(report, cluster_where(cluster, "vip") == N1, "the VIP stays");
+    expect(report, cluster_count(cluster, "monitor") == monitors + 1, "its monitor is started again, once");
+    cluster_free(cluster);
+}
+
 static void a_monitor_during_a_restart_of_the_guard_is_no_failure(struct report *report)
 {
     struct cluster *cluster = make_with_vip(report, UNFENCED(STORY_VIP VIP_MONITOR R("20s") VIP_BEFORE_R));
@@ -1197,6 +1212,7 @@ static const struct story stories[] = {
     STORY(a_failed_stop_keeps_the_lock_or_ends_in_a_reset),
     STORY(a_vip_stays_with_a_service_whose_stop_has_failed),
     STORY(a_vip_moves_for_the_services_that_can_follow),
+    STORY(an_instance_that_stays_promoted_is_monitored),
     STORY(a_monitor_during_a_restart_of_the_guard_is_no_failure),
     STORY(a_parked_resource_outlives_its_own_lock),
     STORY(a_failed_stop_is_forgiven_once_the_resource_has_stopped),
