@@ -263,6 +263,7 @@ void members_mark_lost(struct node *node)
     if (update.length == 0 && cib_replica_quorate(node->replica))
         confirm_absent(node, &update);
     deletions_mark(node, &update);
+    node_list_drop_former_states(node, &update);
     node->controller->marking = update.length > 0;
     node_status_update(node, &update, TICKET_OWN | OWN_MARK);
 }

@@ -79,6 +79,32 @@ static void rename_states(struct node *node)
     node_status_update(node, &update, 0);
 }
 
+static bool is_former_state(const struct node *node, const xmlNode *state)
+{
+    const xmlNode *nodes =
+        hf_xml_child(cib_document_configuration(cib_replica_document(node->replica)), "nodes");
+    const char *id = hf_xml_get_or(state, "id", "");
+    bool has_successor = false;
+    int64_t number;
+
+    if (!hf_parse_int64(id, &number) || node_is_member(node, (uint32_t)number))
+        return false;
+    for (size_t i = 0; i < node->n_names; i++) {
+        if (node->names[i].id == number)
+            return false;
+        has_successor |= strcmp(hf_xml_get_or(state, "uname", ""), node->names[i].name) == 0;
+    }
+    return has_successor && hf_xml_child_by_id(nodes, "node", id) == NULL;
+}
+
+/* States are also looked up by name, so the old one would hide what runs on the new node. */
+void node_list_drop_former_states(const struct node *node, struct hf_buf *update)
+{
+    HF_XML_EACH (state, cib_document_status(cib_replica_document(node->replica)), "node_state")
+        if (is_former_state(node, state))
+            cib_status_remove_node(update, hf_xml_get(state, "id"));
+}
+
 /* Adds corosync's nodes to the configuration, even if they have never joined, so that constraints can name
  * them. */
 void node_list_write(struct node *node)

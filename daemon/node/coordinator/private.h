@@ -369,6 +369,8 @@ bool members_awaited(const struct node *node);
 /* Whether <nodes> lacks a required node. */
 bool node_list_is_incomplete(const struct node *node);
 void node_list_write(struct node *node);
+/* Appends the removal of each state whose node has been removed and has joined again under another id. */
+void node_list_drop_former_states(const struct node *node, struct hf_buf *update);
 
 /* --- version_bans.c --- */
 
