@@ -22,6 +22,7 @@
 #include "proto/runner/gate.h"
 #include "proto/runner/protocol.h"
 #include "proto/systemd/bus.h"
+#include "proto/systemd/relations.h"
 #include "proto/systemd/unit.h"
 #include "lib/alloc.h"
 
@@ -441,6 +442,9 @@ static int stop_unit(sd_bus *bus, const char *unit, struct job *job)
 {
     if (getenv(UNIT_STRAY_VARIABLE) != NULL)
         unit_triggers_stop(bus, unit_root(), unit);
+    /* The drop-in overrides the refusal, but a unit that the cluster has not started lacks it. */
+    if (relations_refuses_manual_stop(bus, unit) && put_drop_in(bus, unit) == ASK_AGAIN)
+        return ASK_AGAIN;
 
     int code = run_job(bus, "StopUnit", unit, job);
 

@@ -107,3 +107,8 @@ bool relations_stops_when_unneeded(sd_bus *bus, const char *unit)
 {
     return relations_get_flag(bus, unit, SYSTEMD_UNIT, "StopWhenUnneeded");
 }
+
+bool relations_refuses_manual_stop(sd_bus *bus, const char *unit)
+{
+    return relations_get_flag(bus, unit, SYSTEMD_UNIT, "RefuseManualStop");
+}

@@ -24,5 +24,6 @@ void relations_add_wanted(sd_bus *bus, const char *unit, struct unit_set *set);
 void relations_add_triggered(sd_bus *bus, const char *unit, struct unit_set *set);
 
 bool relations_stops_when_unneeded(sd_bus *bus, const char *unit);
+bool relations_refuses_manual_stop(sd_bus *bus, const char *unit);
 
 #endif

@@ -67,6 +67,13 @@ stops_worker() { # UNIT
     check "$1 stops" agent stop "$1"
     check "the worker had ended" on n1 test ! -e /run/working
 }
+
+story "a unit that refuses manual stops was started by hand"
+printf '[Unit]\nRefuseManualStop=yes\n[Service]\nExecStart=/bin/sleep infinity\n' | put_unit stubborn.service
+check "it starts" on n1 systemctl start stubborn
+check "the cluster stops it" agent stop stubborn
+check "it has ended" is_down n1 stubborn
+
 put n1 /run/worker <<'SCRIPT'
 trap 'sleep 2; while [ -e /run/busy ]; do sleep 0.2; done; rm /run/working; exit' TERM
 touch /run/working
