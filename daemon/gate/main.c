@@ -17,16 +17,21 @@
 #include "daemon/gate/inspection.h"
 #include "daemon/gate/programs.h"
 #include "daemon/gate/record.h"
+#include "daemon/gate/unsent.h"
 #include "lib/buf.h"
 #include "lib/clock.h"
 #include "proto/conf/guard_conf.h"
 #include "proto/guard/gate_map.h"
 #include "proto/runner/gate.h"
+#include "proto/systemd/unit.h"
 
 enum {
     LISTEN_WAIT_MS = 2000, /* a service may open its sockets after its start action has returned */
     SETTLE_MS = 500,       /* a packet socket may follow the first IP socket */
     LISTEN_POLL_MS = 20,
+    FLUSH_MAX_MS = 5000,  /* how long a stop waits for data that the service has written */
+    FLUSH_IDLE_MS = 1000, /* the same, if no peer accepts any of it */
+    FLUSH_POLL_MS = 50,
 };
 
 struct launch {
@@ -201,13 +206,47 @@ static void dismantle(struct launch *launch)
     record_clear(&launch->record);
 }
 
+static int64_t timeout_ms(const struct launch *launch)
+{
+    const char *text = getenv(launch->is_unit ? UNIT_TIMEOUT_VARIABLE : "OCF_RESKEY_CRM_meta_timeout");
+
+    return text == NULL ? 0 : strtoll(text, NULL, 10);
+}
+
+/* The lock is released after the stop, and the gate then drops what the kernel has yet to send.  The wait
+ * takes at most half of what is left of the timeout. */
+static void flush(const struct launch *launch, const struct unsent_cgroups *cgroups, int64_t times_out_at)
+{
+    int64_t now = hf_monotonic_ms(), spare_ms = (times_out_at - now) / 2, progress_at = now;
+    int64_t until = now + (spare_ms < FLUSH_MAX_MS ? spare_ms : FLUSH_MAX_MS);
+
+    for (uint64_t before = UINT64_MAX; now < until && now < progress_at + FLUSH_IDLE_MS;
+         now = hf_monotonic_ms()) {
+        bool is_open = launch->record.token != 0 &&
+                       programs_current_token(launch->pins, launch->resource, launch->record.token) != 0;
+        uint64_t bytes = is_open ? unsent_count_bytes(cgroups) : 0;
+
+        if (bytes == 0)
+            return;
+        if (bytes < before)
+            progress_at = now;
+        before = bytes;
+        hf_sleep_ms(FLUSH_POLL_MS);
+    }
+}
+
 /* The stop runs outside the gate, because it may need the network after the lease has ended. */
 static int stop(struct launch *launch)
 {
+    HF_CLEANUP(unsent_cgroups_clear)
+    struct unsent_cgroups cgroups = unsent_find_cgroups(launch->record.cgroup);
+    int64_t times_out_at = hf_monotonic_ms() + timeout_ms(launch);
     int code = run_in(launch, -1);
 
-    if (code == RUNNER_OCF_OK)
-        dismantle(launch);
+    if (code != RUNNER_OCF_OK)
+        return code;
+    flush(launch, &cgroups, times_out_at);
+    dismantle(launch);
     return code;
 }
 
