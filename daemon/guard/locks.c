@@ -190,7 +190,8 @@ void locks_want(struct guard *guard, struct lock *lock)
                                            .lock = want->lock,
                                            .rank = want->rank,
                                            .drain_ms = want->drain_ms,
-                                           .lasting = lock->is_own});
+                                           .lasting = lock->is_own,
+                                           .is_chosen = locks_is_of_resource(lock) && want->drain_ms != 0});
 }
 
 void locks_unwant(struct guard *guard, struct lock *lock)

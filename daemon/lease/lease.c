@@ -688,12 +688,16 @@ static bool kept_for_us(const struct lease *lease, const struct lock *lock)
     return count >= lease->majority;
 }
 
-/* The pause after a handover lets the successor go first.  It ends when the lock is handed back. */
+/* The pause after a handover lets the successor go first. */
+static void end_pause(const struct step *step, struct lock *lock)
+{
+    lock->not_before = lock->urgent_before = lock->release_until = step->now;
+}
+
 static void end_pause_if_handed_back(const struct step *step, struct lock *lock)
 {
-    if (step->now >= lock->release_until || !kept_for_us(step->lease, lock))
-        return;
-    lock->not_before = lock->urgent_before = lock->release_until = step->now;
+    if (step->now < lock->release_until && kept_for_us(step->lease, lock))
+        end_pause(step, lock);
 }
 
 /* --- tied bids --- */
@@ -1726,6 +1730,8 @@ static void want(const struct step *step, const struct lease_event *event)
     lock->lasting = event->lasting;
     lock->next_drain_ms =
         event->drain_ms == LEASE_DRAIN_DEFAULT ? step->lease->config.drain_ms : event->drain_ms;
+    if (event->is_chosen && step->now < lock->release_until)
+        end_pause(step, lock);
     if (lock->state == LEASE_BIDDING && lock->rank == LEASE_RANK_WATCH)
         give_back(step, lock);
     if (lock->state != LEASE_IDLE)

@@ -75,6 +75,7 @@ struct lease_event {
     uint32_t drain_ms;     /* WANT: this lock's drain, or LEASE_DRAIN_DEFAULT; a new one holds from the next
                             * bid on, since it is for a term that the servers know it */
     bool lasting;          /* WANT: see above; with LEASE_RANK_WATCH, it is not renewed either */
+    bool is_chosen;        /* WANT: no other node should go first, even if this one has just given the lock up */
     const char *successor; /* HANDOVER: a node's name, or NULL for whoever comes */
     const char *node;      /* REVOKE */
     const uint8_t *boot;   /* REVOKE: FRAME_BOOT_BYTES */

@@ -228,6 +228,17 @@ SCENARIO(a_planned_move_bypasses_the_successor, 3)
 }
 
 /* The lock is free, but the ring works.  The slow scheduler leaves the successor time to act. */
+SCENARIO(a_restart_does_not_wait_for_a_lease, 2)
+{
+    expect_done(scene->report, scene->cluster, 0, STOP);
+    for (int ms = 0; ms < CALM_MS && is_active(scene, 0); ms++)
+        cluster_elapse(scene->cluster, 1);
+    cluster_elapse(scene->cluster, 50);
+    expect_done(scene->report, scene->cluster, 0, "<change><delete id='stop'/></change>");
+    cluster_elapse(scene->cluster, LEASE_MS / 2);
+    expect(scene->report, serving(scene) == 0, "n1 serves again within half a lease");
+}
+
 SCENARIO(a_crashed_service_is_left_to_the_coordinator, 2)
 {
     scene->cluster->options.plan_ms = 1000;
@@ -315,6 +326,7 @@ static const struct story stories[] = {
     STORY(an_instance_outside_its_gate_is_awaited),
     STORY(a_planned_stop_starts_nothing),
     STORY(a_planned_move_bypasses_the_successor),
+    STORY(a_restart_does_not_wait_for_a_lease),
     STORY(a_crashed_service_is_left_to_the_coordinator),
     STORY(a_frozen_successor_discards_its_stale_order),
     STORY(a_pause_within_the_lease_changes_nothing),
