@@ -90,7 +90,9 @@ story "an invalid guard.conf"
 before=$(on n2 systemctl show -p MainPID holdfastd holdfast-guard)
 on n2 sed -i '$a leese = 1s' /etc/holdfast/guard.conf
 for verb in start restart; do check "cluster $verb is refused" says 'guard.conf.*leese' hf n2 cluster $verb; done
-on n2 sed -i /^leese/d /etc/holdfast/guard.conf
+on n2 sed -i '/^leese/d; s/^node = n2/node = n1/' /etc/holdfast/guard.conf
+check "so is the other node's name" says 'this machine is n2' hf n2 cluster restart
+on n2 sed -i 's/^node = n1/node = n2/' /etc/holdfast/guard.conf
 equal "no daemon was stopped" "$before" "$(on n2 systemctl show -p MainPID holdfastd holdfast-guard)"
 
 story "an address"
