@@ -265,6 +265,34 @@ static void an_instance_that_stays_promoted_is_monitored(struct report *report)
     cluster_free(cluster);
 }
 
+#define GROUP_AFTER_VIP                                                                                      \
+    STORY_RESOURCE("<group id='g'><primitive id='fs' class='ocf' provider='heartbeat' type='Dummy'/>"        \
+                   "<primitive id='r' class='ocf' provider='heartbeat' type='Dummy'/></group>")              \
+    "<create into='constraints'><rsc_order id='after' first='vip-clone' first-action='promote' then='g' "    \
+    "then-action='start'/></create><create into='constraints'><rsc_colocation id='with' score='INFINITY' "   \
+    "rsc='g' with-rsc='vip-clone' with-rsc-role='Promoted'/></create>"
+
+static void a_start_behind_an_unmanaged_member_follows_the_promotion(struct report *report)
+{
+    struct cluster *cluster = make_with_vip(report, UNFENCED(STORY_VIP GROUP_AFTER_VIP));
+
+    expect_done(
+        report, cluster, N1,
+        "<change><create into='fs'><meta_attributes id='fs-meta'>"
+        "<nvpair id='fs-managed' name='is-managed' value='false'/></meta_attributes></create></change>");
+    expect_done(
+        report, cluster, N1,
+        "<change><create into='constraints'><rsc_location id='nowhere' rsc='vip-clone' role='Promoted'>"
+        "<rule id='any' score='-INFINITY' role='Promoted'><expression id='all' attribute='#uname' "
+        "operation='defined'/></rule></rsc_location></create></change>");
+    cluster_elapse(cluster, 10000);
+    expect(report, cluster_where(cluster, "r") == -1, "r stops with the demotion");
+    expect_done(report, cluster, N1, "<change><delete id='nowhere'/></change>");
+    cluster_elapse(cluster, 5000);
+    expect(report, cluster_where(cluster, "r") == N1, "r starts again");
+    cluster_free(cluster);
+}
+
 static void a_monitor_during_a_restart_of_the_guard_is_no_failure(struct report *report)
 {
     struct cluster *cluster = make_with_vip(report, UNFENCED(STORY_VIP VIP_MONITOR R("20s") VIP_BEFORE_R));
@@ -1213,6 +1241,7 @@ static const struct story stories[] = {
     STORY(a_vip_stays_with_a_service_whose_stop_has_failed),
     STORY(a_vip_moves_for_the_services_that_can_follow),
     STORY(an_instance_that_stays_promoted_is_monitored),
+    STORY(a_start_behind_an_unmanaged_member_follows_the_promotion),
     STORY(a_monitor_during_a_restart_of_the_guard_is_no_failure),
     STORY(a_parked_resource_outlives_its_own_lock),
     STORY(a_failed_stop_is_forgiven_once_the_resource_has_stopped),

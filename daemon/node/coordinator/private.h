@@ -186,6 +186,7 @@ struct controller {
     int64_t stale_since;       /* ms: aborted, and waiting for running actions since then; 0: not aborted */
     bool acted;                /* it dispatched an action, so its failures may be retried */
     bool progressed;           /* it dispatched something other than fencing */
+    int stuck_total;           /* its predecessor's size, if that ended with actions left over; or 0 */
     bool gave_up;              /* fencing failed too often to trigger another run */
     bool held;                 /* actions wait for an operation that is not one of this transition */
     bool drained;              /* end_lock() is finished with this plan */

@@ -36,11 +36,22 @@ bool controller_must_run_again(const struct controller *controller, enum transit
            (then == TRANSITION_RESTART && controller->acted && !controller->gave_up);
 }
 
+/* An action can wait for one that is never run, such as the restart of an unmanaged resource.  A new plan
+ * may not need that one any more.  Each such plan must be smaller than the last, so that they come to an end.
+ */
+static bool may_get_further(const struct controller *controller, const struct transition_counts *counts)
+{
+    return controller->progressed && !controller->gave_up && counts->confirmed < counts->total &&
+           (controller->stuck_total == 0 || counts->total < controller->stuck_total);
+}
+
 static void ended(struct node *node, const struct transition_update *update)
 {
     struct controller *controller = node->controller;
     struct transition_counts counts = transition_counts(controller->walk);
+    bool is_stuck = update->reason == NULL && may_get_further(controller, &counts);
 
+    controller->stuck_total = is_stuck ? counts.total : 0;
     node_log(node, LOG_NOTICE, TRANSITION_LOG_PREFIX TRANSITION_LOG_END ", %d failed%s%s",
              node->coordinator->transition, counts.confirmed, counts.total, counts.failed,
              update->reason != NULL ? ", aborted because " : "",
@@ -49,6 +60,8 @@ static void ended(struct node *node, const struct transition_update *update)
         controller->wanted = true;
     else if (recovery_tried(controller->recovery))
         controller_want(node, "a failed action was retried");
+    else if (is_stuck)
+        controller_want(node, "the last transition left actions undone");
     transition_free(controller->walk);
     controller->walk = NULL;
 }
