@@ -239,6 +239,20 @@ SCENARIO(a_restart_does_not_wait_for_a_lease, 2)
     expect(scene->report, serving(scene) == 0, "n1 serves again within half a lease");
 }
 
+SCENARIO(a_probe_of_the_previous_daemon_keeps_the_lock, 2)
+{
+    unsigned before = activations(scene);
+
+    cluster_slow(scene->cluster, 0, "r", "monitor", 3000);
+    cluster_runner(scene->cluster, 0);
+    cluster_elapse(scene->cluster, 1000);
+    cluster_crash(scene->cluster, 0, 100);
+    cluster_elapse(scene->cluster, 1000);
+    cluster_slow(scene->cluster, 0, "r", "monitor", 0);
+    calm_down(scene);
+    expect(scene->report, serving(scene) == 0 && activations(scene) == before, "the instance keeps running");
+}
+
 SCENARIO(a_crashed_service_is_left_to_the_coordinator, 2)
 {
     scene->cluster->options.plan_ms = 1000;
@@ -327,6 +341,7 @@ static const struct story stories[] = {
     STORY(a_planned_stop_starts_nothing),
     STORY(a_planned_move_bypasses_the_successor),
     STORY(a_restart_does_not_wait_for_a_lease),
+    STORY(a_probe_of_the_previous_daemon_keeps_the_lock),
     STORY(a_crashed_service_is_left_to_the_coordinator),
     STORY(a_frozen_successor_discards_its_stale_order),
     STORY(a_pause_within_the_lease_changes_nothing),

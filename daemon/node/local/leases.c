@@ -19,7 +19,7 @@
 
 enum {
     STOP_AT_LEAST_MS = 60000,     /* for a stop that no transition has given a timeout */
-    ADOPTION_MS = 1000,           /* in addition to one lease, for which a released lock is not requested */
+    ADOPTION_MS = 1000,           /* in addition to one lease, for which an older guard does not request a released lock */
     PARAMS_BYTES_MAX = 12 * 1024, /* they travel with each call, within the runner's limit */
 };
 
@@ -688,11 +688,13 @@ static void dismiss(struct node *node, struct own_lock *lock)
 {
     const char *resource = lock->name + strlen(LOCK_PREFIX);
     const struct tenant *tenant = find(node, resource);
+    /* The runner also lists a probe that an earlier daemon has ordered, and that has shown nothing yet. */
+    bool is_unknown = tenant == NULL || (!tenant->ordered && !tenant->active && !tenant->was_inactive);
 
     if (lock->dismissed || !node->local->leases->surveyed || !cib_replica_in_sync(node->replica) ||
         started_is_probed(node, resource) ||
-        (tenant == NULL ? is_configured(node, resource) || started_with(node, resource) != NULL
-                        : tenant->ordered || tenant->using))
+        (is_unknown ? is_configured(node, resource) || started_with(node, resource) != NULL
+                    : tenant->ordered || tenant->using))
         return;
     lock->dismissed = true;
     order_lock(node, resource, false, false);
