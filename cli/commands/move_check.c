@@ -196,6 +196,33 @@ struct hf_error *move_came_up(struct session *session, const struct move *move, 
     return error;
 }
 
+static bool is_in_clone(const xmlNode *resource)
+{
+    while (hf_xml_is(resource, "primitive") || hf_xml_is(resource, "group"))
+        resource = resource->parent;
+    return !hf_xml_is(resource, "resources");
+}
+
+/* After a failed stop, a resource counts as active on the destination although it has not moved. */
+static struct hf_error *check_is_single(const xmlDoc *cib, const struct move *move)
+{
+    const xmlNode *resource = resource_in(cib, move->id);
+    struct hf_error *error = NULL;
+    char **nodes = NULL;
+    int count = 0;
+
+    if (hf_xml_is(resource, "primitive") && !is_in_clone(resource))
+        error = status_locate(cib, move->id, false, &nodes, &count);
+    if (count > 1)
+        error =
+            hf_error_new(HF_FAILED, "'%s' may be running on both %s and %s\nhint: run 'holdfast explain %s'",
+                         move->id, nodes[0], nodes[1], move->id);
+    for (int i = 0; i < count; i++)
+        free(nodes[i]);
+    free(nodes);
+    return error;
+}
+
 /* Polls for a while, because the cluster may settle before it notices the move, and the status lags behind a
  * moved address. */
 struct hf_error *move_check_done(struct session *session, const struct move *move)
@@ -205,8 +232,10 @@ struct hf_error *move_check_done(struct session *session, const struct move *mov
         bool done = false;
         struct hf_error *error = look(session, move, &cib, &done);
 
-        if (error != NULL || done)
+        if (error != NULL)
             return error;
+        if (done)
+            return check_is_single(cib, move);
         if (waited >= NOTICED_MS || waited >= session->wait_ms)
             return explain_place(cib, move);
         hf_sleep_ms(LOOK_MS);

@@ -81,4 +81,10 @@ within 60 "the resource goes on elsewhere" dummy_on n1
 check "the machine boots" lab on n2
 within 60 "it is called back" dummy_on n2
 check "status names what calls it, and what ends that" named_in_status
+
+story "the resource is active on both nodes"
+check "that is to block it" hf n1 --wait=60 resource meta d set multiple-active block
+on n1 touch /run/resource-agents/Dummy-d.state
+hf n1 --wait=60 resource refresh d >/dev/null 2>&1
+check "a move does not report success" says 'may be running on both' hf n1 --wait=60 resource move d n1
 finish
