@@ -53,11 +53,18 @@ bool node_lock_among(const struct node *node, const uint32_t *ids, size_t count)
     return false;
 }
 
-/* One member that has lock servers is enough: the others only do not know them yet. */
+/* A node that was lost goes on under the lock if it can get it, and takes the others for stopped. */
+static bool may_decide(const struct node *node, uint32_t id)
+{
+    return node_is_member(node, id) ||
+           (!node_fencing_enabled(node) && node_is_configured(node, id) && !node_left_cleanly(node, id));
+}
+
+/* One node that has lock servers is enough: the others do not know them yet, or have a wrong guard.conf. */
 bool quorum_needs_lock(const struct node *node)
 {
     for (size_t i = 0; i < node->quorum->n_holders; i++)
-        if (node_is_member(node, node->quorum->holders[i].id) && node->quorum->holders[i].configured)
+        if (node->quorum->holders[i].configured && may_decide(node, node->quorum->holders[i].id))
             return true;
     return node->quorum->lock.configured;
 }
