@@ -125,9 +125,8 @@ static void a_confirmed_death_is_not_waited_for(struct report *report)
     }
 }
 
-/* If the surviving daemon restarts, its resources keep running.  After a power cut, it no longer knows what
- * the other machine runs, so all resources must wait. */
-static void who_begins_anew_waits_for_what_may_run(struct report *report)
+/* If the surviving daemon restarts, its resources keep running.  Its disk shows that the wait has ended. */
+static void a_survivor_does_not_wait_again(struct report *report)
 {
     struct cluster *cluster = make(report, 2, 30, true);
     int where;
@@ -146,6 +145,24 @@ static void who_begins_anew_waits_for_what_may_run(struct report *report)
         cluster_elapse(cluster, 200);
         expect_all_but_on(report, cluster, where);
     }
+    cluster_power_off(cluster, other);
+    cluster_power_on(cluster, other);
+    cluster_elapse(cluster, 8000);
+    expect_all_but_on(report, cluster, where);
+    cluster_free(cluster);
+}
+
+/* After a power cut, a node does not know what the other machine runs, so all resources must wait. */
+static void who_begins_anew_waits_for_what_may_run(struct report *report)
+{
+    struct cluster *cluster = make(report, 2, 30, true);
+    int where;
+    unsigned other;
+
+    expect_settled(report, cluster);
+    where = cluster_where(cluster, "slow");
+    other = (unsigned)(1 - where);
+    cluster_power_off(cluster, (unsigned)where);
     cluster_power_off(cluster, other);
     cluster_power_on(cluster, other);
     cluster_elapse(cluster, 8000);
@@ -430,6 +447,7 @@ static const struct story stories[] = {
     STORY(maintenance_outlives_the_others),
     STORY(what_stops_slowly_is_waited_for),
     STORY(a_confirmed_death_is_not_waited_for),
+    STORY(a_survivor_does_not_wait_again),
     STORY(who_begins_anew_waits_for_what_may_run),
     {NULL, NULL},
 };
