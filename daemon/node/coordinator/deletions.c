@@ -25,24 +25,27 @@ void deletions_free(struct deletions *deletions)
     free(deletions->order);
 }
 
-static bool deletions_is_gone(const struct node *node, const char *text)
+static bool deletions_is_gone(const struct node *node, const char *id)
 {
-    HF_CLEANUP(hf_freep) char *id = hf_strndup(text, strcspn(text, "=> "));
-
     return !hf_xml_is(cib_document_find(cib_replica_document(node->replica), id), "primitive");
 }
 
 /* An entry is ID=MS or ID>ID. */
 static void deletions_select(const struct node *node, const char *entries, struct hf_buf *record)
 {
-    for (const char *entry = entries; *entry != '\0' && record->length < RECORD_BYTES_MAX;
-         entry += strspn(entry, " ")) {
-        const char *separator = entry + strcspn(entry, "=> ");
-        int length = (int)strcspn(entry, " ");
+    HF_CLEANUP(hf_freep) char *copy = hf_strdup(entries);
 
-        if (deletions_is_gone(node, entry) || (*separator == '>' && deletions_is_gone(node, separator + 1)))
-            hf_buf_printf(record, "%s%.*s", record->length > 0 ? " " : "", length, entry);
-        entry += length;
+    for (char *rest = copy; rest != NULL && record->length < RECORD_BYTES_MAX;) {
+        char *value = strsep(&rest, " ");
+        const char *id = strsep(&value, "=>");
+
+        if (value == NULL)
+            continue;
+
+        char separator = entries[value - 1 - copy];
+
+        if (deletions_is_gone(node, id) || (separator == '>' && deletions_is_gone(node, value)))
+            hf_buf_printf(record, "%s%s%c%s", record->length > 0 ? " " : "", id, separator, value);
     }
 }
 
