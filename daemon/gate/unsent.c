@@ -9,7 +9,7 @@
 #include <sys/stat.h>
 
 #include "daemon/gate/cgroup.h"
-#include "daemon/tickle/netlink.h"
+#include "lib/netlink.h"
 #include "lib/alloc.h"
 
 /* The id of a cgroup is the inode number of its directory. */

@@ -14,7 +14,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "daemon/tickle/netlink.h"
+#include "lib/netlink.h"
 #include "lib/file.h"
 
 enum { NUMBER_BYTES = 32, SNMP_BYTES = 65536 };

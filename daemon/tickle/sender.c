@@ -9,7 +9,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "daemon/tickle/netlink.h"
+#include "lib/netlink.h"
 #include "daemon/tickle/packet.h"
 
 /* Packets for clients that are gone wait for ARP, and must not use up the buffer of the others. */

@@ -9,7 +9,7 @@
 #include <netinet/tcp.h>
 #include <string.h>
 
-#include "daemon/tickle/netlink.h"
+#include "lib/netlink.h"
 #include "daemon/tickle/scan.h"
 
 static size_t address_size(const struct gate_address *address)

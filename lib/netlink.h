@@ -1,6 +1,6 @@
 /* netlink.h - synchronous requests to the kernel, and their attributes. */
-#ifndef HF_TICKLE_NETLINK_H
-#define HF_TICKLE_NETLINK_H
+#ifndef HF_LIB_NETLINK_H
+#define HF_LIB_NETLINK_H
 
 #include <stddef.h>
 #include <stdint.h>

@@ -1,5 +1,5 @@
 /* netlink.c - see netlink.h. */
-#include "daemon/tickle/netlink.h"
+#include "lib/netlink.h"
 
 #include <errno.h>
 #include <linux/netlink.h>
