@@ -230,7 +230,7 @@ void sc_order_removed(struct run *run)
 
 /* --- what depends on a renamed resource --- */
 
-/* What is ordered after the stop of a group or clone will wait for its end (apply_order.c). */
+/* An action that is ordered after the stop of a group or clone waits for its end (apply_order.c). */
 static const struct action *beginning_of(const struct action *action)
 {
     if (action->rsc == NULL || action->rsc->kind < KIND_GROUP ||
