@@ -473,6 +473,34 @@ void executor_result(struct node *node, const struct operation_result *result)
 
 /* --- the whole status --- */
 
+static void results_free(struct operation_result *results, size_t count)
+{
+    for (size_t i = 0; i < count; i++)
+        operation_result_clear(&results[i]);
+    free(results);
+}
+
+static void end_listing(struct executor *executor)
+{
+    executor->listing = false;
+    results_free(HF_STEAL(executor->unlisted), executor->n_unlisted);
+    executor->n_unlisted = executor->unlisted_capacity = 0;
+}
+
+/* A slow runner's history can be much older than the status that it replaces.  A start that is missing from it
+ * would be ordered again, on another node. */
+static void note_unlisted(struct node *node, const struct operation *call)
+{
+    struct executor *executor = &node->local->executor;
+    struct operation_result pending = operation_result_of(call, RUNNER_OCF_PENDING, RUNNER_PENDING, node->wall);
+
+    if (!executor->listing)
+        return;
+    pending.history = RUNNER_INFLIGHT;
+    hf_grow(&executor->unlisted, &executor->unlisted_capacity, executor->n_unlisted + 1, sizeof(pending));
+    operation_result_copy(&executor->unlisted[executor->n_unlisted++], &pending);
+}
+
 void executor_ask_history(struct node *node)
 {
     struct executor *executor = &node->local->executor;
@@ -488,7 +516,7 @@ void executor_attached(struct node *node)
     node_log(node, LOG_INFO, "connected to the agent runner");
     node->local->executor.attached = true;
     node->local->executor.published = false;
-    node->local->executor.listing = false;
+    end_listing(&node->local->executor);
     metadata_forget_questions(node);
     executor_ask_history(node);
 }
@@ -558,23 +586,19 @@ static int by_call(const void *one, const void *other)
     return (a->op.call_id > b->op.call_id) - (a->op.call_id < b->op.call_id);
 }
 
-/* The runner's entries in the order in which their calls were made: a resource's last failure comes behind
- * what was done since. They are unpacked copies, the caller's. */
-static struct operation_result *in_order(const struct node *node, const struct operation_result *entries, size_t count)
+/* The runner's entries and the unlisted calls, in the order in which they were made: a resource's last failure
+ * comes behind what was done since. They are unpacked copies, the caller's. */
+static struct operation_result *in_order(const struct node *node, const struct operation_result *entries, size_t *count)
 {
-    struct operation_result *order = hf_calloc(count + 1, sizeof(*order));
+    const struct executor *executor = &node->local->executor;
+    struct operation_result *order = hf_calloc(*count + executor->n_unlisted + 1, sizeof(*order));
 
-    for (size_t i = 0; i < count; i++)
+    for (size_t i = 0; i < *count; i++)
         unpack_result(node, &order[i], &entries[i]);
-    qsort(order, count, sizeof(*order), by_call);
+    for (size_t i = 0; i < executor->n_unlisted; i++)
+        operation_result_copy(&order[(*count)++], &executor->unlisted[i]);
+    qsort(order, *count, sizeof(*order), by_call);
     return order;
-}
-
-static void results_free(struct operation_result *results, size_t count)
-{
-    for (size_t i = 0; i < count; i++)
-        operation_result_clear(&results[i]);
-    free(results);
 }
 
 /* --- transient attributes --- */
@@ -730,8 +754,8 @@ void executor_history(struct node *node, const struct operation_result *listed, 
 
     if (!executor->listing)
         return;
-    executor->listing = false;
-    entries = in_order(node, listed, count);
+    entries = in_order(node, listed, &count);
+    end_listing(executor);
     survey(node, entries, count);
     if (cib_replica_in_sync(node->replica) && node->n_names > 0 && !node->farewell &&
         !vip_guard_awaited(node) && (!executor->published || audit_differs(node, entries, count))) {
@@ -852,6 +876,7 @@ void executor_run(struct node *node, const struct operation *action)
     call = make_call(node, action);
     started_ran(node, action, call->call_id);
     node_effect_add(node, NODE_RUN)->call = call;
+    note_unlisted(node, call);
     batching_began(&node->local->executor.batching, call->call_id);
     leases_ran(node, call);
     if (!vip_is(call->class, call->provider, call->type))
@@ -918,6 +943,7 @@ void executor_free(struct node *node)
     free(executor->kept);
     batching_clear(&executor->batching);
     results_free(executor->late, executor->n_late);
+    end_listing(executor);
     for (size_t i = 0; i < executor->n_cancelling; i++)
         operation_clear(&executor->cancelling[i]);
     free(executor->cancelling);

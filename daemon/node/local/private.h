@@ -20,6 +20,8 @@ struct executor {
     struct batching batching;
     struct operation_result *late;
     size_t n_late, late_capacity;
+    struct operation_result *unlisted; /* calls that reach the runner after the request for its history */
+    size_t n_unlisted, unlisted_capacity;
     struct operation *cancelling; /* recurring operations, with the key of the cancelling action */
     size_t n_cancelling, cancelling_capacity;
     struct cib_digest attributes_digest;
