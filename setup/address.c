@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "proto/conf/guard_conf.h"
+#include "lib/local_address.h"
 #include "lib/log.h"
 #include "setup/files.h"
 #include "lib/hex.h"
@@ -25,7 +26,7 @@ static struct hf_error *check(const char *conf, const char *node, const char *ad
         return hf_error_new(HF_REFUSED,
                             "there is no other node in " COROSYNC_CONF
                             "\nhint: change the address in that file, then run 'systemctl restart corosync'");
-    return machine_has(address) ? NULL
+    return hf_is_local_address(address) ? NULL
                                 : hf_error_new(HF_REFUSED,
                                                "%s is not on this machine\n"
                                                "hint: add it to an interface first, and keep the old address "

@@ -98,28 +98,6 @@ void machine_addresses(struct plan_addresses *addresses)
     freeifaddrs(all);
 }
 
-bool machine_has(const char *address)
-{
-    struct ifaddrs *all = NULL;
-    char text[INET6_ADDRSTRLEN];
-    bool found = false;
-
-    if (getifaddrs(&all) != 0)
-        return false;
-    for (const struct ifaddrs *at = all; at != NULL && !found; at = at->ifa_next) {
-        socklen_t length = at->ifa_addr == NULL                  ? 0
-                           : at->ifa_addr->sa_family == AF_INET  ? sizeof(struct sockaddr_in)
-                           : at->ifa_addr->sa_family == AF_INET6 ? sizeof(struct sockaddr_in6)
-                                                                 : 0;
-
-        found = length > 0 &&
-                getnameinfo(at->ifa_addr, length, text, sizeof(text), NULL, 0, NI_NUMERICHOST) == 0 &&
-                strcmp(text, address) == 0;
-    }
-    freeifaddrs(all);
-    return found;
-}
-
 static bool is_among(const char *address, const struct plan_addresses *addresses, const char *seen)
 {
     for (size_t i = 0; i < addresses->count; i++)

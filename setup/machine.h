@@ -3,10 +3,10 @@
 #define SETUP_MACHINE_H
 
 #include "proto/lock/frame.h"
+#include "proto/conf/corosync_conf.h"
 #include "proto/conf/guard_conf.h"
 #include "setup/plan.h"
 
-#define COROSYNC_CONF "/etc/corosync/corosync.conf"
 #define GUARD_CONF HF_SYSCONFDIR "/holdfast/guard.conf"
 #define ARRANGED_KEY HF_STATEDIR "/lock-servers.key"
 #define ARBITER_KEY HF_SYSCONFDIR "/holdfast/arbiter.key" /* on nodes */
@@ -38,8 +38,6 @@ struct hf_error *machine_make_users(void) HF_MUST_CHECK;
 struct hf_error *machine_end_daemon(void) HF_MUST_CHECK;
 /* Stops holdfastd, the guard and corosync until machine_start_node() or the next boot. */
 struct hf_error *machine_pause_node(void) HF_MUST_CHECK;
-/* Whether an interface has that address. */
-bool machine_has(const char *address);
 /* Whether this machine is a lock server for clusters without being a node of any. */
 bool machine_is_arbiter(void);
 bool machine_unit_is_enabled(const char *unit);

@@ -59,22 +59,6 @@ static struct hf_error *restart(struct hf_buf *names)
     return error != NULL ? error : systemctl("restart", all_units(), names);
 }
 
-/* The lock servers would take two guards with one name for the same node, and the other one would lose its
- * lease. */
-static struct hf_error *check_guard_name(const char *name)
-{
-    HF_CLEANUP(hf_freep) char *conf = machine_conf();
-    HF_CLEANUP(hf_freep) char *named = conf == NULL || name == NULL ? NULL : plan_address_of(conf, name);
-
-    for (int i = 0; named != NULL && !machine_has(named) && i < plan_count(conf); i++) {
-        HF_CLEANUP(hf_freep) char *address = plan_address(conf, i), *own = plan_node(conf, i);
-
-        if (address != NULL && own != NULL && machine_has(address))
-            return hf_error_new(HF_REFUSED, GUARD_CONF " has 'node = %s', but this machine is %s", name, own);
-    }
-    return NULL;
-}
-
 /* systemd reports success even if the guard then refuses its configuration. */
 static struct hf_error *check_guard_config(void)
 {
@@ -82,7 +66,7 @@ static struct hf_error *check_guard_config(void)
     HF_CLEANUP(hf_error_freep) struct hf_error *error = machine_guard(&config);
 
     if (error == NULL)
-        error = check_guard_name(config.node);
+        error = guard_config_check_name(&config, GUARD_CONF);
     if (error == NULL || access(GUARD_CONF, R_OK) != 0)
         return NULL;
     return hf_error_new(hf_error_kind(error),

@@ -8,9 +8,9 @@
 
 #include "lib/buf.h"
 #include "lib/hash.h"
+#include "proto/conf/corosync_conf.h"
 #include "proto/facts/facts.h"
 
-#define COROSYNC_CONF "/etc/corosync/corosync.conf"
 #define COROSYNC_KEY "/etc/corosync/authkey"
 
 /* One run of the collectors below. */

@@ -189,9 +189,10 @@ void survey_guard(struct survey *survey)
     survey_watch(survey, GUARD_ARRANGED);
     survey_watch(survey, GUARD_SOCKET); /* A restarted guard may have gained a watchdog. */
     guard_config_init(&config);
-    if (access(GUARD_CONFIG, F_OK) != 0)
+    if (access(GUARD_CONFIG, F_OK) != 0 && access(GUARD_SOCKET, F_OK) != 0)
         SURVEY_FACT(survey, FACT_GUARD, "absent");
-    else if ((error = guard_config_read(GUARD_CONFIG, &config)) != NULL)
+    else if ((error = guard_config_read(GUARD_CONFIG, &config)) != NULL ||
+             (error = guard_config_check_name(&config, GUARD_CONFIG)) != NULL)
         SURVEY_FACT(survey, FACT_GUARD, hf_error_text(error));
     else
         add_servers(survey, &config);

@@ -170,6 +170,8 @@ int main(int argc, char **argv)
 
     struct hf_error *error = guard_config_read(options.config, &guardd.config);
 
+    if (error == NULL && !options.clear)
+        error = guard_config_check_name(&guardd.config, options.config);
     if (!options.check && !options.clear)
         guardd_keep_reset(&guardd);
     if (error != NULL || options.check) {

@@ -6,6 +6,8 @@
 
 #include "lib/error.h"
 
+#define COROSYNC_CONF "/etc/corosync/corosync.conf"
+
 /* HF_REFUSED with the line of what is neither a section, a key, a comment nor the end of a section. */
 struct hf_error *corosync_conf_check(const char *text) HF_MUST_CHECK;
 /* The index-th (from 0) value of this path, the caller's; NULL if there is none. */

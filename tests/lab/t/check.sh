@@ -122,6 +122,7 @@ check "it is gone" gone firewall
 
 story "a guard without its configuration"
 on n2 mv /etc/holdfast/guard.conf /root/guard.conf
+check "it is reported while the guard still runs" found guard n2
 for daemon in holdfast-guard holdfastd; do on n2 pkill -x "$(printf %.15s $daemon)"; done
 within 30 "they have ended" eval '! on n2 pgrep -x holdfastd'
 lab start n2 holdfastd >/dev/null

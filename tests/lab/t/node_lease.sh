@@ -66,6 +66,9 @@ story "the idle node's guard restarts with a wrong name"
 on "$b" sed -i "s/^node = .*/node = wrong/" /etc/holdfast/guard.conf
 check "it restarts" restart "$b" holdfast-guard
 within 20 "status names the mistake" reports "$b" "calls this node wrong"
+on "$b" sed -i "s/^node = .*/node = $a/" /etc/holdfast/guard.conf
+check "a guard does not start under the owner's name" says "this machine is $b" on "$b" timeout 10 holdfast-guard --foreground
+within 20 "status says so" reports "$b" "the guard cannot start on $b"
 on "$b" sed -i "s/^node = .*/node = $b/" /etc/holdfast/guard.conf
 check "it restarts with its own name" restart "$b" holdfast-guard
 within 20 "the finding goes" exits 1 reports "$b" "calls this node"
