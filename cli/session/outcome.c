@@ -185,6 +185,8 @@ static bool counts(const struct view *before, const struct view *now, const stru
         return false;
     if (concerned)
         return old == NULL || trouble->reason.rank != SCHED_RANK_LEFT || named != NULL;
+    if (before->cib == NULL && named == NULL)
+        return failed || trouble->reason.kind == SCHED_CAUSE_BLOCKED;
     if (trouble->reason.kind == SCHED_CAUSE_BLOCKED) /* for example by a failed stop */
         return before->cib != NULL && old == NULL;
     /* Every change retries failed resources, so a repeated failure is not blamed on this change. */

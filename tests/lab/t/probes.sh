@@ -45,4 +45,5 @@ story "a stop fails when the owner goes into standby"
 check "the stop has 2 s" hf n1 --wait=60 configure op_defaults timeout=2s
 on "$owner" touch /run/marker-hangs
 check "the command reports it" says "the change was made, but 'm' is" hf n1 --wait=60 node standby "$owner"
+check "so does a cleanup of all resources" says "'m' is" hf n1 --wait=60 resource cleanup
 finish
