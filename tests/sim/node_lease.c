@@ -994,6 +994,27 @@ static void a_lone_survivor_restarts_without_the_timed_wait(struct report *repor
     expect_takeover(report, cluster, 0);
 }
 
+static bool has_on_disk(const struct machine *machine, const char *name, const void *bytes, size_t length)
+{
+    for (const struct node_kept *kept = machine->kept; kept < machine->kept + machine->n_kept; kept++)
+        if (strcmp(kept->resource, name) == 0)
+            return kept->length == length && memcmp(kept->bytes, bytes, length) == 0;
+    return false;
+}
+
+static void the_records_of_peers_keep_their_format(struct report *report)
+{
+    static const uint8_t only_n2[] = {128, 0, 0, 0, 2};
+    struct cluster *cluster = make(report, 0);
+    const struct machine *n1 = &cluster->machines[N1];
+
+    expect(report, has_on_disk(n1, "#claims", only_n2, sizeof(only_n2)), "n2's claim is recorded");
+    cluster_request(cluster, N2, "<shutdown/>", 10000);
+    cluster_elapse(cluster, 30000);
+    expect(report, has_on_disk(n1, "#leased-peers", only_n2, sizeof(only_n2)), "so is its orderly stop");
+    cluster_free(cluster);
+}
+
 static void a_lone_survivor_still_waits_for_what_is_parked(struct report *report)
 {
     struct cluster *cluster = make(report, 0);
@@ -1281,6 +1302,7 @@ static const struct story stories[] = {
     STORY(only_what_was_left_running_waits),
     STORY(a_node_that_has_started_again_is_waited_for),
     STORY(a_lone_survivor_restarts_without_the_timed_wait),
+    STORY(the_records_of_peers_keep_their_format),
     STORY(a_lone_survivor_still_waits_for_what_is_parked),
     STORY(a_claim_on_disk_ends_when_its_node_has_had_quorum),
     STORY(a_replaced_lock_server_has_the_copy_when_it_grants),

@@ -52,6 +52,7 @@ check "n2 still does" has_vip n2
 
 story "the last node gives up the arbiter"
 lab off n1 >/dev/null
+equal "the record of the removal has its documented format" n1 "$(on n2 cat /var/lib/holdfast/last-removed)"
 check "a misspelled name is refused" says "there is no node 'm1'" hf n2 --force leave m1
 check "and the lock servers stay" on n2 test -e /var/lib/holdfast/lock-servers.conf
 # The restart of holdfastd takes longer than the lease.
