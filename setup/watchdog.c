@@ -374,6 +374,7 @@ struct watchdog_request {
     const char *id;      /* the same in a repetition of the request */
     const char *device;  /* NULL turns the watchdog off */
     uint32_t timeout_ms; /* 0 keeps the configured timeout */
+    uint32_t default_ms; /* the least timeout of a new watchdog, if timeout_ms is 0 */
     char *nodes;         /* separated by spaces; NULL for all */
 };
 
@@ -382,12 +383,14 @@ static bool watchdog_parse(char *text, struct watchdog_request *request)
     const char *id = strsep(&text, " "), *verb = text != NULL ? strsep(&text, " ") : "";
     bool on = strcmp(verb, "on") == 0;
     const char *timeout = on ? strsep(&text, " ") : "0";
+    const char *least = on ? strsep(&text, " ") : "0";
 
     request->device = on ? strsep(&text, " ") : NULL;
     request->id = id;
     request->nodes = text;
     return (on ? request->device != NULL : strcmp(verb, "off") == 0) &&
-           hf_ini_number(timeout, false, 0, GUARD_WATCHDOG_MAX_MS, &request->timeout_ms);
+           hf_ini_number(timeout, false, 0, GUARD_WATCHDOG_MAX_MS, &request->timeout_ms) &&
+           hf_ini_number(least, false, 0, GUARD_WATCHDOG_MAX_MS, &request->default_ms);
 }
 
 static struct hf_error *watchdog_is_addressed(char *nodes, bool *addressed)
@@ -415,10 +418,13 @@ static struct hf_error *watchdog_change(const struct watchdog_request *request)
 {
     HF_CLEANUP(watchdog_state_clear) struct watchdog_state state = {0};
     struct hf_error *error = watchdog_state_read(&state);
+    uint32_t timeout_ms = request->timeout_ms;
 
     if (error != NULL)
         return error;
-    return request->device != NULL ? watchdog_turn_on(&state, request->device, request->timeout_ms)
+    if (state.config.watchdog == NULL && state.config.watchdog_ms < request->default_ms)
+        timeout_ms = request->default_ms;
+    return request->device != NULL ? watchdog_turn_on(&state, request->device, timeout_ms)
                                    : watchdog_turn_off(&state);
 }
 

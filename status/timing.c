@@ -59,6 +59,14 @@ int64_t status_timing_watchdog_hold(const struct status_timing *timing, int64_t 
     return status_timing_needed_hold(timing, timeout_ms + RESET_MARGIN_MS);
 }
 
+/* The pause may begin a quarter of the timeout after the last feeding. */
+int64_t status_timing_least_watchdog(const struct status_timing *timing)
+{
+    int64_t token_ms = timing->detection * 10 / 22;
+
+    return (token_ms * 4 / 3 + 999) / 1000 * 1000;
+}
+
 /* The node holds its lock for the slowest of its resources, which may not run there yet. */
 static int64_t status_timing_hold(const struct status_timing *timing, int64_t stop_ms)
 {

@@ -30,6 +30,8 @@ int64_t status_timing_drain(const struct status_timing *timing);
 int64_t status_timing_reset(const struct status_timing *timing, int n_nodes);
 /* The hold time that the node lease would need with a watchdog that has this timeout. */
 int64_t status_timing_watchdog_hold(const struct status_timing *timing, int64_t timeout_ms);
+/* The shortest timeout, in whole seconds, with which a watchdog outlasts a pause that corosync tolerates. */
+int64_t status_timing_least_watchdog(const struct status_timing *timing);
 /* Formats an estimate, such as "0.3 s" or "35 s".  The caller frees the result. */
 char *status_timing_text(int64_t ms);
 

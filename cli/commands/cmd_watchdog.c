@@ -26,7 +26,8 @@ enum { TRIES = 5 };
 struct watchdog_order {
     const char *device; /* NULL for `off' and `status' */
     uint32_t timeout_ms;
-    char **nodes; /* none means all */
+    int64_t default_ms; /* without timeout_ms: for a node that has no watchdog yet */
+    char **nodes;       /* none means all */
     size_t count;
 };
 
@@ -192,7 +193,8 @@ static struct hf_error *watchdog_send(struct session *session, const struct watc
     hf_random(&id, sizeof(id));
     hf_buf_printf(&request, "<ask what=\"write-watchdog %" PRIx64, id);
     if (order->device != NULL)
-        hf_buf_printf(&request, " on %" PRIu32 " %s", order->timeout_ms, order->device);
+        hf_buf_printf(&request, " on %" PRIu32 " %" PRId64 " %s", order->timeout_ms, order->default_ms,
+                      order->device);
     else
         hf_buf_puts(&request, " off");
     for (size_t i = 0; i < order->count; i++) {
@@ -250,6 +252,36 @@ static void watchdog_warn_of_max_hold(struct session *session, uint32_t timeout_
                          "hint: choose a shorter timeout, or set max-hold to at least %" PRId64
                          "s in " ARBITER_CONFIG " on all lock servers and restart them one at a time\n",
                          DELAY_TEXT(allowed_ms), needed_ms / 1000 + 1);
+}
+
+/* --- short timeouts --- */
+
+/* The watchdog must outlast a restart of the guard, and any pause that corosync tolerates. */
+static int64_t watchdog_safe_timeout(struct session *session)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
+    int64_t safe_ms = GUARD_WATCHDOG_DEFAULT_MS;
+
+    hf_error_free(session_cib(session, &cib)); /* the request then fails too */
+    HF_XML_EACH (state, hf_xml_child(xmlDocGetRootElement(cib), "status"), "node_state") {
+        const struct status_timing timing = status_timing_read(state);
+
+        if (status_timing_least_watchdog(&timing) > safe_ms)
+            safe_ms = status_timing_least_watchdog(&timing);
+    }
+    return safe_ms;
+}
+
+static struct hf_error *watchdog_check_timeout(struct session *session, uint32_t timeout_ms)
+{
+    int64_t safe_ms = watchdog_safe_timeout(session);
+
+    if (timeout_ms >= safe_ms || session->force)
+        return NULL;
+    return hf_error_new(HF_REFUSED,
+                        "with a timeout of %s, a pause or a restart of the guard could reset a healthy node\n"
+                        "hint: use at least %" PRId64 "s, or --force",
+                        DELAY_TEXT(timeout_ms), safe_ms / 1000);
 }
 
 /* --- the commands --- */
@@ -310,6 +342,10 @@ static struct hf_error *run_on(struct session *session, int argc, char **argv)
         error = watchdog_take_word(argc, argv, &i, &order);
     if (order.device == NULL)
         order.device = WATCHDOG_ANY;
+    if (error == NULL && order.timeout_ms > 0)
+        error = watchdog_check_timeout(session, order.timeout_ms);
+    if (error == NULL && order.timeout_ms == 0)
+        order.default_ms = watchdog_safe_timeout(session);
     if (error == NULL && order.timeout_ms > 0)
         watchdog_warn_of_max_hold(session, order.timeout_ms);
     return error != NULL ? error : watchdog_send(session, &order);

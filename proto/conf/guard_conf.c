@@ -47,7 +47,8 @@ void guard_config_init(struct guard_config *config)
 {
     char host[256] = "";
 
-    *config = (struct guard_config){.lease_ms = 1000, .watchdog_ms = 5000, .priority = 20};
+    *config =
+        (struct guard_config){.lease_ms = 1000, .watchdog_ms = GUARD_WATCHDOG_DEFAULT_MS, .priority = 20};
     if (gethostname(host, sizeof(host) - 1) == 0 && frame_name_ok(host))
         config->node = hf_strdup(host);
     config->socket = hf_strdup(GUARD_SOCKET);

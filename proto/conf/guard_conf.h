@@ -26,7 +26,7 @@
 #define GUARD_CONFIG HF_SYSCONFDIR "/holdfast/guard.conf"
 #define GUARD_ARRANGED HF_STATEDIR "/lock-servers.conf"
 
-enum { GUARD_WATCHDOG_MIN_MS = 1000, GUARD_WATCHDOG_MAX_MS = 600000 };
+enum { GUARD_WATCHDOG_MIN_MS = 1000, GUARD_WATCHDOG_DEFAULT_MS = 5000, GUARD_WATCHDOG_MAX_MS = 600000 };
 
 struct guard_config {
     char *cluster;

@@ -40,6 +40,8 @@ equal "guard.conf is unchanged" "$before" "$(on n2 cat /etc/holdfast/guard.conf)
 story "mistakes"
 check "an unknown node" exits 3 hf n1 watchdog off n9
 check "a timeout that is too short" exits 2 hf n1 watchdog on --timeout 5
+check "one that a restart of the guard could exceed" says 'use at least 5s' hf n1 watchdog on --timeout 2s
+refute "unless it is forced" says 'use at least' hf n1 --force watchdog on --timeout 2s
 check "a timeout beyond max-hold" says 'set max-hold to at least 139s' hf n1 watchdog on --timeout 120s
 refute "a timeout within it" says max-hold hf n1 watchdog on --timeout 40s
 check "a device that is not a path" exits 2 hf n1 watchdog on --device '/dev/a b'
