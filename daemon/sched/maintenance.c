@@ -71,28 +71,16 @@ static bool maintenance_has_score(struct run *run, const struct node *node, cons
     return sc_attr(&node->attrs, hf_arena_printf(run->arena, "master-%s", history->id)) != NULL;
 }
 
-/* Whether another resource starts only after this one.  That start must not rest on a record from before the
- * maintenance.  A guard reports its VIPs by itself. */
-static bool maintenance_is_needed_first(const struct run *run, const struct resource *rsc)
+/* A guard reports the role of its VIP by itself.  But a stop would use old parameters, and scores are lost
+ * when all daemons restart. */
+static bool maintenance_vip_is_outdated(struct run *run, struct node *node, struct resource *rsc,
+                                        const struct history *history, bool promoted)
 {
-    const struct resource *group =
-        rsc->parent != NULL && rsc->parent->kind == KIND_GROUP ? rsc->parent : NULL;
-
-    if (sc_is_vip(rsc) || (sc_top(rsc)->flags & RSC_PROMOTABLE))
-        return false;
-    if (group != NULL && group->children.at[group->children.n - 1] != rsc)
-        return true;
-    for (const struct resource *at = rsc; at != NULL; at = at->parent)
-        for (int i = 0; i < at->orderings.n; i++) {
-            const struct ordering *order = &run->orderings.at[at->orderings.at[i]];
-
-            if (order->then_task == TASK_STOP && order->first_rsc != NULL &&
-                sc_top(order->first_rsc) != sc_top(rsc))
-                return true;
-        }
-    return false;
+    return sc_op_digest_for(run, rsc, "start", sc_last_change(history), node)->result != DIGEST_MATCH ||
+           (promoted && !maintenance_has_score(run, node, history));
 }
 
+/* The administrator may have started, stopped, promoted or reconfigured anything. */
 static bool maintenance_is_outdated(struct run *run, struct node *node, struct resource *rsc,
                                     const struct history *history)
 {
@@ -102,20 +90,9 @@ static bool maintenance_is_outdated(struct run *run, struct node *node, struct r
     if (last == NULL || sc_eq(sc_op_says(last, OP_STATUS), "-1") ||
         (rsc->flags & (RSC_REMOVED | RSC_FENCE_DEVICE)))
         return false;
-    if (sc_may_be_running(history, &promoted)) {
-        /* The administrator may have restarted it with the new parameters, and a stop would use the old ones.
-         */
-        if (!sc_has_failed_on(sc_top(rsc), node) && !sc_is_reservation(last) &&
-            sc_op_digest_for(run, rsc, "start", last, node)->result != DIGEST_MATCH)
-            return true;
-        if (!sc_has_failed_on(sc_top(rsc), node) && !sc_is_reservation(last) &&
-            maintenance_is_needed_first(run, rsc))
-            return true;
-        /* Scores are lost when all daemons restart, and no monitor has run since.  The probe sets it again.
-         */
-        return promoted && (sc_top(rsc)->flags & RSC_PROMOTABLE) &&
-               !maintenance_has_score(run, node, history) && !sc_has_failed_on(sc_top(rsc), node);
-    }
+    if (sc_may_be_running(history, &promoted))
+        return !sc_has_failed_on(sc_top(rsc), node) && !sc_is_reservation(last) &&
+               (!sc_is_vip(rsc) || maintenance_vip_is_outdated(run, node, rsc, history, promoted));
     /* With on-fail=stop or standby, only the failure's record keeps the resource from running. */
     return !maintenance_has_failure(history) || (rsc->next_role != ROLE_STOPPED && !node->standby_onfail);
 }
