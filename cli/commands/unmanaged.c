@@ -113,7 +113,8 @@ void unmanaged_warn_of_stop(struct session *session)
     if (*found != '\0')
         hf_print_message("holdfast: warning: the cluster does not move resources that are unmanaged or in "
                          "maintenance: %s\n"
-                         "hint: they may keep running on %s until you stop them\n",
+                         "hint: they may keep running on %s until you stop them; if this command waits for a "
+                         "resource that they need, let the cluster manage them again\n",
                          found, self);
 }
 
@@ -125,10 +126,11 @@ void unmanaged_warn_of_standby(struct session *session, const char *node)
     char *found = error == NULL ? unmanaged_find(cib, (struct search){.node = node}) : NULL;
 
     if (found != NULL && *found != '\0')
-        hf_print_message("holdfast: warning: resources that are unmanaged or in maintenance stay on %s: %s\n"
-                         "hint: a managed VIP, file system or other resource that they need leaves the node "
-                         "without them\n",
-                         node, found);
+        hf_print_message(
+            "holdfast: warning: resources that are unmanaged or in maintenance stay on %s: %s\n"
+            "hint: a managed VIP, file system or other resource that they need may leave the node "
+            "without them, and the resources that follow them stop\n",
+            node, found);
 }
 
 static bool unmanaged_node_is_occupied(void)

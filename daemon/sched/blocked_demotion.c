@@ -91,3 +91,25 @@ void sc_block_demotions(struct run *run)
             blocked_keep_promoted(run, clone, clone->children.at[k]);
     }
 }
+
+/* --- unmanaged resources --- */
+
+static bool blocked_is_behind_unmanaged(struct action *action, bool *is_seen)
+{
+    if (is_seen[action->id] || action->rsc == NULL)
+        return false;
+    is_seen[action->id] = true;
+    if (action->task == TASK_STOP && !(action->rsc->flags & RSC_MANAGED))
+        return true;
+    for (struct edge *input = action->before.first; input != NULL; input = input->next)
+        if (sc_wants_input(action, input) && blocked_is_behind_unmanaged(input->action, is_seen))
+            return true;
+    return false;
+}
+
+bool sc_waits_for_unmanaged(const struct run *run, struct action *demotion)
+{
+    HF_CLEANUP(hf_freep) bool *is_seen = hf_calloc((size_t)run->next_action_id + 1, sizeof(*is_seen));
+
+    return run->input->probes_first && blocked_is_behind_unmanaged(demotion, is_seen);
+}

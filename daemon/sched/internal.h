@@ -290,6 +290,8 @@ void sc_order_replacements(struct run *run);
 bool sc_may_be_promoted_still(struct run *run, const struct resource *rsc);
 /* Of blocked_demotion.c.  Call it before the orderings update the actions. */
 void sc_block_demotions(struct run *run);
+/* Whether the graph has the demotion wait for the stop of an unmanaged resource, which is never run. */
+bool sc_waits_for_unmanaged(const struct run *run, struct action *demotion);
 /* Of provisional.c.  It must be known by now which actions are required. */
 void sc_order_provisional(struct run *run);
 /* The stops, on that node, of the deleted resources that rsc may have been renamed from.  Needs sc_order_removed(). */

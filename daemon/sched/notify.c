@@ -142,7 +142,7 @@ static void collect_actions(struct run *run, const struct resource *rsc, struct 
             SC_PUSH(run, &n->stop, entry);
         else if (op->task == TASK_PROMOTE)
             SC_PUSH(run, &n->promote, entry);
-        else if (op->task == TASK_DEMOTE)
+        else if (op->task == TASK_DEMOTE && !sc_waits_for_unmanaged(run, op))
             SC_PUSH(run, &n->demote, entry);
     }
 }

@@ -56,14 +56,13 @@ static void ended(struct node *node, const struct transition_update *update)
              node->coordinator->transition, counts.confirmed, counts.total, counts.failed,
              update->reason != NULL ? ", aborted because " : "",
              update->reason != NULL ? update->reason : "");
+    transition_free(HF_STEAL(controller->walk)); /* controller_want() would abort it and end it again */
     if (controller_must_run_again(controller, update->then))
         controller->wanted = true;
     else if (recovery_tried(controller->recovery))
         controller_want(node, "a failed action was retried");
     else if (is_stuck)
         controller_want(node, "the last transition left actions undone");
-    transition_free(controller->walk);
-    controller->walk = NULL;
 }
 
 /* Steps the walk and does what it says.  Doing may end an action at once, which comes back here: the walk is
