@@ -134,15 +134,16 @@ static struct resource *unconfirmed_instance(const struct visit *visit, const st
     return NULL;
 }
 
-/* If the node is still online, its instances of anonymous clones have been chosen already. */
+/* The node's instance of an anonymous clone has been chosen already if the node is online or holds it. */
 static struct resource *resource_of(const struct visit *visit, const char *id)
 {
     const struct resources *running = &visit->node->running;
     struct resource *rsc = sc_rsc_find(visit->run, id), *stand_in = NULL;
 
-    if (visit->node->online && (rsc == NULL || sc_is_anonymous_clone(sc_top(rsc))))
+    if (rsc == NULL || sc_is_anonymous_clone(sc_top(rsc)))
         for (int i = 0; i < running->n; i++)
-            if (sc_eq(running->at[i]->id, id) || sc_eq(running->at[i]->history_id, id))
+            if ((visit->node->online || running->at[i]->held_by == visit->node) &&
+                (sc_eq(running->at[i]->id, id) || sc_eq(running->at[i]->history_id, id)))
                 return running->at[i];
     rsc = sc_history_resource(visit->run, visit->node, id);
     if (rsc != NULL && (rsc->flags & RSC_REMOVED) && sc_is_anonymous_clone(sc_top(rsc)))
