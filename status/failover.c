@@ -135,6 +135,22 @@ static struct failover without_fencing(const struct failover_context *context,
     return (struct failover){.wait = FAILOVER_STOP_TIMEOUT, .ms = ms};
 }
 
+/* The guards move a VIP even in maintenance, but only to a node where it has been started and may be
+ * promoted. A VIP that follows another resource may be promoted nowhere else until that resource has moved.
+ */
+static bool is_moved_by_guards(const struct status_report *report, const struct status_resource *resource,
+                               const struct status_vip *vip)
+{
+    bool is_ranked = false;
+
+    for (int i = 0; vip != NULL && i < vip->n_nodes; i++)
+        is_ranked = is_ranked || (vip->nodes[i].online && vip->nodes[i].priority > 0 &&
+                                  strcmp(vip->nodes[i].state, "BACKUP") == 0);
+    if (is_ranked && status_vip_has_backup(vip))
+        return true;
+    return resource->managed && sched_forecast_stop_ms(report->plan, resource) == SCHED_NO_WAIT;
+}
+
 struct failover failover_estimate(const struct failover_context *context,
                                   const struct status_resource *resource, const struct status_node *node)
 {
@@ -142,8 +158,7 @@ struct failover failover_estimate(const struct failover_context *context,
     const struct status_timing *timing = &context->nodes[node - report->model->nodes].timing;
     const struct status_vip *vip = status_vips_find(&report->vips, resource->id);
 
-    /* The guards move a VIP even in maintenance, but only to a node where it has been started. */
-    if (strcmp(resource->agent, "ocf:holdfast:VIP") == 0 && (resource->managed || status_vip_has_backup(vip)))
+    if (strcmp(resource->agent, "ocf:holdfast:VIP") == 0 && is_moved_by_guards(report, resource, vip))
         return of_vip(vip, node, timing);
     if (!resource->managed || resource->blocked || node->maintenance)
         return (struct failover){.wait = FAILOVER_OPERATOR};

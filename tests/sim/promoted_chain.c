@@ -1,0 +1,162 @@
+/* promoted_chain.c - a promotable clone, a group that needs its promoted role, and a VIP that follows the
+ * group. */
+#include <string.h>
+
+#include "lib/xml.h"
+#include "status/failover.h"
+#include "tests/sim/machine.h"
+#include "tests/sim/one_resource.h"
+
+enum { SETTLE_MS = 10000 };
+
+#define DATABASE                                                                                             \
+    STORY_RESOURCE("<clone id='c'>" NVPAIR("meta_attributes", "promotable", "true") NVPAIR(                  \
+        "meta_attributes", "notify",                                                                         \
+        "true") "<primitive id='db' class='ocf' provider='heartbeat' type='Stateful'><operations>"           \
+                "<op id='db-m1' name='monitor' interval='2s' role='Promoted'/>"                              \
+                "<op id='db-m2' name='monitor' interval='3s' "                                               \
+                "role='Unpromoted'/></operations></primitive></clone>")
+#define CONSTRAINTS                                                                                          \
+    "<create into='constraints'><rsc_location id='any' rsc='c'><rule id='any-r' role='Promoted' score='10'>" \
+    "<expression id='any-e' attribute='#uname' operation='defined'/></rule></rsc_location></create>"         \
+    "<create into='constraints'><rsc_order id='after' first='c' first-action='promote' then='g' "            \
+    "then-action='start'/></create>"                                                                         \
+    "<create into='constraints'><rsc_colocation id='with' score='INFINITY' rsc='g' with-rsc='c' "            \
+    "with-rsc-role='Promoted'/></create>"                                                                    \
+    "<create into='constraints'><rsc_colocation id='follows' score='INFINITY' rsc='vip-clone' "              \
+    "rsc-role='Promoted' with-rsc='g'/></create>"
+#define GROUP STORY_RESOURCE("<group id='g'>" STORY_PRIMITIVE("disk") STORY_PRIMITIVE("r") "</group>")
+
+struct site {
+    struct cluster *cluster;
+    unsigned owner, other;
+};
+
+static struct site make(struct report *report)
+{
+    static const char *const vips[] = {"vip", NULL};
+    static const char configuration[] = STORY_BEGIN("false") DATABASE GROUP STORY_VIP CONSTRAINTS "</change>";
+    struct site site = {
+        .cluster = one_resource_cluster(
+            report, (struct cluster_options){.nodes = 3, .vips = vips, .configuration = configuration})};
+
+    cluster_elapse(site.cluster, SETTLE_MS);
+    site.owner = (unsigned)cluster_where(site.cluster, "r");
+    site.other = site.owner == N1 ? N2 : N1;
+    return site;
+}
+
+static void change(struct report *report, const struct site *site, const char *request)
+{
+    expect_done(report, site->cluster, site->owner, request);
+    cluster_elapse(site->cluster, SETTLE_MS);
+}
+
+static const struct status_resource *clone_in(const struct status_report *status, const char *id)
+{
+    for (int i = 0; i < status->model->n_resources; i++)
+        if (strcmp(status->model->resources[i].id, id) == 0)
+            return &status->model->resources[i];
+    abort();
+}
+
+static int64_t promised_for_vip(const struct site *site)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;
+    HF_CLEANUP(status_report_freep)
+    struct status_report *status = daemon_status(&site->cluster->machines[site->other], &reply);
+    const struct status_resource *clone = clone_in(status, "vip-clone");
+    struct failover_context *context = failover_context_new(status);
+    int64_t ms = 0;
+
+    for (int i = 0; i < clone->n_children; i++)
+        if (clone->children[i].role == STATUS_PROMOTED)
+            ms = failover_estimate(context, &clone->children[i], &status->model->nodes[site->owner]).ms;
+    failover_context_free(context);
+    return ms;
+}
+
+static int shown_instances(const struct site *site)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;
+    HF_CLEANUP(status_report_freep)
+    struct status_report *status = daemon_status(&site->cluster->machines[site->other], &reply);
+    const struct status_resource *clone = clone_in(status, "c");
+    int count = 0;
+
+    for (int i = 0; i < clone->n_children; i++)
+        count += clone->children[i].n_nodes;
+    return count;
+}
+
+static void the_vip_fails_over_when_status_says(struct report *report)
+{
+    struct site site = make(report);
+    int64_t ms = promised_for_vip(&site);
+
+    cluster_power_off(site.cluster, site.owner);
+    cluster_elapse(site.cluster, ms + 2000);
+    expect(report, cluster_where(site.cluster, "vip") >= 0, "the VIP is served again");
+    cluster_free(site.cluster);
+}
+
+static void a_lost_node_holds_one_instance(struct report *report)
+{
+    struct site site = make(report);
+
+    cluster_power_off(site.cluster, site.owner);
+    cluster_elapse(site.cluster, SETTLE_MS);
+    expect(report, shown_instances(&site) == 3, "status shows one on each node");
+    cluster_free(site.cluster);
+}
+
+static void an_unmanaged_member_causes_no_notifications(struct report *report)
+{
+    struct site site = make(report);
+    unsigned notifications = cluster_count(site.cluster, "notify");
+
+    change(report, &site, "<change>" META("is-managed", "false") "</change>");
+    change(report, &site, "<attribute name='standby' value='on' lifetime='reboot'/>");
+    expect_settled(report, site.cluster);
+    expect(report, cluster_promoted(site.cluster, "db") == (int)site.owner, "db stays promoted");
+    expect(report, cluster_count(site.cluster, "notify") == notifications, "no demotion is announced");
+    cluster_free(site.cluster);
+}
+
+static void set_by_hand(struct cluster *cluster, unsigned node, const char *id, enum service_state state)
+{
+    struct service *service = service_get(&cluster->machines[node], id);
+
+    service->state = service->claim = state;
+}
+
+static void a_switchover_by_hand_is_adopted(struct report *report)
+{
+    struct site site = make(report);
+    unsigned stops = cluster_count(site.cluster, "stop");
+
+    change(report, &site, "<change>" PROPERTY("maintenance-mode", "true") "</change>");
+    cluster_break(site.cluster, site.owner, "r");
+    cluster_break(site.cluster, site.owner, "disk");
+    set_by_hand(site.cluster, site.owner, "db", SERVICE_STARTED);
+    set_by_hand(site.cluster, site.other, "db", SERVICE_PROMOTED);
+    set_by_hand(site.cluster, site.other, "disk", SERVICE_STARTED);
+    set_by_hand(site.cluster, site.other, "r", SERVICE_STARTED);
+    change(report, &site, "<change><delete id='maintenance-mode-set'/></change>");
+    one_resource_expect(report, site.cluster, site.other);
+    expect(report, cluster_count(site.cluster, "stop") == stops, "nothing was stopped");
+    cluster_free(site.cluster);
+}
+
+static const struct story stories[] = {
+    STORY(the_vip_fails_over_when_status_says),
+    STORY(a_lost_node_holds_one_instance),
+    STORY(an_unmanaged_member_causes_no_notifications),
+    STORY(a_switchover_by_hand_is_adopted),
+    {NULL, NULL},
+};
+
+int main(int argc, char **argv)
+{
+    return story_main(stories, argc, argv);
+}
