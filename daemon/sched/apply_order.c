@@ -538,7 +538,7 @@ static unsigned apply_edge(struct run *run, struct action *first, struct action 
 }
 
 /* A collective's action stands for its completed form: what follows waits for "running", not "start". */
-static struct action *completed_form(struct run *run, struct action *action)
+struct action *sc_completed_form(struct run *run, struct action *action)
 {
     struct resource *rsc = action->rsc;
     enum task completed = TASK_NONE;
@@ -595,7 +595,7 @@ static unsigned look_at(struct run *run, struct action *then, struct edge *edge)
     }
     if (first->rsc != NULL && then->rsc != NULL && first->rsc != then->rsc &&
         !sc_is_ancestor(first->rsc, then->rsc))
-        first = completed_form(run, first);
+        first = sc_completed_form(run, first);
     if (first == edge->action)
         return apply_edge(run, first, then, edge, flags_for_ordering(first, then_node),
                           flags_for_ordering(then, first_node));
@@ -678,6 +678,15 @@ static bool would_block_stop(const struct run *run, const struct ordering *order
            (first == TASK_START || first == TASK_RUNNING || first == TASK_PROMOTE || first == TASK_PROMOTED);
 }
 
+static bool expose_restarts(struct run *run)
+{
+    bool any = false;
+
+    for (int i = 0; run->input->probes_first && i < run->resources.n; i++)
+        any = sc_expose_restart(run, run->resources.at[i]) || any;
+    return any;
+}
+
 void sc_apply_orderings(struct run *run)
 {
     for (int i = 0; i < run->orderings.n; i++) {
@@ -697,8 +706,10 @@ void sc_apply_orderings(struct run *run)
     sc_order_removed(run);
     sc_order_probes(run);
     sc_order_replacements(run);
-    for (int i = run->actions.n - 1; i >= 0; i--)
-        sc_update_for_orderings(run, run->actions.at[i]);
+    do {
+        for (int i = run->actions.n - 1; i >= 0; i--)
+            sc_update_for_orderings(run, run->actions.at[i]);
+    } while (expose_restarts(run));
     /* One pass, as in Pacemaker, can miss a restart.  The next plan would add it, but a deleted resource has stopped by then. */
     for (int i = 0; run->predecessors != NULL && i < run->actions.n; i++)
         sc_update_for_orderings(run, run->actions.at[i]);
@@ -706,5 +717,6 @@ void sc_apply_orderings(struct run *run)
         for (struct edge *input = run->actions.at[i]->before.first; input != NULL; input = input->next)
             if (is_invalid(run->actions.at[i], input))
                 input->flags = AR_NONE;
+    sc_order_pending_gains(run);
     sc_order_provisional(run);
 }

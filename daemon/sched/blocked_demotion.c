@@ -94,22 +94,21 @@ void sc_block_demotions(struct run *run)
 
 /* --- unmanaged resources --- */
 
-static bool blocked_is_behind_unmanaged(struct action *action, bool *is_seen)
+static bool blocked_is_behind_unmanaged(struct run *run, struct action *action)
 {
-    if (is_seen[action->id] || action->rsc == NULL)
+    if (action->visit == run->visit || action->rsc == NULL)
         return false;
-    is_seen[action->id] = true;
+    action->visit = run->visit;
     if (action->task == TASK_STOP && !(action->rsc->flags & RSC_MANAGED))
         return true;
     for (struct edge *input = action->before.first; input != NULL; input = input->next)
-        if (sc_wants_input(action, input) && blocked_is_behind_unmanaged(input->action, is_seen))
+        if (sc_wants_input(action, input) && blocked_is_behind_unmanaged(run, input->action))
             return true;
     return false;
 }
 
-bool sc_waits_for_unmanaged(const struct run *run, struct action *demotion)
+bool sc_waits_for_unmanaged(struct run *run, struct action *demotion)
 {
-    HF_CLEANUP(hf_freep) bool *is_seen = hf_calloc((size_t)run->next_action_id + 1, sizeof(*is_seen));
-
-    return run->input->probes_first && blocked_is_behind_unmanaged(demotion, is_seen);
+    run->visit++;
+    return run->input->probes_first && blocked_is_behind_unmanaged(run, demotion);
 }

@@ -288,10 +288,17 @@ bool sc_may_be_replacement(struct run *run, const struct resource *rsc);
 void sc_order_replacements(struct run *run);
 /* Of promotable.c: whether the stop of an instance has failed while it may have been promoted. */
 bool sc_may_be_promoted_still(struct run *run, const struct resource *rsc);
+/* The pseudo action that marks the end of a group's or clone's action; otherwise the action itself. */
+struct action *sc_completed_form(struct run *run, struct action *action);
+/* If an ordering has made a promoted instance restart, this makes the resources that need its role restart too.
+ * Returns whether the orderings must update the actions again. */
+bool sc_expose_restart(struct run *run, struct resource *clone);
+/* Of pending_gains.c.  Call it after the orderings have updated the actions. */
+void sc_order_pending_gains(struct run *run);
 /* Of blocked_demotion.c.  Call it before the orderings update the actions. */
 void sc_block_demotions(struct run *run);
 /* Whether the graph has the demotion wait for the stop of an unmanaged resource, which is never run. */
-bool sc_waits_for_unmanaged(const struct run *run, struct action *demotion);
+bool sc_waits_for_unmanaged(struct run *run, struct action *demotion);
 /* Of provisional.c.  It must be known by now which actions are required. */
 void sc_order_provisional(struct run *run);
 /* The stops, on that node, of the deleted resources that rsc may have been renamed from.  Needs sc_order_removed(). */

@@ -461,6 +461,41 @@ void sc_order_promotable(struct run *run, struct resource *clone)
     }
 }
 
+/* Returns whether an instance is demoted whose promotion was still optional. */
+static bool require_promotion(const struct resource *rsc)
+{
+    struct action *demotion = sc_first_action(rsc, TASK_DEMOTE, NULL);
+    struct action *promotion = sc_first_action(rsc, TASK_PROMOTE, NULL);
+    bool any = false;
+
+    for (int i = 0; i < rsc->children.n; i++)
+        any = require_promotion(rsc->children.at[i]) || any;
+    if (rsc->kind != KIND_PRIMITIVE || !(rsc->flags & RSC_MANAGED) || demotion == NULL || promotion == NULL ||
+        (demotion->flags & (ACT_OPTIONAL | ACT_RUNNABLE)) != ACT_RUNNABLE || !(promotion->flags & ACT_OPTIONAL))
+        return any;
+    promotion->flags &= ~(unsigned)ACT_OPTIONAL;
+    return true;
+}
+
+static void require_role_change(struct run *run, const struct resource *clone, enum task task)
+{
+    struct action *begin = sc_first_action(clone, task, NULL);
+
+    begin->flags &= ~(unsigned)ACT_OPTIONAL;
+    sc_first_action(clone, (enum task)(task + 1), NULL)->flags &= ~(unsigned)ACT_OPTIONAL;
+    sc_completed_form(run, begin)->flags &= ~(unsigned)ACT_OPTIONAL;
+}
+
+/* Constraints refer to the clone's pseudo actions, which were created before the restart was known. */
+bool sc_expose_restart(struct run *run, struct resource *clone)
+{
+    if (clone->kind != KIND_CLONE || !(clone->flags & RSC_PROMOTABLE) || !require_promotion(clone))
+        return false;
+    require_role_change(run, clone, TASK_DEMOTE);
+    require_role_change(run, clone, TASK_PROMOTE);
+    return true;
+}
+
 /* --- colocation with a promoted role --- */
 
 /* A dependent that has no place yet goes where instances in that role are. */

@@ -5,7 +5,8 @@
  * has started (HISTORY_STARTED_HERE), and such actions wait for their probes.  A probe that finds its
  * resource running aborts the plan.
  *
- * A probe may hang, so the recovery of a failed resource does not wait, and neither does a requested stop. */
+ * A probe may hang, so the recovery of a failed resource and a requested stop wait only for the resources
+ * that would have to stop first. */
 #include "daemon/sched/model.h"
 
 static bool provisional_awaits(const struct action *action)
@@ -37,6 +38,28 @@ static void provisional_exempt(struct run *run, struct action *action)
             provisional_exempt(run, edge->action);
 }
 
+static void provisional_await_probes(struct run *run, const struct resource *rsc, struct action *departure)
+{
+    for (int i = 0; i < rsc->children.n; i++)
+        provisional_await_probes(run, rsc->children.at[i], departure);
+    for (struct action *probe = rsc->actions_of[TASK_MONITOR]; probe != NULL; probe = probe->next_of_key)
+        if (probe->node == departure->node && provisional_awaits(probe))
+            sc_order_actions(run, probe, departure, AR_ORDERED);
+}
+
+/* The plan has no stop for a dependent resource that it takes for stopped. */
+static void provisional_await_dependents(struct run *run, struct action *departure)
+{
+    for (const struct resource *at = departure->rsc; at != NULL; at = at->parent)
+        for (int i = 0; i < at->orderings.n; i++) {
+            const struct ordering *order = &run->orderings.at[at->orderings.at[i]];
+
+            if (order->then_task == departure->task && order->first_rsc != NULL &&
+                sc_top(order->first_rsc) != sc_top(at))
+                provisional_await_probes(run, order->first_rsc, departure);
+        }
+}
+
 /* Returns a pseudo action that follows all those probes, which saves edges; or NULL if there are none. */
 static struct action *provisional_barrier(struct run *run)
 {
@@ -60,6 +83,9 @@ void sc_order_provisional(struct run *run)
         return;
     run->visit++;
     provisional_exempt(run, barrier); /* a probe may itself wait for a stop (removed.c) */
+    for (int i = 0; i < run->actions.n; i++)
+        if (provisional_is_departure(run->actions.at[i]) && run->actions.at[i]->visit != run->visit)
+            provisional_await_dependents(run, run->actions.at[i]);
     for (int i = 0; i < run->actions.n; i++)
         if (provisional_is_departure(run->actions.at[i]) && provisional_is_certain(run, run->actions.at[i]))
             provisional_exempt(run, run->actions.at[i]);
