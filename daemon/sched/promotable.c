@@ -342,27 +342,30 @@ bool sc_may_be_promoted_still(struct run *run, const struct resource *rsc)
     return false;
 }
 
-static bool is_held(const struct resource *rsc)
+/* Whether it is promoted, and out of the cluster's hands: held by a lost node, or not managed. */
+static bool stays_promoted(const struct run *run, const struct resource *rsc)
 {
     for (int i = 0; i < rsc->children.n; i++)
-        if (is_held(rsc->children.at[i]))
+        if (stays_promoted(run, rsc->children.at[i]))
             return true;
-    return rsc->held_by != NULL;
+    if (rsc->children.n > 0 || rsc->orig_role != ROLE_PROMOTED)
+        return false;
+    return rsc->held_by != NULL ||
+           (run->input->probes_first && !(rsc->flags & RSC_MANAGED) && !sc_is_vip(rsc) && rsc->active.n > 0 && rsc->active.at[0]->online);
 }
 
-/* An instance beyond clone-max gets no role, but may be promoted on the lost node that holds it. */
+/* Such an instance uses up a promotion even if clone-max, a constraint or a score gives it no place. */
 static bool is_doubtful(struct run *run, struct resource *instance)
 {
-    if (sc_role(instance, true) != ROLE_PROMOTED)
-        return sc_may_be_promoted_still(run, instance);
-    return (instance->flags & RSC_REMOVED) && is_held(instance);
+    return stays_promoted(run, instance) ||
+           (sc_role(instance, true) != ROLE_PROMOTED && sc_may_be_promoted_still(run, instance));
 }
 
 /* doubtful: so many instances may be promoted still.  They stand against a promotion, and demote nobody. */
-static void set_role(struct run *run, struct resource *instance, int doubtful, int *promoted)
+static void set_role(struct run *run, struct resource *instance, int *doubtful, int *promoted)
 {
     struct resource *top = sc_top(instance);
-    int taken = *promoted + (sc_role(instance, true) == ROLE_PROMOTED ? 0 : doubtful);
+    int taken = *promoted + (sc_role(instance, true) == ROLE_PROMOTED ? 0 : *doubtful);
     struct placement *chosen = NULL;
 
     sc_note_promotion(run, instance, sc_location(instance, LOC_ASSIGNED));
@@ -377,6 +380,7 @@ static void set_role(struct run *run, struct resource *instance, int doubtful, i
     chosen->count++;
     next_promoted(instance);
     ++*promoted;
+    *doubtful -= stays_promoted(run, instance);
 }
 
 /* Scores the instances for a promotion, and sorts them: the best comes first. */
@@ -396,7 +400,7 @@ void sc_choose_promoted(struct run *run, struct resource *rsc)
     for (int i = 0; i < rsc->allowed.n; i++)
         rsc->allowed.at[i].count = 0;
     for (int i = 0; i < rsc->children.n; i++)
-        set_role(run, rsc->children.at[i], doubtful, &promoted);
+        set_role(run, rsc->children.at[i], &doubtful, &promoted);
     for (int i = 0; i < rsc->children.n; i++)
         note_candidate(run, rsc->children.at[i]);
 }

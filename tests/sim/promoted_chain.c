@@ -148,7 +148,33 @@ static void a_switchover_by_hand_is_adopted(struct report *report)
     cluster_free(site.cluster);
 }
 
+/* The lost node has no instance of the other clone, so the colocation gives its promoted instance no place.
+ */
+static void a_colocation_does_not_end_the_hold_of_a_promotion(struct report *report)
+{
+    struct site site = make(report);
+    unsigned side[WORLD_NODES] = {0};
+
+    change(
+        report, &site,
+        "<change>" STORY_RESOURCE("<clone id='base'>" STORY_PRIMITIVE(
+            "storage") "</clone>") "<create into='c'>" NVPAIR("meta_attributes", "interleave",
+                                                              "true") "</create>"
+                                                                      "<create "
+                                                                      "into='constraints'><rsc_colocation "
+                                                                      "id='on' score='INFINITY' rsc='c' "
+                                                                      "with-rsc='base'/></create></change>");
+    cluster_slow(site.cluster, site.owner, "r", "stop", 15000);
+    side[site.owner] = 1;
+    cluster_cut(site.cluster, side);
+    cluster_elapse(site.cluster, TAKEOVER_MS);
+    expect(report, *cluster_wrong(site.cluster) == '\0', cluster_wrong(site.cluster));
+    expect(report, cluster_promoted(site.cluster, "db") >= 0, "another node is promoted");
+    cluster_free(site.cluster);
+}
+
 static const struct story stories[] = {
+    STORY(a_colocation_does_not_end_the_hold_of_a_promotion),
     STORY(the_vip_fails_over_when_status_says),
     STORY(a_lost_node_holds_one_instance),
     STORY(an_unmanaged_member_causes_no_notifications),
