@@ -678,13 +678,32 @@ static bool would_block_stop(const struct run *run, const struct ordering *order
            (first == TASK_START || first == TASK_RUNNING || first == TASK_PROMOTE || first == TASK_PROMOTED);
 }
 
-static bool expose_restarts(struct run *run)
+static int count_instance_stops(const struct run *run)
 {
-    bool any = false;
+    int count = 0;
 
-    for (int i = 0; run->input->probes_first && i < run->resources.n; i++)
-        any = sc_expose_restart(run, run->resources.at[i]) || any;
-    return any;
+    for (int i = 0; i < run->actions.n; i++) {
+        const struct action *action = run->actions.at[i];
+
+        count += action->task == TASK_STOP && !(action->flags & (ACT_OPTIONAL | ACT_PSEUDO)) && sc_top(action->rsc)->kind == KIND_CLONE;
+    }
+    return count;
+}
+
+/* Pacemaker makes one pass.  If that restarts an instance of a clone, it can miss what depends on the clone. */
+static void update_all(struct run *run)
+{
+    for (bool again = true; again;) {
+        int stops = count_instance_stops(run);
+
+        for (int i = run->actions.n - 1; i >= 0; i--)
+            sc_update_for_orderings(run, run->actions.at[i]);
+        if (!run->input->probes_first)
+            return;
+        again = count_instance_stops(run) > stops;
+        for (int i = 0; i < run->resources.n; i++)
+            again = sc_expose_restart(run, run->resources.at[i]) || again;
+    }
 }
 
 void sc_apply_orderings(struct run *run)
@@ -706,10 +725,7 @@ void sc_apply_orderings(struct run *run)
     sc_order_removed(run);
     sc_order_probes(run);
     sc_order_replacements(run);
-    do {
-        for (int i = run->actions.n - 1; i >= 0; i--)
-            sc_update_for_orderings(run, run->actions.at[i]);
-    } while (expose_restarts(run));
+    update_all(run);
     /* One pass, as in Pacemaker, can miss a restart.  The next plan would add it, but a deleted resource has stopped by then. */
     for (int i = 0; run->predecessors != NULL && i < run->actions.n; i++)
         sc_update_for_orderings(run, run->actions.at[i]);

@@ -50,6 +50,11 @@ static void provisional_await_probes(struct run *run, const struct resource *rsc
 /* The plan has no stop for a dependent resource that it takes for stopped. */
 static void provisional_await_dependents(struct run *run, struct action *departure)
 {
+    const struct resource *parent = departure->rsc->parent;
+
+    /* The members of a cloned group may be probed under another instance's name. */
+    if (parent != NULL && parent->kind == KIND_GROUP && parent->parent != NULL)
+        provisional_await_probes(run, parent->parent, departure);
     for (const struct resource *at = departure->rsc; at != NULL; at = at->parent)
         for (int i = 0; i < at->orderings.n; i++) {
             const struct ordering *order = &run->orderings.at[at->orderings.at[i]];

@@ -10,22 +10,35 @@
 #include "tests/sim/machine.h"
 #include "tests/sim/one_resource.h"
 
-enum { DEFAULT_RUNS = 30, LINKS = 3, EVENTS = 12 };
-enum { AGENT_MS = 2000, GAP_MS = 5000, LOOK_MS = 20, REQUEST_MS = 500, RECOVERY_MS = 90000 };
+enum { DEFAULT_RUNS = 20, LINKS = 3, EVENTS = 12 };
+enum {
+    AGENT_MS = 2000,
+    GAP_MS = 5000,
+    LOOK_MS = 20,
+    REQUEST_MS = 500,
+    ABSENCE_MS = 30000,
+    RECOVERY_MS = 90000
+};
 
-enum shape { PRIMITIVE, GROUP, CLONE, PROMOTABLE, SHAPES };
+enum shape { PLAIN, SINGLE_CLONE, PROMOTABLE, CLONE, SHAPES };
 
-/* A group has both primitives, and the other shapes have only the last. */
+struct link {
+    enum shape shape;
+    bool is_group;
+    bool needs_when_promoted; /* only its promoted role needs the previous link */
+};
+
+/* A group has both primitives, and any other link has only the last. */
 static const struct {
-    const char *top, *first, *last;
-} ids[LINKS] = {{"a", "a1", "a2"}, {"b", "b1", "b2"}, {"c", "c1", "c2"}};
+    const char *clone, *group, *first, *last;
+} ids[LINKS] = {{"a", "ag", "a1", "a2"}, {"b", "bg", "b1", "b2"}, {"c", "cg", "c1", "c2"}};
 
 struct chain {
     struct cluster *cluster;
     struct report report;
     uint64_t chance;
     unsigned nodes;
-    enum shape shapes[LINKS];
+    struct link links[LINKS];
 };
 
 static unsigned draw(struct chain *chain, unsigned limit)
@@ -37,12 +50,9 @@ static unsigned draw(struct chain *chain, unsigned limit)
 
 static const char *top_of(const struct chain *chain, int link)
 {
-    return chain->shapes[link] == PRIMITIVE ? ids[link].last : ids[link].top;
-}
-
-static void put_primitive(struct hf_buf *xml, const char *id)
-{
-    hf_buf_printf(xml, "<primitive id='%s' class='ocf' provider='heartbeat' type='Stateful'/>", id);
+    if (chain->links[link].shape != PLAIN)
+        return ids[link].clone;
+    return chain->links[link].is_group ? ids[link].group : ids[link].last;
 }
 
 static void put_flag(struct hf_buf *xml, const char *id, const char *name, bool value)
@@ -50,24 +60,38 @@ static void put_flag(struct hf_buf *xml, const char *id, const char *name, bool 
     hf_buf_printf(xml, "<nvpair id='%s-%s' name='%s' value='%s'/>", id, name, name, value ? "true" : "false");
 }
 
+static void put_primitive(struct hf_buf *xml, const char *id, enum shape shape)
+{
+    hf_buf_printf(xml, "<primitive id='%s' class='ocf' provider='heartbeat' type='Stateful'>", id);
+    hf_buf_printf(xml, "<instance_attributes id='%s-params'>", id);
+    put_flag(xml, id, "fast", false);
+    hf_buf_printf(xml, "</instance_attributes><operations><op id='%s-m' name='monitor' interval='4s'/>", id);
+    if (shape == PROMOTABLE)
+        hf_buf_printf(xml, "<op id='%s-p' name='monitor' interval='3s' role='Promoted'/>", id);
+    hf_buf_puts(xml, "</operations></primitive>");
+}
+
 static void put_resource(struct hf_buf *xml, struct chain *chain, int link)
 {
-    enum shape shape = chain->shapes[link];
-    const char *id = ids[link].top;
+    enum shape shape = chain->links[link].shape;
+    bool is_group = chain->links[link].is_group;
+    const char *id = ids[link].clone;
 
     hf_buf_puts(xml, "<create into='resources'>");
-    if (shape == GROUP) {
-        hf_buf_printf(xml, "<group id='%s'>", id);
-        put_primitive(xml, ids[link].first);
-    } else if (shape != PRIMITIVE) {
+    if (shape != PLAIN) {
         hf_buf_printf(xml, "<clone id='%s'><meta_attributes id='%s-meta'>", id, id);
         put_flag(xml, id, "promotable", shape == PROMOTABLE);
         put_flag(xml, id, "notify", draw(chain, 2) == 0);
         put_flag(xml, id, "interleave", draw(chain, 2) == 0);
-        hf_buf_puts(xml, "</meta_attributes>");
+        hf_buf_printf(xml, "<nvpair id='%s-max' name='clone-max' value='%u'/></meta_attributes>", id,
+                      shape == SINGLE_CLONE ? 1 : chain->nodes);
     }
-    put_primitive(xml, ids[link].last);
-    hf_buf_printf(xml, "%s</create>", shape == GROUP ? "</group>" : shape == PRIMITIVE ? "" : "</clone>");
+    if (is_group) {
+        hf_buf_printf(xml, "<group id='%s'>", ids[link].group);
+        put_primitive(xml, ids[link].first, shape);
+    }
+    put_primitive(xml, ids[link].last, shape);
+    hf_buf_printf(xml, "%s%s</create>", is_group ? "</group>" : "", shape != PLAIN ? "</clone>" : "");
     if (shape == PROMOTABLE)
         hf_buf_printf(xml,
                       "<create into='constraints'><rsc_location id='%s-may' rsc='%s'>"
@@ -80,26 +104,41 @@ static void put_resource(struct hf_buf *xml, struct chain *chain, int link)
 static void put_dependency(struct hf_buf *xml, const struct chain *chain, int link)
 {
     const char *id = top_of(chain, link), *needed = top_of(chain, link - 1);
-    bool promoted = chain->shapes[link - 1] == PROMOTABLE;
+    bool first_promoted = chain->links[link - 1].shape == PROMOTABLE;
+    bool then_promoted = chain->links[link].needs_when_promoted;
 
-    hf_buf_printf(
-        xml,
-        "<create into='constraints'><rsc_order id='%s-after' first='%s' first-action='%s' then='%s' "
-        "then-action='start'/></create>"
-        "<create into='constraints'><rsc_colocation id='%s-with' score='INFINITY' rsc='%s' "
-        "with-rsc='%s'%s/></create>",
-        id, needed, promoted ? "promote" : "start", id, id, id, needed,
-        promoted ? " with-rsc-role='Promoted'" : "");
+    hf_buf_printf(xml,
+                  "<create into='constraints'><rsc_order id='%s-after' first='%s' first-action='%s' "
+                  "then='%s' then-action='%s'/></create>",
+                  id, needed, first_promoted ? "promote" : "start", id, then_promoted ? "promote" : "start");
+    hf_buf_printf(xml,
+                  "<create into='constraints'><rsc_colocation id='%s-with' score='INFINITY' rsc='%s'%s "
+                  "with-rsc='%s'%s/></create>",
+                  id, id, then_promoted ? " rsc-role='Promoted'" : "", needed,
+                  first_promoted ? " with-rsc-role='Promoted'" : "");
 }
 
-/* Only a clone that runs everywhere has another clone on top of it. */
+/* Whatever runs on every node must find what it needs on every node. */
+static struct link draw_link(struct chain *chain, bool may_run_everywhere)
+{
+    struct link link = {.shape = draw(chain, may_run_everywhere ? SHAPES : CLONE)};
+
+    link.needs_when_promoted = link.shape == PROMOTABLE && (!may_run_everywhere || draw(chain, 2) == 0);
+    link.is_group = !link.needs_when_promoted && draw(chain, 3) == 0;
+    return link;
+}
+
 static char *draw_configuration(struct chain *chain)
 {
     struct hf_buf xml = {0};
 
-    hf_buf_puts(&xml, STORY_BEGIN("false"));
+    hf_buf_puts(&xml, STORY_BEGIN("false") "<create into='op_defaults'>" NVPAIR("meta_attributes", "timeout",
+                                                                                "4s") "</create>");
+    hf_buf_puts(&xml, "<create into='options'>");
+    put_flag(&xml, "cluster", "maintenance-mode", false);
+    hf_buf_puts(&xml, "</create>");
     for (int link = 0; link < LINKS; link++) {
-        chain->shapes[link] = draw(chain, link == 0 || chain->shapes[link - 1] == CLONE ? SHAPES : CLONE);
+        chain->links[link] = draw_link(chain, link == 0 || chain->links[link - 1].shape == CLONE);
         put_resource(&xml, chain, link);
         if (link > 0)
             put_dependency(&xml, chain, link);
@@ -121,16 +160,17 @@ static void judge_pair(struct chain *chain, struct machine *machine, const char 
     expect(&chain->report, false, claim);
 }
 
+/* An order before a promotion is not judged, because a restart in place does not demote what follows. */
 static void judge_machine(struct chain *chain, struct machine *machine)
 {
-    for (int link = 0; link < LINKS; link++) {
-        bool is_group = chain->shapes[link] == GROUP;
+    for (int i = 0; i < LINKS; i++) {
+        const struct link *link = &chain->links[i];
 
-        if (is_group)
-            judge_pair(chain, machine, ids[link].last, ids[link].first, SERVICE_STARTED);
-        if (link > 0)
-            judge_pair(chain, machine, is_group ? ids[link].first : ids[link].last, ids[link - 1].last,
-                       chain->shapes[link - 1] == PROMOTABLE ? SERVICE_PROMOTED : SERVICE_STARTED);
+        if (link->is_group)
+            judge_pair(chain, machine, ids[i].last, ids[i].first, SERVICE_STARTED);
+        if (i > 0 && !link->needs_when_promoted)
+            judge_pair(chain, machine, link->is_group ? ids[i].first : ids[i].last, ids[i - 1].last,
+                       link[-1].shape == PROMOTABLE ? SERVICE_PROMOTED : SERVICE_STARTED);
     }
 }
 
@@ -140,6 +180,7 @@ static void watch(struct chain *chain, int64_t ms)
         cluster_elapse(chain->cluster, LOOK_MS);
         for (unsigned node = 0; node < chain->nodes; node++)
             judge_machine(chain, &chain->cluster->machines[node]);
+        expect(&chain->report, *cluster_wrong(chain->cluster) == '\0', cluster_wrong(chain->cluster));
     }
 }
 
@@ -147,6 +188,8 @@ static void watch(struct chain *chain, int64_t ms)
 
 static void request(struct chain *chain, unsigned node, const char *text)
 {
+    if (chain->report.bad)
+        return;
     if (chain->report.print)
         printf("n%u: %s\n", node + 1, text);
     cluster_request(chain->cluster, node, text, REQUEST_MS);
@@ -159,21 +202,106 @@ static void set_standby(struct chain *chain, unsigned node, bool on)
                : "<attribute name='standby' value='off' lifetime='forever'/>");
 }
 
+static void set_value(struct chain *chain, unsigned node, const char *id, const char *name, const char *value)
+{
+    HF_CLEANUP(hf_freep)
+    char *change = hf_asprintf("<change><set id='%s-%s'><attr name='value' value='%s'/></set></change>", id,
+                               name, value);
+
+    request(chain, node, change);
+}
+
+static void pause_briefly(struct chain *chain)
+{
+    watch(chain, REQUEST_MS + draw(chain, GAP_MS));
+}
+
+static void toggle_standby(struct chain *chain, unsigned node)
+{
+    set_standby(chain, node, draw(chain, 2) == 0);
+}
+
+static void move_everything(struct chain *chain, unsigned node)
+{
+    for (unsigned each = 0; each < chain->nodes; each++)
+        set_standby(chain, each, each != node);
+}
+
+static void restart_daemon(struct chain *chain, unsigned node)
+{
+    cluster_crash(chain->cluster, node, 200);
+}
+
+static void restart_runner(struct chain *chain, unsigned node)
+{
+    cluster_runner(chain->cluster, node);
+}
+
+static void refresh(struct chain *chain, unsigned node)
+{
+    request(chain, node, "<cleanup refresh='true'/>");
+}
+
+/* A probe that fails does not tell the role, so a promotable instance would be stopped like a replica. */
+static void fail_monitor(struct chain *chain, unsigned node)
+{
+    unsigned link = draw(chain, LINKS);
+    const char *id = ids[link].last;
+
+    if (chain->links[link].shape != PROMOTABLE &&
+        service_get(&chain->cluster->machines[node], id)->state != SERVICE_STOPPED)
+        cluster_sicken(chain->cluster, node, id);
+}
+
+static void change_parameter(struct chain *chain, unsigned node)
+{
+    const char *id = ids[draw(chain, LINKS)].last;
+
+    set_value(chain, node, id, "fast", draw(chain, 2) == 0 ? "true" : "false");
+}
+
+static void do_maintenance(struct chain *chain, unsigned node)
+{
+    set_value(chain, node, "cluster", "maintenance-mode", "true");
+    pause_briefly(chain);
+    set_value(chain, node, "cluster", "maintenance-mode", "false");
+}
+
+static void reboot(struct chain *chain, unsigned node)
+{
+    cluster_power_off(chain->cluster, node);
+    watch(chain, draw(chain, ABSENCE_MS));
+    cluster_power_on(chain->cluster, node);
+}
+
+static void partition(struct chain *chain, unsigned node)
+{
+    unsigned side[WORLD_NODES] = {0};
+
+    side[node] = 1;
+    cluster_cut(chain->cluster, side);
+    cluster_favour(chain->cluster, node == N1 ? N2 : N1);
+    watch(chain, draw(chain, ABSENCE_MS));
+    cluster_heal(chain->cluster);
+}
+
 static void interfere(struct chain *chain)
 {
-    enum { STANDBY, ONLINE, SWITCH, DAEMON, RUNNER, REFRESH, KINDS };
-    unsigned node = draw(chain, chain->nodes), kind = draw(chain, KINDS);
+    static void (*const events[])(struct chain *, unsigned) = {
+        toggle_standby, toggle_standby,   move_everything, restart_daemon, restart_runner, refresh,
+        fail_monitor,   change_parameter, do_maintenance,  reboot,         partition};
+    unsigned node = draw(chain, chain->nodes);
 
-    if (kind == STANDBY || kind == ONLINE)
-        set_standby(chain, node, kind == STANDBY);
-    for (unsigned each = 0; kind == SWITCH && each < chain->nodes; each++)
-        set_standby(chain, each, each != node);
-    if (kind == DAEMON)
-        cluster_crash(chain->cluster, node, 200);
-    if (kind == RUNNER)
-        cluster_runner(chain->cluster, node);
-    if (kind == REFRESH)
-        request(chain, node, "<cleanup refresh='true'/>");
+    events[draw(chain, HF_ARRAY_LENGTH(events))](chain, node);
+    pause_briefly(chain);
+}
+
+static void recover(struct chain *chain)
+{
+    watch(chain, ABSENCE_MS);
+    set_standby(chain, N1, false);
+    set_value(chain, N1, "cluster", "maintenance-mode", "false");
+    watch(chain, RECOVERY_MS);
 }
 
 static void run(uint64_t seed, struct report *totals)
@@ -185,7 +313,7 @@ static void run(uint64_t seed, struct report *totals)
     const char *exclusive[2 * LINKS + 1] = {NULL}, **next = exclusive;
 
     for (int link = 0; link < LINKS; link++)
-        if (chain.shapes[link] < CLONE) {
+        if (chain.links[link].shape < PROMOTABLE) {
             *next++ = ids[link].first;
             *next++ = ids[link].last;
         }
@@ -204,14 +332,9 @@ static void run(uint64_t seed, struct report *totals)
     expect_settled(&chain.report, chain.cluster);
     for (unsigned node = 0; node < chain.nodes; node++)
         chain.cluster->machines[node].ailments.agent_ms = AGENT_MS;
-    for (int i = 0; i < EVENTS && !chain.report.bad; i++) {
+    for (int i = 0; i < EVENTS && !chain.report.bad; i++)
         interfere(&chain);
-        watch(&chain, REQUEST_MS + draw(&chain, GAP_MS));
-    }
-    if (!chain.report.bad)
-        set_standby(&chain, N1, false);
-    watch(&chain, RECOVERY_MS);
-    expect(&chain.report, *cluster_wrong(chain.cluster) == '\0', cluster_wrong(chain.cluster));
+    recover(&chain);
     expect(&chain.report, chain.report.bad || cluster_where(chain.cluster, ids[LINKS - 1].last) != -1,
            "the chain runs");
     totals->passed += !chain.report.bad;
