@@ -10,6 +10,8 @@
 #include "lib/socket.h"
 #include "lib/xml.h"
 
+enum { CONNECT_MS = 15000 };
+
 struct hf_control {
     qb_ipcc_connection_t *connection;
     const char *daemon; /* its name in messages */
@@ -68,7 +70,13 @@ struct hf_error *hf_control_connect_to(const char *name, struct hf_control **con
     /* libqb would wait forever for a process that holds the name and does not answer. */
     if (substitute == NULL && control_name_holder(name, &holder))
         error = hf_socket_check_server("holdfastd's socket", holder.pid, holder.uid);
-    return error != NULL ? error : open_connection(substitute != NULL ? substitute : name, control);
+    if (substitute != NULL)
+        name = substitute;
+    if (error == NULL && control_name_hangs(name, CONNECT_MS))
+        error = hf_error_new(HF_TIMED_OUT,
+                             "holdfastd is not responding on this machine\n"
+                             "hint: restart it with 'systemctl kill --kill-who=main -s KILL holdfastd'");
+    return error != NULL ? error : open_connection(name, control);
 }
 
 void hf_control_name_daemon(struct hf_control *control, const char *daemon)

@@ -1,6 +1,7 @@
 /* control_name.c - see control_name.h. */
 #include "lib/control_name.h"
 
+#include <poll.h>
 #include <fcntl.h>
 #include <stdio.h>
 #include <sys/un.h>
@@ -42,6 +43,21 @@ bool control_name_holder(const char *name, struct ucred *holder)
             getsockopt(fd, SOL_SOCKET, SO_PEERCRED, holder, &length) == 0;
     close(fd);
     return found;
+}
+
+/* A server closes a connection that ends without a request. */
+bool control_name_hangs(const char *name, int timeout_ms)
+{
+    struct sockaddr_un address;
+    struct pollfd probe = {.fd = open_socket(name, &address), .events = POLLIN};
+    bool hangs;
+
+    if (probe.fd < 0)
+        return false;
+    hangs = connect(probe.fd, (struct sockaddr *)&address, sizeof(address)) == 0 &&
+            shutdown(probe.fd, SHUT_WR) == 0 && poll(&probe, 1, timeout_ms) == 0;
+    close(probe.fd);
+    return hangs;
 }
 
 bool control_name_is_served(const char *name)

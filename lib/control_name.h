@@ -17,5 +17,7 @@ char *control_name_path(const char *name);
 char *control_name_substitute(const char *name);
 /* Whether root or this user listens on the name. */
 bool control_name_is_served(const char *name);
+/* Whether a process holds the name, but does not handle a connection within that time. */
+bool control_name_hangs(const char *name, int timeout_ms);
 
 #endif
