@@ -254,10 +254,13 @@ static struct hf_error *watchdog_await_guard(const char *socket, bool has_watchd
 
 static struct hf_error *watchdog_check_restart(const struct watchdog_state *state)
 {
+    struct hf_error *error;
+
     if (!machine_has_systemd())
         return hf_error_new(HF_REFUSED, "this node does not run systemd\n"
                                         "hint: change its guard.conf by hand; see doc/watchdog.md");
-    return watchdog_check_fed(state);
+    error = machine_run("holdfast-guard", "--check", NULL);
+    return error != NULL ? error : watchdog_check_fed(state);
 }
 
 /* A node keeps a device that works, unless the request names another one. */

@@ -180,6 +180,17 @@ static void add_status(struct survey *survey, const struct guard_config *config)
     guard_status_clear(&status);
 }
 
+static struct hf_error *read_usable(struct guard_config *config)
+{
+    struct hf_error *error = guard_config_read(GUARD_CONFIG, config);
+
+    if (error != NULL)
+        return error;
+    if (config->server_count > 0 && config->key != NULL && access(config->key, F_OK) != 0 && errno == ENOENT)
+        return hf_error_new(HF_REFUSED, "its key %s does not exist", config->key);
+    return guard_config_check_name(config, GUARD_CONFIG);
+}
+
 void survey_guard(struct survey *survey)
 {
     struct guard_config config;
@@ -191,11 +202,12 @@ void survey_guard(struct survey *survey)
     guard_config_init(&config);
     if (access(GUARD_CONFIG, F_OK) != 0 && access(GUARD_SOCKET, F_OK) != 0)
         SURVEY_FACT(survey, FACT_GUARD, "absent");
-    else if ((error = guard_config_read(GUARD_CONFIG, &config)) != NULL ||
-             (error = guard_config_check_name(&config, GUARD_CONFIG)) != NULL)
+    else if ((error = read_usable(&config)) != NULL)
         SURVEY_FACT(survey, FACT_GUARD, hf_error_text(error));
     else
         add_servers(survey, &config);
+    if (config.key != NULL)
+        survey_watch(survey, config.key);
     if (error == NULL)
         add_guard_file(survey);
     if (error == NULL && config.key != NULL && !config.is_arranged)

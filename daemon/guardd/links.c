@@ -440,6 +440,15 @@ static struct hf_error *links_read_keys(const struct guard_config *config, struc
     return tls_client_new(&keys, tls);
 }
 
+struct hf_error *links_check_keys(const struct guard_config *config)
+{
+    struct tls_client *tls = NULL;
+    struct hf_error *error = config->server_count > 0 ? links_read_keys(config, &tls) : NULL;
+
+    tls_client_free(tls);
+    return error;
+}
+
 void links_reload_keys(struct links *links)
 {
     struct hf_error *error HF_CLEANUP(hf_error_freep) = NULL;

@@ -28,6 +28,8 @@ void links_reconnect(struct links *links, unsigned server);
 void links_suspect(struct links *links);
 /* The lease determines when an answer is overdue. */
 void links_set_lease(struct links *links, uint32_t lease_ms);
+/* Whether links_new() could read the keys or certificates. */
+struct hf_error *links_check_keys(const struct guard_config *config) HF_MUST_CHECK;
 /* Reloads the keys or certificates for future connections. */
 void links_reload_keys(struct links *links);
 

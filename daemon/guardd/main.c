@@ -17,6 +17,7 @@
 
 #include "daemon/guardd/guardd.h"
 #include "daemon/guardd/log_thread.h"
+#include "daemon/guardd/settings.h"
 #include "proto/guard/report.h"
 #include "lib/log.h"
 #include "lib/program.h"
@@ -155,6 +156,31 @@ static int begin_again(char **argv)
     return HF_FAILED; /* the service manager restarts it */
 }
 
+static struct hf_error *clear(struct guardd *guardd)
+{
+    struct hf_error *error = guard_config_read(guardd->config_path, &guardd->config);
+
+    return error != NULL ? error : clear_all(&guardd->config);
+}
+
+static int run(struct guardd *guardd, const struct options *options)
+{
+    struct hf_error *ignored HF_CLEANUP(hf_error_freep) = NULL;
+    struct hf_error *error = settings_load(guardd->config_path, &guardd->config, &ignored);
+    int code;
+
+    guardd_keep_reset(guardd);
+    if (error != NULL)
+        return hf_program_fail(NAME, error);
+    open_log(options);
+    if (ignored != NULL)
+        hf_error_log("the previous settings stay in use: %s", hf_error_text(ignored));
+    code = serve(guardd);
+    log_thread_stop(LOG_FLUSH_MS);
+    hf_log_close();
+    return code;
+}
+
 int main(int argc, char **argv)
 {
     struct options options = {.config = GUARD_CONFIG};
@@ -167,23 +193,12 @@ int main(int argc, char **argv)
         return print_status(&options);
     guardd.config_path = options.config;
     guard_config_init(&guardd.config);
-
-    struct hf_error *error = guard_config_read(options.config, &guardd.config);
-
-    if (error == NULL && !options.clear)
-        error = guard_config_check_name(&guardd.config, options.config);
-    if (!options.check && !options.clear)
-        guardd_keep_reset(&guardd);
-    if (error != NULL || options.check) {
-        code = hf_program_fail(NAME, error);
-    } else if (options.clear) {
-        code = hf_program_fail(NAME, clear_all(&guardd.config));
-    } else {
-        open_log(&options);
-        code = serve(&guardd);
-        log_thread_stop(LOG_FLUSH_MS);
-        hf_log_close();
-    }
+    if (options.check)
+        code = hf_program_fail(NAME, settings_check(options.config, &guardd.config));
+    else if (options.clear)
+        code = hf_program_fail(NAME, clear(&guardd));
+    else
+        code = run(&guardd, &options);
     guard_config_free(&guardd.config);
     return guardd.again ? begin_again(argv) : code;
 }
