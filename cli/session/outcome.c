@@ -170,6 +170,19 @@ static bool is_started_in_vain(const struct view *before, const struct view *now
            !is_told_to_start(before, trouble->resource) && is_told_to_start(now, trouble->resource);
 }
 
+static bool is_in_maintenance(const struct view *view)
+{
+    bool on = false;
+
+    return view->cib != NULL &&
+           hf_parse_bool(cib_property(xmlDocGetRootElement(view->cib), "maintenance-mode"), &on) && on;
+}
+
+static bool awaits_lost_node(const struct sched_trouble *trouble)
+{
+    return trouble->kind == SCHED_TROUBLE_AWAITS_TAKEOVER || trouble->kind == SCHED_TROUBLE_AWAITS_FENCING;
+}
+
 static bool counts(const struct view *before, const struct view *now, const struct sched_trouble *trouble,
                    const char *named)
 {
@@ -183,6 +196,8 @@ static bool counts(const struct view *before, const struct view *now, const stru
         return true;
     if (runs(trouble) || trouble->reason.rank == SCHED_RANK_WANTED || follows_stop(before, trouble))
         return false;
+    if (awaits_lost_node(trouble) && (concerned || is_in_maintenance(before)) && !is_in_maintenance(now))
+        return true;
     if (concerned)
         return old == NULL || trouble->reason.rank != SCHED_RANK_LEFT || named != NULL;
     if (before->cib == NULL && named == NULL)

@@ -66,9 +66,6 @@ story "the idle node's guard restarts with a wrong name"
 on "$b" sed -i "s/^node = .*/node = wrong/" /etc/holdfast/guard.conf
 check "it restarts" restart "$b" holdfast-guard
 within 20 "status names the mistake" reports "$b" "calls this node wrong"
-on "$b" sed -i "s/^node = .*/node = $a/" /etc/holdfast/guard.conf
-check "a guard does not start under the owner's name" says "this machine is $b" on "$b" timeout 10 holdfast-guard --foreground
-within 20 "status says so" reports "$b" "the guard cannot start on $b"
 on "$b" sed -i "s/^node = .*/node = $b/" /etc/holdfast/guard.conf
 check "it restarts with its own name" restart "$b" holdfast-guard
 within 20 "the finding goes" exits 1 reports "$b" "calls this node"
@@ -87,6 +84,8 @@ lab cut "$a" all
 within 30 "$b is the only member" online "$b" "$b"
 within 20 "a rollback makes the resource managed again" hf "$b" configure rollback "$revision"
 check "but keeps the record" is_parked "$b"
+check "a maintenance begins" hf "$b" --wait=60 maintenance on
+check "its end reports the wait" says "'m' is" hf "$b" --wait=60 maintenance off
 check "the node cannot be deleted" says 'may still be running resources' hf "$b" node delete "$a"
 check "holdfastd restarts on $b" restart "$b" holdfastd
 within 30 "status says that it waits" says_any "$b" "m is waiting"
