@@ -69,8 +69,8 @@ static const char *watchdog_why_silent(const xmlNode *node, const struct facts *
         return "the node runs a version of Holdfast without this command; hint: upgrade it, then repeat the "
                "command";
     if (member)
-        return "the node did not answer; hint: upgrade any node that runs version 0.1.0, then repeat the "
-               "command";
+        return "the node did not answer; hint: run 'holdfast status'; the node may have failed, or a node "
+               "may still run version 0.1.0";
     return "the node is offline; hint: repeat the command when it is online";
 }
 

@@ -67,7 +67,7 @@ static void add_finding(struct brief *brief, const struct status_report *report,
 struct places {
     struct hf_buf promoted, other, ineligible, unseen;
     const char *pending;
-    bool failed, waiting, unmonitored;
+    bool failed, waiting, unmonitored, is_coming;
 };
 
 static void add_place(struct hf_buf *list, const char *node)
@@ -102,6 +102,9 @@ static void find_places(const struct status_report *report, const struct status_
     places->failed = places->failed || resource->failed || resource->blocked;
     places->unmonitored = places->unmonitored || (resource->n_children == 0 && resource->unmonitored);
     places->waiting = places->waiting || resource->waiting || resource->node_unclean;
+    places->is_coming = places->is_coming ||
+                        (resource->n_nodes == 0 && findings_find(&report->findings, FINDING_RESOURCE_STARTING,
+                                                                 resource->id, NULL) != NULL);
     for (int i = 0; i < resource->n_nodes && resource->n_children == 0; i++)
         add_place(list_for(report, resource, resource->nodes[i], places), resource->nodes[i]);
     for (int i = 0; i < resource->n_children; i++)
@@ -138,6 +141,8 @@ static void add_resource(struct brief *brief, const struct status_report *report
     runs = places.promoted.length + places.other.length + places.ineligible.length + places.unseen.length > 0;
     if (runs)
         describe_places(resource, &places, &says);
+    else if (places.is_coming && places.pending == NULL)
+        hf_buf_puts(&says, "not known to run yet");
     else
         hf_buf_puts(&says,
                     places.pending != NULL && strcmp(places.pending, "stop") == 0 ? "stopping" : "stopped");
