@@ -359,9 +359,12 @@ static void compare(struct node *node)
 
 /* --- the guard's news --- */
 
+/* An owner that resumes after a pause may read its successor's adverts before it has stepped down. */
 static void take_contested(struct vip *vip, const struct vip_state *state, int64_t now)
 {
-    if (vip->there && state->contested > vip->contested)
+    if (state->state != VRRP_MASTER)
+        vip->contested_until = 0;
+    else if (vip->there && state->contested > vip->contested)
         vip->contested_until = now + CONTESTED_MS;
     vip->contested = state->contested;
 }
