@@ -30,6 +30,8 @@
 /* This link to the drop-in sorts after the override.conf of `systemctl edit', which may set Restart=. */
 #define LAST_DROP_IN "zz-holdfast.conf"
 
+enum { SLICE_STOP_MS = 1000, SLICE_POLL_MS = 5 };
+
 /* Takes the place of an exit code if systemd did not answer, which says nothing about the unit. */
 enum { ASK_AGAIN = -1 };
 /* ... or if someone else has started the unit during its stop, which is then repeated. */
@@ -429,13 +431,21 @@ static int start(sd_bus *bus, const char *unit, struct job *job)
     return is_active(state) ? RUNNER_OCF_OK : complain(RUNNER_OCF_ERROR, unit, state);
 }
 
-/* The slice of a gated unit would otherwise stay until the next boot. */
+/* The slice of a gated unit would otherwise stay until the next boot.  If systemd removed its cgroup only after this
+ * stop has ended, it would take the gate of the next start with it. */
 static void remove_slice(sd_bus *bus)
 {
     const char *slice = getenv(GATE_SLICE_VARIABLE);
 
-    if (slice != NULL)
-        sd_bus_call_method(bus, MANAGER, "StopUnit", NULL, NULL, "ss", slice, "replace");
+    if (slice == NULL || sd_bus_call_method(bus, MANAGER, "StopUnit", NULL, NULL, "ss", slice, "replace") < 0)
+        return;
+    for (int64_t until = hf_monotonic_ms() + SLICE_STOP_MS; hf_monotonic_ms() < until; hf_sleep_ms(SLICE_POLL_MS)) {
+        HF_CLEANUP(hf_freep) char *path = systemd_unit_path(slice);
+        HF_CLEANUP(hf_freep) char *state = systemd_get_text(bus, path, SYSTEMD_UNIT, "ActiveState");
+
+        if (state == NULL || !is_active(state))
+            return;
+    }
 }
 
 static int stop_unit(sd_bus *bus, const char *unit, struct job *job)
