@@ -643,7 +643,7 @@ static void settle_tenant(struct node *node, struct tenant *tenant)
     else if (tenant->waiting != NULL && tenant->wait_until <= node->now)
         give_up_waiting(node, tenant, "it was not granted within the operation's timeout");
     adopt(node, tenant, own);
-    if (tenant->claim_until <= node->now || node->leaving || !is_unmanaged(node, tenant))
+    if (tenant->claim_until <= node->now || node->leaving)
         tenant->claim_until = 0;
 
     bool needed = tenant->waiting != NULL || tenant->using || tenant->claim_until != 0;

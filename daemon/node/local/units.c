@@ -245,23 +245,6 @@ struct node_units node_units(const struct node *node)
 
 /* --- strays --- */
 
-void units_changed(struct node *node, const char *resource, bool active, bool is_starting)
-{
-    struct unit *unit = units_find(node->local->units, resource);
-
-    if (unit == NULL || unit->shared)
-        return;
-    unit->is_down = !active || is_starting;
-    unit->missed_since = unit->is_down ? unit->missed_since : 0;
-    units_look_by(node->local->units, node->now + LOOK_MS);
-    if (unit->active == active)
-        return;
-    unit->active = active;
-    unit->handled = false;
-    unit->is_new = active;
-    unit->stray_since = unit->lock_until = 0;
-}
-
 /* The history does not show this stop, so nothing else would report the second instance. */
 static void units_report_stop(struct node *node, struct unit *unit)
 {
@@ -432,6 +415,29 @@ static bool units_can_look(const struct node *node)
 {
     return node->local->executor.known && node->local->executor.attached && !node->farewell &&
            cib_replica_in_sync(node->replica);
+}
+
+void units_changed(struct node *node, const char *resource, bool active, bool is_starting)
+{
+    struct unit *unit;
+
+    if (units_can_look(node))
+        units_refresh(node);
+    unit = units_find(node->local->units, resource);
+    if (unit == NULL || unit->shared)
+        return;
+    unit->is_down = !active || is_starting;
+    unit->missed_since = unit->is_down ? unit->missed_since : 0;
+    units_look_by(node->local->units, node->now + LOOK_MS);
+    if (unit->active == active)
+        return;
+    unit->active = active;
+    unit->handled = false;
+    unit->is_new = active;
+    unit->stray_since = unit->lock_until = 0;
+    /* The maintenance may end at once, and the probe that follows opens the gate only under the lock. */
+    if (unit->gated && units_can_look(node))
+        units_adopt(node, unit);
 }
 
 void units_settle(struct node *node)

@@ -72,6 +72,24 @@ check "the maintenance ends" hf n1 --wait=60 configure property maintenance-mode
 within 30 "the gate is verified" status_has 'service gate.*site'
 keeps_running
 
+story "the maintenance ends just after a start by hand"
+for _ in 1 2 3; do
+    check "the maintenance begins" hf n1 --wait=60 maintenance on
+    check "the unit stops" on n1 systemctl stop web
+    refresh
+    instance=$(on n1 sh -c 'systemctl start web && systemctl show --value -p InvocationID web && holdfast maintenance off >&2')
+    keeps_running
+done
+
+story "systemd is slow to remove the slice after a stop"
+printf '[Service]\nSlice=holdfast-site.slice\nExecStart=/bin/sleep infinity\nExecStop=/bin/sleep 0.7\n' | put_unit lodger.service
+check "another unit delays that" on n1 systemctl start lodger
+check "the service fails" on n1 systemctl kill -s KILL web
+within 30 "the slice is stopped" is_down n1 lodger
+within 30 "the service answers again" answers n1
+within 30 "its gate is verified" status_has 'service gate.*site'
+check "the failure is cleared" hf n1 --wait=60 resource cleanup site
+
 story "a running resource gets the gate during maintenance"
 check "the gate is turned off" hf n1 --wait=60 configure service web with vip id=site gated=false
 check "it restarts" hf n1 --wait=60 resource restart site
