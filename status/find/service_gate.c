@@ -46,7 +46,7 @@ static void explain_unverified(const struct status_report *report, const struct 
         finding_set_remedy(finding, "upgrade %s, then run 'holdfast resource restart %s'", resource->node,
                            id);
     } else {
-        finding_append(finding, "it was started without the gate");
+        finding_append(finding, "it was started or last probed without the gate");
         finding_set_remedy(finding, "holdfast resource restart %s", id);
     }
 }

@@ -97,7 +97,7 @@ $ ungated() { holdfast --json status | grep -A5 '"not-gated"' | grep -E 'severit
 $ cp usual.xml cib.xml; ! ungated
 $ sed -i "s|<lrm_rsc_op id='new_start_0'|$(op new monitor 6 5000 0)&|" cib.xml; ungated
       "severity": "degraded",
-      "message": "new on n1 has gated=true, but it was started without the gate",
+      "message": "new on n1 has gated=true, but it was started or last probed without the gate",
       "remedy": "holdfast resource restart new",
 $ sed -i 's/service-gate&#9;yes//' cib.xml; ungated
       "severity": "degraded",

@@ -311,7 +311,7 @@ situation "a watchdog does not change that" 'degraded no-failover' \
     'holdfast configure property no-quorum-policy=freeze && sed -i "s/<node_state /&watchdog-ms=\"10000\" /" cib.xml'
 situation "a gate that no monitor has confirmed" 'degraded not-gated' \
     'holdfast resource meta app set requires lease && holdfast resource meta app set gated true && fact n2 guard service-gate yes'
-says "app on n2 has gated=true, but it was started without the gate"
+says "app on n2 has gated=true, but it was started or last probed without the gate"
 situation "a gated resource before its first monitor" healthy \
     'holdfast resource meta app set requires lease && holdfast resource meta app set gated true && sed -i "/app_monitor_10000/d" cib.xml'
 situation "a node without a watchdog" 'healthy (no-watchdog)' 'fact n2 machine watchdog no'
