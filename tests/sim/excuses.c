@@ -308,8 +308,7 @@ static bool excuses_is_admissible(const struct takeover *takeover, enum excuse e
     const xmlNode *cib = cluster_cib(takeover->owner->cluster, takeover->starter->number);
 
     return cib == NULL || hf_xml_get(cib_node_state(cib, takeover->owner->name), NODE_LEASE_HOLD) == NULL ||
-           excuse == EXCUSE_NO_DAEMON || excuse == EXCUSE_NO_RUNNER || excuse == EXCUSE_FAILED_STOP ||
-           excuse == EXCUSE_NOTIFICATION;
+           excuse == EXCUSE_NO_DAEMON || excuse == EXCUSE_NO_RUNNER || excuse == EXCUSE_FAILED_STOP;
 }
 
 bool excuses_apply(struct machine *owner, const struct service *service, const struct machine *starter,

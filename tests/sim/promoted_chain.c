@@ -173,7 +173,23 @@ static void a_colocation_does_not_end_the_hold_of_a_promotion(struct report *rep
     cluster_free(site.cluster);
 }
 
+static void a_hung_monitor_does_not_delay_the_demotion(struct report *report)
+{
+    struct site site = make(report);
+    unsigned side[WORLD_NODES] = {0};
+
+    change(report, &site, "<change><set id='db-m1'><attr name='timeout' value='200s'/></set></change>");
+    cluster_slow(site.cluster, site.owner, "db", "monitor", 150000);
+    cluster_elapse(site.cluster, SETTLE_MS);
+    side[site.owner] = 1;
+    cluster_cut(site.cluster, side);
+    cluster_elapse(site.cluster, SETTLE_MS);
+    expect(report, cluster_promoted(site.cluster, "db") == -1, "the node has demoted db");
+    cluster_free(site.cluster);
+}
+
 static const struct story stories[] = {
+    STORY(a_hung_monitor_does_not_delay_the_demotion),
     STORY(a_colocation_does_not_end_the_hold_of_a_promotion),
     STORY(the_vip_fails_over_when_status_says),
     STORY(a_lost_node_holds_one_instance),

@@ -932,7 +932,9 @@ void executor_perform(struct node *node, const struct operation *action)
         executor_fail(node, action, "the node lease has lapsed, and a probe would delay the stops");
         return;
     }
-    if (!witness_take(node, action))
+    if (own_lease_skips(node, action))
+        executor_done(node, action->transition_key, RUNNER_OCF_OK, RUNNER_DONE, NULL);
+    else if (!witness_take(node, action))
         executor_begin(node, action);
 }
 

@@ -441,6 +441,13 @@ bool own_lease_refuses_probe(const struct node *node, const struct operation *ac
            !parking_has(node, action->resource) && !vip_is(action->class, action->provider, action->type);
 }
 
+/* A notification may be slow, or wait behind a monitor that hangs.  Only a stop or demotion ends that
+ * monitor. */
+bool own_lease_skips(const struct node *node, const struct operation *action)
+{
+    return own_lease_is_stopping(node) && strcmp(action->task, "notify") == 0;
+}
+
 /* The hold time allows only for stops, which would wait for the operation that is running. */
 static void own_lease_interrupt(struct node *node, const struct operation *start)
 {

@@ -233,6 +233,7 @@ bool own_lease_is_needed_by(const struct node *node, struct operation action);
 /* Whether an action that needs the lease may begin. */
 enum admission own_lease_admission(const struct node *node, const struct operation *action);
 bool own_lease_refuses_probe(const struct node *node, const struct operation *action);
+bool own_lease_skips(const struct node *node, const struct operation *action);
 /* Adds the token and the claim to a <node_state> that is about to be published. */
 void own_lease_describe(struct node *node, xmlNode *state);
 struct own_lease *own_lease_new(void);
