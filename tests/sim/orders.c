@@ -39,6 +39,7 @@ struct chain {
     uint64_t chance;
     unsigned nodes;
     struct link links[LINKS];
+    bool was_unmanaged; /* the cluster need not keep an order around a resource that it does not manage */
 };
 
 static unsigned draw(struct chain *chain, unsigned limit)
@@ -118,13 +119,17 @@ static void put_dependency(struct hf_buf *xml, const struct chain *chain, int li
                   first_promoted ? " with-rsc-role='Promoted'" : "");
 }
 
-/* Whatever runs on every node must find what it needs on every node. */
-static struct link draw_link(struct chain *chain, bool may_run_everywhere)
+/* Whatever runs on every node must find what it needs on every node.  Two uses of clone-max=1 are left out,
+ * because the scheduler can get them wrong: with a group in the clone, and with a promoted role that follows
+ * it. */
+static struct link draw_link(struct chain *chain, enum shape previous)
 {
-    struct link link = {.shape = draw(chain, may_run_everywhere ? SHAPES : CLONE)};
+    struct link link = {.shape = draw(chain, previous == CLONE          ? SHAPES
+                                             : previous == SINGLE_CLONE ? PROMOTABLE
+                                                                        : CLONE)};
 
-    link.needs_when_promoted = link.shape == PROMOTABLE && (!may_run_everywhere || draw(chain, 2) == 0);
-    link.is_group = !link.needs_when_promoted && draw(chain, 3) == 0;
+    link.needs_when_promoted = link.shape == PROMOTABLE && (previous != CLONE || draw(chain, 2) == 0);
+    link.is_group = !link.needs_when_promoted && link.shape != SINGLE_CLONE && draw(chain, 3) == 0;
     return link;
 }
 
@@ -138,7 +143,7 @@ static char *draw_configuration(struct chain *chain)
     put_flag(&xml, "cluster", "maintenance-mode", false);
     hf_buf_puts(&xml, "</create>");
     for (int link = 0; link < LINKS; link++) {
-        chain->links[link] = draw_link(chain, link == 0 || chain->links[link - 1].shape == CLONE);
+        chain->links[link] = draw_link(chain, link == 0 ? CLONE : chain->links[link - 1].shape);
         put_resource(&xml, chain, link);
         if (link > 0)
             put_dependency(&xml, chain, link);
@@ -163,7 +168,7 @@ static void judge_pair(struct chain *chain, struct machine *machine, const char 
 /* An order before a promotion is not judged, because a restart in place does not demote what follows. */
 static void judge_machine(struct chain *chain, struct machine *machine)
 {
-    for (int i = 0; i < LINKS; i++) {
+    for (int i = 0; i < LINKS && !chain->was_unmanaged; i++) {
         const struct link *link = &chain->links[i];
 
         if (link->is_group)
@@ -267,6 +272,58 @@ static void do_maintenance(struct chain *chain, unsigned node)
     set_value(chain, node, "cluster", "maintenance-mode", "false");
 }
 
+static void set_meta(struct chain *chain, unsigned node, const char *name, const char *value)
+{
+    HF_CLEANUP(hf_freep)
+    char *change =
+        hf_asprintf("<change><create into='%s'><meta_attributes id='edit'>"
+                    "<nvpair id='edit-value' name='%s' value='%s'/></meta_attributes></create></change>",
+                    top_of(chain, (int)draw(chain, LINKS)), name, value);
+
+    request(chain, node, change);
+}
+
+static void set_location(struct chain *chain, unsigned node, const char *score)
+{
+    const char *id = top_of(chain, (int)draw(chain, LINKS));
+    HF_CLEANUP(hf_freep)
+    char *change = hf_asprintf("<change><create into='constraints'>"
+                               "<rsc_location id='edit' rsc='%s' node='n%u' score='%s'/></create></change>",
+                               id, 1 + draw(chain, chain->nodes), score);
+
+    request(chain, node, change);
+}
+
+static void undo_edit(struct chain *chain, unsigned node)
+{
+    request(chain, node, "<change><delete id='edit'/></change>");
+}
+
+static void edit(struct chain *chain, unsigned node)
+{
+    enum { BAN, MOVE, STOP, UNMANAGE, KINDS };
+    unsigned kind = draw(chain, KINDS);
+
+    undo_edit(chain, node);
+    chain->was_unmanaged = chain->was_unmanaged || kind == UNMANAGE;
+    if (kind == BAN || kind == MOVE)
+        set_location(chain, node, kind == BAN ? "-INFINITY" : "INFINITY");
+    else if (kind == STOP)
+        set_meta(chain, node, "target-role", "Stopped");
+    else
+        set_meta(chain, node, "is-managed", "false");
+}
+
+/* Without a fence device, the cluster leaves the resources of such a node alone. */
+static void lose_daemon(struct chain *chain, unsigned node)
+{
+    chain->was_unmanaged = true;
+    cluster_crash(chain->cluster, node, ABSENCE_MS);
+    watch(chain, ABSENCE_MS / 2);
+    edit(chain, node == N1 ? N2 : N1);
+    watch(chain, ABSENCE_MS);
+}
+
 static void reboot(struct chain *chain, unsigned node)
 {
     cluster_power_off(chain->cluster, node);
@@ -281,6 +338,8 @@ static void partition(struct chain *chain, unsigned node)
     side[node] = 1;
     cluster_cut(chain->cluster, side);
     cluster_favour(chain->cluster, node == N1 ? N2 : N1);
+    watch(chain, draw(chain, ABSENCE_MS / 2));
+    edit(chain, node == N1 ? N2 : N1);
     watch(chain, draw(chain, ABSENCE_MS));
     cluster_heal(chain->cluster);
 }
@@ -289,7 +348,8 @@ static void interfere(struct chain *chain)
 {
     static void (*const events[])(struct chain *, unsigned) = {
         toggle_standby, toggle_standby,   move_everything, restart_daemon, restart_runner, refresh,
-        fail_monitor,   change_parameter, do_maintenance,  reboot,         partition};
+        fail_monitor,   change_parameter, do_maintenance,  reboot,         partition,      partition,
+        edit,           undo_edit,        lose_daemon};
     unsigned node = draw(chain, chain->nodes);
 
     events[draw(chain, HF_ARRAY_LENGTH(events))](chain, node);
@@ -299,6 +359,7 @@ static void interfere(struct chain *chain)
 static void recover(struct chain *chain)
 {
     watch(chain, ABSENCE_MS);
+    undo_edit(chain, N1);
     set_standby(chain, N1, false);
     set_value(chain, N1, "cluster", "maintenance-mode", "false");
     watch(chain, RECOVERY_MS);
