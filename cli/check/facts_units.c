@@ -171,27 +171,36 @@ static void look_at_unit_program(struct survey *survey, const char *name, const 
         SURVEY_FACT(survey, FACT_PROGRAM_MISSING, resource, program);
 }
 
-/* Only systemd can merge a unit's drop-ins. Asking it takes a process, so only `holdfast check' does. */
+/* Only systemd can merge a unit's drop-ins, and judge the result. Returns "" if it does not answer in time.
+ * The caller frees the result. */
+static char *unit_property(const struct survey *survey, const char *name, const char *property)
+{
+    HF_CLEANUP(hf_freep) char *unit = unit_full_name(name), *option = hf_asprintf("--property=%s", property);
+    HF_CLEANUP(hf_buf_free) struct hf_buf value = {0};
+    char *argv[] = {(char *)"systemctl", (char *)"show", (char *)"--value", option, (char *)"--", unit, NULL};
+
+    if (hf_realtime_ns() - survey->began_ns <= (int64_t)SYSTEMCTL_MS * 1000000)
+        hf_error_free(program_call(argv, NULL, SYSTEMCTL_MS, &value));
+    return hf_strndup(hf_buf_text(&value), strcspn(hf_buf_text(&value), "\n"));
+}
+
+static void look_at_load_state(struct survey *survey, const char *name, const char *resource)
+{
+    HF_CLEANUP(hf_freep) char *state = unit_property(survey, name, "LoadState");
+
+    if (strcmp(state, "bad-setting") == 0 || strcmp(state, "error") == 0)
+        SURVEY_FACT(survey, FACT_AGENT_MISSING, resource, name, "invalid-unit");
+}
+
 static void look_at_kill_mode(struct survey *survey, const char *name, const char *resource)
 {
-    HF_CLEANUP(hf_freep) char *unit = unit_full_name(name);
-    HF_CLEANUP(hf_buf_free) struct hf_buf mode = {0};
-    char *argv[] = {(char *)"systemctl",
-                    (char *)"show",
-                    (char *)"--value",
-                    (char *)"--property=KillMode",
-                    (char *)"--",
-                    unit,
-                    NULL};
+    HF_CLEANUP(hf_freep) char *unit = unit_full_name(name), *mode = NULL;
 
-    if (survey->published || !has_suffix(unit, ".service") ||
-        hf_realtime_ns() - survey->began_ns > (int64_t)SYSTEMCTL_MS * 1000000)
+    if (survey->published || !has_suffix(unit, ".service"))
         return;
-    hf_error_free(program_call(argv, NULL, SYSTEMCTL_MS, &mode));
-    if (strcmp(hf_buf_text(&mode), "process\n") == 0)
-        SURVEY_FACT(survey, FACT_LEFTOVERS, resource, "process");
-    else if (strcmp(hf_buf_text(&mode), "none\n") == 0)
-        SURVEY_FACT(survey, FACT_LEFTOVERS, resource, "none");
+    mode = unit_property(survey, name, "KillMode");
+    if (strcmp(mode, "process") == 0 || strcmp(mode, "none") == 0)
+        SURVEY_FACT(survey, FACT_LEFTOVERS, resource, mode);
 }
 
 /* Returns the name that systemd gives to the mount unit of a directory. The caller frees it. */
@@ -238,8 +247,10 @@ static void look_at_resource(struct survey *survey, const xmlNode *primitive)
         SURVEY_FACT(survey, FACT_BOOT, type, "masked", id);
     else if (is_unit)
         look_at_unit_program(survey, type, id);
-    if (is_unit)
+    if (is_unit) {
+        look_at_load_state(survey, type, id);
         look_at_kill_mode(survey, type, id);
+    }
     if (strcmp(class_, "ocf") == 0 && strcmp(type, "Filesystem") == 0)
         look_at_file_system(survey, primitive);
     if (own && strcmp(type, "IPVS") == 0 && is_masked("holdfast-checkd"))

@@ -118,4 +118,9 @@ refute "holdfast check does not warn" eval 'hf n1 check | grep KillMode'
 check "the gate is turned off" configure --wait=60 configure service sloppy with vip gated=false
 check "the command warns" said 'warning: processes of sloppy may keep running .* KillMode=process'
 within 20 "so does holdfast check" eval '{ hf n1 check || true; } | grep "sloppy may keep running on n2 .* KillMode=process"'
+
+story "the unit has a mistake on the backup node"
+check "the resource is started" hf n1 --wait=60 resource start sloppy
+on n2 sh -c 'sed -i s/ExecStart/ExecStrat/ /etc/systemd/system/sloppy.service && systemctl daemon-reload'
+within 20 "status reports it" status_has 'sloppy cannot start on n2: systemd cannot load'
 finish
