@@ -26,12 +26,13 @@ static struct hf_error *check(const char *conf, const char *node, const char *ad
         return hf_error_new(HF_REFUSED,
                             "there is no other node in " COROSYNC_CONF
                             "\nhint: change the address in that file, then run 'systemctl restart corosync'");
-    return hf_is_local_address(address) ? NULL
-                                : hf_error_new(HF_REFUSED,
-                                               "%s is not on this machine\n"
-                                               "hint: add it to an interface first, and keep the old address "
-                                               "until the change is complete",
-                                               address);
+    return hf_is_local_address(address)
+               ? NULL
+               : hf_error_new(HF_REFUSED,
+                              "%s is not on this machine\n"
+                              "hint: add it to an interface first, and keep the old address "
+                              "until the change is complete",
+                              address);
 }
 
 static struct hf_error *restart_with(const char *changed)

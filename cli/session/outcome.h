@@ -5,8 +5,8 @@
 #include "cli/session/session.h"
 
 /* Returns HF_FAILED, with the reason, if a relevant resource should run but does not. A resource is relevant
- * if it has changed or failed since `before', or if it is or belongs to `named'. Either may be NULL. If both are,
- * every resource that has failed or is blocked is relevant. */
+ * if it has changed or failed since `before', or if it is or belongs to `named'. Either may be NULL. If both
+ * are, every resource that has failed or is blocked is relevant. */
 struct hf_error *outcome_check(struct session *session, const xmlDoc *before,
                                const char *named) HF_MUST_CHECK;
 /* Prints a warning for each resource that served in `before', should still serve, and does not. */

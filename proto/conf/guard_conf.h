@@ -69,8 +69,8 @@ struct hf_error *guard_config_read(const char *path, struct guard_config *config
 /* The same for text, named source in errors. */
 struct hf_error *guard_config_parse(const char *text, const char *source,
                                     struct guard_config *config) HF_MUST_CHECK;
-/* HF_REFUSED if corosync.conf shows that the node's name belongs to another machine.  Two guards with one name
- * would displace each other at the lock servers.  path is for the message. */
+/* HF_REFUSED if corosync.conf shows that the node's name belongs to another machine.  Two guards with one
+ * name would displace each other at the lock servers.  path is for the message. */
 struct hf_error *guard_config_check_name(const struct guard_config *config, const char *path) HF_MUST_CHECK;
 /* Replaces each server's host name with an IP address.  The host name becomes the default name expected in
  * its certificate.  Retries for patience seconds, because DNS may be unavailable during boot.  HF_FAILED if
