@@ -62,7 +62,19 @@ static char *name_outages(const struct status_report *report, struct sched_outpu
     return count > 0 ? join_names(ids, count) : NULL;
 }
 
-char *outage_stopped_by(const struct status_report *report, const struct simulate_changes *changes)
+static bool is_retried(struct sched_output *plan)
+{
+    int count = 0;
+    const struct sched_barred *barred = sched_barred(plan, &count);
+
+    for (int i = 0; i < count; i++)
+        if (barred[i].idle)
+            return true;
+    return false;
+}
+
+static char *predict(const struct status_report *report, const struct simulate_changes *changes,
+                     bool *has_retry)
 {
     const struct status_input *state = &report->input;
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = xmlCopyDoc((xmlDoc *)state->cib, 1);
@@ -80,8 +92,14 @@ char *outage_stopped_by(const struct status_report *report, const struct simulat
 
     char *names = name_outages(report, plan);
 
+    *has_retry = is_retried(plan);
     sched_output_free(plan);
     return names;
+}
+
+char *outage_stopped_by(const struct status_report *report, const struct simulate_changes *changes)
+{
+    return predict(report, changes, &(bool){false});
 }
 
 /* A problem on the remaining machines may stop the service although the scheduler finds a place for it.
@@ -113,10 +131,16 @@ static bool warn(const struct status_report *report, enum node_absence absence, 
     bool no_quorum = absence == ABSENCE_VOTE && loses_quorum(report->model, nodes.n);
     const struct simulate_changes changes = {.node_standby = nodes, .quorum = no_quorum ? "false" : NULL};
     HF_CLEANUP(hf_freep) char *names = join_names(nodes.at, nodes.n);
-    HF_CLEANUP(hf_freep) char *stopped = outage_stopped_by(report, &changes);
+    bool has_retry = false;
+    HF_CLEANUP(hf_freep) char *stopped = predict(report, &changes, &has_retry);
 
     if (stopped == NULL)
         warn_if_degraded(report, names);
+    else if (has_retry && !no_quorum)
+        hf_print_message("holdfast: warning: this may take the service down: without %s, no node can run %s "
+                         "unless a retry after an earlier failure succeeds\n"
+                         "hint: 'holdfast status' shows the failure\n",
+                         names, stopped);
     else
         hf_print_message("holdfast: warning: this takes the service down: without %s, %s %s\n"
                          "hint: 'holdfast status' shows why the other nodes cannot take over\n",

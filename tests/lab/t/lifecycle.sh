@@ -87,6 +87,15 @@ check "the message names the node" grep n2 "$scratch/wait"
 check "the clone is deleted" hf n1 --force configure delete apps app
 
 story "warnings before an outage"
+on n1 mkdir /run/only-here
+hf n1 --wait=120 configure load update - >/dev/null 2>&1 <<'CRM'
+primitive picky ocf:heartbeat:Dummy params state=/run/only-here/state
+location picky-on-n2 picky 10: n2
+CRM
+within 60 "a resource has failed on n2" located n1 picky n1
+check "the warning allows for its retry" prints 'may take the service down.*picky' hf n1 node standby n1
+check "n1 returns" hf n1 node online n1
+check "the resource is deleted" hf n1 --wait=120 --force configure delete picky-on-n2 picky
 refute "the first standby causes none" prints "$outage" hf n1 --wait=120 node standby n2
 within 60 "n1 has the VIP" has_promoted n1
 check "the second standby warns" prints "$outage.*without n1.*vip" hf n1 --wait=120 node standby n1
