@@ -132,6 +132,7 @@ static void adopt(struct node *node, struct sched_output *plan, struct hf_error 
     node_log(node, LOG_INFO, TRANSITION_LOG_PREFIX "%d actions, because %s", node->coordinator->transition,
              sched_graph(controller->plan)->n_actions,
              controller->why == NULL ? "the previous transition was aborted" : controller->why);
+    free(HF_STEAL(controller->why));
     note_failures(node);
     deletions_planned(controller);
     lost_planned(node, controller->plan);
