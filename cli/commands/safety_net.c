@@ -68,3 +68,11 @@ void safety_net_remove(struct safety_net net)
     if (net.fd >= 0)
         close(net.fd);
 }
+
+void safety_net_use(struct safety_net net)
+{
+    if (net.fd >= 0)
+        close(net.fd);
+    if (net.pid > 0)
+        waitpid(net.pid, NULL, 0);
+}

@@ -18,5 +18,7 @@ typedef struct hf_error *safety_net_step(struct session *session, void *context)
  * safety_net_remove(). */
 struct safety_net safety_net_spread(const struct session *session, safety_net_step *step, void *context);
 void safety_net_remove(struct safety_net net);
+/* Has the step taken now, and waits until it has succeeded or was given up. */
+void safety_net_use(struct safety_net net);
 
 #endif
