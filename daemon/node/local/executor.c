@@ -688,7 +688,7 @@ static void put_state(struct node *node, struct operation_result *entries, size_
     xmlNode *attributes = hf_xml_child(own_state(node), "transient_attributes");
     xmlHashTable *resources = xmlHashCreate(0), *omitted = stray_find_in_history(node, entries, count);
 
-    forgotten_drop_stopped(node, entries, count, omitted);
+    forgotten_drop_doubtful(node, entries, count, omitted);
     describe_self(node, state);
     for (size_t i = 0; i < count; i++) {
         add_restart_digest(node, &entries[i].op, started_with(node, entries[i].op.resource));

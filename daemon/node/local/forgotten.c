@@ -54,12 +54,17 @@ static bool forgotten_was_absent(const struct node *node)
            cib_transient(state, NODE_LEFT_ALONE) != NULL;
 }
 
-static bool forgotten_shows_stopped(const struct operation_result *entry)
+/* An instance that no monitor watches may have been given another role, and has no promotion score.  A node
+ * that is alone keeps such a history, because it may have to demote the instance at once. */
+static bool forgotten_is_doubtful(const struct node *node, const struct operation_result *entry)
 {
     const struct operation *op = &entry->op;
 
-    return op->interval_ms == 0 && entry->status == RUNNER_DONE &&
-           operation_shown_state(op->task, entry->rc) == OPERATION_STOPPED;
+    if (op->interval_ms > 0 || entry->status != RUNNER_DONE || leases_is_followed(node, op))
+        return false;
+    if (started_with(node, op->resource) != NULL)
+        return op->promotable && node->n_members > 1;
+    return operation_shown_state(op->task, entry->rc) == OPERATION_STOPPED;
 }
 
 /* A probe that has found the resource running stays in the history as if it had failed. */
@@ -76,8 +81,8 @@ static bool forgotten_must_keep(const struct operation_result *entry)
 }
 
 /* A maintenance may have ended meanwhile, and the probes that follow it have missed this node. */
-void forgotten_drop_stopped(struct node *node, const struct operation_result *entries, size_t count,
-                            xmlHashTable *omitted)
+void forgotten_drop_doubtful(struct node *node, const struct operation_result *entries, size_t count,
+                             xmlHashTable *omitted)
 {
     xmlHashTable *kept;
 
@@ -90,8 +95,7 @@ void forgotten_drop_stopped(struct node *node, const struct operation_result *en
     for (const struct operation_result *entry = entries; entry < entries + count; entry++) {
         const char *resource = entry->op.resource;
 
-        if (forgotten_shows_stopped(entry) && !leases_is_followed(node, &entry->op) &&
-            started_with(node, resource) == NULL && xmlHashLookup(kept, BAD_CAST resource) == NULL &&
+        if (forgotten_is_doubtful(node, entry) && xmlHashLookup(kept, BAD_CAST resource) == NULL &&
             xmlHashAddEntry(omitted, BAD_CAST resource, omitted) == 0)
             node_effect_add(node, NODE_FORGET)->resource = hf_strdup(resource);
     }

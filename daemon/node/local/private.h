@@ -313,8 +313,8 @@ const char *units_left_running(const struct node *node);
 void forgotten_publish(struct node *node, struct hf_buf *update);
 /* If this node returns from an absence, forgets the resources that are simply stopped according to the
  * runner's entries, so that they are probed again.  Adds their ids to omitted. */
-void forgotten_drop_stopped(struct node *node, const struct operation_result *entries, size_t count,
-                            xmlHashTable *omitted);
+void forgotten_drop_doubtful(struct node *node, const struct operation_result *entries, size_t count,
+                             xmlHashTable *omitted);
 
 /* --- this_boot.c --- */
 
