@@ -203,6 +203,19 @@ static struct hf_error *shut_down(struct session *session, const char *node)
                       node);
 }
 
+static void warn_of_full_stop(struct session *session)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
+    HF_CLEANUP(hf_error_freep) struct hf_error *error = session_cib(session, &cib);
+    bool maintenance = false;
+
+    if (error == NULL)
+        hf_parse_bool(cib_property(xmlDocGetRootElement(cib), "maintenance-mode"), &maintenance);
+    hf_print_message("holdfast: warning: %s\n",
+                     maintenance ? "the cluster is in maintenance, so its resources keep running unmonitored"
+                                 : "this takes the service down: all nodes stop their managed resources");
+}
+
 /* All members, this one last. */
 static struct hf_error *stop_all(struct session *session)
 {
@@ -212,7 +225,7 @@ static struct hf_error *stop_all(struct session *session)
     const char *self = hf_xml_get_or(node, "name", "");
 
     if (error == NULL)
-        hf_print_message("holdfast: warning: this takes the service down: all nodes stop their managed resources\n");
+        warn_of_full_stop(session);
     if (error == NULL)
         error = command_confirm(session, "Stop the whole cluster?");
     HF_XML_EACH (member, node, "member")

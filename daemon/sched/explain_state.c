@@ -127,7 +127,7 @@ static const char *why_it_stays(const struct resource *held)
 {
     if (held->held_by->maintenance)
         return "is in maintenance and unreachable";
-    return "became unreachable while the resource was parked there (maintenance, unmanaged, blocked or "
+    return "left the cluster while the resource was parked there (maintenance, unmanaged, blocked or "
            "no-quorum-policy=freeze)";
 }
 

@@ -97,6 +97,18 @@ static bool was_serving(const xmlNode *history, bool promoted)
     return reports_role(last, promoted);
 }
 
+/* The history is lost when all daemons stop, but the parking record is not. */
+static bool was_left_on(const struct status_report *report, const struct sched_service *service,
+                        const char *node)
+{
+    const xmlNode *history = history_resource(cib_node_state(report->root, node), service->primitive);
+
+    if (history != NULL)
+        return was_serving(history, service->is_promotable);
+    return service->lost_on != NULL && strcmp(service->lost_on, node) == 0 &&
+           cib_own_value(cib_node(report->root, node), CIB_ATTRIBUTES, HISTORY_PARKED) != NULL;
+}
+
 /* A node that stops its resources for lack of quorum gives up its VIPs at once.  A resource's own lock proves
  * less, because the node keeps that lock while a stop hangs or after it has failed. */
 const struct status_node *evidence_unmonitored_host(const struct status_report *report,
@@ -105,9 +117,7 @@ const struct status_node *evidence_unmonitored_host(const struct status_report *
     for (size_t i = 0; i < report->vips.count; i++) {
         const struct status_node *owner = evidence_unmonitored_owner(report, &report->vips.item[i]);
 
-        if (owner != NULL && !owner->online && !owner->unclean &&
-            was_serving(history_resource(cib_node_state(report->root, owner->name), service->primitive),
-                        service->is_promotable))
+        if (owner != NULL && !owner->online && !owner->unclean && was_left_on(report, service, owner->name))
             return owner;
     }
     return NULL;
