@@ -293,6 +293,27 @@ static void a_start_behind_an_unmanaged_member_follows_the_promotion(struct repo
     cluster_free(cluster);
 }
 
+static void a_new_daemon_waits_until_a_new_guard_has_its_locks(struct report *report)
+{
+    struct cluster *cluster = make_with(
+        report, (struct cluster_options){.watchdog_ms = WATCHDOG_MS,
+                                         .configuration = UNFENCED(R("20s") META("requires", "lease"))});
+    unsigned stops = cluster_count(cluster, "stop");
+
+    for (int ms = 0; ms < 400; ms += 50) {
+        sim_guard_kill(&cluster->machines[N2]);
+        cluster_crash(cluster, N2, 100);
+        cluster_elapse(cluster, ms);
+        cluster_bar(cluster, N2, "rsc/r", true);
+        sim_guard_start(&cluster->machines[N2]);
+        cluster_elapse(cluster, 200);
+        cluster_bar(cluster, N2, "rsc/r", false);
+        cluster_elapse(cluster, 5000);
+    }
+    expect_undisturbed(report, cluster, stops);
+    cluster_free(cluster);
+}
+
 static void a_monitor_during_a_restart_of_the_guard_is_no_failure(struct report *report)
 {
     struct cluster *cluster = make_with_vip(report, UNFENCED(STORY_VIP VIP_MONITOR R("20s") VIP_BEFORE_R));
@@ -1263,6 +1284,7 @@ static const struct story stories[] = {
     STORY(a_vip_moves_for_the_services_that_can_follow),
     STORY(an_instance_that_stays_promoted_is_monitored),
     STORY(a_start_behind_an_unmanaged_member_follows_the_promotion),
+    STORY(a_new_daemon_waits_until_a_new_guard_has_its_locks),
     STORY(a_monitor_during_a_restart_of_the_guard_is_no_failure),
     STORY(a_parked_resource_outlives_its_own_lock),
     STORY(a_failed_stop_is_forgiven_once_the_resource_has_stopped),

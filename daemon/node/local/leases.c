@@ -64,6 +64,7 @@ struct leases {
     struct own_lock *locks; /* as the guard said last */
     size_t n_locks;
     bool known;       /* the guard has spoken, or what it owned has run out since */
+    int64_t resume_until; /* ms: a new guard may still be renewing the locks that it has inherited */
     bool surveyed;    /* the runner's history was seen */
 };
 
@@ -622,10 +623,20 @@ static bool may_stay(const struct node *node, const struct tenant *tenant)
            !stray_is_gated(cib_document_find(cib_replica_document(node->replica), tenant->last.resource));
 }
 
+/* If the guard has restarted too, this daemon cannot tell how long the lock still lasts.  The node lease or the
+ * gate protects the resource meanwhile. */
+static bool is_being_resumed(const struct node *node, const struct tenant *tenant)
+{
+    const struct own_lock *lock = lock_of(node, tenant->last.resource);
+
+    return node->now < node->local->leases->resume_until && lock != NULL && own_lease_is_inherited(node) &&
+           (lock->holder[0] == '\0' || strcmp(lock->holder, node->config.name) == 0);
+}
+
 static bool is_overdue(const struct node *node, const struct tenant *tenant)
 {
     return tenant->using && node->local->leases->known && !owns(node, tenant) && tenant->adopt_until == 0 &&
-           !may_stay(node, tenant);
+           !may_stay(node, tenant) && !is_being_resumed(node, tenant);
 }
 
 static void settle_tenant(struct node *node, struct tenant *tenant)
@@ -724,6 +735,8 @@ void leases_locks(struct node *node, const struct node_own_lock *locks, size_t c
     struct leases *leases = node->local->leases;
 
     forget_locks(leases);
+    if (!leases->known && count > 0)
+        leases->resume_until = node->now + quorum_own_lock(node)->lease_ms;
     leases->known = true;
     leases->locks = hf_calloc(count, sizeof(*leases->locks));
     for (size_t i = 0; i < count; i++) {
@@ -739,7 +752,7 @@ void leases_locks(struct node *node, const struct node_own_lock *locks, size_t c
 
 int64_t leases_deadline(const struct node *node)
 {
-    int64_t deadline = INT64_MAX;
+    int64_t deadline = node->now < node->local->leases->resume_until ? node->local->leases->resume_until : INT64_MAX;
 
     for (const struct tenant *tenant = node->local->leases->leased; tenant != NULL;
          tenant = tenant->next_leased) {
