@@ -703,6 +703,7 @@ void guard_side_start(struct guard_side *side)
 
     event.vips.expected = side->expected;
     event.vips.missing = !side->configured;
+    event.vips.lease_ms = side->lease_ms;
     side->step(side->context, &event);
     if (side->locks && side->has_watchdog)
         step_watchdog(side, &(struct node_watchdog){.state = NODE_WATCHDOG_UNKNOWN});

@@ -509,8 +509,9 @@ void vip_guard_news(struct node *node, const struct node_event *event)
     size_t count = event->vips.count;
     bool again = event->vips.attached && !vips->attached;
 
+    /* A guard that is back within its lease has lost nothing. */
     if (event->vips.expected && !vips->expected)
-        vips->wait_until = node->now + GUARD_LIMIT_MS;
+        vips->wait_until = node->now + (event->vips.lease_ms > GUARD_LIMIT_MS ? event->vips.lease_ms : GUARD_LIMIT_MS);
     vips->expected = event->vips.expected;
     vips->attached = event->vips.attached;
     if (!vips->attached)
