@@ -330,6 +330,49 @@ static void a_monitor_during_a_restart_of_the_guard_is_no_failure(struct report 
     cluster_free(cluster);
 }
 
+static void a_new_daemon_waits_a_lease_for_a_slow_guard(struct report *report)
+{
+    static const char *const vips[] = {"vip", NULL};
+    struct cluster *cluster = one_resource_cluster(
+        report,
+        (struct cluster_options){.lease_ms = 10000,
+                                 .vips = vips,
+                                 .configuration = UNFENCED(STORY_VIP VIP_MONITOR R("20s") VIP_BEFORE_R)});
+    unsigned stops = cluster_count(cluster, "stop");
+
+    cluster_elapse(cluster, 30000);
+    expect(report, cluster_where(cluster, "vip") == N1 && cluster_where(cluster, "r") == N1, "n1 serves");
+    for (int ms = 2200; ms < 3200; ms += 100) {
+        sim_guard_kill(&cluster->machines[N1]);
+        cluster_crash(cluster, N1, 100);
+        cluster_elapse(cluster, ms);
+        sim_guard_start(&cluster->machines[N1]);
+        cluster_elapse(cluster, 15000);
+        expect(report, !one_resource_status_says(cluster, N1, "monitor failed"), "no failure is recorded");
+    }
+    expect(report, cluster_count(cluster, "stop") == stops, "nothing was stopped");
+    cluster_free(cluster);
+}
+
+static void an_interrupted_start_is_followed_by_a_stop(struct report *report)
+{
+    struct cluster *cluster = make(report, 0);
+    unsigned stops;
+
+    expect_done(report, cluster, N1, "<change>" META("target-role", "Stopped") "</change>");
+    cluster_elapse(cluster, 5000);
+    stops = cluster_count(cluster, "stop");
+    cluster_slow(cluster, N2, "r", "start", 8000);
+    expect_done(report, cluster, N1, "<change><delete id='target-role-set'/></change>");
+    cluster_elapse(cluster, 3000);
+    cluster_runner(cluster, N2);
+    cluster_break(cluster, N2, "r"); /* its monitor does not find it */
+    cluster_elapse(cluster, 20000);
+    expect(report, cluster_count(cluster, "stop") == stops + 1, "the resource was stopped once");
+    expect(report, cluster_where(cluster, "r") == N2, "it has been started again");
+    cluster_free(cluster);
+}
+
 static void a_parked_resource_outlives_its_own_lock(struct report *report)
 {
     struct cluster *cluster = make_with(
@@ -1286,6 +1329,8 @@ static const struct story stories[] = {
     STORY(a_start_behind_an_unmanaged_member_follows_the_promotion),
     STORY(a_new_daemon_waits_until_a_new_guard_has_its_locks),
     STORY(a_monitor_during_a_restart_of_the_guard_is_no_failure),
+    STORY(a_new_daemon_waits_a_lease_for_a_slow_guard),
+    STORY(an_interrupted_start_is_followed_by_a_stop),
     STORY(a_parked_resource_outlives_its_own_lock),
     STORY(a_failed_stop_is_forgiven_once_the_resource_has_stopped),
     STORY(a_cut_off_node_that_stops_in_time_is_not_reset),

@@ -29,6 +29,7 @@ struct started {
     struct operation start;       /* on disk: its resource, agent, call id and parameters */
     struct operation reload;      /* a running reload, if params is set; only params are on disk */
     uint64_t ending;              /* the call id of a stop or demotion that is under way, or 0 */
+    bool is_interrupted;          /* the runner died during the start, and no probe has found it running */
     bool is_confirmed_stopped;    /* by the administrator; this holds for the next search */
 };
 
@@ -281,6 +282,7 @@ static void note_start(struct node *node, const struct operation *action, uint64
 /* The record may date from an earlier boot or version. */
 static void note_running(struct node *node, struct started *started, uint64_t call_id)
 {
+    started->is_interrupted = false;
     if (this_boot_has(node, started->start.call_id))
         return;
     started->start.call_id = call_id;
@@ -499,27 +501,34 @@ static bool uses_outdated_record(const struct node *node, uint64_t call_id)
 
 /* The scheduler would take these results for "stopped".  If the agent or the refused parameters have been
  * corrected since, looked() repeats the probe with the new ones. */
+static const char *doubt_about(const struct node *node, const struct started *started,
+                               const struct operation_result *result)
+{
+    if (has_no_agent(result))
+        return "its agent or program is not installed, but it was started here and may still be running";
+    if (refuses_parameters(result) && !uses_outdated_record(node, result->op.call_id))
+        return "its agent rejects the parameters, but it was started here and may still be running";
+    if (found_nothing(result) && started->is_interrupted)
+        return "its start was interrupted, so it may be partly running";
+    return NULL;
+}
+
 void started_amend_probe(const struct node *node, struct operation_result *result)
 {
     const struct operation *op = &result->op;
     const struct started *started = find(node, op->resource);
     const xmlNode *configured = cib_document_find(cib_replica_document(node->replica), op->resource);
-    bool is_refused = refuses_parameters(result) && !uses_outdated_record(node, op->call_id);
+    const char *doubt = started == NULL ? NULL : doubt_about(node, started, result);
 
-    if (!(has_no_agent(result) || is_refused) || strcmp(op->task, "monitor") != 0 || op->interval_ms > 0 ||
-        op->no_record || started == NULL || started->start.call_id > op->call_id ||
-        !this_boot_has(node, started->start.call_id))
+    if (doubt == NULL || strcmp(op->task, "monitor") != 0 || op->interval_ms > 0 || op->no_record ||
+        started->start.call_id > op->call_id || !this_boot_has(node, started->start.call_id))
         return;
     if (strcmp(hf_xml_get_or(configured, "type", ""), started->start.type) != 0 &&
         !is_orphan_of_this_boot(node, started))
         return;
     result->status = RUNNER_DONE;
     result->rc = RUNNER_OCF_ERROR;
-    operation_set(
-        &result->reason,
-        is_refused
-            ? "its agent rejects the parameters, but it was started here and may still be running"
-            : "its agent or program is not installed, but it was started here and may still be running");
+    operation_set(&result->reason, doubt);
 }
 
 static void reloaded(struct node *node, struct started *started, bool done)
@@ -536,6 +545,15 @@ static void reloaded(struct node *node, struct started *started, bool done)
     keep(node, started);
 }
 
+/* A result without a sequence number is not the runner's.  VIPs and fence devices leave nothing behind. */
+static bool is_interrupted_start(const struct operation_result *result)
+{
+    const struct operation *op = &result->op;
+
+    return starts(op->task) && result->status == RUNNER_NOT_CONNECTED && result->sequence == 0 &&
+           strcmp(op->class, "stonith") != 0 && !vip_is(op->class, op->provider, op->type);
+}
+
 bool started_result(struct node *node, const struct operation_result *result)
 {
     struct looking *looking = take_looking(node, result->op.call_id);
@@ -545,6 +563,8 @@ bool started_result(struct node *node, const struct operation_result *result)
 
     if (started != NULL && result->op.call_id >= started->ending)
         started->ending = 0;
+    if (started != NULL && result->op.call_id == started->start.call_id)
+        started->is_interrupted = is_interrupted_start(result);
     if (looking != NULL) {
         swallowed = looked(node, looking, result);
         free_looking(looking);
