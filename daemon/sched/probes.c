@@ -319,6 +319,27 @@ static void as_for_stop(struct run *run, const struct ordering *ordering)
                 sc_order_actions(run, probes.at[p], thens.at[t], flags);
 }
 
+/* A resource that is probed again, as after a maintenance, has no stop yet that a deleted one could wait for.  The
+ * probe's result brings a new plan that has it.  Without quorum, stops must not be delayed. */
+static void before_removed_stops(struct run *run)
+{
+    struct actions probes = {0}, stops = {0};
+
+    for (int i = 0; run->predecessors != NULL && run->quorate && i < run->actions.n; i++) {
+        struct action *action = run->actions.at[i];
+
+        if (action->rsc == NULL || action->node == NULL)
+            continue;
+        if (action->task == TASK_STOP && (action->rsc->flags & RSC_REMOVED))
+            SC_PUSH(run, &stops, action);
+        else if (action->task == TASK_MONITOR && action->interval_ms == 0 &&
+                 sc_was_started_on(action->rsc, action->node))
+            SC_PUSH(run, &probes, action);
+    }
+    for (int i = 0; probes.n > 0 && i < stops.n; i++)
+        sc_order_unless_later(run, &probes, stops.at[i]);
+}
+
 void sc_order_probes(struct run *run)
 {
     struct successions successions = {0};
@@ -330,4 +351,5 @@ void sc_order_probes(struct run *run)
     sc_apply_stop_order(run); /* it is exact, so it takes precedence */
     for (int i = 0; i < successions.n; i++)
         sc_order_unless_later(run, successions.at[i].stops, successions.at[i].old_stop);
+    before_removed_stops(run);
 }
