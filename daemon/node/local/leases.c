@@ -45,7 +45,7 @@ struct tenant {
     bool interrupted;            /* its gate has closed for good, and nothing was ordered since */
     struct operation *waiting;   /* to be run once the lock is owned */
     int64_t wait_until;
-    int64_t adopt_until;         /* ms: it was found running while unmanaged, and its lock is awaited; or 0 */
+    int64_t adopt_until;         /* ms: it was found running without its lock, which is awaited; or 0 */
     int64_t claim_until;         /* ms: it was started by hand, and the next probe needs its lock; or 0 */
 };
 
@@ -600,13 +600,23 @@ static void order_lock(struct node *node, const char *resource, bool wanted, boo
     effect->level = in_reserve;
 }
 
-/* An unmanaged resource that this node never had the lock for keeps running if the lock is free. */
+/* It was started here before the last probe, perhaps without requires=lease, and the node lease covers it. */
+static bool runs_under_node_lease(const struct node *node, const struct tenant *tenant)
+{
+    const struct operation *start = started_with(node, tenant->last.resource);
+
+    return start != NULL && start->call_id < tenant->state_id && !tenant->last.promotable &&
+           node->local->leases->known && own_lease_is_inherited(node);
+}
+
+/* Such a resource, or an unmanaged one, that this node never had the lock for keeps running if the lock is free. */
 static void adopt(struct node *node, struct tenant *tenant, bool own)
 {
     if (own || !tenant->using || tenant->adopt_until <= node->now)
         tenant->adopt_until = 0;
     if (!own && tenant->using && !tenant->ordered && tenant->gain_id < tenant->state_id &&
-        lock_of(node, tenant->last.resource) == NULL && is_unmanaged(node, tenant))
+        lock_of(node, tenant->last.resource) == NULL &&
+        (is_unmanaged(node, tenant) || runs_under_node_lease(node, tenant)))
         tenant->adopt_until = node->now + quorum_own_lock(node)->lease_ms + ADOPTION_MS;
 }
 
