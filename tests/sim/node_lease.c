@@ -373,6 +373,44 @@ static void an_interrupted_start_is_followed_by_a_stop(struct report *report)
     cluster_free(cluster);
 }
 
+static void a_failed_start_is_followed_by_a_stop_despite_an_upgrade(struct report *report)
+{
+    struct cluster *cluster = make(report, 0);
+    unsigned stops;
+
+    expect_done(report, cluster, N1, "<change>" META("target-role", "Stopped") "</change>");
+    cluster_elapse(cluster, 5000);
+    cluster_failures(cluster, 100, 0);
+    cluster_slow(cluster, N2, "r", "stop", 8000);
+    expect_done(report, cluster, N1, "<change><delete id='target-role-set'/></change>");
+    cluster_elapse(cluster, 3000);
+    cluster_failures(cluster, 0, 0);
+    cluster_kill(cluster, N2, 100);
+    cluster_break(cluster, N2, "r"); /* its monitor does not find it */
+    stops = cluster_count(cluster, "stop");
+    cluster_elapse(cluster, 20000);
+    expect(report, cluster_count(cluster, "stop") == stops + 1, "the stop was repeated");
+    expect(report, cluster_where(cluster, "r") >= 0, "it has been started again");
+    cluster_free(cluster);
+}
+
+static void a_running_resource_that_now_requires_a_lease_survives_a_probe(struct report *report)
+{
+    for (int with_daemon = 0; with_daemon < 2; with_daemon++) {
+        struct cluster *cluster = make(report, WATCHDOG_MS);
+        unsigned stops = cluster_count(cluster, "stop");
+
+        expect_done(report, cluster, N1, "<change>" META("requires", "lease") "</change>");
+        expect_undisturbed(report, cluster, stops);
+        if (with_daemon)
+            cluster_kill(cluster, N2, 100);
+        else
+            cluster_runner(cluster, N2);
+        expect_undisturbed(report, cluster, stops);
+        cluster_free(cluster);
+    }
+}
+
 static void a_parked_resource_outlives_its_own_lock(struct report *report)
 {
     struct cluster *cluster = make_with(
@@ -1331,6 +1369,8 @@ static const struct story stories[] = {
     STORY(a_monitor_during_a_restart_of_the_guard_is_no_failure),
     STORY(a_new_daemon_waits_a_lease_for_a_slow_guard),
     STORY(an_interrupted_start_is_followed_by_a_stop),
+    STORY(a_failed_start_is_followed_by_a_stop_despite_an_upgrade),
+    STORY(a_running_resource_that_now_requires_a_lease_survives_a_probe),
     STORY(a_parked_resource_outlives_its_own_lock),
     STORY(a_failed_stop_is_forgiven_once_the_resource_has_stopped),
     STORY(a_cut_off_node_that_stops_in_time_is_not_reset),

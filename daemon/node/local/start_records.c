@@ -22,6 +22,9 @@
 #include "daemon/node/local/strays.h"
 #include "daemon/sched/history.h"
 
+/* A parameter in the record: the start failed or was interrupted, and no stop has been run since. */
+#define NEEDS_STOP "CRM_meta_needs_stop"
+
 enum { RECORD_VERSION = 1, SEARCH_TIMEOUT_MS = 60000, SEARCH_AGAIN_MS = 30000 };
 
 struct started {
@@ -29,7 +32,6 @@ struct started {
     struct operation start;       /* on disk: its resource, agent, call id and parameters */
     struct operation reload;      /* a running reload, if params is set; only params are on disk */
     uint64_t ending;              /* the call id of a stop or demotion that is under way, or 0 */
-    bool is_interrupted;          /* the runner died during the start, and no probe has found it running */
     bool is_confirmed_stopped;    /* by the administrator; this holds for the next search */
 };
 
@@ -279,10 +281,29 @@ static void note_start(struct node *node, const struct operation *action, uint64
     keep(node, started);
 }
 
+static bool needs_stop(const struct started *started)
+{
+    return operation_param(&started->start, NEEDS_STOP) != NULL;
+}
+
+static void set_needs_stop(struct node *node, struct started *started, bool needed)
+{
+    struct operation start;
+
+    if (needed == needs_stop(started))
+        return;
+    operation_copy_with(&start, &started->start, is_of_start);
+    if (needed)
+        operation_add_param(&start, NEEDS_STOP, "true");
+    operation_clear(&started->start);
+    started->start = start;
+    keep(node, started);
+}
+
 /* The record may date from an earlier boot or version. */
 static void note_running(struct node *node, struct started *started, uint64_t call_id)
 {
-    started->is_interrupted = false;
+    set_needs_stop(node, started, false);
     if (this_boot_has(node, started->start.call_id))
         return;
     started->start.call_id = call_id;
@@ -508,8 +529,8 @@ static const char *doubt_about(const struct node *node, const struct started *st
         return "its agent or program is not installed, but it was started here and may still be running";
     if (refuses_parameters(result) && !uses_outdated_record(node, result->op.call_id))
         return "its agent rejects the parameters, but it was started here and may still be running";
-    if (found_nothing(result) && started->is_interrupted)
-        return "its start was interrupted, so it may be partly running";
+    if (found_nothing(result) && needs_stop(started))
+        return "its start failed or was interrupted, so it may be partly running";
     return NULL;
 }
 
@@ -545,12 +566,13 @@ static void reloaded(struct node *node, struct started *started, bool done)
     keep(node, started);
 }
 
-/* A result without a sequence number is not the runner's.  VIPs and fence devices leave nothing behind. */
-static bool is_interrupted_start(const struct operation_result *result)
+/* Only the runner's own refusal has a sequence number.  VIPs and fence devices leave nothing behind. */
+static bool may_have_started(const struct operation_result *result)
 {
     const struct operation *op = &result->op;
 
-    return starts(op->task) && result->status == RUNNER_NOT_CONNECTED && result->sequence == 0 &&
+    return starts(op->task) && !has_no_agent(result) && result->status != RUNNER_CANCELLED &&
+           (result->status != RUNNER_NOT_CONNECTED || result->sequence == 0) &&
            strcmp(op->class, "stonith") != 0 && !vip_is(op->class, op->provider, op->type);
 }
 
@@ -564,7 +586,7 @@ bool started_result(struct node *node, const struct operation_result *result)
     if (started != NULL && result->op.call_id >= started->ending)
         started->ending = 0;
     if (started != NULL && result->op.call_id == started->start.call_id)
-        started->is_interrupted = is_interrupted_start(result);
+        set_needs_stop(node, started, !done && may_have_started(result));
     if (looking != NULL) {
         swallowed = looked(node, looking, result);
         free_looking(looking);
@@ -573,6 +595,8 @@ bool started_result(struct node *node, const struct operation_result *result)
             drop(node, result->op.resource);
         else if (has_no_agent(result) && strcmp(result->op.task, "stop") == 0)
             search_again(node);
+        else if (strcmp(result->op.task, "stop") == 0 && result->status == RUNNER_DONE)
+            set_needs_stop(node, started, false);
         else if (reloads(result->op.task))
             reloaded(node, started, done);
     }
@@ -709,8 +733,10 @@ void started_confirm_stopped(struct node *node, const char *resource)
 
 void started_forgotten(struct node *node, const char *resource)
 {
-    const struct started *started = find(node, resource);
+    struct started *started = find(node, resource);
 
+    if (started != NULL)
+        set_needs_stop(node, started, false);
     for (struct looking *looking = node->local->looking; looking != NULL; looking = looking->next)
         if (strcmp(looking->action->resource, resource) == 0)
             looking->has_history = false;
