@@ -188,7 +188,26 @@ static void a_hung_monitor_does_not_delay_the_demotion(struct report *report)
     cluster_free(site.cluster);
 }
 
+static void a_new_runner_demotes_after_the_dependents_have_stopped(struct report *report)
+{
+    struct site site = make(report);
+    unsigned side[WORLD_NODES] = {0};
+
+    cluster_slow(site.cluster, site.owner, "r", "stop", 10000);
+    side[site.owner] = 1;
+    cluster_cut(site.cluster, side);
+    cluster_elapse(site.cluster, 5000);
+    cluster_runner(site.cluster, site.owner);
+    cluster_elapse(site.cluster, 2000);
+    expect(report, cluster_where(site.cluster, "disk") == (int)site.owner, "the group is still stopping");
+    expect(report, cluster_promoted(site.cluster, "db") == (int)site.owner, "the database waits for it");
+    cluster_elapse(site.cluster, 15000);
+    expect(report, cluster_promoted(site.cluster, "db") != (int)site.owner, "it is demoted afterwards");
+    cluster_free(site.cluster);
+}
+
 static const struct story stories[] = {
+    STORY(a_new_runner_demotes_after_the_dependents_have_stopped),
     STORY(a_hung_monitor_does_not_delay_the_demotion),
     STORY(a_colocation_does_not_end_the_hold_of_a_promotion),
     STORY(the_vip_fails_over_when_status_says),

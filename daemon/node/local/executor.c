@@ -885,14 +885,31 @@ void executor_run(struct node *node, const struct operation *action)
         record_pending(node, call);
 }
 
-void executor_fail(struct node *node, const struct operation *action, const char *reason)
+static void fail_with(struct node *node, const struct operation *action, int rc, enum runner_status status,
+                      const char *reason)
 {
     struct operation *call = complete(node, *action, action);
-    struct operation_result result = operation_result_of(call, RUNNER_OCF_ERROR, RUNNER_ERROR, node->wall);
+    struct operation_result result = operation_result_of(call, rc, status, node->wall);
 
     result.reason = reason;
     executor_result(node, &result);
     operation_free(call);
+}
+
+void executor_fail(struct node *node, const struct operation *action, const char *reason)
+{
+    fail_with(node, action, RUNNER_OCF_ERROR, RUNNER_ERROR, reason);
+}
+
+/* Without its role, a promoted instance would be stopped before the resources that need it. */
+static void refuse_probe(struct node *node, const struct operation *action)
+{
+    static const char reason[] = "the node lease has lapsed, and a probe would delay the stops";
+
+    if (leases_is_promoted(node, action->resource))
+        fail_with(node, action, RUNNER_OCF_FAILED_PROMOTED, RUNNER_DONE, reason);
+    else
+        executor_fail(node, action, reason);
 }
 
 void executor_begin(struct node *node, const struct operation *action)
@@ -929,7 +946,7 @@ void executor_perform(struct node *node, const struct operation *action)
         return;
     }
     if (own_lease_refuses_probe(node, action)) {
-        executor_fail(node, action, "the node lease has lapsed, and a probe would delay the stops");
+        refuse_probe(node, action);
         return;
     }
     if (own_lease_skips(node, action))
