@@ -97,23 +97,27 @@ static bool maintenance_is_outdated(struct run *run, struct node *node, struct r
     return !maintenance_has_failure(history) || (rsc->next_role != ROLE_STOPPED && !node->standby_onfail);
 }
 
-/* The probe of a renamed resource has found the old one's service, which is about to be stopped. */
+/* The probe of a renamed resource has found the old one's service, which is about to be stopped.  A
+ * resource that gets its name back as a maintenance ends has not been probed, but shares the service too. */
 static bool maintenance_has_found_predecessor(struct run *run, struct node *node, struct resource *rsc,
-                                              const struct history *history)
+                                              const struct history *history, const struct names *before)
 {
     const struct past_op *last = sc_last_change(history);
     struct actions stops;
-    bool promoted;
+    bool promoted, is_shared;
 
     if (run->predecessors == NULL || (rsc->flags & RSC_REMOVED) || !(rsc->flags & RSC_MANAGED) ||
-        !sc_may_be_running(history, &promoted) || !sc_eq(sc_op_says(last, OP_TASK), "monitor") ||
-        sc_eq(sc_op_says(last, OP_STATUS), "-1"))
+        !sc_may_be_running(history, &promoted) || sc_eq(sc_op_says(last, OP_STATUS), "-1"))
         return false;
     stops = sc_predecessor_stops(run, rsc, node);
-    for (int i = 0; i < stops.n; i++)
+    is_shared = stops.n > 0 && sc_eq(sc_op_says(last, OP_TASK), "monitor");
+    for (int i = 0; i < stops.n; i++) {
         if ((stops.at[i]->flags & (ACT_RUNNABLE | ACT_OPTIONAL)) != ACT_RUNNABLE)
             return false;
-    return stops.n > 0;
+        if (sc_names_get(before, stops.at[i]->rsc->id) != NULL && sc_names_get(before, rsc->xml_id) == NULL)
+            is_shared = true;
+    }
+    return is_shared;
 }
 
 /* Returns the node's list with this resource added, or NULL if it need not change. */
@@ -169,7 +173,7 @@ void sched_each_outdated_history(struct sched_output *plan, const char *earlier,
 
             if (rsc == NULL || sc_names_get(&now, rsc->xml_id) != NULL)
                 continue;
-            if (maintenance_has_found_predecessor(run, node, rsc, &all->at[i]))
+            if (maintenance_has_found_predecessor(run, node, rsc, &all->at[i], &before))
                 handler(context, node->id, all->at[i].id, NULL);
             else if ((has_returned || sc_names_get(&before, rsc->xml_id) != NULL) &&
                      maintenance_is_outdated(run, node, rsc, &all->at[i]))

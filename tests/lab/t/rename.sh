@@ -60,6 +60,14 @@ put n1 /run/delay <<<8 # The node compares the CIB with its own history meanwhil
 check "the maintenance ends" hf n1 --wait=60 maintenance off
 within 10 "the group restarts in order, although it has no monitor" events_are -database -disk +disk +database
 
+story "one change undoes a rename and ends the maintenance"
+on n1 sh -c 'truncate -s 0 /run/events && rm /run/delay'
+hf n1 configure show >"$scratch/saved"
+check "the maintenance begins" hf n1 --wait=60 maintenance on
+check "the member is renamed" hf n1 --force --wait=60 configure rename fs3 fs4
+check "the saved configuration is loaded" hf n1 --force --wait=60 configure load replace - <"$scratch/saved"
+within 10 "the group restarts in order" events_are -database -disk +disk +database
+
 story "an unmanaged member blocks a stop"
 check "the database is unmanaged" hf n1 --wait=60 resource unmanage db
 check "the command reports it" says "'fs3' cannot stop on n1" hf n1 --wait=60 resource stop fs3
