@@ -411,6 +411,23 @@ static void a_running_resource_that_now_requires_a_lease_survives_a_probe(struct
     }
 }
 
+static void a_lock_applies_until_the_stop_even_after_an_upgrade(struct report *report)
+{
+    struct cluster *cluster = make_with(
+        report, (struct cluster_options){.configuration = UNFENCED(R("20s") META("requires", "lease"))});
+    unsigned stops = cluster_count(cluster, "stop");
+
+    expect_done(report, cluster, N1, "<change><delete id='requires-set'/></change>");
+    cluster_elapse(cluster, 3000);
+    cluster_kill(cluster, N2, 100);
+    expect_undisturbed(report, cluster, stops);
+    cluster_bar(cluster, N2, "rsc/r", true);
+    cluster_elapse(cluster, 10000);
+    expect(report, cluster_count(cluster, "stop") > stops, "it stops when its lock is lost");
+    expect(report, cluster_where(cluster, "r") == N2, "it runs again without the lock");
+    cluster_free(cluster);
+}
+
 static void a_parked_resource_outlives_its_own_lock(struct report *report)
 {
     struct cluster *cluster = make_with(
@@ -1368,6 +1385,7 @@ static const struct story stories[] = {
     STORY(a_new_daemon_waits_until_a_new_guard_has_its_locks),
     STORY(a_monitor_during_a_restart_of_the_guard_is_no_failure),
     STORY(a_new_daemon_waits_a_lease_for_a_slow_guard),
+    STORY(a_lock_applies_until_the_stop_even_after_an_upgrade),
     STORY(an_interrupted_start_is_followed_by_a_stop),
     STORY(a_failed_start_is_followed_by_a_stop_despite_an_upgrade),
     STORY(a_running_resource_that_now_requires_a_lease_survives_a_probe),

@@ -721,8 +721,22 @@ static void dismiss(struct node *node, struct own_lock *lock)
     order_lock(node, resource, false, false);
 }
 
+/* The configuration may have dropped requires=lease since an earlier daemon started the resource.  Its gate still
+ * closes when the lock is lost, so the lock applies until the resource stops. */
+static void inherit(struct node *node, const struct own_lock *lock)
+{
+    struct tenant *tenant = find(node, lock->name + strlen(LOCK_PREFIX));
+
+    if (tenant == NULL || tenant->is_listed || !tenant->using || tenant->gain_id != 0 || lock->dismissed)
+        return;
+    tenant->last.leased = true;
+    file(node->local->leases, tenant);
+}
+
 void leases_settle(struct node *node)
 {
+    for (size_t i = 0; i < node->local->leases->n_locks; i++)
+        inherit(node, &node->local->leases->locks[i]);
     for (struct tenant *tenant = node->local->leases->leased; tenant != NULL; tenant = tenant->next_leased)
         settle_tenant(node, tenant);
     for (size_t i = 0; i < node->local->leases->n_locks; i++)
