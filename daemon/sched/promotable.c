@@ -179,6 +179,14 @@ static int lock_stickiness(struct run *run, const struct resource *instance, str
     return sum;
 }
 
+/* An unmanaged instance keeps its role, but a VIP's guard still needs a priority with which to take over. */
+static bool is_unmanaged_backup(const struct resource *instance, const struct node *node)
+{
+    return sc_is_vip(instance) && !(instance->flags & (RSC_MANAGED | RSC_FAILED | RSC_REMOVED)) &&
+           instance->next_role == ROLE_UNPROMOTED && instance->held_by == NULL && node->online && !node->standby &&
+           !sc_is_disabled(instance);
+}
+
 static void set_priority(struct run *run, struct resource *instance, struct resource *clone)
 {
     bool is_default = true;
@@ -188,7 +196,7 @@ static void set_priority(struct run *run, struct resource *instance, struct reso
     struct node *chosen = sc_location(instance, LOC_ASSIGNED);
     if (chosen == NULL)
         return;
-    enum role next = sc_role(instance, false);
+    enum role next = is_unmanaged_backup(instance, chosen) ? ROLE_STARTED : sc_role(instance, false);
     switch (next) {
     case ROLE_STARTED:
     case ROLE_UNKNOWN:

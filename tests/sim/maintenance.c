@@ -240,7 +240,24 @@ static void nothing_starts_on_a_dependency_that_was_stopped_by_hand(struct repor
     cluster_free(cluster);
 }
 
+static void a_vip_fails_over_to_a_backup_that_was_probed(struct report *report)
+{
+    static const char *const vips[] = {"vip", NULL};
+    struct cluster *cluster = one_resource_cluster(
+        report, (struct cluster_options){.configuration = UNFENCED(STORY_VIP R("20s")), .vips = vips});
+
+    expect(report, cluster_where(cluster, "vip") == N1, "n1 has the VIP");
+    cluster_runner(cluster, N2);
+    cluster_elapse(cluster, SETTLE_MS);
+    change(report, cluster, kinds[0].begin);
+    cluster_power_off(cluster, N1);
+    cluster_elapse(cluster, SETTLE_MS);
+    expect(report, cluster_where(cluster, "vip") == N2, "n2 takes it over");
+    cluster_free(cluster);
+}
+
 static const struct story stories[] = {
+    STORY(a_vip_fails_over_to_a_backup_that_was_probed),
     STORY(nothing_starts_on_a_dependency_that_was_stopped_by_hand),
     STORY(an_idle_node_that_is_off_for_maintenance_blocks_nothing),
     STORY(a_resource_that_was_moved_by_hand_is_found),
