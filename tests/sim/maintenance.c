@@ -256,7 +256,25 @@ static void a_vip_fails_over_to_a_backup_that_was_probed(struct report *report)
     cluster_free(cluster);
 }
 
+static void the_only_candidate_takes_its_vip_back(struct report *report)
+{
+    static const char *const vips[] = {"vip", NULL};
+    struct cluster *cluster = one_resource_cluster(
+        report, (struct cluster_options){.configuration = UNFENCED(STORY_VIP R("20s")), .vips = vips});
+
+    change(report, cluster, "<attribute node='n1' name='standby' value='on' lifetime='forever'/>");
+    change(report, cluster, kinds[0].begin);
+    one_resource_cut(cluster, N2);
+    cluster_elapse(cluster, 12000);
+    expect(report, cluster_where(cluster, "vip") == -1, "n2 has lost the VIP");
+    cluster_heal(cluster);
+    cluster_elapse(cluster, 12000);
+    expect(report, cluster_where(cluster, "vip") == N2, "n2 has it again");
+    cluster_free(cluster);
+}
+
 static const struct story stories[] = {
+    STORY(the_only_candidate_takes_its_vip_back),
     STORY(a_vip_fails_over_to_a_backup_that_was_probed),
     STORY(nothing_starts_on_a_dependency_that_was_stopped_by_hand),
     STORY(an_idle_node_that_is_off_for_maintenance_blocks_nothing),
