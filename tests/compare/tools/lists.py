@@ -5,7 +5,7 @@ from pathlib import Path
 
 TOP = Path(__file__).resolve().parents[3]
 COMMANDS = TOP / "tests/compare/commands"
-MANUAL = TOP / "doc/from-pacemaker.md"
+MANUAL = TOP / "doc/man/holdfast-pacemaker.7"
 VERSIONS = {"2", "3"}
 CASE_MARKS = {"short", "file"} | VERSIONS
 STEP_MARKS = {"given", "until", "eventually", "status", "sorted", "n2", "differs", "refused"} | VERSIONS
@@ -64,8 +64,8 @@ def read_all() -> list[Case]:
 
 
 def table_problems(cases: list[Case]) -> list[str]:
-    """Each intended difference needs a row in the manual, and each row needs a step that shows it."""
-    listed = set(re.findall(r"<!-- differs (\S+) -->", MANUAL.read_text()))
+    """Each intended difference needs an entry in the man page, and each entry needs a step that shows it."""
+    listed = set(re.findall(r'(?m)^\.\\" differs (\S+)$', MANUAL.read_text()))
     used = {step.key for case in cases for step in case.steps} - {None}
-    return ([f"{MANUAL.name} has no row '{key}'" for key in sorted(used - listed)] +
+    return ([f"{MANUAL.name} has no entry '{key}'" for key in sorted(used - listed)] +
             [f"no step shows the difference '{key}'" for key in sorted(listed - used)])
