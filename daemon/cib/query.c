@@ -261,6 +261,12 @@ const char *cib_transient(const xmlNode *state, const char *name)
     return NULL;
 }
 
+bool cib_is_resource(const xmlNode *element)
+{
+    return hf_xml_is(element, "primitive") || hf_xml_is(element, "group") || hf_xml_is(element, "clone") ||
+           hf_xml_is(element, "master") || hf_xml_is(element, "bundle");
+}
+
 bool cib_is_promotable(const xmlNode *resource)
 {
     bool promotable = hf_xml_is(resource, "master");

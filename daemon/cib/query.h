@@ -29,6 +29,8 @@ xmlNode *cib_section(const xmlNode *cib, const char *name);
 xmlNode *cib_node(const xmlNode *cib, const char *name);
 xmlNode *cib_node_state(const xmlNode *cib, const char *name);
 xmlNode *cib_template(const xmlNode *primitive);
+/* Whether the element is a primitive, group, clone or bundle. */
+bool cib_is_resource(const xmlNode *element);
 
 /* --- one value --- */
 

@@ -8,11 +8,7 @@
 #include <libxml/tree.h>
 
 /* Returns a <primitive> that is shared storage and that is the resource itself, or is grouped or colocated
- * with it.  Returns NULL if there is none, or if the resource does not exist.
- *
- * Colocations count if their score is positive.  They are followed in both directions and transitively,
- * through groups, clones, bundles, resource sets, tags and templates.  resource_id may have the suffix of a
- * clone instance, such as ":1". */
+ * with it (colocated.h).  Returns NULL if there is none, or if the resource does not exist. */
 const xmlNode *shared_storage_of(const xmlNode *configuration, const char *resource_id);
 
 #endif
