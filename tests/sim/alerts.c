@@ -113,6 +113,31 @@ static void a_resource_that_is_created_again_has_not_moved(struct report *report
     cluster_free(cluster);
 }
 
+static void move(struct report *report, struct cluster *cluster, const char *resource, unsigned from)
+{
+    HF_CLEANUP(hf_freep)
+    char *change = hf_asprintf("<change><create into='constraints'><rsc_location id='away' rsc='%s' "
+                               "node='n%u' score='-INFINITY'/></create></change>",
+                               resource, from + 1);
+
+    expect_done(report, cluster, from, change);
+}
+
+static void a_planned_move_is_not_blamed_on_an_earlier_failure(struct report *report)
+{
+    struct cluster *cluster = make(report, 6);
+    unsigned owner = (unsigned)cluster_where(cluster, "db");
+
+    cluster_break(cluster, owner, "db");
+    cluster_elapse(cluster, REPORTED_MS);
+    expect(report, cluster_where(cluster, "db") == (int)owner, "db has restarted in place");
+    move(report, cluster, "db", owner);
+    cluster_elapse(cluster, REPORTED_MS);
+    expect(report, cluster_where(cluster, "db") != (int)owner, "db has moved");
+    expect(report, cluster_alerts(cluster, "db moved") == 0, "no alert calls that a failover");
+    cluster_free(cluster);
+}
+
 int main(int argc, char **argv)
 {
     static const struct story stories[] = {
@@ -121,6 +146,7 @@ int main(int argc, char **argv)
         STORY(each_partition_has_one_sender),
         STORY(a_crash_is_reported_even_if_the_restart_is_quick),
         STORY(a_resource_that_is_created_again_has_not_moved),
+        STORY(a_planned_move_is_not_blamed_on_an_earlier_failure),
         {NULL, NULL},
     };
 

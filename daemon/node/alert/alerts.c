@@ -150,6 +150,8 @@ static bool only_sets_attributes(const struct hf_buf *change)
 
 void alerts_applied(struct node *node, const struct cib_update *update)
 {
+    if (update->configuration)
+        moves_replanned(node);
     if (update->configuration && !only_sets_attributes(&update->bytes))
         moves_configuration(node);
     if (update->configuration && read_configuration(node)) {
@@ -190,7 +192,10 @@ static void follow_membership(struct node *node, const struct node_event *event)
         alerts->chosen = false;
     if (event->type == NODE_LOCK || event->type == NODE_OWN_LOCKS || quorate != alerts->quorate)
         verdicts_touch(node);
-    alerts->joins += node->n_members > alerts->n_members;
+    if (node->n_members > alerts->n_members) {
+        alerts->joins++;
+        moves_replanned(node);
+    }
     alerts->n_members = node->n_members;
     alerts->coordinator = coordinator;
     alerts->quorate = quorate;

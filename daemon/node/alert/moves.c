@@ -3,6 +3,7 @@
  * Every member follows the owners, because the node that a failover leaves may have been the sender. */
 #include <libxml/hash.h>
 
+#include "daemon/cib/colocated.h"
 #include "daemon/cib/query.h"
 #include "daemon/node/alert/private.h"
 #include "proto/attributes.h"
@@ -11,7 +12,7 @@
 enum {
     DESCRIBE_MS = 100,     /* the new owner's guard reports the outage separately */
     EXPLAIN_MS = 1000,     /* how long to wait for the previous owner's state */
-    RECENT_FAILURE_S = 60, /* a failure this recent is taken as the reason for a move */
+    RECENT_FAILURE_S = 60, /* an older failure is not the reason for a move */
 };
 
 struct owner {
@@ -33,6 +34,7 @@ struct moves {
     xmlHashTable *owners;        /* by resource */
     xmlHashTable *configured;    /* the ids of the primitives */
     struct cib_digest resources; /* of the section from which those ids were read */
+    int64_t replanned;           /* wall time of the last change that could move a healthy resource */
     struct move *pending;
     int64_t due;
 };
@@ -108,20 +110,43 @@ static bool was_ordered(const struct node *node, uint32_t id, const char *resour
     return false;
 }
 
+/* Returns the resource, or one that runs with it, if it has just failed on the node. */
+static char *failed_companion(struct node *node, uint32_t id, const char *resource)
+{
+    HF_CLEANUP(colocated_freep) struct colocated *sets = NULL;
+
+    CIB_EACH_TRANSIENT (pair, state_of(node, id), "last-failure-") {
+        HF_CLEANUP(hf_freep) char *failed = hf_strndup(pair.suffix, strcspn(pair.suffix, "#"));
+        int64_t when = number_in(pair.value);
+
+        if (node->wall - when >= RECENT_FAILURE_S || when < node->alerts->moves->replanned)
+            continue;
+        if (sets == NULL && strcmp(failed, resource) != 0)
+            sets = colocated_new(node_cib(node));
+        if (strcmp(failed, resource) == 0 || colocated_with(sets, failed, resource))
+            return HF_STEAL(failed);
+    }
+    return NULL;
+}
+
+void moves_replanned(struct node *node)
+{
+    node->alerts->moves->replanned = node->wall;
+}
+
 /* Returns the failure that made the resource leave the node, or NULL. */
 static char *failure_on(struct node *node, uint32_t id, const char *resource, bool ordered)
 {
     const char *name = node_name(node, id);
     const char *fault = vip_value(node, id, resource, "fault");
+    HF_CLEANUP(hf_freep) char *failed = NULL;
 
     if (!ordered && !node_is_heard(node, id))
         return hf_asprintf("%s stopped responding", name);
     if (*fault != '\0')
         return hf_asprintf("on %s, %s", name, fault);
-    CIB_EACH_TRANSIENT (pair, state_of(node, id), "last-failure-")
-        if (node->wall - number_in(pair.value) < RECENT_FAILURE_S)
-            return hf_asprintf("%.*s failed on %s", (int)strcspn(pair.suffix, "#"), pair.suffix, name);
-    return NULL;
+    failed = failed_companion(node, id, resource);
+    return failed == NULL ? NULL : hf_asprintf("%s failed on %s", failed, name);
 }
 
 static char *plan_for(struct node *node, uint32_t id)

@@ -94,6 +94,8 @@ void moves_free(struct moves *moves);
 void moves_scan(struct node *node);
 /* Forgets the owners of the resources that have left the configuration, and records that for the timeline. */
 void moves_configuration(struct node *node);
+/* The configuration has changed or a node has joined, so earlier failures no longer explain a move. */
+void moves_replanned(struct node *node);
 /* A node's attribute with the state of a VIP has changed. */
 void moves_vip(struct node *node, const char *node_id, const char *resource);
 void moves_operation(struct node *node, const char *node_id, const struct alert_event *event);
