@@ -153,7 +153,7 @@ static void add_delays(struct survey *survey, uint32_t lease_ms)
 }
 
 /* Adds the status that the guard reports, if it is running. */
-static void add_status(struct survey *survey, const struct guard_config *config)
+static void add_status(struct survey *survey, const struct guard_config *config, bool is_valid)
 {
     struct guard_status status = {0};
     struct hf_error *error = access(GUARD_SOCKET, F_OK) == 0
@@ -173,11 +173,28 @@ static void add_status(struct survey *survey, const struct guard_config *config)
         if (config->server_count > 0)
             add_delays(survey, status.lease.lease_ms != 0 ? status.lease.lease_ms : config->lease_ms);
     }
-    SURVEY_FACT(survey, FACT_WATCHDOG, has && !is_missing ? "yes" : "no");
+    if (has && is_valid && config->watchdog == NULL)
+        SURVEY_FACT(survey, FACT_WATCHDOG, "yes", "until-reboot");
+    else
+        SURVEY_FACT(survey, FACT_WATCHDOG, has && !is_missing ? "yes" : "no");
     SURVEY_FACT(survey, FACT_WATCHDOG_DEVICE, glob("/dev/watchdog*", 0, NULL, &found) == 0 ? "yes" : "no");
     globfree(&found);
     hf_error_free(error);
     guard_status_clear(&status);
+}
+
+/* A running lock server does not notice a mistake in its file before its next start. */
+static void add_server_file(struct survey *survey)
+{
+    HF_CLEANUP(arbiter_config_free) struct arbiter_config config = {0};
+    HF_CLEANUP(hf_error_freep) struct hf_error *error = NULL;
+
+    survey_watch(survey, ARBITER_CONFIG);
+    arbiter_config_init(&config);
+    if (access(ARBITER_CONFIG, R_OK) == 0)
+        error = arbiter_config_read(ARBITER_CONFIG, &config);
+    if (error != NULL)
+        SURVEY_FACT(survey, FACT_ARBITER_CONF, hf_error_text(error));
 }
 
 static struct hf_error *read_usable(struct guard_config *config)
@@ -212,7 +229,9 @@ void survey_guard(struct survey *survey)
         add_guard_file(survey);
     if (error == NULL && config.key != NULL && !config.is_arranged)
         survey_file(survey, config.key, NULL);
-    add_status(survey, &config);
+    if (survey->serves_locks)
+        add_server_file(survey);
+    add_status(survey, &config, error == NULL);
     hf_error_free(error);
     guard_config_free(&config);
 }

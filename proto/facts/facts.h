@@ -35,6 +35,7 @@ enum fact_source {
 #define FACT_KINDS(X)                                                                                        \
     X(AGENT_MISSING, "agent-missing", 1)                                                                     \
     X(ALERT, "alert", 0)                                                                                     \
+    X(ARBITER_CONF, "arbiter.conf", 1)                                                                       \
     X(BACKEND, "backend", 0)                                                                                 \
     X(BACKEND_SERVERS, "backend-servers", 0)                                                                 \
     X(BALANCER, "balancer", 0)                                                                               \

@@ -57,11 +57,20 @@ static void find_guard_configuration(const struct observed *observed, const stru
             machine->name);
 }
 
+static void find_server_configuration(const struct observed *observed, const struct machine *machine)
+{
+    FACTS_EACH (fact, &machine->facts, FACT_ARBITER_CONF)
+        findings_add(observed->findings, FINDING_ARBITER_CONFIG_INVALID, SEVERITY_DEGRADED,
+                     "holdfast-arbiterd", machine->name, "the lock server cannot start on %s: %s",
+                     machine->name, fact->field[0]);
+}
+
 void observed_find_daemons(const struct observed *observed)
 {
     EACH_MACHINE (machine, observed) {
         find_stopped(observed, machine);
         find_not_enabled(observed, machine);
         find_guard_configuration(observed, machine);
+        find_server_configuration(observed, machine);
     }
 }

@@ -42,6 +42,20 @@ static void list_exclusive(const xmlNode *parent, struct hf_buf *ids)
     }
 }
 
+/* The guard keeps an armed watchdog that guard.conf no longer names. */
+static void find_unconfigured(const struct observed *observed, const struct machine *machine)
+{
+    struct finding *finding;
+
+    if (facts_find(&machine->facts, FACT_WATCHDOG, "yes", "until-reboot") == NULL)
+        return;
+    finding = findings_add(observed->findings, FINDING_NO_WATCHDOG, SEVERITY_INFO, "", machine->name,
+                           "guard.conf on %s does not name the watchdog, so it will be off after a reboot",
+                           machine->name);
+    finding->fails_check = true;
+    finding_set_remedy(finding, "holdfast watchdog on");
+}
+
 void observed_find_watchdogs(const struct observed *observed)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf ids = {0}, nodes = {0};
@@ -49,6 +63,7 @@ void observed_find_watchdogs(const struct observed *observed)
     struct finding *finding;
 
     EACH_MACHINE (machine, observed) {
+        find_unconfigured(observed, machine);
         if (facts_find(&machine->facts, FACT_WATCHDOG, "no", NULL) == NULL)
             continue;
         observed_list(&nodes, machine->name);

@@ -91,6 +91,7 @@ for edit in 's/watchdog1/watchdog7/' '/^watchdog/d'; do
     check "the cluster still relies on the watchdog" claims
     check "status reports the difference" says 'does not match' hf n1 watchdog status
 done
+check "check warns about the next boot" says 'guard.conf on n1 does not name the watchdog' hf n1 check
 check "on restores the setting" hf n1 watchdog on --timeout 7s n1
 
 story "a reboot"
