@@ -29,6 +29,22 @@ struct node *sc_assign_clone(struct run *run, struct resource *rsc, struct node 
     return NULL;
 }
 
+/* A group with a member that is held on a lost node never counts as stopped, and the clone does not wait for
+ * it.  The clone must still wait for the members that run elsewhere. */
+static void order_partly_held(struct run *run, struct resource *clone, const struct resource *group)
+{
+    bool is_held = false;
+
+    for (int i = 0; i < group->children.n; i++)
+        is_held = is_held || group->children.at[i]->held_by != NULL;
+    for (int i = 0; is_held && i < group->children.n; i++) {
+        struct resource *member = group->children.at[i];
+
+        if (member->held_by == NULL && member->active.n > 0)
+            sc_order(run, member, TASK_STOP, clone, TASK_STOPPED, AR_SERIALIZE);
+    }
+}
+
 void sc_clone_constraints(struct run *run, struct resource *rsc)
 {
     bool promotable = rsc->flags & RSC_PROMOTABLE;
@@ -50,6 +66,7 @@ void sc_clone_constraints(struct run *run, struct resource *rsc)
         sc_order(run, instance, TASK_START, rsc, TASK_RUNNING, AR_FIRST_IMPLIES_THEN_GRAPHED);
         sc_order(run, rsc, TASK_STOP, instance, TASK_STOP, AR_THEN_IMPLIES_FIRST_GRAPHED);
         sc_order(run, instance, TASK_STOP, rsc, TASK_STOPPED, AR_FIRST_IMPLIES_THEN_GRAPHED);
+        order_partly_held(run, rsc, instance);
         for (int j = i + 1; rsc->clone->ordered && j < rsc->children.n; j++) {
             sc_order(run, instance, TASK_START, rsc->children.at[j], TASK_START, AR_ORDERED);
             sc_order(run, rsc->children.at[j], TASK_STOP, instance, TASK_STOP, AR_ORDERED);
