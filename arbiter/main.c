@@ -29,12 +29,15 @@ static const char usage_text[] =
 static int serve(const struct arbiter_config *config)
 {
     struct server *server;
-    struct hf_error *error = server_new(config, &server);
+    struct hf_keepalive keepalive;
+    struct hf_error *error;
 
+    hf_keepalive_init(&keepalive);
+    error = server_new(config, &server);
     if (error != NULL)
         return hf_daemon_fail(NAME, error);
     hf_notice("serving");
-    server_run(server);
+    server_run(server, &keepalive);
     server_free(server);
     hf_notice("stopped");
     return HF_OK;

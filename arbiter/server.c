@@ -476,12 +476,14 @@ static void serve(struct server *server, const struct epoll_event *events, int c
         serve_newcomers(server);
 }
 
-static int wait_ms(const struct server *server, int64_t now)
+static int wait_ms(const struct server *server, int64_t keepalive_due, int64_t now)
 {
     int64_t deadline = table_deadline(server->table), limit = conn_deadline(server);
 
     if (limit < deadline)
         deadline = limit;
+    if (keepalive_due < deadline)
+        deadline = keepalive_due;
     if (server->queued > 0 && !store_busy(server->store) && server->submit_at < deadline)
         deadline = server->submit_at;
     for (int i = 0; i < ADMINS; i++)
@@ -496,12 +498,13 @@ static int wait_ms(const struct server *server, int64_t now)
     return (int)((deadline - now + NS_PER_MS - 1) / NS_PER_MS);
 }
 
-void server_run(struct server *server)
+void server_run(struct server *server, struct hf_keepalive *keepalive)
 {
     struct epoll_event events[EVENTS_PER_TURN];
 
     while (!server->stopping) {
-        int count = epoll_wait(server->epoll_fd, events, EVENTS_PER_TURN, wait_ms(server, hf_boottime_ns()));
+        int count = epoll_wait(server->epoll_fd, events, EVENTS_PER_TURN,
+                               wait_ms(server, keepalive->due, hf_boottime_ns()));
         int64_t now;
 
         if (count < 0 && errno != EINTR)
@@ -516,5 +519,6 @@ void server_run(struct server *server)
         if (table_deadline(server->table) <= now)
             server_step(server, &(struct table_event){.type = TABLE_TICK, .now = now});
         submit(server);
+        hf_keepalive_step(keepalive, now);
     }
 }

@@ -8,6 +8,7 @@
 #ifndef ARBITER_SERVER_H
 #define ARBITER_SERVER_H
 
+#include "lib/keepalive.h"
 #include "proto/lock/config.h"
 
 struct server;
@@ -15,7 +16,7 @@ struct server;
 /* Reads the records and the keys, and listens.  config must stay. */
 struct hf_error *server_new(const struct arbiter_config *config, struct server **server) HF_MUST_CHECK;
 /* Serves until SIGTERM or SIGINT; SIGHUP reads keys and certificates anew. */
-void server_run(struct server *server);
+void server_run(struct server *server, struct hf_keepalive *keepalive);
 void server_free(struct server *server);
 
 #endif

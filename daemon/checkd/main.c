@@ -23,6 +23,7 @@
 #include "lib/alloc.h"
 #include "lib/buf.h"
 #include "lib/control.h"
+#include "lib/keepalive.h"
 #include "lib/log.h"
 #include "lib/program.h"
 #include "lib/secret.h"
@@ -235,8 +236,11 @@ static struct hf_error *serve(const char *folder)
 {
     struct daemon daemon = {.loop = qb_loop_create()};
     HF_CLEANUP(hf_freep) char *inside = hf_asprintf("%s/services", folder);
+    struct hf_keepalive keepalive;
     struct hf_error *error;
 
+    hf_keepalive_init(&keepalive);
+    hf_keepalive_hide();
     take_descriptors();
     hf_make_folder_of(inside);
     daemon.access = ipvs_access_new(daemon.loop, handle, &daemon);
@@ -250,6 +254,7 @@ static struct hf_error *serve(const char *folder)
         qb_loop_signal_add(daemon.loop, QB_LOOP_HIGH, SIGINT, &daemon, on_signal, NULL);
         qb_loop_signal_add(daemon.loop, QB_LOOP_HIGH, SIGHUP, &daemon, on_signal, NULL);
         hf_notice("serving %s", folder);
+        hf_keepalive_attach(&keepalive, daemon.loop);
         qb_loop_run(daemon.loop);
         hf_notice("stopped; the kernel keeps forwarding with its current table");
     }

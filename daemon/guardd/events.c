@@ -403,13 +403,22 @@ static void report_delays(struct guardd *guardd, int64_t now)
                          now);
 }
 
+/* The kernel feeds a watchdog when its guard dies, so systemd must not kill a hung guard before the reset. */
+static void show_life(struct guardd *guardd, int64_t now)
+{
+    struct guard_device device = watchdog_device(guardd->watchdog);
+
+    hf_keepalive_allow(&guardd->keepalive, device.configured ? device.timeout_ms : 0);
+    hf_keepalive_step(&guardd->keepalive, now);
+}
+
 void guardd_run(struct guardd *guardd)
 {
     guardd->delays = delay_meter_new(guardd->config.server_count, hf_boottime_ns());
     while (!guardd->ending && (guardd->backlog || !guard_retired(guardd->guard))) {
         int64_t due = earlier(links_deadline(guardd->links), addresses_deadline(guardd->addresses)), now;
 
-        due = earlier(due, carriers_deadline(guardd->carriers));
+        due = earlier(due, earlier(carriers_deadline(guardd->carriers), guardd->keepalive.due));
         sockets_defer(guardd->sockets, guard_adverts_can_wait(guardd->guard));
         loop_once(guardd->loop, delay_meter_sleep(&guardd->delays, guard_lease_ms(guardd->guard),
                                                   earlier(due, guard_deadline(guardd->guard))));
@@ -430,6 +439,7 @@ void guardd_run(struct guardd *guardd)
         if (delay_meter_is_due(&guardd->delays, now))
             report_delays(guardd, now);
         control_end_round(guardd->control, now);
+        show_life(guardd, now);
     }
     report_delays(guardd, hf_boottime_ns());
 }

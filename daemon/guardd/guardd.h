@@ -18,6 +18,7 @@
 #include "daemon/guardd/service_gates.h"
 #include "daemon/guardd/sockets.h"
 #include "daemon/guardd/watchdog.h"
+#include "lib/keepalive.h"
 
 struct guardd {
     const char *config_path;
@@ -43,6 +44,7 @@ struct guardd {
     struct probe *probe;
     struct links *links;
     struct delay_meter delays;
+    struct hf_keepalive keepalive;
     int signals;
     int64_t clock_at; /* when the clocks are compared next */
     bool ending;

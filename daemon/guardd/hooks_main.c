@@ -18,6 +18,7 @@
 #include "daemon/guardd/hooks_process.h"
 #include "daemon/guardd/step_process.h"
 #include "lib/clock.h"
+#include "lib/keepalive.h"
 #include "lib/log.h"
 #include "lib/program.h"
 #include "lib/socket.h"
@@ -45,6 +46,7 @@ struct hookd {
     int64_t connect_at;
     struct caller *callers;
     struct hf_buf saved;
+    struct hf_keepalive keepalive;
     bool ending;
 };
 
@@ -245,6 +247,8 @@ static int64_t next_deadline(const struct hookd *hookd)
             steps = step_runner_deadline(hookd->steps, hf_boottime_ns());
     int64_t deadline = hooks < steps ? hooks : steps;
 
+    if (hookd->keepalive.due < deadline)
+        deadline = hookd->keepalive.due;
     return hookd->guard < 0 && hookd->connect_at < deadline ? hookd->connect_at : deadline;
 }
 
@@ -257,6 +261,7 @@ static void run(struct hookd *hookd)
     step_process_kill_orphans();
     while (!hookd->ending || hooks_are_busy(hookd->hooks, NULL) || step_runner_is_busy(hookd->steps, NULL)) {
         loop_once(hookd->loop, next_deadline(hookd));
+        hf_keepalive_step(&hookd->keepalive, hf_boottime_ns());
         if (hookd->guard < 0 && hf_boottime_ns() >= hookd->connect_at)
             connect_guard(hookd);
         run_steps(hookd);
@@ -326,6 +331,8 @@ int main(int argc, char **argv)
 
     if (code >= 0)
         return code;
+    hf_keepalive_init(&hookd.keepalive);
+    hf_keepalive_hide();
     hf_daemon_begin(NAME, foreground, false);
     hookd.hooks = hooks_new();
     hookd.steps = step_runner_new(read_steps, NULL);

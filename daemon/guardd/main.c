@@ -166,9 +166,11 @@ static struct hf_error *clear(struct guardd *guardd)
 static int run(struct guardd *guardd, const struct options *options)
 {
     struct hf_error *ignored HF_CLEANUP(hf_error_freep) = NULL;
-    struct hf_error *error = settings_load(guardd->config_path, &guardd->config, &ignored);
+    struct hf_error *error;
     int code;
 
+    hf_keepalive_init(&guardd->keepalive);
+    error = settings_load(guardd->config_path, &guardd->config, &ignored);
     guardd_keep_reset(guardd);
     if (error != NULL)
         return hf_program_fail(NAME, error);

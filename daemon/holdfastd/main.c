@@ -48,6 +48,7 @@
 #include "fence/runner.h"
 #include "lib/buf.h"
 #include "lib/control.h"
+#include "lib/keepalive.h"
 #include "lib/log.h"
 #include "lib/program.h"
 #include "lib/random.h"
@@ -57,6 +58,7 @@
 
 #define NAME "holdfastd"
 #define COROSYNC_WAIT_NS 1000000000
+#define USUAL_NOTICE_MS 6600 /* the unit's WatchdogSec= allows for a call to corosync that takes so long */
 
 struct options {
     bool foreground, verbose;
@@ -101,6 +103,7 @@ struct daemon {
     struct node *node; /* NULL until corosync said who we are */
     char name[256];    /* in corosync.conf */
     struct timer *timer;
+    struct hf_keepalive keepalive;
     struct operation_result *history; /* what runner_client_list() has brought so far */
     size_t n_history, history_capacity;
     int exit_status;
@@ -439,6 +442,8 @@ static void name_nodes(struct daemon *daemon, const struct corosync_node *nodes,
     event.names.count = count;
     event.names.cluster = cluster;
     event.names.notice_ms = corosync_notice_ms(daemon->corosync);
+    hf_keepalive_allow(&daemon->keepalive,
+                       event.names.notice_ms > USUAL_NOTICE_MS ? event.names.notice_ms - USUAL_NOTICE_MS : 0);
     step(daemon, &event);
 }
 
@@ -901,6 +906,8 @@ int main(int argc, char **argv)
 
     if (status >= 0)
         return status;
+    hf_keepalive_init(&daemon.keepalive);
+    hf_keepalive_hide();
     hf_xml_init();
     umask(027);
     hf_daemon_begin(NAME, daemon.options.foreground, daemon.options.verbose);
@@ -915,6 +922,7 @@ int main(int argc, char **argv)
         daemon.exit_status = hf_daemon_fail(NAME, error);
     } else {
         hf_notice("holdfastd " HF_VERSION " started");
+        hf_keepalive_attach(&daemon.keepalive, daemon.loop);
         qb_loop_run(daemon.loop);
         hf_notice("holdfastd ends");
     }

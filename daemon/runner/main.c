@@ -11,11 +11,11 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "daemon/runner/keepalive.h"
 #include "daemon/runner/leftover.h"
 #include "daemon/runner/report.h"
 #include "daemon/runner/server.h"
 #include "lib/duration.h"
+#include "lib/keepalive.h"
 #include "lib/log.h"
 #include "lib/program.h"
 
@@ -113,11 +113,14 @@ static void make_rsctmp(void)
 static void run(qb_loop_t *loop, struct runner_server *server, const char *socket)
 {
     qb_loop_signal_handle term, interrupt;
+    struct hf_keepalive keepalive;
 
     qb_loop_signal_add(loop, QB_LOOP_HIGH, SIGTERM, server, on_term, &term);
     qb_loop_signal_add(loop, QB_LOOP_HIGH, SIGINT, server, on_term, &interrupt);
     hf_notice("running agents for %s", socket);
-    runner_keepalive_start(loop);
+    hf_keepalive_init(&keepalive);
+    hf_keepalive_hide();
+    hf_keepalive_attach(&keepalive, loop);
     qb_loop_run(loop);
     runner_server_free(server);
     hf_notice("ended");

@@ -70,7 +70,8 @@ fault_lose_majority() { lab cut arb all && lab cut n1 n2 && sleep $tempt_s; }
 # --- daemons that hang ---
 
 fault_hang_corosync() { signal STOP corosync && recovers; }
-fault_hang_holdfastd() { signal STOP holdfastd && recovers; }
+# systemd may restart the daemon just in time to prevent the reset.
+fault_hang_holdfastd() { signal STOP holdfastd && goes_on $((2 * tempt_s)); }
 fault_hang_guard() { signal STOP holdfast-guard && recovers; }
 fault_hang_runner() { signal STOP holdfast-runner && goes_on $tempt_s; }
 fault_hang_lock_server() { signal STOP holdfast-arbiterd && goes_on 5; }

@@ -80,11 +80,13 @@ owner_is_untouched
 story "the owner's holdfastd hangs"
 signal_holdfastd n1 KILL
 within 60 "n2 coordinates" eval 'online n1 n1 n2 && hf n1 cluster status | grep "Coordinator: *n2"'
+on n1 systemctl service-watchdogs no
 signal_holdfastd n1 STOP
 within 60 "n2 has given up on it" eval 'hf n2 status | grep "n1: not monitored"'
 check "the ungated unit starts on n2" start_on_backup start plain@1
 stops_by_itself plain@1
 signal_holdfastd n1 CONT
+on n1 systemctl service-watchdogs yes
 within 60 "both nodes are members" online n1 n1 n2
 
 story "a socket activates the unit on the backup node"
