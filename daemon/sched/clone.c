@@ -90,6 +90,19 @@ static bool can_interleave(const struct colocation *colocation)
            sc_max_per_node(colocation->dependent) == sc_max_per_node(colocation->primary);
 }
 
+static bool runs_beside(const struct resource *clone, const struct node *node, const struct colocation *colocation)
+{
+    for (int i = 0; node != NULL && i < clone->children.n; i++) {
+        const struct resource *instance = clone->children.at[i];
+        const struct node *there = sc_location(instance, LOC_ASSIGNED);
+
+        if (there != NULL && sc_ieq(sc_colocation_value(there, colocation->attribute, instance),
+                                    sc_colocation_value(node, colocation->attribute, instance)))
+            return true;
+    }
+    return false;
+}
+
 /* A colocation with a clone: with its promoted instance; with the instance on the same node; or anywhere
  * that it has an instance. */
 int sc_clone_apply_colocation(struct run *run, struct resource *dependent, const struct resource *primary,
@@ -119,6 +132,13 @@ int sc_clone_apply_colocation(struct run *run, struct resource *dependent, const
         if (colocation->score >= SC_INFINITY)
             sc_assign_to(run, dependent, NULL, true, true);
         return 0;
+    }
+    /* Pacemaker bans the instance from the node that it is already assigned to, which has no effect. */
+    if (run->input->probes_first && colocation->score >= SC_INFINITY && colocation->dependent_role == ROLE_PROMOTED &&
+        sc_colocation_affects(dependent, primary, colocation, false) == COLOC_ROLE &&
+        !runs_beside(primary, sc_location(dependent, LOC_ASSIGNED), colocation)) {
+        dependent->priority = -SC_INFINITY;
+        return -SC_INFINITY;
     }
     if (colocation->score >= SC_INFINITY) {
         struct nodes nodes = {0};

@@ -119,17 +119,13 @@ static void put_dependency(struct hf_buf *xml, const struct chain *chain, int li
                   first_promoted ? " with-rsc-role='Promoted'" : "");
 }
 
-/* Whatever runs on every node must find what it needs on every node.  Two uses of clone-max=1 are left out,
- * because the scheduler can get them wrong: with a group in the clone, and with a promoted role that follows
- * it. */
+/* Whatever runs on every node must find what it needs on every node. */
 static struct link draw_link(struct chain *chain, enum shape previous)
 {
-    struct link link = {.shape = draw(chain, previous == CLONE          ? SHAPES
-                                             : previous == SINGLE_CLONE ? PROMOTABLE
-                                                                        : CLONE)};
+    struct link link = {.shape = draw(chain, previous == CLONE ? SHAPES : CLONE)};
 
     link.needs_when_promoted = link.shape == PROMOTABLE && (previous != CLONE || draw(chain, 2) == 0);
-    link.is_group = !link.needs_when_promoted && link.shape != SINGLE_CLONE && draw(chain, 3) == 0;
+    link.is_group = !link.needs_when_promoted && draw(chain, 3) == 0;
     return link;
 }
 
@@ -405,5 +401,7 @@ static void run(uint64_t seed, struct report *totals)
 
 int main(int argc, char **argv)
 {
-    return story_main_seeded(run, DEFAULT_RUNS, NULL, argc, argv);
+    static const uint64_t found[] = {113, 574, 0};
+
+    return story_main_seeded(run, DEFAULT_RUNS, found, argc, argv);
 }
