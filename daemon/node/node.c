@@ -342,6 +342,7 @@ static void tick(struct node *node)
     leases_settle(node);
     audit_tick(node);
     started_tick(node);
+    failed_stops_tick(node);
     if (node->leaving && node->leave_by <= node->now) {
         node_log(node, LOG_ERR, "leaving: not everything could be stopped in time");
         node->leave_by = INT64_MAX;
@@ -528,6 +529,7 @@ int64_t node_deadline(const struct node *node)
                         hidden_attr_deadline(node),
                         audit_deadline(node),
                         started_deadline(node),
+                        failed_stops_deadline(node),
                         copies_deadline(node),
                         servers_deadline(node),
                         serve_alone_deadline(node),

@@ -354,6 +354,7 @@ static void end_result(struct node *node, const struct operation_result *result)
         return;
     }
     leases_result(node, result);
+    failed_stops_note(node, result);
     publish_result(node, result);
 }
 
@@ -727,6 +728,8 @@ static void survey(struct node *node, const struct operation_result *entries, si
         remember_call_id(node, entries[i].op.call_id);
         if (!metadata_is(entries[i].op.resource))
             leases_history(node, &entries[i]);
+        if (!leases_are_surveyed(node))
+            failed_stops_note(node, &entries[i]);
     }
     leases_surveyed(node);
     own_lease_stir(node);

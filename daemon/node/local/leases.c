@@ -568,6 +568,11 @@ void leases_run_at_once(struct node *node, const struct operation *start, const 
     executor_run(node, &action);
 }
 
+void leases_stop_again(struct node *node, const char *resource)
+{
+    leases_run_at_once(node, &find(node, resource)->last, "stop");
+}
+
 /* Stops what the lock was for, now: not when the coordinator comes to it. */
 static void yield(struct node *node, struct tenant *tenant)
 {

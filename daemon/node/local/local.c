@@ -25,6 +25,7 @@ void local_free(struct node *node)
     deferred_clear(&node->local->deferred);
     metadata_free(node);
     started_free(node);
+    failed_stops_free(node);
     observations_free(node->local->observations);
     units_free(node->local->units);
     vip_free(node);

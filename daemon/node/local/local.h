@@ -158,6 +158,9 @@ bool started_any(const struct node *node);
 void started_configured(struct node *node);
 void started_tick(struct node *node);
 int64_t started_deadline(const struct node *node);
+/* Probes the resources whose stop has failed. */
+void failed_stops_tick(struct node *node);
+int64_t failed_stops_deadline(const struct node *node);
 
 /* --- units.c --- */
 

@@ -60,7 +60,8 @@ struct local {
     struct looking *looking;  /* running probes */
     int64_t search_at;        /* ms: the next search for resources that are no longer configured; 0: none */
     bool is_search_announced; /* with HISTORY_SEARCHING */
-    struct reload *reloads;   /* waiting for their agents' meta-data */
+    struct failed_stop *failed_stops;
+    struct reload *reloads; /* waiting for their agents' meta-data */
     struct leases *leases;
     struct vips *vips;
     struct placements *placements;
@@ -179,6 +180,8 @@ bool leases_any_active(const struct node *node, bool with_clones);
 void leases_refuse_waiting(struct node *node);
 /* Stops or demotes the resource that this operation has started, without an order from the coordinator. */
 void leases_run_at_once(struct node *node, const struct operation *start, const char *task);
+/* Repeats the last stop of the resource in the same way. */
+void leases_stop_again(struct node *node, const char *resource);
 /* Whether a start or promotion waits for its lock. */
 bool leases_any_waiting(const struct node *node);
 /* Whether a resource is still active after the loss of its own lock. */
@@ -279,6 +282,10 @@ void started_each(struct node *node, void (*each)(struct node *node, const struc
 /* Turns a probe without an agent into a failure, if the resource may be running. */
 void started_amend_probe(const struct node *node, struct operation_result *result);
 /* Whether a probe of the resource is running. */
+/* Probes a recorded resource without a trace in the CIB. */
+void started_recheck(struct node *node, const char *resource);
+/* Whether a stop or demotion is under way. */
+bool started_is_ending(const struct node *node, const char *resource);
 bool started_is_probed(const struct node *node, const char *resource);
 /* Appends the recorded resources, separated by spaces, until the list is longer than limit. */
 void started_list(const struct node *node, struct hf_buf *list, size_t limit);
@@ -386,5 +393,13 @@ bool witness_holds(const struct node *node, const char *resource);
 bool witness_take(struct node *node, const struct operation *action);
 struct witness *witness_new(void);
 void witness_free(struct witness *witness);
+
+/* --- failed_stops.c --- */
+
+/* Takes each result, and each entry of the runner's history in the order of the calls. */
+void failed_stops_note(struct node *node, const struct operation_result *result);
+/* The probe that started_recheck() has run found the resource stopped. */
+void failed_stops_found_nothing(struct node *node, const char *resource);
+void failed_stops_free(struct node *node);
 
 #endif

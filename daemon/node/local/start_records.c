@@ -44,6 +44,7 @@ struct looking {
     bool recorded;            /* it uses a record that differs from the configuration */
     bool search, silent;      /* search: started by this file; silent: not recorded in the CIB */
     bool has_history;         /* a search whose resource has a failed stop in the history */
+    bool is_recheck;          /* a silent probe for failed_stops.c */
     bool repeated;            /* the first probe found a second instance, which was then stopped */
 };
 
@@ -160,6 +161,13 @@ const struct operation *started_with(const struct node *node, const char *resour
     const struct started *started = find(node, resource);
 
     return started == NULL ? NULL : &started->start;
+}
+
+bool started_is_ending(const struct node *node, const char *resource)
+{
+    const struct started *started = find(node, resource);
+
+    return started != NULL && started->ending != 0;
 }
 
 bool started_keeps_role(const struct node *node, const char *resource)
@@ -483,6 +491,11 @@ static void searched(struct node *node, const struct looking *looking, const str
 /* Returns true if the result is internal and must not be reported. */
 static bool looked(struct node *node, const struct looking *looking, const struct operation_result *result)
 {
+    if (looking->is_recheck) {
+        if (found_nothing(result) && !has_no_agent(result) && !looking->overtaken)
+            failed_stops_found_nothing(node, result->op.resource);
+        return true;
+    }
     if (looking->overtaken && found_nothing(result))
         return looking->search;
     if (looking->silent) {
@@ -631,6 +644,14 @@ static void search(struct node *node, const struct started *started, bool silent
     executor_run(node, &action);
     node->local->looking->search = true;
     node->local->looking->silent = silent;
+}
+
+/* Nothing waits for this probe, so it does not count as a search. */
+void started_recheck(struct node *node, const char *resource)
+{
+    search(node, find(node, resource), true);
+    node->local->looking->search = false;
+    node->local->looking->is_recheck = true;
 }
 
 /* A silent search of an earlier daemon does not count: nobody acts on what it found. */

@@ -1,0 +1,154 @@
+/* failed_stops.c - ends the block after a failed stop once the resource has stopped after all.
+ *
+ * A stop often times out just before the service exits.  Without fencing, the resource would then stay down
+ * until an administrator cleaned it up.  The node therefore keeps probing it, without recording the results.
+ * When a probe finds nothing, the node repeats the stop.  Only the success of that stop lifts the block,
+ * because a probe does not show that the agent has undone everything. */
+#include "daemon/cib/query.h"
+#include "daemon/node/local/private.h"
+#include "daemon/node/local/strays.h"
+#include "daemon/sched/history.h"
+
+enum { SOONEST_MS = 2000, LATEST_MS = 30000, REPEAT_LATEST_MS = 600000 };
+
+struct failed_stop {
+    struct failed_stop *next;
+    char *resource;
+    int64_t since, due; /* ms */
+};
+
+static struct failed_stop **failed_stops_find(struct node *node, const char *resource)
+{
+    struct failed_stop **link = &node->local->failed_stops;
+
+    while (*link != NULL && strcmp((*link)->resource, resource) != 0)
+        link = &(*link)->next;
+    return link;
+}
+
+static void failed_stops_remove(struct failed_stop **link)
+{
+    struct failed_stop *entry = *link;
+
+    *link = entry->next;
+    free(entry->resource);
+    free(entry);
+}
+
+static int64_t failed_stops_due(const struct node *node, int64_t wait_ms, int64_t latest_ms)
+{
+    return node->now + (wait_ms < SOONEST_MS ? SOONEST_MS : wait_ms > latest_ms ? latest_ms : wait_ms);
+}
+
+/* A missing agent has its own search (start_records.c). */
+static bool failed_stops_concerns(const struct operation_result *result)
+{
+    const struct operation *op = &result->op;
+
+    return strcmp(op->task, "stop") == 0 && executor_records(result) && result->status != RUNNER_PENDING &&
+           result->status != RUNNER_NOT_INSTALLED && result->rc != RUNNER_OCF_NOT_INSTALLED &&
+           strcmp(op->class, "stonith") != 0 && !vip_is(op->class, op->provider, op->type);
+}
+
+void failed_stops_note(struct node *node, const struct operation_result *result)
+{
+    struct failed_stop **link;
+
+    if (!failed_stops_concerns(result))
+        return;
+    link = failed_stops_find(node, result->op.resource);
+    if (!operation_result_failed(result)) {
+        if (*link != NULL)
+            failed_stops_remove(link);
+        return;
+    }
+    if (*link == NULL) {
+        *link = hf_calloc(1, sizeof(**link));
+        **link = (struct failed_stop){.resource = hf_strdup(result->op.resource), .since = node->now};
+    }
+    /* A stop that keeps failing raises an alert each time, so the pause doubles. */
+    (*link)->due = failed_stops_due(node, node->now - (*link)->since, REPEAT_LATEST_MS);
+}
+
+/* --- whether the node may act --- */
+
+static bool failed_stops_has_policy(const xmlNode *owner)
+{
+    HF_XML_EACH (op, hf_xml_child(owner, "operations"), "op")
+        if (strcmp(hf_xml_get_or(op, "name", ""), "stop") == 0 &&
+            (hf_xml_get(op, "on-fail") != NULL || cib_any_value(op, CIB_META, "on-fail") != NULL))
+            return true;
+    return false;
+}
+
+/* An explicit on-fail asks for what Pacemaker does. */
+static bool failed_stops_are_left_to_operator(const struct node *node, const char *resource)
+{
+    HF_CLEANUP(hf_freep) char *id = hf_strndup(resource, strcspn(resource, ":"));
+    const xmlNode *primitive = cib_document_find(cib_replica_document(node->replica), id);
+
+    return node_fencing_enabled(node) || !hf_xml_is(primitive, "primitive") ||
+           stray_is_unmanaged(node, primitive) || failed_stops_has_policy(primitive) ||
+           failed_stops_has_policy(cib_template(primitive)) ||
+           cib_any_value(cib_section(primitive, "op_defaults"), CIB_META, "on-fail") != NULL;
+}
+
+static bool failed_stops_is_last(const struct node *node, const char *resource)
+{
+    const xmlNode *last = history_last(executor_history_of(node, resource));
+    int64_t rc = RUNNER_OCF_OK;
+
+    hf_parse_int64(hf_xml_get(last, "rc-code"), &rc);
+    return strcmp(hf_xml_get_or(last, "operation", ""), "stop") == 0 && rc != RUNNER_OCF_OK;
+}
+
+static bool failed_stops_may_act(const struct node *node, const char *resource)
+{
+    return node->local->executor.attached && node->local->executor.known && !node->farewell &&
+           !own_lease_is_stopping(node) && started_with(node, resource) != NULL &&
+           !started_is_ending(node, resource) && failed_stops_is_last(node, resource) &&
+           !failed_stops_are_left_to_operator(node, resource);
+}
+
+/* --- probing and stopping --- */
+
+void failed_stops_tick(struct node *node)
+{
+    for (struct failed_stop **link = &node->local->failed_stops, *entry; (entry = *link) != NULL;) {
+        if (entry->due <= node->now && started_with(node, entry->resource) == NULL) {
+            failed_stops_remove(link);
+            continue;
+        }
+        if (entry->due <= node->now) {
+            entry->due = failed_stops_due(node, (node->now - entry->since) / 4, LATEST_MS);
+            if (failed_stops_may_act(node, entry->resource) && !started_is_probed(node, entry->resource))
+                started_recheck(node, entry->resource);
+        }
+        link = &entry->next;
+    }
+}
+
+void failed_stops_found_nothing(struct node *node, const char *resource)
+{
+    if (!failed_stops_may_act(node, resource))
+        return;
+    node_log(node, LOG_NOTICE, "%s no longer runs on this node: repeating the stop that has failed",
+             resource);
+    leases_stop_again(node, resource);
+}
+
+int64_t failed_stops_deadline(const struct node *node)
+{
+    int64_t deadline = INT64_MAX;
+
+    for (const struct failed_stop *entry = node->local->failed_stops; entry != NULL; entry = entry->next)
+        if (entry->due < deadline)
+            deadline = entry->due;
+    return deadline;
+}
+
+void failed_stops_free(struct node *node)
+{
+    while (node->local->failed_stops != NULL)
+        failed_stops_remove(&node->local->failed_stops);
+}

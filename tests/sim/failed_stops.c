@@ -1,0 +1,117 @@
+/* failed_stops.c - without fencing, a failed stop blocks its resource only while the resource may be running.
+ */
+#include "tests/sim/machine.h"
+#include "tests/sim/one_resource.h"
+
+enum { BLOCKED_MS = 120000, ALWAYS = 100 };
+
+#define AWAY                                                                                                 \
+    "<change><create into='constraints'>"                                                                    \
+    "<rsc_location id='away' rsc='r' node='n2' score='-INFINITY'/></create></change>"
+
+/* Returns a cluster in which r is to leave N2, and its stop has failed. */
+static struct cluster *make(struct report *report, const char *configuration)
+{
+    struct cluster *cluster =
+        one_resource_cluster(report, (struct cluster_options){.configuration = configuration});
+
+    one_resource_place(report, cluster, N2);
+    cluster->machines[N2].ailments.stop_percent = ALWAYS;
+    expect_done(report, cluster, N1, AWAY);
+    cluster_elapse(cluster, BLOCKED_MS);
+    expect(report, cluster->failed_stops == 1, "the stop is not repeated while r runs");
+    expect(report, cluster_where(cluster, "r") == N2, "r stays blocked");
+    return cluster;
+}
+
+static void end_by_itself(struct cluster *cluster)
+{
+    cluster->machines[N2].ailments.stop_percent = 0;
+    cluster_break(cluster, N2, "r");
+}
+
+static void expect_blocked(struct report *report, struct cluster *cluster)
+{
+    cluster_elapse(cluster, BLOCKED_MS);
+    expect(report, cluster_where(cluster, "r") == -1, "r starts nowhere");
+}
+
+static void a_resource_that_ends_late_moves(struct report *report)
+{
+    struct cluster *cluster = make(report, STORY_BEGIN("false") R("20s") "</change>");
+
+    end_by_itself(cluster);
+    one_resource_expect(report, cluster, N1);
+    cluster_free(cluster);
+}
+
+static void so_does_a_gated_one(struct report *report)
+{
+    struct cluster *cluster = make(report, STORY_BEGIN("false") R("20s") META("requires", "lease")
+                                               META("gated", "true") "</change>");
+
+    end_by_itself(cluster);
+    one_resource_expect(report, cluster, N1);
+    cluster_free(cluster);
+}
+
+static void a_restarted_daemon_keeps_probing(struct report *report)
+{
+    struct cluster *cluster = make(report, STORY_BEGIN("false") R("20s") "</change>");
+
+    cluster_crash(cluster, N2, 200);
+    cluster_elapse(cluster, BLOCKED_MS);
+    expect(report, cluster->failed_stops == 1, "the block outlasts the restart");
+    end_by_itself(cluster);
+    one_resource_expect(report, cluster, N1);
+    cluster_free(cluster);
+}
+
+static void a_probe_alone_lifts_no_block(struct report *report)
+{
+    struct cluster *cluster = make(report, STORY_BEGIN("false") R("20s") "</change>");
+
+    cluster_break(cluster, N2, "r");
+    expect_blocked(report, cluster);
+    expect(report, cluster->failed_stops > 1 && cluster->failed_stops < 5,
+           "the stop is repeated, but seldom");
+    cluster_free(cluster);
+}
+
+static void maintenance_delays_the_stop(struct report *report)
+{
+    struct cluster *cluster = make(report, STORY_BEGIN("false") R("20s") "</change>");
+    unsigned stops = cluster_count(cluster, "stop");
+
+    expect_done(report, cluster, N1, "<change>" META("maintenance", "true") "</change>");
+    end_by_itself(cluster);
+    expect_blocked(report, cluster);
+    expect(report, cluster_count(cluster, "stop") == stops, "no stop runs");
+    expect_done(report, cluster, N1, "<change><delete id='maintenance-set'/></change>");
+    one_resource_expect(report, cluster, N1);
+    cluster_free(cluster);
+}
+
+static void an_explicit_block_waits_for_the_operator(struct report *report)
+{
+    struct cluster *cluster = make(report, STORY_BEGIN("false") R("20s' on-fail='block") "</change>");
+
+    end_by_itself(cluster);
+    expect_blocked(report, cluster);
+    cluster_free(cluster);
+}
+
+int main(int argc, char **argv)
+{
+    static const struct story stories[] = {
+        STORY(a_resource_that_ends_late_moves),
+        STORY(so_does_a_gated_one),
+        STORY(a_restarted_daemon_keeps_probing),
+        STORY(a_probe_alone_lifts_no_block),
+        STORY(maintenance_delays_the_stop),
+        STORY(an_explicit_block_waits_for_the_operator),
+        {NULL, NULL},
+    };
+
+    return story_main(stories, argc, argv);
+}
