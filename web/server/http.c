@@ -1,4 +1,4 @@
-/* http.c - see http.h.  doc/web.md lists the limits.
+/* http.c - see http.h.  holdfast-webd(8) lists the limits.
  *
  * The connections are spread over shards, each of which is an instance of libmicrohttpd.  Normally the main
  * thread runs them all.  When many responses are ready at once, each shard encrypts and sends its share in a
