@@ -142,6 +142,13 @@ void excuses_agent_begins(struct machine *machine, struct service *service, int 
     service->evidence.busy_since = work == WORK_OTHER ? 0 : excuses_now(machine);
 }
 
+/* A stop that failed before the partition is in the way too. */
+static bool excuses_is_blocked(const struct service *service)
+{
+    return service->evidence.failed_at != 0 &&
+           service->evidence.hindered_at[EXCUSE_FAILED_STOP] >= service->evidence.failed_at;
+}
+
 void excuses_agent_ends(struct machine *machine, struct service *service, bool failed)
 {
     struct service_evidence *evidence = &service->evidence;
@@ -150,9 +157,9 @@ void excuses_agent_ends(struct machine *machine, struct service *service, bool f
     evidence->busy_since = 0;
     if (evidence->work == WORK_PROBE)
         evidence->is_unprobed = false;
-    if (failed)
+    if (failed && !excuses_is_blocked(service))
         evidence->failed_at = excuses_now(machine);
-    else if (service->state == SERVICE_STOPPED)
+    else if (!failed && service->state == SERVICE_STOPPED)
         evidence->failed_at = 0;
     if (service->state == SERVICE_STOPPED)
         evidence->excused_since = 0;
@@ -181,7 +188,7 @@ static bool excuses_is_ordered(const struct cluster *cluster, const char *waitin
     return false;
 }
 
-/* A failed stop is not repeated, so it stays in the way. */
+/* A failed stop stays in the way for as long as the resource runs. */
 static bool excuses_is_recent(const struct takeover *takeover, const struct service *service,
                               enum excuse excuse)
 {
@@ -200,13 +207,6 @@ static bool excuses_is_hindered(const struct takeover *takeover, enum excuse exc
             excuses_is_recent(takeover, service, excuse))
             return true;
     return false;
-}
-
-/* A stop that failed before the partition is in the way too. */
-static bool excuses_is_blocked(const struct service *service)
-{
-    return service->evidence.failed_at != 0 &&
-           service->evidence.hindered_at[EXCUSE_FAILED_STOP] >= service->evidence.failed_at;
 }
 
 /* The timed wait allows for a start that delays a stop on the same node, but not on another one. */
