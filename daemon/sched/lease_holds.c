@@ -51,8 +51,7 @@ static bool is_configured(const struct resources *list, const char *id, size_t l
     return false;
 }
 
-/* A gated resource that was renamed has another lock than the instance that the node still runs. */
-static bool may_run_deleted_resource(struct run *run, struct node *node)
+bool sc_may_run_deleted_resource(struct run *run, struct node *node)
 {
     const struct histories *all = node->state != NULL ? sc_histories(run, node) : NULL;
     bool promoted;
@@ -77,7 +76,8 @@ static void hold_until_lease_ends(struct run *run, struct node *node)
     node->lost.free_at = sc_number(mark, &end);
     if (!node->online)
         sc_visit_history(&visit);
-    if (!may_run_deleted_resource(run, node))
+    /* A gated resource that was renamed has another lock than the instance that the node still runs. */
+    if (!sc_may_run_deleted_resource(run, node))
         visit.each = hold_ungated_for_lease;
     sc_visit_configured(&visit, &run->resources);
 }

@@ -38,6 +38,8 @@ bool sc_is_listed(const char *list, const char *id);
 void sc_keep_on(struct run *run, struct node *node, struct resource *rsc, bool promoted, int64_t ms,
                 enum hold_reason reason);
 
+/* Whether the node's history shows a resource as running that is no longer configured. */
+bool sc_may_run_deleted_resource(struct run *run, struct node *node);
 /* Whether the node's parking record would hold the resource after a loss of that node. */
 bool sc_is_parked_on(const struct run *run, const struct node *node, const struct resource *rsc);
 void sc_hold_for_lease(struct run *run, struct node *node);

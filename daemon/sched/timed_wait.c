@@ -196,6 +196,9 @@ void sc_hold_for_time(struct run *run, struct node *node)
     if (!node->lost.is_timed)
         return;
     visit_lost(&visit);
+    /* A resource that was renamed may now have any id. */
+    if (!node->lost.unknown && is_record_in_force(run, node) && sc_may_run_deleted_resource(run, node))
+        sc_visit_configured(&visit, &run->resources);
     /* A resource that was deleted may be created again while the node still runs it. */
     if (node->lost.hold == SCHED_HOLD_NONE && is_record_in_force(run, node))
         node->lost.hold = SCHED_HOLD_LEFT;

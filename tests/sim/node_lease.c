@@ -259,7 +259,7 @@ static void an_instance_that_stays_promoted_is_monitored(struct report *report)
     expect_done(report, cluster, N1,
                 "<change><create into='constraints'><rsc_location id='away' rsc='vip-clone' role='Promoted' "
                 "node='n1' score='-INFINITY'/></create></change>");
-    cluster_elapse(cluster, 5000);
+    cluster_elapse(cluster, 1500); /* r is probed later */
     expect(report, cluster_where(cluster, "vip") == N1, "the VIP stays");
     expect(report, cluster_count(cluster, "monitor") == monitors + 1, "its monitor is started again, once");
     cluster_free(cluster);
@@ -1293,6 +1293,25 @@ static void a_short_max_hold_leaves_the_timed_wait(struct report *report)
     }
 }
 
+static void the_timed_wait_outlasts_a_rename(struct report *report)
+{
+    struct cluster *cluster = make_with(report, (struct cluster_options){.max_hold_ms = LEASE_MS});
+
+    cluster_slow(cluster, N2, "r", "stop", 19000);
+    one_resource_cut(cluster, N2);
+    cluster_elapse(cluster, 10000);
+    expect_done(report, cluster, N1,
+                "<change><delete id='r-on'/><delete id='r'/>" STORY_RESOURCE(
+                    "<primitive id='s' class='ocf' provider='other' type='Dummy'/>") "</change>");
+    for (int ms = 0; ms < TAKEOVER_MS && !report->bad; ms += 100) {
+        expect(report, cluster_where(cluster, "r") == -1 || cluster_where(cluster, "s") == -1,
+               "s waits for r");
+        cluster_elapse(cluster, 100);
+    }
+    expect(report, cluster_where(cluster, "s") == N1, "s starts");
+    cluster_free(cluster);
+}
+
 static void the_timed_wait_covers_a_slow_watchdog(struct report *report)
 {
     struct cluster *cluster = make(report, 70000);
@@ -1439,6 +1458,7 @@ static const struct story stories[] = {
     STORY(a_holder_that_loses_its_daemon_and_then_corosync_stops_nothing),
     STORY(a_restarted_holder_without_corosync_gives_up_the_lock),
     STORY(a_short_max_hold_leaves_the_timed_wait),
+    STORY(the_timed_wait_outlasts_a_rename),
     STORY(the_timed_wait_covers_a_slow_watchdog),
     STORY(the_lease_follows_the_fencing_option),
     STORY(a_lost_node_is_awaited_if_fencing_is_disabled),
