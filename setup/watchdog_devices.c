@@ -11,6 +11,7 @@
 #include <linux/watchdog.h>
 #include <string.h>
 #include <sys/ioctl.h>
+#include <sys/klog.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -21,7 +22,7 @@
 #define DEVICE_PREFIX "/dev/watchdog"
 #define INITIAL_PID_NAMESPACE 0xEFFFFFFCU /* its inode number, which is fixed in the kernel */
 
-enum { LINE_LIMIT = 256 };
+enum { LINE_LIMIT = 256, KLOG_READ_ALL = 3, KLOG_SIZE_BUFFER = 10 };
 
 /* --- sysfs --- */
 
@@ -67,6 +68,22 @@ bool watchdog_is_softdog(const char *path)
     if (identity != NULL)
         return strcmp(identity, "Software Watchdog") == 0;
     return watchdog_has_class(path) && parent == NULL && access("/sys/module/softdog", F_OK) == 0;
+}
+
+/* sysfs does not show this parameter.  The driver logs it when it is loaded, and that line may be gone by
+ * now. */
+static bool watchdog_softdog_only_logs(void)
+{
+    static const char loaded[] = "softdog: initialized. soft_noboot=";
+    int size = klogctl(KLOG_SIZE_BUFFER, NULL, 0);
+    HF_CLEANUP(hf_freep) char *log = size > 0 ? hf_calloc((size_t)size + 1, 1) : NULL;
+    bool only_logs = false;
+
+    if (log == NULL || klogctl(KLOG_READ_ALL, log, size) < 0)
+        return false;
+    for (const char *at = log; (at = strstr(at, loaded)) != NULL; at++)
+        only_logs = at[strlen(loaded)] != '0';
+    return only_logs;
 }
 
 char *watchdog_driver(const char *path)
@@ -153,6 +170,11 @@ struct hf_error *watchdog_check_device(const char *path, pid_t guard)
                             "%s does not exist\n"
                             "hint: load its driver, or let 'holdfast watchdog on' choose a device",
                             path);
+    if (watchdog_is_softdog(path) && watchdog_softdog_only_logs())
+        return hf_error_new(
+            HF_REFUSED, "softdog was loaded with soft_noboot=1, so it does not reset the machine\n"
+                        "hint: remove that option from /etc/modprobe.d, then run 'holdfast watchdog off', "
+                        "'rmmod softdog' and 'holdfast watchdog on'");
     holder = watchdog_find_holder("[0-9]*", path);
     return holder.pid == 0 || holder.pid == guard ? NULL : watchdog_refuse_held(path, holder.pid);
 }
@@ -231,7 +253,8 @@ static struct hf_error *watchdog_search(bool softdog, bool can_stop, pid_t guard
 static struct hf_error *watchdog_choose_softdog(pid_t guard, struct watchdog_choice *choice)
 {
     bool is_loaded = access("/sys/module/softdog", F_OK) == 0;
-    struct hf_error *error = is_loaded ? NULL : machine_run("modprobe", "softdog", "nowayout=0", NULL);
+    struct hf_error *error =
+        is_loaded ? NULL : machine_run("modprobe", "softdog", "nowayout=0", "soft_noboot=0", NULL);
 
     if (error != NULL) {
         HF_CLEANUP(hf_error_freep) struct hf_error *cause = error;

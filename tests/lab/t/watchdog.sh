@@ -54,6 +54,9 @@ check "the finding names the command" says 'hint: holdfast watchdog on' hf n1 ch
 story "nodes that cannot have a watchdog"
 on n1 sh -c 'echo "install softdog /bin/false" >/etc/modprobe.d/absent.conf'
 check "softdog cannot be loaded" says 'cannot load the kernel module softdog' hf n2 watchdog on n1
+on n1 modprobe --ignore-install softdog soft_noboot=1
+check "a softdog that only logs is refused" says 'soft_noboot=1' hf n2 watchdog on n1
+on n1 rmmod softdog
 on n1 rm /etc/modprobe.d/absent.conf
 check "a device that is not a watchdog" says '/dev/null is not a watchdog' hf n2 watchdog on --device /dev/null n1
 on n2 sh -c 'mkdir /run/systemd/system.conf.d
