@@ -39,6 +39,7 @@
     X(LOCK_PATH_DOWN, "lock-path-down")                                                                      \
     X(FENCING_DISABLED, "fencing-disabled")                                                                  \
     X(NO_WATCHDOG, "no-watchdog")                                                                            \
+    X(PROTECTION_WAIVED, "protection-waived")                                                                \
     X(SHORT_MAX_HOLD, "short-max-hold")                                                                      \
     X(STARTED_BY_SYSTEMD, "started-by-systemd")                                                              \
     X(UNIT_LEAVES_PROCESSES, "unit-leaves-processes")                                                        \

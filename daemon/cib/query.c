@@ -261,6 +261,20 @@ const char *cib_transient(const xmlNode *state, const char *name)
     return NULL;
 }
 
+const char *cib_operation_meta(const xmlNode *primitive, const char *operation, const char *name)
+{
+    const xmlNode *owners[] = {primitive, cib_template(primitive)};
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(owners); i++)
+        HF_XML_EACH (op, hf_xml_child(owners[i], "operations"), "op") {
+            const char *value = hf_xml_get_or(op, name, cib_any_value(op, CIB_META, name));
+
+            if (value != NULL && strcmp(hf_xml_get_or(op, "name", ""), operation) == 0)
+                return value;
+        }
+    return cib_any_value(cib_section(primitive, "op_defaults"), CIB_META, name);
+}
+
 bool cib_is_resource(const xmlNode *element)
 {
     return hf_xml_is(element, "primitive") || hf_xml_is(element, "group") || hf_xml_is(element, "clone") ||

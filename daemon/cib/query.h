@@ -39,6 +39,9 @@ const char *cib_property(const xmlNode *cib, const char *name);
 const char *cib_parameter(const xmlNode *resource, const char *name);
 /* Like cib_parameter(), and falls back to the resource defaults. */
 const char *cib_meta(const xmlNode *resource, const char *name);
+/* A setting such as on-fail of the primitive's first operation with this name, from the primitive, its
+ * template or the operation defaults.  Every rule is assumed to apply. */
+const char *cib_operation_meta(const xmlNode *primitive, const char *operation, const char *name);
 /* A permanent attribute of a <node>. */
 const char *cib_node_attribute(const xmlNode *node, const char *name);
 /* A transient attribute of a <node_state>. */

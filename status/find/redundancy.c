@@ -101,15 +101,23 @@ static void find_for_service(const struct status_report *report, const struct sc
         find_no_spare(service, subject, name, findings);
 }
 
-/* The cluster resolves this by itself, unless the resource is unmanaged. */
+/* The cluster resolves this by itself, unless the resource is unmanaged or blocked. */
 static void find_duplicates(const struct status_resource *list, int count, struct findings *findings)
 {
     for (const struct status_resource *resource = list; resource < list + count; resource++) {
         if (resource->kind == STATUS_GROUP)
             find_duplicates(resource->children, resource->n_children, findings);
         if (resource->kind != STATUS_PRIMITIVE || resource->n_nodes < 2 || resource->managed ||
-            resource->removed || resource->waiting || resource->blocked)
+            resource->removed || resource->waiting)
             continue;
+        if (resource->blocked) {
+            finding_set_remedy(
+                findings_add(findings, FINDING_RESOURCE_DUPLICATED, SEVERITY_DEGRADED, resource->id, NULL,
+                             "%s may be running on both %s and %s (split-brain), and is blocked",
+                             resource->id, resource->nodes[0], resource->nodes[1]),
+                "stop one instance by hand, then run 'holdfast resource cleanup %s'", resource->id);
+            continue;
+        }
         finding_set_remedy(
             findings_add(findings, FINDING_RESOURCE_DUPLICATED, SEVERITY_DEGRADED, resource->id, NULL,
                          "%s was found active on both %s and %s, and the cluster does not stop "

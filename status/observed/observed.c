@@ -116,6 +116,7 @@ static void observed_judge(struct observed *observed)
     observed_find_lock_servers(observed);
     observed_find_watchdogs(observed);
     observed_find_short_holds(observed);
+    observed_find_waivers(observed);
     observed_find_files(observed);
     observed_find_managed_files(observed);
     observed_find_services(observed);

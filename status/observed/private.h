@@ -65,5 +65,6 @@ void observed_find_unmonitored(const struct observed *observed);
 bool observed_relies_on_gate(const xmlNode *primitive);
 void observed_find_watchdogs(const struct observed *observed);
 void observed_find_short_holds(const struct observed *observed);
+void observed_find_waivers(const struct observed *observed);
 
 #endif

@@ -1,4 +1,4 @@
-/* watchdogs.c - the findings about nodes without fencing that lack a watchdog or a node lease. */
+/* watchdogs.c - the findings about resources that nothing keeps from running on two nodes. */
 #include <strings.h>
 
 #include "daemon/cib/shared_storage.h"
@@ -29,17 +29,47 @@ static bool needs_fencing(const xmlNode *primitive)
     return needs == NULL || (strcmp(needs, "quorum") != 0 && strcmp(needs, "nothing") != 0);
 }
 
-/* Lists the resources that must not run on two nodes and have no protection of their own. */
-static void list_exclusive(const xmlNode *parent, struct hf_buf *ids)
+static bool is_exclusive(const xmlNode *primitive)
+{
+    return needs_fencing(primitive) && !observed_relies_on_gate(primitive);
+}
+
+static bool ignores_failed_stop(const xmlNode *primitive)
+{
+    const char *policy = cib_operation_meta(primitive, "stop", "on-fail");
+
+    return policy != NULL && strcasecmp(policy, "ignore") == 0 && is_exclusive(primitive);
+}
+
+static bool runs_everywhere(const xmlNode *clone)
+{
+    int64_t most = INT64_MAX;
+    bool unique = false;
+
+    hf_parse_int64(cib_meta(clone, "clone-max"), &most);
+    hf_parse_bool(cib_meta(clone, "globally-unique"), &unique);
+    HF_XML_EACH (node, cib_section(clone, "nodes"), "node")
+        most--;
+    return most >= 0 && !unique && !cib_is_promotable(clone);
+}
+
+/* Lists the primitives that pass the test, except those of a clone that may run on all nodes. */
+static void list_such(const xmlNode *parent, bool (*test)(const xmlNode *), struct hf_buf *ids)
 {
     HF_XML_EACH_ANY (child, parent) {
         if (hf_xml_is(child, "primitive")) {
-            if (ids->length <= NAMES_LIMIT && needs_fencing(child) && !observed_relies_on_gate(child))
+            if (ids->length <= NAMES_LIMIT && test(child))
                 observed_list(ids, hf_xml_get_or(child, "id", ""));
-        } else if (!hf_xml_is(child, "clone") || cib_is_promotable(child)) {
-            list_exclusive(child, ids);
+        } else if (!hf_xml_is(child, "clone") || !runs_everywhere(child)) {
+            list_such(child, test, ids);
         }
     }
+}
+
+/* Lists the resources that must not run on two nodes and have no protection of their own. */
+static void list_exclusive(const xmlNode *resources, struct hf_buf *ids)
+{
+    list_such(resources, is_exclusive, ids);
 }
 
 /* The guard keeps an armed watchdog that guard.conf no longer names. */
@@ -111,4 +141,35 @@ void observed_find_short_holds(const struct observed *observed)
         finding,
         "shorten those timeouts, or raise max-hold on all lock servers and restart them one at a time");
     finding->nodes = hf_buf_take(&nodes);
+}
+
+static void add_waiver(const struct observed *observed, const char *setting, const struct hf_buf *ids,
+                       const char *event, const char *remedy)
+{
+    struct finding *finding;
+
+    if (ids->length == 0)
+        return;
+    finding = findings_add(observed->findings, FINDING_PROTECTION_WAIVED, SEVERITY_INFO, setting, NULL,
+                           "because of %s=ignore, %.*s%s can run on two nodes after %s", setting, NAMES_LIMIT,
+                           ids->data, ids->length > NAMES_LIMIT ? "..." : "", event);
+    finding->fails_check = true;
+    finding_set_remedy(finding, "%s", remedy);
+}
+
+void observed_find_waivers(const struct observed *observed)
+{
+    HF_CLEANUP(hf_buf_free) struct hf_buf split = {0}, unstopped = {0};
+    const xmlNode *resources = cib_section(observed->cib, "resources");
+
+    if (observed->report == NULL)
+        return;
+    if (!observed->report->model->fencing_enabled &&
+        strcmp(observed->report->model->no_quorum_policy, "ignore") == 0)
+        list_exclusive(resources, &split);
+    list_such(resources, ignores_failed_stop, &unstopped);
+    add_waiver(observed, "no-quorum-policy", &split, "a network partition",
+               "holdfast configure property no-quorum-policy=stop");
+    add_waiver(observed, "on-fail", &unstopped, "a failed stop",
+               "remove on-fail=ignore from the stop operation or from op_defaults");
 }

@@ -43,6 +43,7 @@ static const char *check_group(const struct finding *finding)
         [FINDING_FENCING_DISABLED] = "fencing",
         [FINDING_NO_WATCHDOG] = "fencing",
         [FINDING_SHORT_MAX_HOLD] = "fencing",
+        [FINDING_PROTECTION_WAIVED] = "fencing",
         [FINDING_UNIT_ALSO_ENABLED] = "service",
         [FINDING_UNIT_LEAVES_PROCESSES] = "service",
         [FINDING_STARTED_BY_SYSTEMD] = "service",

@@ -120,6 +120,12 @@ second_instance() { sed -i '/<node_state id="1"/,/<\/node_state>/{/id="app_last_
 situation "a probe finds a second instance in maintenance" 'degraded cluster-maintenance resource-duplicated' \
     "$maintain && second_instance"
 says "app was found active on both n1 and n2"
+failed_stop_on_n1() {
+    sed -i '/<node_state id="1"/,/<\/node_state>/{/id="app_last_0"/{s/rc-code="7"/rc-code="1"/; s/ operation="monitor"/ operation="stop"/}}' cib.xml
+}
+situation "a node returns with a failed stop" 'degraded resource-blocked resource-duplicated resource-barred (operation-failed)' \
+    failed_stop_on_n1
+says "app may be running on both n1 and n2"
 situation "no quorum" 'down no-quorum vip-not-served resource-stopped resource-stopped resource-stopped node-offline' \
     'offline n1 && settle --quorum false'
 says "app is not running in this partition"
@@ -317,6 +323,8 @@ situation "a gated resource before its first monitor" healthy \
 situation "a node without a watchdog" 'healthy (no-watchdog)' 'fact n2 machine watchdog no'
 situation "a stop may leave processes behind" 'healthy (unit-leaves-processes)' 'fact n2 machine leftovers app none'
 situation "the lock servers do not hold a lock for long enough" 'healthy (short-max-hold)' 'fact n2 guard short-max-hold yes'
+situation "a partition stops nothing" 'healthy (protection-waived)' 'holdfast configure property no-quorum-policy=ignore'
+situation "a failed stop is ignored" 'healthy (protection-waived)' 'holdfast configure op_defaults on-fail=ignore && settle'
 situation "gated resources need no watchdog" healthy 'fact n2 machine watchdog no && sed -i "/_monitor_10000/d" cib.xml &&
     holdfast configure monitor db 7s && holdfast resource meta shop set requires lease && holdfast resource meta shop set gated true'
 situation "a recovered failure" 'healthy (operation-failed)' crash
