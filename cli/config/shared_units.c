@@ -9,22 +9,50 @@
 #include "proto/systemd/unit.h"
 
 struct search {
-    xmlHashTable *first;  /* unit name -> id of the first resource */
-    xmlHashTable *shared; /* the units that need no further warning */
+    xmlHashTable *first;  /* unit name or device -> id of the first resource */
+    xmlHashTable *shared; /* the keys that need no further warning */
     void (*visit)(void *context, const char *message);
     void *context;
 };
 
+/* Returns the id of an earlier resource with this key, if that needs a warning; otherwise NULL. */
+static const char *shared_units_rival(struct search *search, const char *id, const char *key)
+{
+    if (xmlHashAddEntry(search->first, BAD_CAST key, (void *)id) == 0 ||
+        xmlHashAddEntry(search->shared, BAD_CAST key, (void *)id) != 0 || search->visit == NULL)
+        return NULL;
+    return xmlHashLookup(search->first, BAD_CAST key);
+}
+
 static void shared_units_note(struct search *search, const char *id, const char *type)
 {
     HF_CLEANUP(hf_freep) char *unit = unit_name(type), *message = NULL;
+    const char *rival = shared_units_rival(search, id, unit);
 
-    if (xmlHashAddEntry(search->first, BAD_CAST unit, (void *)id) == 0 ||
-        xmlHashAddEntry(search->shared, BAD_CAST unit, (void *)id) != 0 || search->visit == NULL)
+    if (rival == NULL)
         return;
     message = hf_asprintf("%s and %s both control the unit %s, so it can run on two nodes at once\n"
                           "hint: keep only one resource for each unit",
-                          (const char *)xmlHashLookup(search->first, BAD_CAST unit), id, unit);
+                          rival, id, unit);
+    search->visit(search->context, message);
+}
+
+/* Other types of file systems may be mounted more than once. */
+static void shared_units_note_mount(struct search *search, const xmlNode *primitive)
+{
+    const char *device = cib_parameter(primitive, "device"), *type = cib_parameter(primitive, "fstype");
+    const char *id = hf_xml_get_or(primitive, "id", ""), *rival;
+    HF_CLEANUP(hf_freep) char *message = NULL;
+
+    if (device == NULL || type == NULL ||
+        (strncmp(type, "ext", strlen("ext")) != 0 && strcmp(type, "xfs") != 0))
+        return;
+    rival = shared_units_rival(search, id, device);
+    if (rival == NULL)
+        return;
+    message = hf_asprintf("%s and %s both mount %s, so two nodes can write to it at once\n"
+                          "hint: never enable both resources",
+                          rival, id, device);
     search->visit(search->context, message);
 }
 
@@ -38,6 +66,8 @@ static void shared_units_walk(struct search *search, const xmlNode *parent)
             shared_units_walk(search, child);
         else if (strcmp(class, "systemd") == 0 || strcmp(class, "service") == 0)
             shared_units_note(search, hf_xml_get_or(child, "id", ""), hf_xml_get_or(agent, "type", ""));
+        else if (strcmp(hf_xml_get_or(agent, "type", ""), "Filesystem") == 0)
+            shared_units_note_mount(search, child);
     }
 }
 
