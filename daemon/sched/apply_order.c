@@ -725,6 +725,7 @@ void sc_apply_orderings(struct run *run)
     sc_order_removed(run);
     sc_order_probes(run);
     sc_order_replacements(run);
+    sc_order_twins(run);
     update_all(run);
     /* One pass, as in Pacemaker, can miss a restart.  The next plan would add it, but a deleted resource has stopped by then. */
     for (int i = 0; run->predecessors != NULL && i < run->actions.n; i++)
@@ -733,6 +734,7 @@ void sc_apply_orderings(struct run *run)
         for (struct edge *input = run->actions.at[i]->before.first; input != NULL; input = input->next)
             if (is_invalid(run->actions.at[i], input))
                 input->flags = AR_NONE;
+    sc_release_vips(run);
     sc_order_pending_gains(run);
     sc_order_provisional(run);
 }

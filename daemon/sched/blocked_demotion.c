@@ -92,6 +92,48 @@ void sc_block_demotions(struct run *run)
     }
 }
 
+/* --- VIPs that move all the same --- */
+
+static bool blocked_never_ends(struct run *run, struct action *action)
+{
+    if (action->visit == run->visit || action->rsc == NULL ||
+        (action->task != TASK_STOP && action->task != TASK_STOPPED))
+        return false;
+    action->visit = run->visit;
+    if (!(action->flags & ACT_RUNNABLE))
+        return true;
+    for (struct edge *input = action->before.first; input != NULL; input = input->next)
+        if (sc_wants_input(action, input) && blocked_never_ends(run, input->action))
+            return true;
+    return false;
+}
+
+static void blocked_release_vip(struct run *run, const struct resource *clone)
+{
+    struct action *demotion = sc_first_action(clone, TASK_DEMOTE, NULL);
+
+    if (demotion == NULL || (demotion->flags & (ACT_RUNNABLE | ACT_OPTIONAL)) != ACT_RUNNABLE)
+        return;
+    for (struct edge *input = demotion->before.first; input != NULL; input = input->next) {
+        run->visit++;
+        if (input->action->rsc != NULL && sc_top(input->action->rsc) != clone &&
+            sc_wants_input(demotion, input) && blocked_never_ends(run, input->action))
+            input->flags = AR_NONE;
+    }
+}
+
+/* A resource that is not blocked itself may have to stay under one that is.  Its VIP would wait for it for
+ * ever, although the VIP's other services have already stopped. */
+void sc_release_vips(struct run *run)
+{
+    for (int i = 0; run->input->probes_first && i < run->resources.n; i++) {
+        const struct resource *clone = run->resources.at[i];
+
+        if (clone->kind == KIND_CLONE && clone->children.n > 0 && sc_is_vip(clone->children.at[0]))
+            blocked_release_vip(run, clone);
+    }
+}
+
 /* --- unmanaged resources --- */
 
 static bool blocked_is_behind_unmanaged(struct run *run, struct action *action)

@@ -286,6 +286,12 @@ void sc_order_removed(struct run *run);
 /* Whether the resource is exclusive and has never run, so that it may be a deleted one under another id. */
 bool sc_may_be_replacement(struct run *run, const struct resource *rsc);
 void sc_order_replacements(struct run *run);
+/* NULL unless the resource is a stopped primitive that is about to start. */
+struct action *sc_first_start(const struct resource *rsc);
+/* reason names the resource that is in the way. */
+void sc_block_start(struct action *start, const char *reason);
+/* Of twins.c: makes a start wait for the stop of another resource that controls the same thing. */
+void sc_order_twins(struct run *run);
 /* Of promotable.c: whether the stop of an instance has failed while it may have been promoted. */
 bool sc_may_be_promoted_still(struct run *run, const struct resource *rsc);
 /* The pseudo action that marks the end of a group's or clone's action; otherwise the action itself. */
@@ -297,6 +303,7 @@ bool sc_expose_restart(struct run *run, struct resource *clone);
 void sc_order_pending_gains(struct run *run);
 /* Of blocked_demotion.c.  Call it before the orderings update the actions. */
 void sc_block_demotions(struct run *run);
+void sc_release_vips(struct run *run);
 /* Whether the graph has the demotion wait for the stop of an unmanaged resource, which is never run. */
 bool sc_waits_for_unmanaged(struct run *run, struct action *demotion);
 /* Of provisional.c.  It must be known by now which actions are required. */

@@ -1,7 +1,8 @@
 /* replacements.c - keeps a new resource from starting while a deleted one with the same agent still runs.
  *
  * One change can give a resource another id, other parameters and another node.  Nothing then shows that both
- * use the same disk, except that they have the same agent and that the new one has never run.
+ * use the same disk, except that they have the same agent.  A rollback can bring back a resource that has run
+ * before, so an exclusive resource waits unless it has run at the same time as the deleted one.
  *
  * A new VIP may likewise have the address of a deleted one.  The two have different locks, so only the order
  * keeps them from answering at the same time. */
@@ -25,21 +26,43 @@ static bool has_never_run(struct run *run, const struct resource *rsc)
     return true;
 }
 
+static int64_t time_of(const struct past_op *op)
+{
+    return sc_xml_long(op->xml, "last-rc-change", 0);
+}
+
+/* A resource that was still running at the deleted one's last operation cannot be its replacement.  This
+ * spares it the wait for a stop that has failed. */
+static bool has_run_beside(struct run *run, const struct resource *rsc, const struct resource *old)
+{
+    const struct past_op *old_last = sc_last_change(sc_instance_history(run, old->active.at[0], old));
+
+    for (int i = 0; i < run->nodes.n && old_last != NULL; i++) {
+        const struct past_op *last = sc_last_change(sc_instance_history(run, run->nodes.at[i], rsc));
+        const char *task = last != NULL ? sc_op_says(last, OP_TASK) : NULL;
+
+        if (task != NULL && !sc_eq(task, "monitor") &&
+            (!sc_eq(task, "stop") ||
+             (sc_eq(sc_op_says(old_last, OP_TASK), "stop") && time_of(last) > time_of(old_last))))
+            return true;
+    }
+    return false;
+}
+
 bool sc_may_be_replacement(struct run *run, const struct resource *rsc)
 {
     return run->input->probes_first && rsc->active.n == 0 && !(rsc->flags & RSC_FENCE_DEVICE) &&
            !sc_is_vip(rsc) && has_never_run(run, rsc);
 }
 
-/* NULL unless the resource is a stopped primitive that is about to start. */
-static struct action *first_start(const struct resource *rsc)
+struct action *sc_first_start(const struct resource *rsc)
 {
     if (rsc->kind != KIND_PRIMITIVE || rsc->active.n > 0 || rsc->assigned == NULL)
         return NULL;
     return sc_find_action(rsc, sc_key(TASK_START), rsc->assigned);
 }
 
-static void block_start(struct action *start, const char *reason)
+void sc_block_start(struct action *start, const char *reason)
 {
     start->flags &= ~(unsigned)ACT_RUNNABLE;
     start->reason = reason;
@@ -76,13 +99,15 @@ static void order_after_stop(struct run *run, struct resource *old, struct actio
         if (old->active.at[i]->maintenance)
             kept_on = old->active.at[i];
     if (((old->flags & RSC_BLOCKED) || kept_on->maintenance) && is_exclusive_in_any_role(run, start->rsc))
-        block_start(start, hf_arena_printf(
-                               run->arena,
-                               "the deleted resource %s, which has the same agent and has not stopped on %s",
-                               old->id, kept_on->name));
+        sc_block_start(
+            start,
+            hf_arena_printf(run->arena,
+                            "the deleted resource %s, which has the same agent and has not stopped on %s",
+                            old->id, kept_on->name));
     for (int i = 0; i < stops.n; i++)
         sc_order_actions(run, stops.at[i], start, AR_ORDERED);
-    restart_after_demotion(run, old, sc_top(start->rsc));
+    if (has_never_run(run, start->rsc))
+        restart_after_demotion(run, old, sc_top(start->rsc));
 }
 
 bool sc_is_any_node_searching(const struct run *run)
@@ -101,15 +126,15 @@ static void order_new_resources(struct run *run, const struct resources *deleted
 {
     for (int i = 0; i < list->n; i++) {
         struct resource *rsc = list->at[i];
-        struct action *start = first_start(rsc);
+        struct action *start = sc_first_start(rsc);
 
         order_new_resources(run, deleted, &rsc->children);
-        if (start == NULL || !sc_may_be_replacement(run, rsc))
+        if (start == NULL || !(sc_is_exclusive(run, rsc, false) || sc_may_be_replacement(run, rsc)))
             continue;
         if (sc_is_any_node_searching(run) && is_exclusive_in_any_role(run, rsc)) /* its agent is unknown */
-            block_start(start, "a deleted resource that is being probed");
+            sc_block_start(start, "a deleted resource that is being probed");
         for (int k = 0; k < deleted->n; k++)
-            if (has_same_agent(rsc, deleted->at[k]))
+            if (has_same_agent(rsc, deleted->at[k]) && !has_run_beside(run, rsc, deleted->at[k]))
                 order_after_stop(run, deleted->at[k], start);
     }
 }
@@ -179,14 +204,14 @@ static void order_new_vips(struct run *run, struct deleted_vips *deleted, const 
 {
     for (int i = 0; i < list->n; i++) {
         struct resource *rsc = list->at[i];
-        struct action *start = first_start(rsc);
+        struct action *start = sc_first_start(rsc);
 
         order_new_vips(run, deleted, &rsc->children);
-        if (start == NULL || !sc_is_vip(rsc) || !has_never_run(run, rsc))
+        if (start == NULL || !sc_is_vip(rsc))
             continue;
-        if (deleted->obstacle != NULL)
-            block_start(start, deleted->obstacle);
-        else
+        if (deleted->obstacle != NULL && has_never_run(run, rsc))
+            sc_block_start(start, deleted->obstacle);
+        else if (deleted->stops.n > 0)
             sc_order_actions(run, all_stopped(run, deleted), start, AR_ORDERED);
     }
 }

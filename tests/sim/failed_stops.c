@@ -5,6 +5,7 @@
 
 enum { BLOCKED_MS = 120000, ALWAYS = 100 };
 
+#define DUMMY(id) STORY_RESOURCE("<primitive id='" id "' class='ocf' provider='heartbeat' type='Dummy'/>")
 #define AWAY                                                                                                 \
     "<change><create into='constraints'>"                                                                    \
     "<rsc_location id='away' rsc='r' node='n2' score='-INFINITY'/></create></change>"
@@ -101,6 +102,62 @@ static void an_explicit_block_waits_for_the_operator(struct report *report)
     cluster_free(cluster);
 }
 
+static void a_deleted_resource_is_probed_too(struct report *report)
+{
+    struct cluster *cluster = make(report, STORY_BEGIN("false") R("20s") "</change>");
+
+    expect_done(report, cluster, N1,
+                "<change><delete id='away'/><delete id='r-on'/><delete id='r'/>" DUMMY("s") "</change>");
+    cluster_elapse(cluster, BLOCKED_MS);
+    expect(report, cluster_where(cluster, "s") == -1, "a possible successor waits");
+    end_by_itself(cluster);
+    cluster_elapse(cluster, BLOCKED_MS);
+    expect(report, cluster_where(cluster, "s") >= 0, "it starts");
+    cluster_free(cluster);
+}
+
+#define WITH_VIP(id)                                                                                         \
+    DUMMY(id)                                                                                                \
+    "<create into='constraints'><rsc_order id='" id "-after' first='vip-clone' first-action='promote' "      \
+    "then='" id "' then-action='start'/></create><create into='constraints'><rsc_colocation id='" id         \
+    "-with' "                                                                                                \
+    "score='INFINITY' rsc='" id "' with-rsc='vip-clone' with-rsc-role='Promoted'/></create>"
+
+/* r needs ledger, which needs the VIP, as web does. */
+static void strand(struct report *report, const char *change)
+{
+    static const char *const vips[] = {"vip", NULL};
+    struct cluster *cluster = one_resource_cluster(
+        report,
+        (struct cluster_options){
+            .vips = vips,
+            .configuration = STORY_BEGIN("false") STORY_VIP WITH_VIP("ledger") WITH_VIP("web") R(
+                "20s") "<create into='constraints'><rsc_order id='r-after' first='ledger' then='r'/></create>"
+                       "<create into='constraints'><rsc_colocation id='r-with' score='INFINITY' rsc='r' "
+                       "with-rsc='ledger'/></create></change>"});
+    unsigned owner = (unsigned)cluster_where(cluster, "vip"), other = 1 - owner;
+
+    cluster_slow(cluster, owner, "r", "stop", 25000);
+    expect_done(report, cluster, owner, change);
+    cluster_elapse(cluster, BLOCKED_MS);
+    expect_done(report, cluster, owner, "<attribute name='standby' value='on' lifetime='forever'/>");
+    cluster_elapse(cluster, BLOCKED_MS);
+    expect(report, cluster_where(cluster, "ledger") == (int)owner, "ledger stays under r");
+    expect(report, cluster_where(cluster, "vip") == (int)other, "the VIP moves");
+    expect(report, cluster_where(cluster, "web") == (int)other, "so does web");
+    cluster_free(cluster);
+}
+
+static void a_vip_leaves_a_resource_that_a_deleted_one_needs(struct report *report)
+{
+    strand(report, "<change><delete id='r-after'/><delete id='r-with'/><delete id='r'/></change>");
+}
+
+static void a_vip_leaves_a_resource_that_a_blocked_one_needs(struct report *report)
+{
+    strand(report, "<change>" META("target-role", "Stopped") "</change>");
+}
+
 int main(int argc, char **argv)
 {
     static const struct story stories[] = {
@@ -110,6 +167,9 @@ int main(int argc, char **argv)
         STORY(a_probe_alone_lifts_no_block),
         STORY(maintenance_delays_the_stop),
         STORY(an_explicit_block_waits_for_the_operator),
+        STORY(a_deleted_resource_is_probed_too),
+        STORY(a_vip_leaves_a_resource_that_a_deleted_one_needs),
+        STORY(a_vip_leaves_a_resource_that_a_blocked_one_needs),
         {NULL, NULL},
     };
 

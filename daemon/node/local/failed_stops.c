@@ -72,25 +72,17 @@ void failed_stops_note(struct node *node, const struct operation_result *result)
 
 /* --- whether the node may act --- */
 
-static bool failed_stops_has_policy(const xmlNode *owner)
-{
-    HF_XML_EACH (op, hf_xml_child(owner, "operations"), "op")
-        if (strcmp(hf_xml_get_or(op, "name", ""), "stop") == 0 &&
-            (hf_xml_get(op, "on-fail") != NULL || cib_any_value(op, CIB_META, "on-fail") != NULL))
-            return true;
-    return false;
-}
-
 /* An explicit on-fail asks for what Pacemaker does. */
 static bool failed_stops_are_left_to_operator(const struct node *node, const char *resource)
 {
     HF_CLEANUP(hf_freep) char *id = hf_strndup(resource, strcspn(resource, ":"));
     const xmlNode *primitive = cib_document_find(cib_replica_document(node->replica), id);
 
-    return node_fencing_enabled(node) || !hf_xml_is(primitive, "primitive") ||
-           stray_is_unmanaged(node, primitive) || failed_stops_has_policy(primitive) ||
-           failed_stops_has_policy(cib_template(primitive)) ||
-           cib_any_value(cib_section(primitive, "op_defaults"), CIB_META, "on-fail") != NULL;
+    if (node_fencing_enabled(node))
+        return true;
+    if (!hf_xml_is(primitive, "primitive"))
+        return stray_is_all_unmanaged(node);
+    return stray_is_unmanaged(node, primitive) || cib_operation_meta(primitive, "stop", "on-fail") != NULL;
 }
 
 static bool failed_stops_is_last(const struct node *node, const char *resource)

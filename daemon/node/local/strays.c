@@ -81,13 +81,19 @@ bool stray_node_is_in_maintenance(const struct node *node, uint32_t id)
            stray_rule_may_set(configured, CIB_ATTRIBUTES, "maintenance", true);
 }
 
+bool stray_is_all_unmanaged(const struct node *node)
+{
+    const xmlNode *cib = node_cib(node);
+
+    return stray_is(cib_property(cib, "maintenance-mode"), true) ||
+           stray_rule_may_set(cib_section(cib, "crm_config"), CIB_PROPERTIES, "maintenance-mode", true) ||
+           stray_node_is_in_maintenance(node, node->self);
+}
+
 bool stray_is_unmanaged(const struct node *node, const xmlNode *primitive)
 {
-    return stray_is(cib_property(primitive, "maintenance-mode"), true) ||
-           stray_rule_may_set(cib_section(primitive, "crm_config"), CIB_PROPERTIES, "maintenance-mode",
-                              true) ||
-           stray_may_have(primitive, "maintenance", true) || stray_may_have(primitive, "is-managed", false) ||
-           stray_node_is_in_maintenance(node, node->self);
+    return stray_may_have(primitive, "maintenance", true) || stray_may_have(primitive, "is-managed", false) ||
+           stray_is_all_unmanaged(node);
 }
 
 /* --- the other nodes --- */
