@@ -131,21 +131,17 @@ static const char *why_it_stays(const struct resource *held)
            "no-quorum-policy=freeze)";
 }
 
+/* There is no time to give, because a node that is still running keeps renewing its lease. */
 static const char *lease_words(struct run *run, const struct resource *held)
 {
     const struct node *node = held->held_by;
 
-    if (node->lost.free_at <= run->now)
-        return hf_arena_printf(
-            run->arena,
-            "%s may run on %s, which is unreachable and still holds its node lease; the takeover "
-            "waits until the node releases the lease or the lease expires",
-            sc_printable_id(held), node->name);
     return hf_arena_printf(
         run->arena,
-        "%s may run on %s for another %lld s, because the node is unreachable and its node lease "
-        "has not expired; a fence device%s would reduce the wait",
-        sc_printable_id(held), node->name, (long long)(node->lost.free_at - run->now),
+        "%s may run on %s, which is unreachable and still holds its node lease; the takeover "
+        "waits until the node releases the lease or the lease expires; a fence device%s would reduce the "
+        "wait",
+        sc_printable_id(held), node->name,
         hf_xml_get(node->state, NODE_WATCHDOG) != NULL ? "" : ", a watchdog or a shorter stop timeout");
 }
 

@@ -4,7 +4,7 @@
 . "$(dirname "$0")/../stories.sh"
 . "$top/tests/lab/marker.sh"
 
-says_when() { says_any "$1" "m is waiting: .*may run on $2 for (at least )?another [0-9]+ s"; } # ASKED NODE
+says_when() { says_any "$1" "m is waiting: .*may run on $2( for (at least )?another [0-9]+ s|, which .* still holds its node lease)"; } # ASKED NODE
 started_on() { grep -c " start $1" "$share/marker.log"; }
 
 marker_up --lease 1000 --token 1000
@@ -16,7 +16,7 @@ story "its node is cut off, and takes 8 s to stop it"
 a=$(marked n1 && echo n1 || echo n2) b=$(other "$a")
 on "$a" touch /run/marker-slow
 lab cut "$a" all
-within 15 "status says for how long it is waited for" says_when "$b" "$a"
+within 15 "status says what it waits for" says_when "$b" "$a"
 within 60 "it runs on the other node" marked "$b"
 check "and has stopped on the first" unmarked "$a"
 check "never both" never_two
