@@ -713,6 +713,11 @@ bool corosync_is_hung(const struct corosync *link)
            corosync_prober_is_stuck(link->prober);
 }
 
+bool corosync_is_silent(const struct corosync *link)
+{
+    return corosync_is_hung(link) && !corosync_prober_is_stuck(link->prober);
+}
+
 /* A refusal is an answer too. */
 static void on_pinged(void *context, bool accepted)
 {

@@ -78,6 +78,8 @@ bool corosync_connected(const struct corosync *link);
 bool corosync_is_stopped(const struct corosync *link);
 /* Whether corosync runs, but does not answer or forms no group. */
 bool corosync_is_hung(const struct corosync *link);
+/* Whether it forms no group, although it has left no ping unanswered. */
+bool corosync_is_silent(const struct corosync *link);
 /* Asks corosync for a sign of life, which does not depend on the ring. */
 void corosync_ping(struct corosync *link);
 /* Leaves the group without waiting for corosync, as if corosync had died. */

@@ -2,9 +2,23 @@
 #include "proto/conf/guard_conf.h"
 #include "status/observed/private.h"
 
+static void add_silent_corosync(const struct observed *observed, const struct machine *machine)
+{
+    finding_set_remedy(
+        findings_add(observed->findings, FINDING_DAEMON_NOT_RUNNING, SEVERITY_DEGRADED, "corosync",
+                     machine->name, "corosync delivers nothing on %s", machine->name),
+        "check the network between each pair of nodes with 'corosync-cfgtool -s'; if all links "
+        "work, run '" REMEDY_HUNG_COROSYNC "'");
+}
+
 static void find_stopped(const struct observed *observed, const struct machine *machine)
 {
     FACTS_EACH (fact, &machine->facts, FACT_DAEMON) {
+        if (fact_is(fact, 1, "silent")) {
+            add_silent_corosync(observed, machine);
+            continue;
+        }
+
         const char *daemon = fact->field[0];
         bool hung = fact_is(fact, 1, "hung"), restarted_in_vain = fact_is(fact, 1, "failing");
         struct finding *finding = findings_add(observed->findings, FINDING_DAEMON_NOT_RUNNING,

@@ -276,7 +276,9 @@ static void observer_probe_daemons(struct observer *observer)
     const char *awaited = observer->awaited;
 
     daemon_probes_run(&observer->probes, &text);
-    if (corosync_is_hung(observer->corosync))
+    if (corosync_is_silent(observer->corosync))
+        FACT_WRITE(&text, FACT_DAEMON, "corosync", "silent");
+    else if (corosync_is_hung(observer->corosync))
         FACT_WRITE(&text, FACT_DAEMON, "corosync", "hung");
     else if (corosync_is_stopped(observer->corosync))
         FACT_WRITE(&text, FACT_DAEMON, "corosync", "stopped");
