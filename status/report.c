@@ -6,6 +6,7 @@
 
 #include "lib/alloc.h"
 #include "lib/xml.h"
+#include "status/find/evidence.h"
 #include "status/find/finders.h"
 #include "daemon/cib/query.h"
 
@@ -36,7 +37,10 @@ static void read_state(struct status_report *report)
     report->cluster = name != NULL && *name != '\0' ? name : NULL;
     report->services = sched_services(report->plan, &report->n_services);
     for (int i = 0; i < report->model->n_nodes; i++)
-        report->n_online += report->model->nodes[i].online && !report->model->nodes[i].unclean;
+        report->n_online += report->model->nodes[i].online && !report->model->nodes[i].unclean &&
+                            !evidence_is_unreachable(report, &report->model->nodes[i]);
+    report->has_quorum = report->model->have_quorum && !evidence_is_in_minority(report) &&
+                         !evidence_daemons_are_stalled(report);
     report->vips = status_vips_read(report->arena, root, report->model);
     report->problems = status_problems_read(root);
     report->protection = status_protection_read(root, report->model, &report->problems);

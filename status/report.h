@@ -52,6 +52,7 @@ struct status_report {
     const struct sched_service *services; /* whether each resource serves, and could fail over */
     int n_services;
     int n_online;
+    bool has_quorum; /* the CIB says so, and the local daemon does not know better */
     struct status_vips vips;
     struct status_problems problems;
     struct status_protection protection;

@@ -12,6 +12,31 @@
 
 enum { RECENT_S = 10 * 60 };
 
+bool evidence_is_unreachable(const struct status_report *report, const struct status_node *node)
+{
+    const char *ids = hf_xml_get_or(report->input.node, "unreachable", "");
+
+    for (size_t length; *ids != '\0'; ids += length + strspn(ids + length, " ")) {
+        length = strcspn(ids, " ");
+        if (strncmp(ids, node->id, length) == 0 && node->id[length] == '\0')
+            return true;
+    }
+    return false;
+}
+
+bool evidence_is_in_minority(const struct status_report *report)
+{
+    return hf_xml_get(report->input.node, "minority") != NULL;
+}
+
+bool evidence_daemons_are_stalled(const struct status_report *report)
+{
+    const xmlNode *node = report->input.node;
+
+    return hf_xml_get(node, "stalled") != NULL && hf_xml_get(node, "stale") == NULL &&
+           hf_xml_get(node, "corosync-hung") == NULL && !evidence_is_in_minority(report);
+}
+
 bool evidence_daemon_is_gone(const struct status_report *report, const struct status_node *node)
 {
     const xmlNode *state = cib_node_state(report->root, node->name);
@@ -23,7 +48,8 @@ bool evidence_daemon_is_gone(const struct status_report *report, const struct st
         return true;
     /* The CIB keeps a node online for a while, in case its daemon is only restarting. */
     return node->type == STATUS_NODE_CLUSTER && hf_xml_child(report->input.node, "member") != NULL &&
-           hf_xml_child_by_id(report->input.node, "member", node->id) == NULL;
+           hf_xml_child_by_id(report->input.node, "member", node->id) == NULL &&
+           !evidence_is_unreachable(report, node);
 }
 
 bool evidence_daemon_is_silent(const struct status_report *report, const struct status_node *node)

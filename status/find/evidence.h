@@ -8,6 +8,12 @@
 
 /* Whether the node's machine is reachable while its holdfastd is not running. */
 bool evidence_daemon_is_gone(const struct status_report *report, const struct status_node *node);
+/* Whether the local corosync cannot reach the node, even if the CIB does not say so yet. */
+bool evidence_is_unreachable(const struct status_report *report, const struct status_node *node);
+/* Whether the local corosync has no quorum, even if the CIB does not say so yet. */
+bool evidence_is_in_minority(const struct status_report *report);
+/* Whether the members fail to agree on a coordinator, although corosync delivers their messages. */
+bool evidence_daemons_are_stalled(const struct status_report *report);
 /* Whether the node's holdfastd is still a member of the group, but has stopped sending messages. */
 bool evidence_daemon_is_silent(const struct status_report *report, const struct status_node *node);
 /* Whether the node's holdfastd runs, but has not reported its resources yet. */

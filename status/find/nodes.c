@@ -52,7 +52,7 @@ static struct finding *find_state(const struct status_report *report, const stru
     } else if (node->online && node->shutdown) {
         found = add(findings, FINDING_NODE_OFFLINE, true, node, "is shutting down");
         finding_set_remedy(found, "to bring it back, run 'holdfast cluster start' on %s", node->name);
-    } else if (!node->online) {
+    } else if (!node->online || evidence_is_unreachable(report, node)) {
         found = add(findings, FINDING_NODE_OFFLINE, true, node, "is offline");
         finding_set_remedy(
             found, "check the power and network of %s, then run 'holdfast cluster start' on it", node->name);

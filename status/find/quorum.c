@@ -94,10 +94,10 @@ void find_quorum_problems(const struct status_report *report, struct findings *f
     }
     find_hung_corosync(report, findings);
     find_stale_view(report, findings);
-    if (!report->model->have_quorum) {
+    if (!report->model->have_quorum || evidence_is_in_minority(report)) {
         find_no_quorum(report, findings);
         blame_local_corosync(report, findings);
-    } else if (hf_xml_get(report->input.node, "stalled") != NULL) {
+    } else if (evidence_daemons_are_stalled(report)) {
         add_stalled_group(findings);
     } else if (members == 1) {
         finding_set_remedy(findings_add(findings, FINDING_SINGLE_NODE,

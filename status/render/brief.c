@@ -189,7 +189,7 @@ struct brief brief_of(const struct status_report *report)
         if (!model->resources[i].implicit)
             add_resource(&brief, report, &model->resources[i]);
     hf_buf_printf(&summary, "%s: %s, coordinator %s, %d of %d nodes online", brief.well ? "Well" : "TROUBLE",
-                  model->have_quorum ? "quorum" : "NO quorum", model->dc != NULL ? model->dc : "none",
+                  report->has_quorum ? "quorum" : "NO quorum", model->dc != NULL ? model->dc : "none",
                   report->n_online, model->n_nodes);
     if (!brief.well)
         hf_buf_printf(&summary, " (%s)", verdict_name(report->verdict));

@@ -184,7 +184,7 @@ static void write_counts(struct hf_writer *writer, const struct status_model *mo
 }
 
 static void write_summary(struct hf_writer *writer, const xmlDoc *cib, const xmlNode *node,
-                          const struct status_model *model)
+                          const struct status_model *model, bool has_quorum)
 {
     const char *version =
         node == NULL || model->dc == NULL ? HF_VERSION : hf_xml_get_or(node, "dc-version", "unknown");
@@ -197,7 +197,7 @@ static void write_summary(struct hf_writer *writer, const xmlDoc *cib, const xml
         strftime(when, sizeof(when), "%a %b %e %H:%M:%S %Y", &parts);
     hf_write_line(writer, "Cluster Summary:");
     hf_write_string(writer, "dc", NULL, model->dc);
-    hf_write_bool(writer, "have-quorum", NULL, model->have_quorum);
+    hf_write_bool(writer, "have-quorum", NULL, has_quorum);
     hf_write_bool(writer, "maintenance-mode", NULL, model->maintenance_mode);
     hf_write_bool(writer, "fencing-enabled", NULL, model->fencing_enabled);
     hf_write_string(writer, "no-quorum-policy", NULL, model->no_quorum_policy);
@@ -205,7 +205,7 @@ static void write_summary(struct hf_writer *writer, const xmlDoc *cib, const xml
     hf_write_string(writer, "last-change", NULL, hf_xml_get(root, "cib-last-written"));
     hf_write_line(writer, "  * Stack: %s", model->stack != NULL ? model->stack : "corosync");
     hf_write_line(writer, "  * Current DC: %s (version %s) - %s", model->dc != NULL ? model->dc : "NONE",
-                  version, model->have_quorum ? "partition with quorum" : "partition WITHOUT quorum");
+                  version, has_quorum ? "partition with quorum" : "partition WITHOUT quorum");
     hf_write_line(writer, "  * Last updated: %s", when);
     write_last_change(writer, root);
     hf_write_line(writer, "  * %d node%s configured", model->n_nodes, model->n_nodes == 1 ? "" : "s");
@@ -329,7 +329,7 @@ void status_write(struct hf_writer *writer, const struct status_report *report, 
     struct hf_buf text = {0};
 
     hf_write_string(writer, "cluster", NULL, report->cluster);
-    write_summary(writer, report->input.cib, report->input.node, report->model);
+    write_summary(writer, report->input.cib, report->input.node, report->model, report->has_quorum);
     findings_write_section(writer, &report->findings);
     if (hf_writer_is_json(writer)) {
         status_write_model(writer, sched_status(output));

@@ -120,9 +120,11 @@ const struct finding *notice_headline(struct hf_buf *out, const struct notice_in
     static const char *const words[] = {
         [VERDICT_HEALTHY] = "HEALTHY", [VERDICT_DEGRADED] = "DEGRADED", [VERDICT_DOWN] = "DOWN"};
     enum verdict verdict = findings_verdict(input->findings);
-    /* A node without quorum cannot see whether the holder of the lock serves. */
+    /* A node without quorum cannot see whether the holder of the lock serves.  Nor can a node whose corosync
+     * delivers nothing see what runs. */
     bool restored = verdict != VERDICT_DOWN && findings_verdict(input->before) == VERDICT_DOWN &&
-                    findings_find(input->findings, FINDING_QUORUM_ELSEWHERE, NULL, NULL) == NULL;
+                    findings_find(input->findings, FINDING_QUORUM_ELSEWHERE, NULL, NULL) == NULL &&
+                    findings_find(input->findings, FINDING_LINK_DOWN, "corosync", NULL) == NULL;
 
     hf_buf_printf(out, "%s: ", words[verdict]);
     if (verdict != VERDICT_HEALTHY) {
