@@ -475,8 +475,10 @@ const struct node_effect *node_step(struct node *node, const struct node_event *
     node->wall = event->wall;
     node->utc_offset = event->utc_offset;
     dispatch(node, event);
-    if (event->type == NODE_VIEW || event->type == NODE_QUORUM || event->type == NODE_MESSAGE)
+    if (event->type == NODE_MESSAGE)
         silence_broken(node);
+    else if (event->type == NODE_VIEW || event->type == NODE_QUORUM)
+        silence_ring(node);
     servers_settle(node);
     serve_alone_settle(node);
     copies_settle(node);

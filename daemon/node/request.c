@@ -90,17 +90,6 @@ static void put_member(struct node *node, struct hf_buf *text, cib_member member
                   cib_replica_member_in_sync(node->replica, member) ? "true" : "false");
 }
 
-static void put_unreachable(const struct node *node, struct hf_buf *text)
-{
-    HF_CLEANUP(hf_buf_free) struct hf_buf ids = {0};
-
-    for (size_t i = 0; i < node->n_names; i++)
-        if (node->names[i].id != node->self && !node_is_heard(node, node->names[i].id))
-            hf_buf_printf(&ids, "%s%" PRIu32, ids.length > 0 ? " " : "", node->names[i].id);
-    if (ids.length > 0)
-        hf_buf_printf(text, " unreachable=\"%s\"", hf_buf_text(&ids));
-}
-
 static void query_node(struct node *node, uint64_t client)
 {
     struct hf_buf text = {0};
@@ -127,11 +116,7 @@ static void query_node(struct node *node, uint64_t client)
         hf_buf_puts(&text, " alone=\"true\"");
     if (alerts_group_is_stalled(node))
         hf_buf_puts(&text, " stalled=\"true\"");
-    if (silence_is_unanswered(node))
-        hf_buf_puts(&text, " corosync-hung=\"true\"");
-    else if (silence_is_stale(node))
-        hf_buf_puts(&text, " stale=\"true\"");
-    put_unreachable(node, &text);
+    silence_describe(node, &text);
     hf_buf_puts(&text, " cluster=\"");
     hf_buf_xml(&text, node->cluster == NULL ? "" : node->cluster);
     hf_buf_puts(&text, "\" version=\"" HF_VERSION "\">");

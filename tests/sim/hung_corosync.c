@@ -255,6 +255,136 @@ static void a_node_that_keeps_its_locks_causes_no_false_outage(struct report *re
     }
 }
 
+/* --- broken links: corosync answers, and forms rings that carry nothing --- */
+
+enum { RING_EVERY_MS = 10000 };
+
+static struct cluster *broken_link_cluster(struct report *report, unsigned nodes, uint64_t seed)
+{
+    return one_resource_cluster(
+        report, (struct cluster_options){
+                    .nodes = nodes, .seed = seed, .configuration = UNFENCED, .corosync_answers = true});
+}
+
+static void form_empty_rings(struct cluster *cluster, unsigned node, int count)
+{
+    for (int i = 0; i < count; i++) {
+        cluster_elapse(cluster, RING_EVERY_MS);
+        world_report_lone_ring(cluster->world, node);
+    }
+}
+
+static void rings_without_messages_do_not_keep_the_lease(struct report *report)
+{
+    for (uint64_t seed = 1; seed <= SEEDS; seed++) {
+        struct cluster *cluster = broken_link_cluster(report, 3, seed);
+        unsigned owner = (cluster_decider(cluster) + seed % 2) % 3;
+
+        one_resource_place(report, cluster, owner);
+        world_hang_corosync(cluster->world, owner, true);
+        form_empty_rings(cluster, owner, 3);
+        expect(report, cluster_where(cluster, "r") == (owner == N1 ? N2 : N1), "the majority has taken over");
+        world_hang_corosync(cluster->world, owner, false);
+        one_resource_expect(report, cluster, owner);
+        cluster_free(cluster);
+    }
+}
+
+/* Without a claim, the other nodes take over after a fixed time. */
+static void rings_without_messages_do_not_outlast_the_timed_wait(struct report *report)
+{
+    struct cluster *cluster = one_resource_cluster(
+        report, (struct cluster_options){.nodes = 3,
+                                         .configuration = STORY_BEGIN("false") R("90s") "</change>",
+                                         .corosync_answers = true});
+
+    one_resource_place(report, cluster, N2);
+    world_hang_corosync(cluster->world, N2, true);
+    form_empty_rings(cluster, N2, 20);
+    one_resource_expect(report, cluster, N1);
+    cluster_free(cluster);
+}
+
+/* Corosync reports no ring either, so only the lock servers show that the others continue. */
+static void the_holder_of_the_lock_ends_the_patience(struct report *report)
+{
+    for (uint64_t seed = 1; seed <= SEEDS; seed++) {
+        struct cluster *cluster = broken_link_cluster(report, 3, seed);
+        unsigned owner = (cluster_decider(cluster) + seed % 2) % 3;
+
+        one_resource_place(report, cluster, owner);
+        world_hang_corosync(cluster->world, owner, true);
+        cluster_elapse(cluster, 3 * (int64_t)RING_EVERY_MS);
+        expect(report, cluster_where(cluster, "r") == (owner == N1 ? N2 : N1), "the majority has taken over");
+        one_resource_expect(report, cluster, owner == N1 ? N2 : N1);
+        cluster_free(cluster);
+    }
+}
+
+static void an_excluded_node_leaves_the_lock_to_the_majority(struct report *report)
+{
+    for (uint64_t seed = 1; seed <= SEEDS; seed++) {
+        struct cluster *cluster = broken_link_cluster(report, 3, seed);
+        unsigned excluded = cluster_decider(cluster), owner = (excluded + 1) % 3, stops;
+
+        one_resource_place(report, cluster, owner);
+        stops = cluster_count(cluster, "stop");
+        /* The majority needs more than one round to form its ring. */
+        world_hang_corosync(cluster->world, excluded, true);
+        for (unsigned i = 1; i < 3; i++)
+            world_hang_corosync(cluster->world, (excluded + i) % 3, true);
+        cluster_elapse(cluster, 2 * (int64_t)TOKEN_MS);
+        for (unsigned i = 1; i < 3; i++)
+            world_hang_corosync(cluster->world, (excluded + i) % 3, false);
+        one_resource_expect(report, cluster, owner);
+        expect(report, cluster_count(cluster, "stop") == stops, "nothing was stopped");
+        cluster_free(cluster);
+    }
+}
+
+static void a_node_that_cannot_act_does_not_keep_a_lock_that_it_wins_back(struct report *report)
+{
+    struct cluster *cluster = broken_link_cluster(report, 2, 1);
+    unsigned lossy = cluster_decider(cluster), healthy = 1 - lossy;
+
+    one_resource_place(report, cluster, lossy);
+    world_hang_corosync(cluster->world, lossy, true);
+    cluster_bar(cluster, healthy, NODE_CLUSTER_LOCK, true);
+    cluster_bar(cluster, lossy, NODE_CLUSTER_LOCK, true);
+    cluster_elapse(cluster, TOKEN_MS);
+    cluster_bar(cluster, lossy, NODE_CLUSTER_LOCK, false);
+    cluster_elapse(cluster, TOKEN_MS);
+    expect(report, cluster_decider(cluster) == lossy, "the node has won the lock back");
+    cluster_bar(cluster, healthy, NODE_CLUSTER_LOCK, false);
+    cluster_elapse(cluster, 3 * (int64_t)RING_EVERY_MS);
+    expect(report, cluster_where(cluster, "r") == (int)healthy, "the healthy node has taken over");
+    one_resource_expect(report, cluster, healthy);
+    cluster_free(cluster);
+}
+
+/* With fencing, a node has no claim, and keeps its view until the limit. */
+static void an_excluded_node_does_not_blame_the_daemons_of_the_others(struct report *report)
+{
+    struct cluster *cluster = one_resource_cluster(
+        report, (struct cluster_options){.nodes = 3,
+                                         .configuration = STORY_BEGIN("true") R("20s") "</change>",
+                                         .corosync_answers = true});
+
+    world_hang_corosync(cluster->world, N2, true);
+    form_empty_rings(cluster, N2, 1);
+    for (int i = 0; i < 10; i++) {
+        HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;
+        HF_CLEANUP(status_report_freep)
+        struct status_report *status = daemon_status(&cluster->machines[N2], &reply);
+
+        expect(report, !status->has_quorum && status->n_online == 1, "n2 is alone, without quorum");
+        expect(report, one_resource_status_says(cluster, N2, "may be out of date"), "it warns");
+        expect(report, !one_resource_status_says(cluster, N2, "holdfastd"), "it blames no daemon");
+        cluster_elapse(cluster, 1000);
+    }
+    cluster_free(cluster);
+}
+
 static const struct story stories[] = {
     STORY(the_owner_stops_in_time),
     STORY(the_owner_of_three_stops_in_time),
@@ -271,6 +401,12 @@ static const struct story stories[] = {
     STORY(a_survivor_allows_for_a_reloaded_token_timeout),
     STORY(the_wait_allows_for_the_longer_timeouts_of_the_hung_node),
     STORY(a_node_that_keeps_its_locks_causes_no_false_outage),
+    STORY(rings_without_messages_do_not_keep_the_lease),
+    STORY(rings_without_messages_do_not_outlast_the_timed_wait),
+    STORY(the_holder_of_the_lock_ends_the_patience),
+    STORY(an_excluded_node_leaves_the_lock_to_the_majority),
+    STORY(a_node_that_cannot_act_does_not_keep_a_lock_that_it_wins_back),
+    STORY(an_excluded_node_does_not_blame_the_daemons_of_the_others),
     {NULL, NULL},
 };
 

@@ -86,14 +86,10 @@ static void totem_take_view(struct host *host, struct item *item)
     alarm_set(&host->quorum, known ? SIM_NEVER : world_within(host->world, 1, 30));
 }
 
-static void totem_deliver(void *context)
+static void totem_deliver_next(struct host *host)
 {
-    struct host *host = context;
-    struct item item;
+    struct item item = host->inbox.list[host->inbox.head++];
 
-    if (host->inbox.head == host->inbox.count || totem_is_stuck(host))
-        return;
-    item = host->inbox.list[host->inbox.head++];
     if (host->inbox.head < host->inbox.count)
         alarm_set(&host->deliver, host->world->events.now + 20 * SIM_US);
     if (item.event.type == WORLD_VIEW)
@@ -105,6 +101,14 @@ static void totem_deliver(void *context)
     world_note(host->world, host->number);
     world_tell(host, &item.event);
     hf_buf_free(&item.bytes);
+}
+
+static void totem_deliver(void *context)
+{
+    struct host *host = context;
+
+    if (host->inbox.head < host->inbox.count && !totem_is_stuck(host))
+        totem_deliver_next(host);
 }
 
 /* Tells the members on these machines that they now form the group. */
@@ -454,6 +458,18 @@ void world_hang_corosync(struct world *world, unsigned node, bool hung)
     if (!hung && host->process.runs)
         alarm_set(&host->deliver, world->events.now);
     totem_review(world);
+}
+
+void world_report_lone_ring(struct world *world, unsigned node)
+{
+    struct host *host = &world->hosts[node];
+
+    if (!totem_is_stuck(host) || !host->process.runs)
+        return;
+    totem_form(world, 1U << node);
+    totem_review(world);
+    while (host->inbox.head < host->inbox.count)
+        totem_deliver_next(host);
 }
 
 bool world_corosync_hangs(const struct world *world, unsigned node)

@@ -110,6 +110,8 @@ void world_hold_deliveries(struct world *world, unsigned node, int64_t ms);
 void world_corosync(struct world *world, unsigned node, bool runs);
 /* SIGSTOP to corosync, or SIGCONT: the others lose the machine, and the program is told nothing. */
 void world_hang_corosync(struct world *world, unsigned node, bool hung);
+/* A hung corosync reports a ring of one that carries no message, as it does behind a broken link. */
+void world_report_lone_ring(struct world *world, unsigned node);
 /* Corosync's token timeout, ms; without this a loss is noticed within 20 to 300 ms. */
 void world_token(struct world *world, int64_t ms);
 /* Runs for so many ms. */

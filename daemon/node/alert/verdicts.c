@@ -6,6 +6,7 @@
 #include "daemon/cib/query.h"
 #include "daemon/node/alert/health.h"
 #include "daemon/node/alert/private.h"
+#include "daemon/node/quorum/quorum.h"
 
 #define KEPT_RECORD "#alerts" /* not a valid resource name */
 
@@ -255,7 +256,9 @@ static void order_report(struct node *node)
 
     hf_buf_puts(&text, "<node name=\"");
     hf_buf_xml(&text, node_name(node, node->self));
-    hf_buf_puts(&text, alerts_group_is_stalled(node) ? "\" stalled=\"true\">" : "\">");
+    hf_buf_puts(&text, alerts_group_is_stalled(node) ? "\" stalled=\"true\"" : "\"");
+    silence_describe(node, &text);
+    hf_buf_puts(&text, ">");
     for (size_t i = 0; i < node->n_members; i++)
         hf_buf_printf(&text, "<member id=\"%" PRIu32 "\"/>", node->members[i].id);
     hf_buf_puts(&text, "</node>");

@@ -23,8 +23,10 @@ struct silence {
         SILENCE_AWAITING, /* a message was sent */
         SILENCE_OVERDUE,
     } state;
-    int64_t since; /* ms: the last delivery */
-    int64_t due;   /* ms: the end of this state */
+    int64_t since;    /* ms: the last delivery */
+    int64_t sent_at;  /* ms: the first message since then */
+    int64_t ring_due; /* ms: a new ring should have delivered it by then */
+    int64_t due;      /* ms: the end of this state */
     enum { PING_NONE, PING_PLANNED, PING_SENT, PING_UNANSWERED } ping;
     int64_t ping_due; /* ms: the end of PING_PLANNED or PING_SENT */
 };
@@ -34,6 +36,7 @@ struct yield {
     enum { YIELD_NONE, YIELD_WAITING, YIELD_RELEASED, YIELD_DONE } state;
     int64_t silent_since; /* ms: identifies the silence */
     int64_t due;          /* ms: the end of YIELD_WAITING or YIELD_RELEASED */
+    int64_t stale_due;    /* ms: the end of the offer of a node whose view is stale; 0: none */
     int64_t standby_due;  /* ms: the offer of a lone node in standby; 0: none, INT64_MAX: it was made */
 };
 
@@ -54,8 +57,10 @@ struct quorum {
     bool lock_used; /* a node has held the lock since this daemon started */
     bool lock_wanted;
     size_t lock_rank;
-    int64_t pause_ms; /* see quorum_allow_pause() */
-    uint32_t decider; /* the other node that holds the lock, according to the guard; 0: none */
+    int64_t pause_ms;      /* see quorum_allow_pause() */
+    uint32_t decider;      /* the other node that holds the lock, according to the guard; 0: none */
+    int64_t decider_since; /* ms */
+    int64_t lock_lost_at;  /* ms: when this node last failed to renew the lock */
     enum quorum_delay delay;
 
     bool was_quorate;       /* at the last quorum_note() */
@@ -109,6 +114,8 @@ bool copies_are_stored(const struct node *node, uint32_t term);
 
 /* Whether the local corosync hangs, so that this node has no use for the lock `cluster'. */
 bool silence_is_hang(const struct node *node);
+/* Whether corosync has delivered nothing for longer than the loss of a node would explain. */
+bool silence_is_stale(const struct node *node);
 /* How long after a delivery this node sends a message, at the latest. */
 int64_t silence_idle_ms(const struct node *node);
 

@@ -104,10 +104,14 @@ static enum quorum_delay find_delay(const struct node *node, bool quorate)
 
 void quorum_locks(struct node *node, const struct node_own_lock *locks, size_t count)
 {
+    uint32_t before = node->quorum->decider;
+
     node->quorum->decider = 0;
     for (size_t i = 0; i < count; i++)
         if (strcmp(locks[i].name, NODE_CLUSTER_LOCK) == 0)
             node->quorum->decider = node_id_by_name(node, locks[i].holder);
+    if (node->quorum->decider != before)
+        node->quorum->decider_since = node->now;
     quorum_note(node);
 }
 
@@ -393,6 +397,8 @@ void quorum_lock(struct node *node, const struct node_lock *lock)
                  lock->owned ? "the lock 'cluster' is held here, term %" PRIu64
                              : "the lock 'cluster' is not held here any more, term %" PRIu64,
                  lock->token);
+    if (node->quorum->lock.owned && !lock->owned)
+        node->quorum->lock_lost_at = node->now;
     serve_alone_report(node, lock->alone);
     node->quorum->lock = *lock;
     node->quorum->lock_new = lock->configured && lock->is_arranged && !node->quorum->lock_used &&

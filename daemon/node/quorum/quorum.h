@@ -149,13 +149,13 @@ void pace_settle(struct node *node, bool members_support);
 
 /* --- silence.c --- */
 
-/* Corosync has delivered a message or a membership. */
+/* Corosync has delivered a message. */
 void silence_broken(struct node *node);
+/* Corosync has reported a membership or its quorum. */
+void silence_ring(struct node *node);
 void silence_pinged(struct node *node);
-/* Whether the local corosync has failed to answer a ping, while this node still has its last view. */
-bool silence_is_unanswered(const struct node *node);
-/* Whether corosync has delivered nothing for longer than the loss of a node would explain. */
-bool silence_is_stale(const struct node *node);
+/* Appends attributes of <node> with what this node knows of corosync, but may be unable to put in the CIB. */
+void silence_describe(const struct node *node, struct hf_buf *text);
 /* At the end of each step, after all other messages. */
 void silence_settle(struct node *node);
 int64_t silence_deadline(const struct node *node);

@@ -3,7 +3,8 @@
  * A corosync that hangs, or that cannot form a ring, reports nothing.  Its last view says that this node has
  * quorum, while the other nodes exclude it and take over its resources.  A node therefore leaves the group if
  * it has sent a message and then receives nothing for longer than a membership change can take.  It continues
- * as a group of one without quorum, as it does when corosync dies.
+ * as a group of one without quorum, as it does when corosync dies.  Only a message ends the silence: behind a
+ * broken link, corosync reports one new ring after another, and none of them carries anything.
  *
  * That is too late for the lock `cluster'.  The other nodes form their new ring earlier, and would stop
  * everything for lack of the lock.  During a silence, the node therefore also pings its corosync.  One that
@@ -14,7 +15,8 @@
  * corosync between them.
  *
  * Packet loss on one node can keep every corosync from forming a ring.  No takeover depends on when a node
- * with a claim leaves, so such a node waits longer for a corosync that answers. */
+ * with a claim leaves, so such a node waits longer for a corosync that answers.  It stops waiting as soon as
+ * it knows that it is excluded, because the other nodes then wait for its lease. */
 #include "daemon/node/quorum/private.h"
 
 enum {
@@ -49,22 +51,56 @@ static int64_t silence_limit_ms(const struct node *node)
     return drain_notice_ms(node) + silence_scaled(node, MARGIN_MIN_MS);
 }
 
-bool silence_is_unanswered(const struct node *node)
+static bool silence_is_unanswered(const struct node *node)
 {
     return node->quorum->silence.ping == PING_UNANSWERED;
 }
 
-bool silence_is_stale(const struct node *node)
+static bool silence_is_waiting(const struct silence *silence)
+{
+    return silence->state == SILENCE_AWAITING || silence->state == SILENCE_OVERDUE;
+}
+
+/* The wait counts from the message, which is late if this daemon was paused. */
+static int64_t silence_stale_at(const struct node *node)
 {
     const struct silence *silence = &node->quorum->silence;
+    int64_t expected = silence->since + silence_idle_ms(node);
 
-    return (silence->state == SILENCE_AWAITING || silence->state == SILENCE_OVERDUE) &&
-           node->now > silence->since + silence_idle_ms(node) + node->notice_ms;
+    return (silence->sent_at > expected ? silence->sent_at : expected) + node->notice_ms;
+}
+
+bool silence_is_stale(const struct node *node)
+{
+    return silence_is_waiting(&node->quorum->silence) && node->now > silence_stale_at(node);
+}
+
+/* Whether corosync's last ring cannot have quorum, whoever holds the lock. */
+static bool silence_is_in_minority(const struct node *node)
+{
+    return !node->corosync_quorate && !node->lock_votes && serve_alone_member(node) == 0;
 }
 
 bool silence_is_hang(const struct node *node)
 {
     return silence_is_unanswered(node) && node->quorum->lock.alone == NODE_NOT_ALONE;
+}
+
+void silence_describe(const struct node *node, struct hf_buf *text)
+{
+    HF_CLEANUP(hf_buf_free) struct hf_buf ids = {0};
+
+    if (silence_is_unanswered(node))
+        hf_buf_puts(text, " corosync-hung=\"true\"");
+    else if (silence_is_stale(node))
+        hf_buf_puts(text, " stale=\"true\"");
+    if (silence_is_in_minority(node))
+        hf_buf_puts(text, " minority=\"true\"");
+    for (size_t i = 0; i < node->n_names; i++)
+        if (node->names[i].id != node->self && !node_is_heard(node, node->names[i].id))
+            hf_buf_printf(&ids, "%s%" PRIu32, ids.length > 0 ? " " : "", node->names[i].id);
+    if (ids.length > 0)
+        hf_buf_printf(text, " unreachable=\"%s\"", hf_buf_text(&ids));
 }
 
 /* A ping that is due earlier, or has been sent, is left as it is. */
@@ -98,6 +134,23 @@ void silence_broken(struct node *node)
     silence->since = node->now;
     silence->due = node->now + silence_idle_ms(node);
     silence_pinged(node);
+}
+
+/* A ring that works delivers the waiting messages at once, so the margin is enough for it. */
+void silence_ring(struct node *node)
+{
+    struct silence *silence = &node->quorum->silence;
+    int64_t due = node->now + silence_scaled(node, MARGIN_MIN_MS);
+
+    if (!silence_is_waiting(silence)) {
+        silence_broken(node);
+        return;
+    }
+    silence->ring_due = due;
+    if (silence->due < due)
+        silence->due = due;
+    silence_pinged(node);
+    silence_plan_ping(node, PING_AFTER_MS);
 }
 
 static bool silence_is_pinging(const struct silence *silence)
@@ -138,6 +191,35 @@ static bool silence_is_tolerable(const struct node *node)
            (quorum_now(node, &term) == CIB_QUORUM_YES || quorum_grace(node) != INT64_MAX);
 }
 
+/* Whether the holder of the lock `cluster' must be in a ring that delivers.  Of more than two nodes, no other
+ * keeps the lock (yield.c).  One of two nodes may, so only a holder that the view does not show counts. */
+static bool silence_has_rival(const struct node *node)
+{
+    const struct lock_holder *known = quorum_holder(node, node->quorum->decider);
+
+    return node->quorum->decider != 0 && node->quorum->decider != node->self &&
+           (node->n_names > 2 || known == NULL || !known->owned);
+}
+
+/* When a node with a claim knows that the others continue without it, or INT64_MAX. */
+static int64_t silence_excluded_at(const struct node *node)
+{
+    const struct quorum *quorum = node->quorum;
+    int64_t at = silence_stale_at(node);
+
+    if (quorum->pause_ms == 0 || !silence_is_waiting(&quorum->silence) ||
+        quorum->lock.alone != NODE_NOT_ALONE)
+        return INT64_MAX;
+    if (!silence_is_in_minority(node)) {
+        if (!silence_has_rival(node))
+            return INT64_MAX;
+        /* A holder in the same silence may notice it later than this node. */
+        at = (quorum->decider_since > at ? quorum->decider_since : at) + silence_idle_ms(node) +
+             silence_scaled(node, MARGIN_MIN_MS);
+    }
+    return at > quorum->silence.ring_due ? at : quorum->silence.ring_due;
+}
+
 static void silence_leave(struct node *node)
 {
     node_log(node, LOG_ERR, "corosync has delivered nothing for %" PRId64 " ms: leaving the group",
@@ -149,6 +231,7 @@ void silence_settle(struct node *node)
 {
     struct silence *silence = &node->quorum->silence;
     bool is_due = silence->due <= node->now;
+    bool is_excluded = silence_excluded_at(node) <= node->now;
 
     if (silence_is_pinging(silence) && silence->ping_due <= node->now)
         silence_ping(node);
@@ -160,20 +243,25 @@ void silence_settle(struct node *node)
             quorum_say(node); /* Any message will do, and every version understands this one. */
         if (is_due || silence_step_sends(node)) {
             silence->state = SILENCE_AWAITING;
+            silence->sent_at = node->now;
             silence->due = node->now + silence_limit_ms(node);
             silence_plan_ping(node, PING_AFTER_MS);
         }
         break;
     case SILENCE_AWAITING:
-        if (is_due) { /* If this daemon was paused, the message may be waiting in its socket. */
+        if (is_due ||
+            is_excluded) { /* If this daemon was paused, the message may be waiting in its socket. */
             silence->state = SILENCE_OVERDUE;
             silence->due = node->now + SECOND_LOOK_MS;
         }
         break;
     case SILENCE_OVERDUE:
-        if (is_due && silence_is_tolerable(node)) {
+        if (is_due && !is_excluded && silence_is_tolerable(node)) {
             silence->due = node->now + SECOND_LOOK_MS;
             silence_plan_ping(node, PING_AFTER_MS);
+        } else if (is_due && !is_excluded && node->now < silence->sent_at + silence_limit_ms(node)) {
+            silence->state = SILENCE_AWAITING;
+            silence->due = silence->sent_at + silence_limit_ms(node);
         } else if (is_due) {
             silence->state = SILENCE_NO_GROUP;
             silence_leave(node);
@@ -185,8 +273,14 @@ void silence_settle(struct node *node)
 int64_t silence_deadline(const struct node *node)
 {
     const struct silence *silence = &node->quorum->silence;
+    int64_t due = silence->due;
 
     if (silence->state == SILENCE_NO_GROUP)
         return INT64_MAX;
-    return silence_is_pinging(silence) && silence->ping_due < silence->due ? silence->ping_due : silence->due;
+    if (silence->state == SILENCE_AWAITING) {
+        int64_t next = silence_is_stale(node) ? silence_excluded_at(node) : silence_stale_at(node) + 1;
+
+        due = next < due ? next : due;
+    }
+    return silence_is_pinging(silence) && silence->ping_due < due ? silence->ping_due : due;
 }

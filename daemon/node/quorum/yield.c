@@ -1,11 +1,16 @@
-/* yield.c - lets the node that serves win a partition between two nodes.
+/* yield.c - offers the lock `cluster' to a node that has more use for it.
  *
- * The side that holds the lock `cluster' continues.  If that side is idle, the other one stops its resources
- * for nothing, and they stay down if they cannot run elsewhere.  An idle node therefore releases the lock
- * when corosync has been silent for a while, and bids again a moment later.  If the other node works, it has
- * the lock by then.  If it is dead, this node has the lock back before corosync reports the loss.
+ * Of two nodes, the side that holds the lock continues.  If that side is idle, the other one stops its
+ * resources for nothing, and they stay down if they cannot run elsewhere.  An idle node therefore releases
+ * the lock when corosync has been silent for a while, and bids again a moment later.  If the other node
+ * works, it has the lock by then.  If it is dead, this node has the lock back before corosync reports the
+ * loss.
  *
  * A node that has won and then goes to standby makes the same offer.
+ *
+ * A node whose corosync delivers nothing can start nothing, and would keep a working partition from quorum.
+ * It repeats the offer whenever it gets the lock.  It still bids in between, because only a bidder learns who
+ * holds the lock (silence.c).
  *
  * Only availability depends on this.  The node leases protect the resources whichever side continues. */
 #include "daemon/node/quorum/private.h"
@@ -37,7 +42,7 @@ static bool yield_is_useful(const struct node *node)
 
 bool yield_is_under_way(const struct node *node)
 {
-    return node->quorum->yield.state == YIELD_RELEASED;
+    return node->quorum->yield.state == YIELD_RELEASED || node->quorum->yield.stale_due != 0;
 }
 
 static void yield_release(struct node *node)
@@ -79,11 +84,35 @@ static void yield_in_standby(struct node *node, bool (*is_idle)(const struct nod
     }
 }
 
+/* Of two nodes, either may form a partition with quorum.  One that serves therefore keeps the lock from a
+ * peer that loses packets, unless a failed renewal shows that its own network is at fault. */
+static bool yield_serves_despite_silence(const struct node *node, bool (*is_idle)(const struct node *))
+{
+    return serve_alone_member(node) != 0 || node->quorum->lock.alone != NODE_NOT_ALONE ||
+           (node->n_names <= 2 && !is_idle(node) && node->quorum->lock_lost_at < node->quorum->silence.since);
+}
+
+static void yield_while_stale(struct node *node, bool (*is_idle)(const struct node *))
+{
+    struct yield *yield = &node->quorum->yield;
+
+    if (yield->stale_due != 0 && (yield->stale_due <= node->now || !silence_is_stale(node))) {
+        yield->stale_due = 0;
+        quorum_view(node);
+    } else if (node->quorum->lock.owned && node->quorum->lock_wanted && silence_is_stale(node) &&
+               !yield_serves_despite_silence(node, is_idle)) {
+        node_log(node, LOG_WARNING, "offering the lock 'cluster' to other nodes: corosync delivers nothing");
+        yield->stale_due = node->now + yield_duration_ms(node) + node->notice_ms / 4;
+        quorum_view(node);
+    }
+}
+
 void yield_settle(struct node *node, bool (*is_idle)(const struct node *))
 {
     struct yield *yield = &node->quorum->yield;
 
     yield_in_standby(node, is_idle);
+    yield_while_stale(node, is_idle);
     if (yield->state == YIELD_RELEASED) {
         if (yield->due <= node->now) {
             yield->state = YIELD_DONE;
@@ -107,5 +136,7 @@ int64_t yield_deadline(const struct node *node)
     const struct yield *yield = &node->quorum->yield;
     int64_t due = yield->state == YIELD_WAITING || yield->state == YIELD_RELEASED ? yield->due : INT64_MAX;
 
+    if (yield->stale_due != 0 && yield->stale_due < due)
+        due = yield->stale_due;
     return yield->standby_due != 0 && yield->standby_due < due ? yield->standby_due : due;
 }

@@ -1,21 +1,19 @@
 #!/bin/bash
-# broken_link.sh - two of three nodes cannot reach each other, but both reach the third. Corosync may then deliver nothing. The
-# resource never runs twice, no node reports that corosync is not running, and the cluster recovers when the link is repaired.
+# broken_link.sh - two of three nodes cannot reach each other, but both reach the third. Corosync may then deliver nothing on the
+# excluded node. The majority takes over while the link is broken, the resource never runs twice, and no node blames a daemon.
 # shellcheck disable=SC2317 # the functions are called by check and within
 # shellcheck source=tests/lab/stories.sh
 . "$(dirname "$0")/../stories.sh"
 # shellcheck source=tests/lab/marker.sh
 . "$top/tests/lab/marker.sh"
 
-watch_status() { # SECONDS
-    local end=$((SECONDS + $1)) node
-    while ((SECONDS < end)); do
-        for node in n1 n2 n3; do hf "$node" status --brief; done
-        sleep 1
-    done >"$scratch/status" 2>&1
+sample_status() { for node in n1 n2 n3; do hf "$node" status --brief; done >>"$scratch/status" 2>&1; }
+has_moved() {
+    sample_status
+    marked n1 || marked n3
 }
 
-check "the lab is up" lab up --nodes 3 --lease 1000 --token 1000
+check "the lab is up" lab up --nodes 3 --lease 2000 --token 3000 --transport knet
 [ "$failed" = 0 ] || finish
 for node in n1 n2 n3; do agent "$node"; done
 check "a resource on n2" hf n1 --wait=60 configure load update - <<'CRM'
@@ -25,9 +23,10 @@ location here m 1000: n2
 CRM
 within 20 "it runs there" marked n2
 
-check "the link between n1 and n2 is cut" lab cut n1 n2
-watch_status 40
-equal "no node says that corosync is not running" 0 "$(grep -c 'corosync is not running' "$scratch/status")"
+check "the link between n2 and n3 is cut" lab cut n3 n2
+within 90 "the majority takes over" has_moved
+sample_status
+equal "no node blames a daemon" 0 "$(grep -cE '(corosync|holdfastd) (is|does) not (running|respond)' "$scratch/status")"
 check "the link is repaired" lab heal
 within 60 "they are one cluster" online n1 n1 n2 n3
 within 60 "the resource runs on n2" marked n2
