@@ -290,8 +290,8 @@ static void rings_without_messages_do_not_keep_the_lease(struct report *report)
     }
 }
 
-/* Without a claim, the other nodes take over after a fixed time. */
-static void rings_without_messages_do_not_outlast_the_timed_wait(struct report *report)
+/* The lock servers do not grant a hold time for so slow a stop. */
+static void rings_without_messages_do_not_keep_a_node_without_a_claim(struct report *report)
 {
     struct cluster *cluster = one_resource_cluster(
         report, (struct cluster_options){.nodes = 3,
@@ -301,6 +301,7 @@ static void rings_without_messages_do_not_outlast_the_timed_wait(struct report *
     one_resource_place(report, cluster, N2);
     world_hang_corosync(cluster->world, N2, true);
     form_empty_rings(cluster, N2, 20);
+    expect(report, cluster_where(cluster, "r") == N1, "the majority has taken over");
     one_resource_expect(report, cluster, N1);
     cluster_free(cluster);
 }
@@ -402,7 +403,7 @@ static const struct story stories[] = {
     STORY(the_wait_allows_for_the_longer_timeouts_of_the_hung_node),
     STORY(a_node_that_keeps_its_locks_causes_no_false_outage),
     STORY(rings_without_messages_do_not_keep_the_lease),
-    STORY(rings_without_messages_do_not_outlast_the_timed_wait),
+    STORY(rings_without_messages_do_not_keep_a_node_without_a_claim),
     STORY(the_holder_of_the_lock_ends_the_patience),
     STORY(an_excluded_node_leaves_the_lock_to_the_majority),
     STORY(a_node_that_cannot_act_does_not_keep_a_lock_that_it_wins_back),

@@ -13,7 +13,7 @@ has_moved() {
     marked n1 || marked n3
 }
 
-check "the lab is up" lab up --nodes 3 --lease 2000 --token 3000 --transport knet
+check "the lab is up" lab up --nodes 3 --guard --lease 2000 --token 3000 --transport knet
 [ "$failed" = 0 ] || finish
 for node in n1 n2 n3; do agent "$node"; done
 check "a resource on n2" hf n1 --wait=60 configure load update - <<'CRM'
@@ -22,6 +22,7 @@ primitive m ocf:lab:marker op monitor interval=1s timeout=10s op stop timeout=5s
 location here m 1000: n2
 CRM
 within 20 "it runs there" marked n2
+within 90 "its node claims the lease" claims_lease n2
 
 check "the link between n2 and n3 is cut" lab cut n3 n2
 within 90 "the majority takes over" has_moved
