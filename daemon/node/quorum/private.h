@@ -98,6 +98,8 @@ struct quorum {
 const struct lock_holder *quorum_holder(const struct node *node, uint32_t id);
 /* Whether some member has lock servers, and the lock is needed to decide. */
 bool quorum_needs_lock(const struct node *node);
+/* Resumes the bid after an offer.  A node in a minority does so too, to learn who holds the lock. */
+void quorum_bid_again(struct node *node);
 
 /* --- config_copy.c --- */
 

@@ -448,6 +448,13 @@ void quorum_view(struct node *node)
     want(node);
 }
 
+void quorum_bid_again(struct node *node)
+{
+    node->quorum->lock_wanted = true;
+    node->quorum->lock_rank = SIZE_MAX;
+    want(node);
+}
+
 /* Somebody has the lock of new servers for the first time: from now on none is quorate without it. */
 static void begin_to_need(struct node *node)
 {

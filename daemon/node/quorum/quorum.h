@@ -162,8 +162,9 @@ int64_t silence_deadline(const struct node *node);
 
 /* --- yield.c --- */
 
-/* After silence_settle().  is_idle tells whether clients would lose nothing if this node lost quorum. */
-void yield_settle(struct node *node, bool (*is_idle)(const struct node *));
+/* After silence_settle().  is_idle tells whether clients would lose nothing if this node lost quorum.
+ * members_support: all members run version 0.4.0 or later. */
+void yield_settle(struct node *node, bool members_support, bool (*is_idle)(const struct node *));
 int64_t yield_deadline(const struct node *node);
 
 /* --- vip_quorum.c --- */

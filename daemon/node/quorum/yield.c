@@ -92,27 +92,28 @@ static bool yield_serves_despite_silence(const struct node *node, bool (*is_idle
            (node->n_names <= 2 && !is_idle(node) && node->quorum->lock_lost_at < node->quorum->silence.since);
 }
 
-static void yield_while_stale(struct node *node, bool (*is_idle)(const struct node *))
+/* An older member would take the lock and keep it, even if it is the one that corosync excludes. */
+static void yield_while_stale(struct node *node, bool members_support, bool (*is_idle)(const struct node *))
 {
     struct yield *yield = &node->quorum->yield;
 
     if (yield->stale_due != 0 && (yield->stale_due <= node->now || !silence_is_stale(node))) {
         yield->stale_due = 0;
-        quorum_view(node);
-    } else if (node->quorum->lock.owned && node->quorum->lock_wanted && silence_is_stale(node) &&
-               !yield_serves_despite_silence(node, is_idle)) {
+        quorum_bid_again(node);
+    } else if (members_support && node->quorum->lock.owned && node->quorum->lock_wanted &&
+               silence_is_stale(node) && !yield_serves_despite_silence(node, is_idle)) {
         node_log(node, LOG_WARNING, "offering the lock 'cluster' to other nodes: corosync delivers nothing");
         yield->stale_due = node->now + yield_duration_ms(node) + node->notice_ms / 4;
         quorum_view(node);
     }
 }
 
-void yield_settle(struct node *node, bool (*is_idle)(const struct node *))
+void yield_settle(struct node *node, bool members_support, bool (*is_idle)(const struct node *))
 {
     struct yield *yield = &node->quorum->yield;
 
     yield_in_standby(node, is_idle);
-    yield_while_stale(node, is_idle);
+    yield_while_stale(node, members_support, is_idle);
     if (yield->state == YIELD_RELEASED) {
         if (yield->due <= node->now) {
             yield->state = YIELD_DONE;
