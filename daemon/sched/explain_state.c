@@ -57,7 +57,7 @@ static void blocked_words(struct run *run, const struct resource *rsc, struct sc
             continue;
         reason->node = run->by_name.at[i]->name;
         reason->cause =
-            hf_arena_printf(run->arena, "%s; the resource is blocked until the failure is cleaned up", how);
+            hf_arena_printf(run->arena, "%s; the resource is blocked", how);
         sc_failure_remedy(run, rsc, run->by_name.at[i], reason);
     }
 }

@@ -291,7 +291,7 @@ $ with 's|name="monitor" interval="10s"/>|name="monitor" interval="10s" on-fail=
 db on n1:
   now: runs on n1
   next: no change
-          0  n1: monitor failed: it went away (Not running); the resource is blocked until the failure is cleaned up
+          0  n1: monitor failed: it went away (Not running); the resource is blocked
              hint: holdfast resource cleanup db
          50  n1: location constraint loc prefers this node
              hint: holdfast configure delete loc
