@@ -2,7 +2,7 @@
  *
  * A failure counts against a node until it is cleared.  The coordinator clears the failures listed here when
  * they are due for a retry (daemon/node/coordinator/recovery.c). */
-#include "daemon/sched/model.h"
+#include "daemon/sched/explain.h"
 
 struct barred_list {
     struct sched_barred *at;
@@ -67,6 +67,9 @@ static void look_at(struct run *run, const struct failed_op *failed, struct barr
     bool idle;
 
     if (!is_candidate(run, rsc, node))
+        return;
+    /* A failed promotion that does not ban the node has its own retries (failed_promotions.c). */
+    if (sc_eq(sc_get(failed->xml, "operation"), "promote") && sc_will_be_on(sc_top(rsc), node))
         return;
     idle = is_idle(run, rsc);
     if (!idle && (!is_probe(failed) || sc_failcount(run, node, rsc, NULL, FC_EFFECTIVE, NULL) > 0))

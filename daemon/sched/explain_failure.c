@@ -132,6 +132,8 @@ static const char *count_words(struct run *run, struct resource *rsc, const stru
                       sc_time_text(run, last));
     if (count < SC_INFINITY && rsc->ban_after_failures > 0 && rsc->ban_after_failures < SC_INFINITY)
         hf_buf_printf(&text, "; migration-threshold is %d", rsc->ban_after_failures);
+    if (rsc->failed_promotions > 0 && rsc->assigned == node)
+        hf_buf_puts(&text, "; the promotion is retried if no other instance can be promoted");
     if (banned && last > 0 && rsc->failure_expiration_ms > 0)
         hf_buf_printf(&text, "; expires at %s (failure-timeout)",
                       sc_time_text(run, last + sc_seconds(rsc->failure_expiration_ms) + 1));
@@ -184,6 +186,10 @@ static void explain_on(struct run *run, struct resource *rsc, struct node *there
     /* Something else prevents the restart, and is the better explanation. */
     if (!banned && count > 0 && !can_start(rsc) && is_recoverable(rsc, there, last_failure(run, rsc, there)))
         reason.rank = SCHED_RANK_SCORE;
+    if (rsc->failed_promotions > 0 && rsc->assigned == there) {
+        reason.rank = SCHED_RANK_FAILURE;
+        reason.score = -SC_INFINITY;
+    }
     sc_failure_remedy(run, rsc, there, &reason);
     reason.cause = hf_arena_printf(run->arena, "%s%s", how != NULL ? how : "the resource failed",
                                    count > 0 ? count_words(run, rsc, there, count, last, banned) : "");

@@ -200,6 +200,12 @@ static bool note_words(struct run *run, enum note_kind note, struct sched_reason
     reason->rank = reason->score <= -SC_INFINITY ? SCHED_RANK_RULE : SCHED_RANK_SCORE;
     if (note == SC_NOTE_LOCATION)
         return location_words(run, reason, rsc);
+    if (note == SC_NOTE_MOVE_IGNORED) {
+        reason->rank = SCHED_RANK_MOVED;
+        reason->cause = hf_arena_printf(
+            run->arena, "the move to this node has no effect, because %s would be down there", reason->id);
+        reason->remedy = hf_arena_printf(run->arena, "holdfast explain %s", reason->id);
+    }
     if (known != NULL) {
         reason->cause = known->words;
         reason->rank = known->rank;

@@ -326,7 +326,8 @@ static int running_instances(const struct resource *clone)
     return n;
 }
 
-/* Explains that clone-max, which may be 0, has been reached. */
+/* Explains that clone-max, which may be 0, has been reached.  More instances may be unsafe, so they are not
+ * suggested. */
 static void explain_clone(struct run *run, const struct resource *clone, struct reasons *list)
 {
     int nodes = 0;
@@ -335,12 +336,15 @@ static void explain_clone(struct run *run, const struct resource *clone, struct 
         nodes += !run->by_name.at[i]->remote;
     if (clone->clone->max >= nodes || running_instances(clone) < clone->clone->max)
         return;
-    struct sched_reason reason = {
-        .resource = clone->id, .score = clone->clone->max == 0 ? -SC_INFINITY : 0, .rank = SCHED_RANK_RULE};
+    struct sched_reason reason = {.resource = clone->id,
+                                  .score = clone->clone->max == 0 ? -SC_INFINITY : 0,
+                                  .rank = SCHED_RANK_RULE,
+                                  .kind = SCHED_CAUSE_CLONE_MAX};
     reason.cause = hf_arena_printf(
         run->arena, "the maximum number of instances is already running (clone-max=%d)", clone->clone->max);
-    reason.remedy =
-        hf_arena_printf(run->arena, "holdfast resource meta %s set clone-max %d", clone->xml_id, nodes);
+    if (clone->clone->max == 0)
+        reason.remedy =
+            hf_arena_printf(run->arena, "holdfast resource meta %s set clone-max 1", clone->xml_id);
     sc_add_reason(list, reason);
 }
 

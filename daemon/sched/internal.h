@@ -615,4 +615,17 @@ bool sc_vip_is_delayed(struct run *run, struct resource *rsc, const struct node 
 enum vip_fitness sc_vip_fitness(struct run *run, const struct resource *rsc, const struct node *node);
 bool sc_vip_moved(struct run *run, const struct resource *rsc, const struct node *node);
 
+/* --- vip_company.c --- */
+struct vip_company {
+    int missing;
+    const struct resource *first; /* of those that are missing, or NULL */
+};
+/* Adds the services and proxies that would be down if the VIP were promoted on the node, which it `owns' now or not. */
+void sc_vip_company(struct run *run, struct resource *clone, const struct node *node, bool owns,
+                    struct vip_company *company);
+
+/* --- failed_promotions.c --- */
+/* Sets failed_promotions and promotion_paused of the instances, which have their nodes and priorities. */
+void sc_count_failed_promotions(struct run *run, struct resource *clone);
+
 #endif

@@ -413,6 +413,7 @@ enum note_kind {
     SC_NOTE_REMOVED,
     SC_NOTE_PROMOTION_SCORE,
     SC_NOTE_VIP_MOVED,
+    SC_NOTE_MOVE_IGNORED,
     SC_NOTE_PREEMPT_DELAY,
     SC_NOTE_NO_TABLE,
     SC_NOTE_SYNC_BANNED,
@@ -590,6 +591,8 @@ struct resource {
     bool superseded;          /* its history still says promoted, but another node has a newer term */
     bool unscored;            /* its agent has set no promotion score there */
     bool passed_over;         /* its sync group is promoted on another node, or nowhere */
+    int failed_promotions;    /* on its assigned node, if they count against it (failed_promotions.c); or 0 */
+    bool promotion_paused;    /* the last of them is too recent for another attempt */
     enum multiply_active multiply;
     const struct cib_unsupported *unsupported; /* why the cluster cannot run it, or NULL */
     struct resource *launcher; /* the container that this runs in */

@@ -238,6 +238,8 @@ static int by_promotion(const void *a, const void *b, void *context)
 
     if (x->fitness != y->fitness)
         return x->fitness < y->fitness ? -1 : 1;
+    if (x->failed_promotions != y->failed_promotions)
+        return x->failed_promotions < y->failed_promotions ? -1 : 1;
     if (x->promotion_priority != y->promotion_priority)
         return x->promotion_priority > y->promotion_priority ? -1 : 1;
     enum role role_x = sc_role(x, true), role_y = sc_role(y, true);
@@ -297,7 +299,7 @@ static struct placement *promotable_on(struct run *run, const struct resource *r
     if (node == NULL)
         return NULL;
     if (!managed ? sc_role(rsc, true) != ROLE_PROMOTED
-                 : rsc->priority < 0 || rsc->fitness == VIP_UNFIT || rsc->passed_over ||
+                 : rsc->priority < 0 || rsc->fitness == VIP_UNFIT || rsc->passed_over || rsc->promotion_paused ||
                        !sc_available(run, node, NULL, true))
         return NULL;
     struct resource *top = sc_top(rsc);
@@ -396,6 +398,7 @@ void sc_rank_instances(struct run *run, struct resource *rsc)
 {
     for (int i = 0; i < rsc->children.n; i++)
         set_priority(run, rsc->children.at[i], rsc);
+    sc_count_failed_promotions(run, rsc);
     sort_instances(run, rsc);
 }
 

@@ -113,6 +113,7 @@ enum sched_cause {
     SCHED_CAUSE_NODE_MAINTENANCE,
     SCHED_CAUSE_NODE_UNHEALTHY,
     SCHED_CAUSE_UNSUPPORTED, /* the resource needs a feature that Holdfast lacks */
+    SCHED_CAUSE_CLONE_MAX,   /* the clone has as many instances as it may */
 };
 
 /* One cause behind a decision. */

@@ -68,6 +68,7 @@ struct status_resource {
     bool blocked;
     bool waiting; /* for takeover from a lost node, where it may still run */
     bool unseen;  /* it is waiting, although that node has not reported it in this role */
+    bool promotion_unconfirmed; /* the role is Promoted only because a promotion is pending or has failed */
     bool managed;
     bool maintenance;
     bool unmonitored; /* it runs on an unmonitored node */
@@ -97,6 +98,12 @@ struct status_resource {
     int n_children;
     const struct resource *source; /* primitives: the scheduler's own record, for forecast.h */
 };
+
+/* Whether the resource is a primitive that is known to be promoted. */
+static inline bool status_is_promoted(const struct status_resource *resource)
+{
+    return resource->n_children == 0 && resource->role == STATUS_PROMOTED && !resource->promotion_unconfirmed;
+}
 
 struct status_failure {
     const char *resource;

@@ -155,6 +155,18 @@ static enum status_gate shown_gate(struct run *run, const struct node *node, con
     return gate == STATUS_GATE_PENDING && !cib_has_monitor(rsc->ops, promoted) ? STATUS_GATE_UNMONITORED : gate;
 }
 
+static bool is_promotion_unconfirmed(struct run *run, const struct resource *rsc)
+{
+    const struct past_op *last;
+
+    if (sc_eq(rsc->pending_task, "promote"))
+        return true;
+    if (!(rsc->flags & RSC_FAILED) || rsc->active.n != 1)
+        return false;
+    last = sc_last_change(sc_instance_history(run, rsc->active.at[0], rsc));
+    return last != NULL && last->task == TASK_PROMOTE && sc_xml_long(last->xml, "rc-code", OCF_OK) != OCF_OK;
+}
+
 static void fill_primitive(struct run *run, struct status_resource *out, const struct resource *rsc,
                            const struct node *node)
 {
@@ -170,6 +182,7 @@ static void fill_primitive(struct run *run, struct status_resource *out, const s
     out->role = status_role(role);
     out->state = sc_role_text(role);
     out->pending = rsc->pending_task;
+    out->promotion_unconfirmed = role == ROLE_PROMOTED && is_promotion_unconfirmed(run, rsc);
     if (node == NULL)
         node = rsc->lock_node;
     const char **names = hf_arena_alloc(run->arena, (size_t)(rsc->active.n + 1) * sizeof(*names));

@@ -5,6 +5,8 @@
  * becomes the priorities by which the guards take over.  A VIP without sync_group is a group of one.
  *
  * The instances of all members are assigned first.  The roles follow when the last member has its nodes. */
+#include <limits.h>
+
 #include "daemon/sched/gateway.h"
 #include "daemon/sched/history.h"
 #include "daemon/sched/model.h"
@@ -27,7 +29,9 @@ struct candidate {
     bool requested; /* `resource move` has left a constraint for this node */
     bool owns;      /* the group is promoted here now */
     bool no_table;  /* the group is a gateway, and the node lacks its connection table */
+    bool overruled; /* a move chose this node, but more of the group's services can run on another */
     struct vip_placed placed;
+    struct vip_company company;
 };
 
 struct sync_group {
@@ -249,6 +253,8 @@ static int compare_candidates(const struct candidate *a, const struct candidate 
         return a->unfit ? 1 : -1;
     if (a->faults != b->faults)
         return a->faults < b->faults ? -1 : 1;
+    if (a->overruled != b->overruled)
+        return a->overruled ? 1 : -1;
     if (placed != 0)
         return placed;
     if (a->no_table != b->no_table)
@@ -291,13 +297,47 @@ static void hold_back(struct run *run, struct sync_group *group)
     }
 }
 
+static bool can_own(struct run *run, const struct sync_group *group, int index)
+{
+    const struct candidate *candidate = &group->nodes[index];
+
+    return is_eligible(candidate) && !candidate->unfit &&
+           (sc_available(run, run->nodes.at[index], NULL, true) || run->nodes.at[index]->maintenance);
+}
+
+static bool is_moved_to(const struct candidate *candidate)
+{
+    return candidate->placed.time != 0 || candidate->requested;
+}
+
+/* A move only chooses between healthy nodes.  It must not keep the group where a service or proxy is down. */
+static void overrule_moves(struct run *run, struct sync_group *group)
+{
+    bool any = false;
+    int fewest = INT_MAX;
+
+    for (int n = 0; n < run->nodes.n; n++)
+        any = any || is_moved_to(&group->nodes[n]);
+    for (int n = 0; any && n < run->nodes.n; n++) {
+        struct candidate *candidate = &group->nodes[n];
+
+        if (!can_own(run, group, n))
+            continue;
+        for (int m = 0; m < group->members.n; m++)
+            sc_vip_company(run, group->members.at[m], run->nodes.at[n], candidate->owns, &candidate->company);
+        if (candidate->company.missing < fewest && !run->nodes.at[n]->maintenance)
+            fewest = candidate->company.missing;
+    }
+    for (int n = 0; n < run->nodes.n; n++)
+        group->nodes[n].overruled = is_moved_to(&group->nodes[n]) && group->nodes[n].company.missing > fewest;
+}
+
 static void choose_node(struct run *run, struct sync_group *group)
 {
     for (int n = 0; n < run->nodes.n; n++) {
         const struct candidate *candidate = &group->nodes[n];
 
-        if (!is_eligible(candidate) || candidate->unfit ||
-            (!sc_available(run, run->nodes.at[n], NULL, true) && !run->nodes.at[n]->maintenance))
+        if (!can_own(run, group, n))
             continue;
         if (group->chosen == NULL || compare_candidates(candidate, &group->nodes[group->chosen->index]) < 0)
             group->chosen = run->nodes.at[n];
@@ -322,6 +362,8 @@ static void explain(struct run *run, const struct sync_group *group, const struc
     const struct node *node = instance->assigned;
     const struct candidate *candidate = &group->nodes[node->index];
 
+    if (candidate->overruled)
+        sc_note(run, instance, node, -SC_INFINITY, SC_NOTE_MOVE_IGNORED, candidate->company.first->xml_id);
     if (candidate->delayed)
         sc_note(run, instance, node, -1, SC_NOTE_PREEMPT_DELAY, NULL);
     if (candidate->no_table && node != group->chosen)
@@ -368,6 +410,7 @@ void sc_sync_group_decide(struct run *run, struct sync_group *group)
     collect_candidates(run, group);
     if (group->gateway != NULL)
         compare_tables(run, group);
+    overrule_moves(run, group);
     hold_back(run, group);
     choose_node(run, group);
     for (int m = 0; m < group->members.n; m++)

@@ -168,9 +168,8 @@ static bool has_all_instances(const struct run *run, struct resource *rsc)
     return rsc->kind == KIND_CLONE && count >= rsc->clone->max;
 }
 
-/* Reports the online nodes that have no instance.  If clone-max instances run, a constraint only selects
- * their nodes.
- */
+/* Reports the online nodes that have no instance.  If clone-max instances run, the limit is no problem, and a
+ * constraint only selects their nodes. */
 static void check_instances(struct run *run, struct resource *rsc, struct troubles *list)
 {
     bool is_complete = has_all_instances(run, rsc);
@@ -180,7 +179,8 @@ static void check_instances(struct run *run, struct resource *rsc, struct troubl
         if (node->remote || !node->online || is_on(rsc, node, false) || is_moving_to(rsc, node, false))
             continue;
         struct sched_reason reason = sc_main_reason(run, rsc, node->name);
-        if (reason.cause != NULL && !(is_complete && reason.kind == SCHED_CAUSE_CONSTRAINT))
+        if (reason.cause != NULL &&
+            !(is_complete && (reason.kind == SCHED_CAUSE_CONSTRAINT || reason.kind == SCHED_CAUSE_CLONE_MAX)))
             add_instance(run, rsc, node, reason, list);
     }
 }

@@ -232,10 +232,9 @@ node 1: n1 utilization cpu=2
 node 2: n2 utilization cpu=1
 primitive a Dummy utilization cpu=4
 CRM
-trouble "a clone may have one instance" c@n2 'clone-max=1' 'holdfast resource meta c set clone-max 2' <<'CRM'
+trouble "a clone may have no instance" c 'clone-max=0' 'holdfast resource meta c set clone-max 1' <<'CRM'
 primitive a Dummy
-clone c a meta clone-max=1
-location l c 10: n1
+clone c a meta clone-max=0
 CRM
 trouble "a ticket is missing" a 'ticket site is not granted' 'holdfast site ticket grant site' <<'CRM'
 primitive a Dummy
