@@ -4,6 +4,7 @@
 #include "cli/commands/safety_net.h"
 #include "cli/commands/unmanaged.h"
 #include "cli/config/agents.h"
+#include "cli/session/snapshot.h"
 #include "cli/shell/command.h"
 #include "cli/config/hosts.h"
 #include "cli/config/options.h"
@@ -11,6 +12,7 @@
 #include "cli/config/resources.h"
 #include "cli/config/statements.h"
 #include "daemon/cib/query.h"
+#include "status/find/evidence.h"
 #include "status/render/status.h"
 #include "lib/xml.h"
 
@@ -450,6 +452,25 @@ static void write_nodes(struct session *session, const char *name, char **nodes,
     hf_write_end(session->writer);
 }
 
+/* A node without holdfastd may still have the address.  Sets *nodes to that node, if there is one. */
+static void locate_absent_owner(struct session *session, const xmlNode *resource, char ***nodes, int *count)
+{
+    struct snapshot snapshot = {0};
+    HF_CLEANUP(hf_error_freep) struct hf_error *error = snapshot_take(session, &snapshot);
+
+    for (size_t i = 0; error == NULL && *count == 0 && i < snapshot.report->vips.count; i++) {
+        const struct status_vip *vip = &snapshot.report->vips.item[i];
+        const struct status_node *owner =
+            resource_covers(resource, vip->id) ? evidence_unmonitored_owner(snapshot.report, vip) : NULL;
+
+        if (owner == NULL)
+            continue;
+        *nodes = hf_realloc(*nodes, 1, sizeof(**nodes));
+        (*nodes)[(*count)++] = hf_strdup(owner->name);
+    }
+    snapshot_clear(&snapshot);
+}
+
 /* A VIP runs on every node; where it is promoted, there is the address. */
 static struct hf_error *locate(struct session *session, const xmlDoc *cib, const char *id)
 {
@@ -465,6 +486,8 @@ static struct hf_error *locate(struct session *session, const xmlDoc *cib, const
         free_nodes(nodes, count);
         return error;
     }
+    if (vip && promotable && n_promoted == 0)
+        locate_absent_owner(session, resource, &promoted, &n_promoted);
     hf_write_string(session->writer, "resource", NULL, id);
     write_nodes(session, "nodes", nodes, count);
     if (promotable)
@@ -473,7 +496,7 @@ static struct hf_error *locate(struct session *session, const xmlDoc *cib, const
         hf_write_line(session->writer, "%s", vip ? promoted[i] : nodes[i]);
     if (vip && n_promoted == 0 && count > 0)
         hf_write_line(session->writer, "'%s' is promoted nowhere: no node has the address.", id);
-    if (count == 0)
+    if (count == 0 && n_promoted == 0)
         hf_write_line(session->writer, "'%s' runs nowhere.", id);
     free_nodes(nodes, count);
     free_nodes(promoted, n_promoted);

@@ -74,7 +74,7 @@ static bool is_vip(const struct status_resource *rsc)
 
 static void add_promoted(const struct status_resource *rsc, struct hf_buf *nodes)
 {
-    for (int i = 0; rsc->n_children == 0 && rsc->role == STATUS_PROMOTED && i < rsc->n_nodes; i++)
+    for (int i = 0; status_is_promoted(rsc) && i < rsc->n_nodes; i++)
         hf_buf_printf(nodes, "%s%s", nodes->length > 0 ? ", " : "", rsc->nodes[i]);
     for (int i = 0; i < rsc->n_children; i++)
         add_promoted(&rsc->children[i], nodes);
@@ -82,7 +82,7 @@ static void add_promoted(const struct status_resource *rsc, struct hf_buf *nodes
 
 static bool is_promoted_on(const struct status_resource *rsc, const char *node)
 {
-    for (int i = 0; rsc->n_children == 0 && rsc->role == STATUS_PROMOTED && i < rsc->n_nodes; i++)
+    for (int i = 0; status_is_promoted(rsc) && i < rsc->n_nodes; i++)
         if (strcmp(rsc->nodes[i], node) == 0)
             return true;
     for (int i = 0; i < rsc->n_children; i++)

@@ -6,6 +6,7 @@
 #include "daemon/cib/query.h"
 #include "lib/secret.h"
 #include "lib/utf8.h"
+#include "status/find/evidence.h"
 #include "status/render/findings.h"
 #include "status/until.h"
 
@@ -65,8 +66,9 @@ static void add_finding(struct brief *brief, const struct status_report *report,
 /* --- resources --- */
 
 struct places {
-    struct hf_buf promoted, other, ineligible, unseen;
+    struct hf_buf promoted, promoting, other, ineligible, unseen;
     const char *pending;
+    const char *absent_owner; /* a node that has the VIP, but no holdfastd that could record it */
     bool failed, waiting, unmonitored, is_coming;
 };
 
@@ -89,14 +91,22 @@ static struct hf_buf *list_for(const struct status_report *report, const struct 
 
     if (resource->unseen)
         return &places->unseen;
-    if (resource->role == STATUS_PROMOTED)
+    if (status_is_promoted(resource))
         return &places->promoted;
+    if (resource->promotion_unconfirmed)
+        return &places->promoting;
     return vip != NULL && vip->ineligible ? &places->ineligible : &places->other;
 }
 
 static void find_places(const struct status_report *report, const struct status_resource *resource,
                         struct places *places)
 {
+    const struct status_vip *vip = status_vips_find(&report->vips, resource->id);
+    const struct status_node *absent =
+        vip != NULL && !vip->is_anycast ? evidence_unmonitored_owner(report, vip) : NULL;
+
+    if (absent != NULL)
+        places->absent_owner = absent->name;
     if (places->pending == NULL)
         places->pending = resource->pending;
     places->failed = places->failed || resource->failed || resource->blocked;
@@ -116,8 +126,13 @@ static void describe_places(const struct status_resource *resource, const struct
 {
     if (places->promoted.length > 0)
         hf_buf_printf(says, "promoted on %s", hf_buf_text(&places->promoted));
-    else if (resource->promotable && places->unseen.length == 0)
+    else if (places->absent_owner != NULL)
+        hf_buf_printf(says, "promoted on %s", places->absent_owner);
+    else if (resource->promotable && places->unseen.length == 0 && places->promoting.length == 0)
         hf_buf_puts(says, "promoted nowhere");
+    if (places->promoting.length > 0)
+        hf_buf_printf(says, "%snot yet promoted on %s", says->length > 0 ? ", " : "",
+                      hf_buf_text(&places->promoting));
     if (resource->promotable && places->unseen.length > 0)
         hf_buf_printf(says, "%smay be promoted on %s", says->length > 0 ? ", " : "",
                       hf_buf_text(&places->unseen));
@@ -138,7 +153,9 @@ static void add_resource(struct brief *brief, const struct status_report *report
     bool runs, settled;
 
     find_places(report, resource, &places);
-    runs = places.promoted.length + places.other.length + places.ineligible.length + places.unseen.length > 0;
+    runs = places.promoted.length + places.promoting.length + places.other.length + places.ineligible.length +
+               places.unseen.length >
+           0;
     if (runs)
         describe_places(resource, &places, &says);
     else if (places.is_coming && places.pending == NULL)
@@ -170,6 +187,7 @@ static void add_resource(struct brief *brief, const struct status_report *report
         resource->id, hf_buf_take(&says))
         ->idle = !runs || (places.waiting && resource->kind != STATUS_CLONE);
     hf_buf_free(&places.promoted);
+    hf_buf_free(&places.promoting);
     hf_buf_free(&places.other);
     hf_buf_free(&places.ineligible);
     hf_buf_free(&places.unseen);

@@ -120,7 +120,15 @@ static void write_instance(struct survey *survey, const struct status_resource *
         hf_buf_printf(&survey->lines[protection].text, " %s", resource->id);
 }
 
-/* everywhere is set inside an anonymous clone, where only a promoted instance is exclusive. */
+/* The instances of a clone with a clone-max below the number of nodes are exclusive
+ * (daemon/sched/takeover.c). */
+static bool may_run_everywhere(const struct status_model *model, const struct status_resource *resource)
+{
+    return resource->kind == STATUS_CLONE && !resource->unique &&
+           (resource->promotable || resource->instances_max >= model->n_nodes);
+}
+
+/* everywhere is set inside such a clone, where only a promoted instance is exclusive. */
 static void survey_resource(struct survey *survey, const struct status_resource *resource, bool everywhere)
 {
     const struct status_vip *vip = status_vips_find(&survey->report->vips, resource->id);
@@ -129,7 +137,7 @@ static void survey_resource(struct survey *survey, const struct status_resource 
         return; /* it is not exclusive, and does not fail over */
     for (int i = 0; i < resource->n_children; i++)
         survey_resource(survey, &resource->children[i],
-                        everywhere || (resource->kind == STATUS_CLONE && !resource->unique));
+                        everywhere || may_run_everywhere(survey->model, resource));
     if (resource->agent == NULL || strncmp(resource->agent, "stonith:", strlen("stonith:")) == 0 ||
         (everywhere && resource->role != STATUS_PROMOTED))
         return;

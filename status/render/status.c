@@ -479,7 +479,7 @@ static void add_node(struct located *located, const char *name)
 
 static void add_nodes(const struct status_resource *resource, struct located *located)
 {
-    bool counts = !located->promoted || (resource->n_children == 0 && resource->role == STATUS_PROMOTED);
+    bool counts = !located->promoted || status_is_promoted(resource);
 
     for (int i = 0; counts && i < resource->n_nodes; i++)
         add_node(located, resource->nodes[i]);

@@ -1,4 +1,4 @@
-What keeps each resource from running twice.  n1 has a watchdog, n2 has none.
+What keeps each resource from running twice.  n1 has a watchdog, n2 has none.  A clone with clone-max=1 is exclusive, too.
 $ ran() { echo "<lrm_resource id='$1' class='ocf' provider='${3:-heartbeat}' type='${4:-Dummy}'><lrm_rsc_op id='$1_last_0' operation='${2:-start}' call-id='5' rc-code='0' op-status='0' interval='0'/></lrm_resource>"; }
 $ dummy() { echo "<primitive id='$1' class='ocf' provider='heartbeat' type='Dummy'>${2:+<meta_attributes id=\"$1-m\"><nvpair id=\"$1-r\" name=\"requires\" value=\"$2\"/></meta_attributes>}</primitive>"; }
 $ cat >cib.xml <<END
@@ -69,3 +69,14 @@ $ holdfast status | grep -A1 'disk is full'
 $ holdfast --json status | grep -A1 '"message".*disk is full'
       "message": "n1: the disk is full",
       "remedy": "free some space",
+$ sed -i 's/<clone id="webs">/&<meta_attributes id="w"><nvpair id="w-1" name="clone-max" value="1"\/><\/meta_attributes>/' cib.xml
+$ sed -i "/<lrm id=\"2\">/s|$(ran web)||; /stonith-enabled/s/true/false/" cib.xml
+$ protection | grep -cw web
+1
+$ holdfast status protection | sed -n '/^Expected/,/^$/p' | grep -cw web
+1
+$ holdfast status | grep -c clone-max
+0
+[1]
+$ holdfast explain webs | grep clone-max
+          0  the maximum number of instances is already running (clone-max=1)
