@@ -11,6 +11,7 @@
 #include "cli/crm/print.h"
 #include "cli/simulate/explain.h"
 #include "cli/commands/move_check.h"
+#include "cli/commands/move_watch.h"
 #include "cli/config/moves.h"
 #include "cli/config/resources.h"
 #include "daemon/cib/query.h"
@@ -180,6 +181,18 @@ static struct hf_error *place(struct session *session, const char *id, const cha
     return NULL;
 }
 
+/* Whether any node records a manual placement of the VIP. */
+static bool is_placed(const xmlDoc *cib, const xmlNode *resource)
+{
+    const xmlNode *status = hf_xml_child(xmlDocGetRootElement((xmlDoc *)cib), "status");
+
+    HF_XML_EACH (state, status, "node_state")
+        CIB_EACH_TRANSIENT (pair, state, HISTORY_PLACED)
+            if (resource_covers(resource, pair.suffix))
+                return true;
+    return false;
+}
+
 /* Also clears earlier move constraints, which would hold the VIP in place or pull it back. */
 static struct hf_error *place_vip(struct session *session, const struct move *move, bool *known)
 {
@@ -189,8 +202,6 @@ static struct hf_error *place_vip(struct session *session, const struct move *mo
 
     if (error == NULL && *known)
         error = session_change(session, &edit, NULL);
-    if (error == NULL && *known && session->wait_ms >= 0)
-        error = session_settle(session, session->wait_ms);
     return error;
 }
 
@@ -296,146 +307,263 @@ static struct hf_error *name_goal(const xmlDoc *cib, struct move *move, char **g
     return NULL;
 }
 
-static struct hf_error *move_vip(struct session *session, const xmlDoc *cib, const struct move *asked,
-                                 bool *done)
+enum { MOVE_WAIT_MS = 120000 };
+
+/* The state of a move or ban command. */
+struct request {
+    struct move_edit wanted;
+    xmlDoc *before;  /* the CIB before the change */
+    char *goal;      /* the node that was chosen for a VIP that must leave its own, or NULL */
+    int64_t wait_ms; /* how long the command itself watches the cluster; -1: not at all */
+    bool ban, live;
+    bool placed;  /* a VIP was moved without a constraint */
+    bool waits;   /* the command waits although --wait was not given */
+    bool changed; /* the configuration was changed */
+    bool failed;  /* a start or promotion has failed on the target node */
+    bool undone;
+};
+
+static struct hf_error *move_vip(struct session *session, struct request *request)
 {
-    HF_CLEANUP(hf_freep) char *goal = NULL;
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *supposed = NULL;
-    struct move move = *asked;
-    struct hf_error *error = name_goal(cib, &move, &goal);
+    const xmlDoc *cib = request->before;
+    struct move move = request->wanted.move;
+    struct hf_error *error = name_goal(cib, &move, &request->goal);
 
     if (error == NULL && !session->force)
         error = move_check_company(cib, &move);
     if (error == NULL && !session->force)
         error = move_check_table(session, cib, &move);
     if (error == NULL)
-        error = place_vip(session, &move, done);
-    if (error != NULL || !*done)
+        error = place_vip(session, &move, &request->placed);
+    if (error != NULL || !request->placed)
         return error;
+    request->wanted.move = move;
     if (session->dry_run)
         return cib_node(xmlDocGetRootElement(cib), move.node) == NULL
                    ? hf_error_new(HF_REFUSED, "node '%s' does not exist", move.node)
                    : result_add(session, NULL, "%s would move to node %s, without a constraint.", move.id,
                                 move.node);
-    if (session->wait_ms >= 0)
-        return result_add(session, move_check_done(session, &move),
-                          "%s is now on node %s. The move left no constraint.", move.id, move.node);
+    if (request->wait_ms >= 0)
+        return NULL;
     supposed = move_supposed(cib, &move);
     return say_if_held(session, supposed, &move);
 }
 
-static struct hf_error *leave_constraint(struct session *session, struct move_edit *wanted)
+static void say_what_is_left(struct session *session, const struct move_edit *wanted)
+{
+    if (wanted->left == NULL)
+        return;
+    hf_write_line(session->writer, "'%s' %s.", wanted->move.id, wanted->left);
+    hf_write_line(session->writer, "hint: to remove the constraint, run 'holdfast resource clear %s'",
+                  wanted->move.id);
+}
+
+static struct hf_error *leave_constraint(struct session *session, struct request *request)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
+    struct move_edit *wanted = &request->wanted;
     struct session_edit edit = {.editor = move_editor, .context = wanted};
-    struct hf_error *error = session_change(session, &edit, NULL);
+    struct hf_error *error = session_change(session, &edit, &request->changed);
 
-    if (error != NULL)
+    if (error != NULL || request->wait_ms >= 0)
         return error;
-    if (wanted->left != NULL) {
-        hf_write_line(session->writer, "'%s' %s.", wanted->move.id, wanted->left);
-        hf_write_line(session->writer, "hint: to remove the constraint, run 'holdfast resource clear %s'",
-                      wanted->move.id);
-    }
+    say_what_is_left(session, wanted);
     if (session_is_collecting(session))
         return NULL;
-    if (session->wait_ms >= 0 && session->file == NULL)
-        return move_check_done(session, &wanted->move);
     error = wanted->move.away ? NULL : session_cib(session, &cib);
     return error != NULL || cib == NULL ? error : say_if_held(session, cib, &wanted->move);
 }
 
 /* --- failed moves --- */
 
-enum { MOVE_WAIT_MS = 120000 };
-
-/* The state of a move or ban command. */
-struct request {
-    struct move_edit wanted;
-    xmlDoc *before; /* the CIB before the change */
-    bool ban, live;
-    bool placed; /* a VIP was moved without a constraint */
-    bool waits;  /* the command waits although --wait was not given */
-};
-
-/* Reverts this edit, but keeps later changes by others. */
-static struct hf_error *take_back(struct session *session, struct request *request)
+/* Sets *after to a copy of the CIB with the edit applied. */
+static struct hf_error *suppose(const xmlDoc *cib, session_editor *editor, void *context, xmlDoc **after)
 {
-    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *after = xmlCopyDoc(request->before, 1);
-    xmlNode *configuration = hf_xml_child(xmlDocGetRootElement(after), "configuration");
     struct crm_edit edit;
     struct hf_error *error;
 
-    crm_edit_begin(&edit, configuration);
-    error = move_editor(&edit, &request->wanted);
+    *after = xmlCopyDoc((xmlDoc *)cib, 1);
+    crm_edit_begin(&edit, hf_xml_child(xmlDocGetRootElement(*after), "configuration"));
+    error = editor(&edit, context);
     if (error == NULL)
         error = crm_edit_finish(&edit);
     crm_edit_end(&edit);
-    return error != NULL
-               ? error
-               : session_change_step(session, configuration,
-                                     hf_xml_child(xmlDocGetRootElement(request->before), "configuration"),
-                                     NULL);
+    return error;
 }
 
-static struct hf_error *place_back(struct session *session, const struct request *request, const char *from)
+/* Changes the configuration from one state to another without waiting, and keeps changes by others. */
+static struct hf_error *step(struct session *session, const xmlDoc *from, const xmlDoc *to)
 {
-    bool known;
-    struct hf_error *error = place(session, request->wanted.move.id, from, &known);
+    int64_t wait_ms = session->wait_ms;
+    struct hf_error *error;
 
-    return error != NULL ? error : session_settle(session, session->wait_ms);
+    session->wait_ms = -1;
+    error = session_change_step(session, hf_xml_child(xmlDocGetRootElement(from), "configuration"),
+                                hf_xml_child(xmlDocGetRootElement(to), "configuration"), NULL);
+    session->wait_ms = wait_ms;
+    return error;
 }
 
-/* Returns the resource to its previous node after the move failed with the error `why'. */
-static struct hf_error *go_back(struct session *session, struct request *request, struct hf_error *why)
+/* Waits until the resource is back.  The caller reports where it really is, so an error is only a cause. */
+static struct hf_error *await_return(struct session *session, const xmlDoc *now, const struct move *back)
 {
-    HF_CLEANUP(hf_freep) char *from = NULL;
-    const struct move *move = &request->wanted.move;
-    struct hf_error *error = current_node(request->before, move->id, &from), *told;
+    bool failed = false;
+    struct hf_error *error = move_watch(session, now, back, &failed);
 
-    if (from == NULL) {
-        hf_error_free(error); /* no single previous node, so only the configuration is reverted */
-        error = NULL;
-    }
-    error = request->placed ? place_back(session, request, from) : take_back(session, request);
-    if (error == NULL && from != NULL)
-        error = move_check_done(session,
-                                &(struct move){.id = move->id, .node = from, .promoted = move->promoted});
+    return error != NULL ? error : move_check_done(session, back);
+}
+
+/* Removing the constraint is not enough, because stickiness would keep the resource on any node that it has
+ * fallen back to.  A constraint for the previous node therefore replaces it for a while. */
+static struct hf_error *take_back(struct session *session, struct request *request, const xmlDoc *now,
+                                  const struct move *back, struct hf_error **astray)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *moved = NULL, *returned = NULL;
+    struct move_edit pull = {.move = *back};
+    struct hf_error *error = suppose(request->before, move_editor, &request->wanted, &moved);
+
+    if (error != NULL || back->node == NULL)
+        return error != NULL ? error : step(session, moved, request->before);
+    error = suppose(request->before, move_editor, &pull, &returned);
+    free(pull.left);
+    if (error == NULL)
+        error = step(session, moved, returned);
     if (error != NULL)
-        told = hf_error_new(HF_FAILED, "%s\nUndoing the move also failed: %s", hf_error_text(why),
-                            hf_error_text(error));
-    else
-        told = hf_error_new(HF_FAILED, "the move was undone%s%s\n%s",
-                            from != NULL ? ", and the resource is on " : "", from != NULL ? from : "",
-                            hf_error_text(why));
-    hf_error_free(error);
-    hf_error_free(why);
-    return told;
+        return error;
+    *astray = await_return(session, now, back);
+    return step(session, returned, request->before);
 }
 
-/* Handles the result of a move, and reverts a failed one. A timeout is an error only with an explicit
- * --wait. */
-static struct hf_error *conclude(struct session *session, struct request *request, struct hf_error *error)
+/* Also restores the move constraints that place_vip() has cleared. */
+static struct hf_error *place_back(struct session *session, const struct request *request, const xmlDoc *now,
+                                   const struct move *back, struct hf_error **astray)
 {
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cleared = NULL;
+    struct clear_edit old = {.id = back->id};
+    bool known;
+    struct hf_error *error = place(session, back->id, back->node, &known);
+
+    if (error == NULL)
+        error = suppose(request->before, clear_editor, &old, &cleared);
+    if (error == NULL && old.cleared > 0)
+        error = step(session, cleared, request->before);
+    if (error != NULL || back->node == NULL)
+        return error;
+    *astray = await_return(session, now, back);
+    return is_placed(request->before, resource_in(request->before, back->id))
+               ? NULL
+               : place(session, back->id, NULL, &known);
+}
+
+/* Returns the only node on which the resource runs or is promoted, or NULL. */
+static char *only_node(const xmlDoc *cib, const char *id)
+{
+    char *node = NULL;
+
+    if (cib != NULL)
+        hf_error_free(current_node(cib, id, &node));
+    return node;
+}
+
+static void describe_return(struct session *session, const struct move *back, struct hf_buf *text)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
+    HF_CLEANUP(hf_freep) char *node = NULL;
+    HF_CLEANUP(hf_error_freep) struct hf_error *error = session_settle(session, session->wait_ms);
+
+    if (error == NULL)
+        error = session_fresh(session, &cib);
+    node = only_node(cib, back->id);
+    if (error != NULL)
+        hf_buf_puts(text, ", but the cluster has not settled");
+    else if (node != NULL && (back->node == NULL || strcmp(node, back->node) == 0))
+        hf_buf_printf(text, ", and the resource is on %s", node);
+    else if (node != NULL)
+        hf_buf_printf(text, ", but the resource is on %s instead of %s", node, back->node);
+    else if (back->node != NULL)
+        hf_buf_printf(text, ", but the resource has not returned to %s", back->node);
+}
+
+/* Returns the resource to its previous node after the move failed with the error `why'.  If it had no single
+ * node, only the configuration is reverted. */
+static struct hf_error *go_back(struct session *session, struct request *request, const struct hf_error *why)
+{
+    const struct move *move = &request->wanted.move;
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *now = NULL;
+    HF_CLEANUP(hf_freep) char *from = only_node(request->before, move->id);
+    HF_CLEANUP(hf_buf_free) struct hf_buf where = {0};
+    HF_CLEANUP(hf_error_freep) struct hf_error *astray = NULL, *error = session_fresh(session, &now);
+    struct move back = {.id = move->id, .node = from, .promoted = move->promoted};
+
+    if (error == NULL)
+        error = request->placed ? place_back(session, request, now, &back, &astray)
+                                : take_back(session, request, now, &back, &astray);
+    request->undone = true;
+    if (error != NULL)
+        return hf_error_new(HF_FAILED,
+                            "%s\nUndoing the move also failed: %s\n"
+                            "hint: run 'holdfast resource clear %s' to remove what is left of the move",
+                            hf_error_text(why), hf_error_text(error), move->id);
+    result_forget(session);
+    describe_return(session, &back, &where);
+    return hf_error_new(HF_FAILED, "the move was undone%s\n%s%s%s", hf_buf_text(&where), hf_error_text(why),
+                        astray != NULL ? "\nThe return also failed: " : "",
+                        astray != NULL ? hf_error_text(astray) : "");
+}
+
+/* Handles a move that has not succeeded, and reverts it if it has failed.  Takes the error. */
+static struct hf_error *conclude(struct session *session, struct request *request, struct hf_error *result)
+{
+    HF_CLEANUP(hf_error_freep) struct hf_error *error = result;
     bool there = false;
 
-    if (hf_error_kind(error) == HF_TIMED_OUT && request->waits) {
-        hf_write_lines(session->writer, hf_error_text(error));
-        hf_write_line(session->writer, "hint: run 'holdfast status --watch' to follow the move");
-        hf_error_free(error);
-        return NULL;
-    }
-    if (hf_error_kind(error) != HF_FAILED || request->ban || !request->live || session->force)
-        return error;
-    hf_error_free(move_came_up(session, &request->wanted.move, &there));
+    if (hf_error_kind(error) == HF_TIMED_OUT)
+        return hf_error_new(HF_TIMED_OUT, "%s\nhint: run 'holdfast status --watch' to follow the move",
+                            hf_error_text(error));
+    if (hf_error_kind(error) != HF_FAILED || request->ban || session->force)
+        return HF_STEAL(error);
+    if (!request->failed)
+        hf_error_free(move_came_up(session, &request->wanted.move, &there));
     if (!there)
         return go_back(session, request, error);
     if (!request->waits)
-        return error;
+        return HF_STEAL(error);
     hf_write_line(session->writer, "The resource has moved, but there is a problem:");
     hf_write_lines(session->writer, hf_error_text(error));
-    hf_error_free(error);
     return NULL;
+}
+
+/* --- the commands --- */
+
+static struct hf_error *await_move(struct session *session, struct request *request)
+{
+    const struct move *move = &request->wanted.move;
+    struct hf_error *error = move_watch(session, request->before, move, &request->failed);
+
+    if (error == NULL && request->changed)
+        error = outcome_check(session, request->before, NULL);
+    if (error == NULL)
+        error = move_check_done(session, move);
+    /* The cluster may have settled before it noticed the move, so a failure can still be news. */
+    if (!request->failed && (error == NULL || hf_error_kind(error) == HF_FAILED)) {
+        struct hf_error *late = move_watch(session, request->before, move, &request->failed);
+
+        if (late != NULL) {
+            hf_error_free(error);
+            error = late;
+        }
+    }
+    if (error == NULL)
+        outcome_warn_of_losses(session, request->before);
+    else
+        error = conclude(session, request, error);
+    if (request->placed)
+        return result_add(session, error, "%s is now on node %s. The move left no constraint.", move->id,
+                          move->node);
+    if (!request->undone)
+        say_what_is_left(session, &request->wanted);
+    return error;
 }
 
 static struct hf_error *carry_out(struct session *session, int argc, char **argv, struct request *request)
@@ -450,16 +578,16 @@ static struct hf_error *carry_out(struct session *session, int argc, char **argv
                             "hint: to withdraw it from a node, run 'holdfast resource ban %s NODE'",
                             argv[1], argv[1]);
     error = read_arguments(argc, argv, request->before, wanted, &here);
+    session->wait_ms = -1; /* the changes must return at once, so that the move can be watched */
     if (error == NULL && !request->ban && request->live && wanted->until[0] == '\0' &&
         resource_is_vip(resource_in(request->before, argv[1])))
-        error = move_vip(session, request->before, &wanted->move, &request->placed);
+        error = move_vip(session, request);
     else if (error == NULL && !wanted->move.away && !session->force)
         error = move_check_company(request->before, &wanted->move);
     if (error == NULL && !request->placed)
-        error = leave_constraint(session, wanted);
-    if (error == NULL && request->live && !session->dry_run && session->wait_ms >= 0)
-        outcome_warn_of_losses(session, request->before);
-    return error == NULL ? NULL : conclude(session, request, error);
+        error = leave_constraint(session, request);
+    session->wait_ms = request->wait_ms;
+    return error != NULL || request->wait_ms < 0 ? error : await_move(session, request);
 }
 
 static struct hf_error *move_or_ban(struct session *session, int argc, char **argv, bool ban)
@@ -478,12 +606,12 @@ static struct hf_error *move_or_ban(struct session *session, int argc, char **ar
     request.wanted.note = until.note;
     snprintf(request.wanted.until, sizeof(request.wanted.until), "%s", until.end);
     request.waits = !ban && request.live && wait_ms < 0 && !session->dry_run;
-    if (request.waits)
-        session->wait_ms = MOVE_WAIT_MS;
+    request.wait_ms = request.waits ? MOVE_WAIT_MS : request.live && !session->dry_run ? wait_ms : -1;
     if (error == NULL)
         error = carry_out(session, argc, argv, &request);
     session->wait_ms = wait_ms;
     free(request.wanted.left);
+    free(request.goal);
     xmlFreeDoc(request.before);
     until_clear(&until);
     return error;
@@ -497,18 +625,6 @@ struct hf_error *run_move(struct session *session, int argc, char **argv)
 struct hf_error *run_ban(struct session *session, int argc, char **argv)
 {
     return move_or_ban(session, argc, argv, true);
-}
-
-/* Whether any node records a manual placement of the VIP. */
-static bool is_placed(const xmlDoc *cib, const xmlNode *resource)
-{
-    const xmlNode *status = hf_xml_child(xmlDocGetRootElement((xmlDoc *)cib), "status");
-
-    HF_XML_EACH (state, status, "node_state")
-        CIB_EACH_TRANSIENT (pair, state, HISTORY_PLACED)
-            if (resource_covers(resource, pair.suffix))
-                return true;
-    return false;
 }
 
 struct hf_error *run_unmove(struct session *session, int argc, char **argv)

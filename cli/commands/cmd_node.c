@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include "cli/commands/unmanaged.h"
+#include "cli/session/outcome.h"
 #include "cli/session/result.h"
 #include "cli/shell/command.h"
 #include "cli/simulate/outage.h"
@@ -28,10 +29,12 @@ static char *node_argument(int argc, char **argv, int at)
 static struct hf_error *set_transient(struct session *session, const char *node, const char *name,
                                       const char *value)
 {
-    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL, *before = NULL;
     struct hf_buf request = {0};
     struct hf_error *error;
 
+    if (session->wait_ms >= 0)
+        hf_error_free(session_fresh(session, &before));
     hf_buf_puts(&request, "<attribute node=\"");
     hf_buf_xml(&request, node);
     hf_buf_puts(&request, "\" name=\"");
@@ -50,7 +53,7 @@ static struct hf_error *set_transient(struct session *session, const char *node,
         error = result_add(session, error, "Removed transient attribute '%s' from node %s.", name, node);
     if (error == NULL && session->wait_ms >= 0)
         error = session_settle(session, session->wait_ms);
-    return error;
+    return error == NULL && before != NULL ? outcome_check(session, before, NULL) : error;
 }
 
 struct mode_edit {

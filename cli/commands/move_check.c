@@ -15,10 +15,13 @@
 
 enum { LOOK_MS = 250, NOTICED_MS = 10000, TRANSFER_MS = 15000 };
 
-static struct hf_error *decide(const xmlDoc *cib, struct sched_output **output)
+/* Without `live', the scheduler follows a move that a cluster would ignore, which shows what it would break.
+ */
+static struct hf_error *decide(const xmlDoc *cib, bool live, struct sched_output **output)
 {
     int64_t now = time(NULL);
-    struct sched_input input = {.now = now, .utc_offset = hf_utc_offset(now), .show_scores = true};
+    struct sched_input input = {
+        .now = now, .utc_offset = hf_utc_offset(now), .show_scores = true, .probes_first = live};
 
     *output = NULL;
     return sched_run(cib, &input, output);
@@ -45,7 +48,7 @@ struct hf_error *move_check_company(const xmlDoc *cib, const struct move *move)
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *supposed = move_supposed(cib, move);
     struct sched_output *output;
     struct sched_reason reason;
-    struct hf_error *error = decide(supposed, &output);
+    struct hf_error *error = decide(supposed, false, &output);
 
     if (error == NULL && sched_parted(output, move->id, move->node, &reason))
         error = hf_error_new(
@@ -125,7 +128,7 @@ char *move_elsewhere(const xmlDoc *cib, const struct move *away)
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *supposed = move_supposed(cib, away);
     const xmlNode *clone = resource_promotable(resource_in(cib, away->id));
     struct sched_output *output;
-    struct hf_error *error = decide(supposed, &output);
+    struct hf_error *error = decide(supposed, false, &output);
     const struct sched_promotion *list = NULL;
     char *node = NULL;
     int count = 0;
@@ -140,25 +143,63 @@ char *move_elsewhere(const xmlDoc *cib, const struct move *away)
     return node;
 }
 
+/* The request itself, and any other score in its favour, cannot be the reason why it had no effect. */
+static bool is_against(const struct sched_reason *reason, const struct move *move)
+{
+    bool here = reason->node != NULL && strcmp(reason->node, move->node) == 0;
+
+    return !here ||
+           (move->away ? reason->kind != SCHED_CAUSE_MOVED || reason->score > 0 : reason->score <= 0);
+}
+
+static bool describe_reason(struct sched_output *output, const struct move *move, struct hf_buf *text)
+{
+    int count = 0;
+    HF_CLEANUP(hf_freep)
+    struct sched_reason *reasons = sched_explain(output, move->id, move->away ? NULL : move->node, &count);
+
+    for (int i = 0; i < count; i++) {
+        if (!is_against(&reasons[i], move))
+            continue;
+        hf_buf_printf(text, ": %s", reasons[i].cause);
+        if (reasons[i].remedy != NULL)
+            hf_buf_printf(text, "\nhint: %s", reasons[i].remedy);
+        return true;
+    }
+    return false;
+}
+
+static bool describe_blocked_stop(struct sched_output *output, struct hf_buf *text)
+{
+    int count = 0;
+    const struct sched_change *changes = sched_changes(output, &count);
+
+    for (const struct sched_change *change = changes; change < changes + count; change++) {
+        if (!change->blocked || change->resource == NULL || change->from == NULL)
+            continue;
+        hf_buf_printf(text, ": '%s' cannot leave %s%s%s\nhint: run 'holdfast status' to see what blocks it",
+                      change->resource, change->from, change->reason != NULL ? " due to " : "",
+                      change->reason != NULL ? change->reason : "");
+        return true;
+    }
+    return false;
+}
+
 /* Returns an error with the first reason why the move did not take effect. */
 static struct hf_error *explain_place(const xmlDoc *cib, const struct move *move)
 {
-    HF_CLEANUP(hf_freep) struct sched_reason *reasons = NULL;
+    HF_CLEANUP(hf_buf_free) struct hf_buf why = {0};
     struct sched_output *output;
-    struct hf_error *error = decide(cib, &output);
-    int count = 0;
+    struct hf_error *error = decide(cib, true, &output);
 
     if (error != NULL)
         return error;
-    reasons = sched_explain(output, move->id, move->away ? NULL : move->node, &count);
-    error = hf_error_new(HF_FAILED, "despite the request, '%s' is %s %son %s%s%s%s%s", move->id,
-                         move->away ? "still" : "not", move->promoted ? "promoted " : "", move->node,
-                         count > 0 ? ": " : "", count > 0 ? reasons[0].cause : "",
-                         count > 0 && reasons[0].remedy != NULL ? "\nhint: " : "",
-                         count > 0 && reasons[0].remedy != NULL ? reasons[0].remedy : "");
-    free(HF_STEAL(reasons));
+    if (!describe_reason(output, move, &why) && !describe_blocked_stop(output, &why))
+        hf_buf_printf(&why, "\nhint: run 'holdfast explain %s' to see why", move->id);
     sched_output_free(output);
-    return error;
+    return hf_error_new(HF_FAILED, "despite the request, '%s' is %s %son %s%s", move->id,
+                        move->away ? "still" : "not", move->promoted ? "promoted " : "", move->node,
+                        hf_buf_text(&why));
 }
 
 static struct hf_error *look(struct session *session, const struct move *move, xmlDoc **cib, bool *done)

@@ -7,6 +7,7 @@
 #include "cli/crm/print.h"
 #include "cli/check/answers.h"
 #include "cli/config/resources.h"
+#include "cli/session/stuck.h"
 #include "daemon/cib/query.h"
 #include "daemon/sched/sched.h"
 #include "daemon/sched/services.h"
@@ -314,6 +315,8 @@ struct hf_error *outcome_check(struct session *session, const xmlDoc *before, co
         bad = tell_refusals(session, &then, &now, named, &text);
     if (error == NULL && now.output != NULL && bad == 0)
         bad = tell_missing_stops(&then, &now, &text);
+    if (error == NULL && now.output != NULL && then.output != NULL && bad == 0)
+        bad = stuck_describe(then.output, now.output, &text);
     view_clear(&then);
     view_clear(&now);
     if (error != NULL || bad == 0)

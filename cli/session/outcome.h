@@ -6,7 +6,8 @@
 
 /* Returns HF_FAILED, with the reason, if a relevant resource should run but does not. A resource is relevant
  * if it has changed or failed since `before', or if it is or belongs to `named'. Either may be NULL. If both
- * are, every resource that has failed or is blocked is relevant. */
+ * are, every resource that has failed or is blocked is relevant.  With `before', it also fails in the cases
+ * of stuck.h. */
 struct hf_error *outcome_check(struct session *session, const xmlDoc *before,
                                const char *named) HF_MUST_CHECK;
 /* Prints a warning for each resource that served in `before', should still serve, and does not. */

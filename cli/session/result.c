@@ -38,6 +38,11 @@ struct hf_error *result_replace(struct session *session, struct hf_error *error,
     return NULL;
 }
 
+void result_forget(struct session *session)
+{
+    hf_buf_free(&session->result.lines);
+}
+
 struct hf_error *result_save(struct session *session, const char *what, const char *path, const char *text)
 {
     struct hf_error *error = session_write_text(path, text);

@@ -13,6 +13,8 @@ struct hf_error *result_add(struct session *session, struct hf_error *error, con
 /* Replaces all sentences if error is NULL and something was changed.  Returns error. */
 struct hf_error *result_replace(struct session *session, struct hf_error *error, const char *format, ...)
     HF_PRINTF(3, 4) HF_MUST_CHECK;
+/* Removes all sentences, because the command has undone its changes. */
+void result_forget(struct session *session);
 /* Writes text like session_write_text(), and adds a sentence that names what was saved. */
 struct hf_error *result_save(struct session *session, const char *what, const char *path,
                              const char *text) HF_MUST_CHECK;

@@ -34,6 +34,24 @@ refute "and only there" has_vip n1
 equal "without a constraint" 0 "$(hf n1 configure show | grep -c cli-)"
 check "explain names the node that has the address" grep -q 'promoted on n2, which has the address' <<<"$(hf n1 explain vip)"
 
+story "a VIP that was moved leaves a service that cannot start, and such a move is undone"
+put n1 /root/follower.crm <<'CRM'
+primitive follower ocf:holdfast:command params start='test ! -e /etc/broken && touch /run/follower' stop='rm -f /run/follower' strict=true
+colocation follower-with-vip inf: follower vip-clone:Promoted
+CRM
+check "a service follows the VIP" hf n1 --wait=60 configure load update /root/follower.crm
+check "and is stopped" hf n1 --wait=60 resource stop follower
+on n2 touch /etc/broken
+check "its start is requested" hf n1 resource start follower
+within 60 "it fails over despite the move" on n1 test -e /run/follower
+check "its failures are cleared" hf n1 --wait=60 resource cleanup follower
+check "the move fails with the cause" says "follower.*start failed on n2" hf n1 resource move vip n2
+check "the address is back" has_vip n1
+check "and so is the service" on n1 test -e /run/follower
+refute "the return leaves no placement" eval 'hf n1 explain vip | grep "administrator moved"'
+check "the service is deleted" hf n1 --wait=60 --force configure delete follower
+check "the VIP can be moved again" hf n1 --wait=60 resource move vip n2
+
 story "a cleanup during a start that began before the cause of its failure was fixed"
 for n in n1 n2; do put $n /etc/late <<<'test -e /etc/fixed || { touch /run/doomed; sleep 3; exit 1; }; touch /run/late'; done
 put n1 /root/late.crm <<'CRM'
