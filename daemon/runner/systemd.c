@@ -14,15 +14,18 @@
 #include <systemd/sd-bus.h>
 #include <unistd.h>
 
+#include "daemon/runner/unit_kill.h"
 #include "daemon/runner/unit_notes.h"
 #include "daemon/runner/unit_parts.h"
 #include "daemon/runner/unit_phase.h"
 #include "daemon/runner/unit_triggers.h"
+#include "daemon/runner/unit_unload.h"
 #include "lib/clock.h"
 #include "proto/runner/gate.h"
 #include "proto/runner/protocol.h"
 #include "proto/systemd/bus.h"
 #include "proto/systemd/relations.h"
+#include "proto/systemd/reload.h"
 #include "proto/systemd/unit.h"
 #include "lib/alloc.h"
 
@@ -38,8 +41,8 @@ enum { ASK_AGAIN = -1 };
 enum { OVERRULED = -2, STOPS_MAX = 10 };
 enum { DEFAULT_TIMEOUT_MS = 20000, RETRY_MS = 200, SIGNAL_WAIT_US = 30 * 1000 * 1000 };
 enum {
-    STOP_BEGINS_MS = 200,            /* a stop job that has not begun by then is waiting for another job */
-    LAST_RELOAD_US = 500 * 1000, /* how long a finished stop waits for the reload */
+    STOP_POLL_MS = 50,
+    KILL_ANSWER_MS = 200, /* for systemd to kill a unit, before that is done without it */
 };
 
 static const char drop_in[] = "[Unit]\n"
@@ -70,6 +73,7 @@ struct job {
     char *result; /* NULL until it was removed */
     int64_t kill_at; /* ms: a stop kills the unit's processes then; 0: never */
     bool has_killed;
+    pid_t *killer; /* the process that kills them if systemd does not */
 };
 
 /* Says why and gives the code to exit with. */
@@ -116,6 +120,14 @@ static const char *unit_root(void)
     return root == NULL ? UNIT_RUNTIME_DIRECTORY : root;
 }
 
+static int64_t timeout_ms(void)
+{
+    const char *text = getenv(UNIT_TIMEOUT_VARIABLE);
+    int64_t ms = text == NULL ? 0 : strtoll(text, NULL, 10);
+
+    return ms > 0 ? ms : DEFAULT_TIMEOUT_MS;
+}
+
 /* Returns 0 or ASK_AGAIN. */
 static int reload(sd_bus *bus)
 {
@@ -142,26 +154,34 @@ static bool has_drop_in(const char *unit)
     return access(last, F_OK) == 0;
 }
 
-/* systemd reads the drop-in when it loads the unit, and it keeps few stopped units loaded.  For a gated unit, this
- * checks whether that has happened.  It saves a reload, which can take longer than the rest of a failover. */
-static bool is_in_slice(sd_bus *bus, const char *unit, const char *slice)
+static bool is_drop_in_loaded(sd_bus *bus, const char *unit)
 {
-    if (slice == NULL)
-        return false;
-
     HF_CLEANUP(hf_freep) char *path = systemd_unit_path(unit), *last = drop_in_path(unit, LAST_DROP_IN);
-    HF_CLEANUP(hf_freep) char *actual = systemd_get_text(bus, path, SYSTEMD ".Service", "Slice");
     HF_CLEANUP(systemd_list_freep) char **drop_ins = systemd_get_list(bus, path, "DropInPaths");
 
-    /* The standing gate sets the same slice, so the slice alone proves nothing. */
     for (char **loaded = drop_ins; *loaded != NULL; loaded++)
         if (strcmp(*loaded, last) == 0)
-            return actual != NULL && strcmp(actual, slice) == 0;
+            return true;
     return false;
 }
 
-/* Returns 0 or ASK_AGAIN. */
-static int put_drop_in(sd_bus *bus, const char *unit)
+/* systemd reads the drop-in when it loads the unit, and it keeps few stopped units loaded.  This checks whether that
+ * has happened.  It saves a reload, which can take longer than the rest of a failover. */
+static bool is_up_to_date(sd_bus *bus, const char *unit, const char *slice)
+{
+    if (!is_drop_in_loaded(bus, unit) || relations_needs_reload(bus, unit))
+        return false;
+    if (slice == NULL)
+        return true;
+
+    HF_CLEANUP(hf_freep) char *path = systemd_unit_path(unit);
+    HF_CLEANUP(hf_freep) char *actual = systemd_get_text(bus, path, SYSTEMD ".Service", "Slice");
+
+    return actual != NULL && strcmp(actual, slice) == 0;
+}
+
+/* A reload waits up to patience_ms for the stops of other units.  Returns 0 or ASK_AGAIN. */
+static int put_drop_in(sd_bus *bus, const char *unit, int64_t patience_ms)
 {
     HF_CLEANUP(hf_freep) char *folder = drop_in_path(unit, "");
     HF_CLEANUP(hf_freep) char *path = drop_in_path(unit, DROP_IN), *last = drop_in_path(unit, LAST_DROP_IN);
@@ -183,7 +203,12 @@ static int put_drop_in(sd_bus *bus, const char *unit)
     chmod(path, 0644); /* systemd warns about a file that the agents' umask makes private */
     if (symlink(DROP_IN, last) != 0 && errno != EEXIST)
         fprintf(stderr, "%s: %s\n", last, strerror(errno));
-    if (is_in_slice(bus, unit, slice) || reload(bus) == 0)
+    if (is_up_to_date(bus, unit, slice))
+        return 0;
+
+    HF_CLEANUP(reload_unlockp) int turn = reload_take_turn(unit_root(), patience_ms);
+
+    if (is_up_to_date(bus, unit, slice) || reload(bus) == 0)
         return 0;
     unlink(last); /* The next attempt must not take the drop-in for loaded. */
     return ASK_AGAIN;
@@ -201,16 +226,6 @@ static bool remove_drop_in(const char *unit)
     if (rmdir(folder) != 0 && errno != ENOTEMPTY && errno != EEXIST)
         fprintf(stderr, "%s: %s\n", folder, strerror(errno));
     return true;
-}
-
-/* systemd completes the reload even if nobody waits for the answer. */
-static void reload_briefly(sd_bus *bus)
-{
-    sd_bus_message *call = NULL;
-
-    if (sd_bus_message_new_method_call(bus, &call, MANAGER, "Reload") >= 0)
-        sd_bus_call(bus, call, LAST_RELOAD_US, NULL, NULL);
-    sd_bus_message_unref(call);
 }
 
 /* --- the unit's state --- */
@@ -282,9 +297,7 @@ static int probe(sd_bus *bus, const char *unit)
 /* Waits for half of the monitor's timeout, at most, while someone else restarts or upgrades the unit. */
 static enum unit_phase await_restart(sd_bus *bus, const char *unit)
 {
-    const char *timeout = getenv(UNIT_TIMEOUT_VARIABLE);
-    int64_t timeout_ms = timeout == NULL ? 0 : strtoll(timeout, NULL, 10);
-    int64_t until = hf_monotonic_ms() + (timeout_ms > 0 ? timeout_ms : DEFAULT_TIMEOUT_MS) / 2;
+    int64_t until = hf_monotonic_ms() + timeout_ms() / 2;
     enum unit_phase phase = unit_phase(bus, unit);
 
     while ((phase == UNIT_RESTARTING || phase == UNIT_UPGRADING) && hf_monotonic_ms() < until) {
@@ -294,7 +307,8 @@ static enum unit_phase await_restart(sd_bus *bus, const char *unit)
     return phase;
 }
 
-/* A unit that was already running when it became a resource gets its drop-in from the first monitor. */
+/* A unit that was already running when it became a resource gets its drop-in from the first monitor that does not
+ * coincide with a stop. */
 static int monitor(sd_bus *bus, const char *unit)
 {
     enum unit_phase phase = has_drop_in(unit) ? await_restart(bus, unit) : UNIT_OTHER;
@@ -308,7 +322,9 @@ static int monitor(sd_bus *bus, const char *unit)
 
     int code = probe(bus, unit);
 
-    return code == RUNNER_OCF_OK && !has_drop_in(unit) ? put_drop_in(bus, unit) : code;
+    if (code != RUNNER_OCF_OK || has_drop_in(unit) || reload_is_held_off(unit_root()))
+        return code;
+    return put_drop_in(bus, unit, 0);
 }
 
 /* --- jobs --- */
@@ -326,24 +342,6 @@ static int job_removed(sd_bus_message *message, void *data, sd_bus_error *error)
     return 0;
 }
 
-/* At shutdown, the drop-in orders a stop after that of holdfastd, which in turn waits for the stop.  A job that does
- * not begin therefore needs the reload first. */
-static void unblock_stop(sd_bus *bus, const char *unit, const struct job *job)
-{
-    for (int64_t until = hf_monotonic_ms() + STOP_BEGINS_MS; hf_monotonic_ms() < until;) {
-        HF_CLEANUP(hf_freep) char *path = systemd_unit_path(unit);
-        HF_CLEANUP(hf_freep) char *state = systemd_get_text(bus, path, SYSTEMD_UNIT, "ActiveState");
-
-        while (sd_bus_process(bus, NULL) > 0)
-            ;
-        if (job->result != NULL || (state != NULL && strcmp(state, "deactivating") == 0))
-            return;
-        sd_bus_wait(bus, STOP_BEGINS_MS * 1000 / 10);
-    }
-    if (remove_drop_in(unit))
-        reload(bus);
-}
-
 static void kill_if_due(sd_bus *bus, const char *unit, struct job *job)
 {
     if (job->kill_at == 0 || hf_monotonic_ms() < job->kill_at)
@@ -352,7 +350,34 @@ static void kill_if_due(sd_bus *bus, const char *unit, struct job *job)
     job->has_killed = true;
     fprintf(stderr, "killing %s, because another node is about to start it\n", unit);
     unit_parts_kill(bus, unit_root(), unit);
-    sd_bus_call_method(bus, MANAGER, "KillUnit", NULL, NULL, "ssi", unit, "all", SIGKILL);
+    if (sd_bus_call_method(bus, MANAGER, "KillUnit", NULL, NULL, "ssi", unit, "all", SIGKILL) >= 0)
+        unit_kill_cancel(job->killer);
+}
+
+/* At shutdown, the drop-in orders a stop after that of holdfastd, which in turn waits for the stop.  Only then does a
+ * job that has not begun need a reload. */
+static void unblock_stop(sd_bus *bus, const char *unit, struct job *job)
+{
+    HF_CLEANUP(hf_freep) char *path = systemd_unit_path(unit);
+
+    while (true) {
+        HF_CLEANUP(hf_freep) char *state = systemd_get_text(bus, path, SYSTEMD_UNIT, "ActiveState");
+
+        while (sd_bus_process(bus, NULL) > 0)
+            ;
+        if (job->result != NULL || state == NULL || strcmp(state, "deactivating") == 0)
+            return;
+        if (unit_has_stop_job(bus, "holdfast-resources.target"))
+            break;
+        kill_if_due(bus, unit, job);
+        hf_sleep_ms(STOP_POLL_MS);
+    }
+    remove_drop_in(unit);
+
+    HF_CLEANUP(reload_unlockp) int turn = reload_take_turn(unit_root(), 0);
+
+    if (is_drop_in_loaded(bus, unit))
+        reload(bus);
 }
 
 static void await_stop_or_kill(sd_bus *bus, const char *unit, struct job *job)
@@ -416,7 +441,7 @@ static int run_job(sd_bus *bus, const char *method, const char *unit, struct job
 
 static int start(sd_bus *bus, const char *unit, struct job *job)
 {
-    int code = put_drop_in(bus, unit);
+    int code = put_drop_in(bus, unit, timeout_ms() / 4);
 
     if (code == 0)
         code = run_job(bus, "StartUnit", unit, job);
@@ -453,7 +478,7 @@ static int stop_unit(sd_bus *bus, const char *unit, struct job *job)
     if (getenv(UNIT_STRAY_VARIABLE) != NULL)
         unit_triggers_stop(bus, unit_root(), unit);
     /* The drop-in overrides the refusal, but a unit that the cluster has not started lacks it. */
-    if (relations_refuses_manual_stop(bus, unit) && put_drop_in(bus, unit) == ASK_AGAIN)
+    if (relations_refuses_manual_stop(bus, unit) && put_drop_in(bus, unit, 0) == ASK_AGAIN)
         return ASK_AGAIN;
 
     int code = run_job(bus, "StopUnit", unit, job);
@@ -474,22 +499,25 @@ static int stop_unit(sd_bus *bus, const char *unit, struct job *job)
     return code == RUNNER_OCF_NOT_RUNNING ? RUNNER_OCF_OK : code == RUNNER_OCF_OK ? OVERRULED : code;
 }
 
-/* A reload can take seconds, so it comes after the stop. */
+/* A reload can take seconds, so a stop does not wait for one, and starts none that could delay the next stop. */
 static int stop(sd_bus *bus, const char *unit, struct job *job)
 {
     int code = stop_unit(bus, unit, job);
 
-    if (code == RUNNER_OCF_OK)
+    if (code == RUNNER_OCF_OK) {
+        unit_kill_cancel(job->killer);
         unit_notes_forget(unit_root(), unit);
-    if (code != ASK_AGAIN && code != OVERRULED && remove_drop_in(unit))
-        reload_briefly(bus);
+        unit_kill_forget(unit_root(), unit);
+    }
+    if (code != ASK_AGAIN && code != OVERRULED)
+        unit_unload_later(bus, unit_root(), unit, remove_drop_in(unit));
     return code;
 }
 
-static int attempt(const char *action, const char *unit, int64_t kill_at)
+static int attempt(const char *action, const char *unit, int64_t kill_at, pid_t *killer)
 {
     sd_bus *bus = NULL;
-    struct job job = {.kill_at = kill_at};
+    struct job job = {.kill_at = kill_at, .killer = killer};
     int number = systemd_connect(&bus);
     int code;
 
@@ -507,8 +535,10 @@ static int attempt(const char *action, const char *unit, int64_t kill_at)
         code = probe(bus, unit);
     else
         code = monitor(bus, unit);
-    if (code == RUNNER_OCF_OK && strcmp(action, "stop") != 0)
+    if (code == RUNNER_OCF_OK && strcmp(action, "stop") != 0) {
         unit_notes_take(bus, unit_root(), unit);
+        unit_kill_prepare(bus, unit_root(), unit);
+    }
     sd_bus_close(bus);
     sd_bus_unref(bus);
     free(job.path);
@@ -521,15 +551,20 @@ static int act(const char *action, const char *unit)
 {
     const char *kill_after = getenv(UNIT_KILL_VARIABLE);
     int64_t kill_at = kill_after == NULL ? 0 : hf_monotonic_ms() + strtoll(kill_after, NULL, 10);
-    int code = attempt(action, unit, kill_at);
+    pid_t killer = kill_at == 0 ? -1 : unit_kill_at(unit_root(), unit, kill_at + KILL_ANSWER_MS);
+    HF_CLEANUP(reload_unlockp) int lock = strcmp(action, "stop") == 0 ? reload_hold_off(unit_root()) : -1;
+    int code = attempt(action, unit, kill_at, &killer);
 
     if (code == ASK_AGAIN)
         fprintf(stderr, "systemd did not answer; retrying\n");
     for (int stops = 1; code == ASK_AGAIN || (code == OVERRULED && stops++ < STOPS_MAX);) {
         if (code == ASK_AGAIN)
             hf_sleep_ms(RETRY_MS);
-        code = attempt(action, unit, kill_at);
+        code = attempt(action, unit, kill_at, &killer);
     }
+    unit_kill_cancel(&killer);
+    if (kill_at != 0 && code != RUNNER_OCF_OK) /* the other node does not wait for a stop that has failed */
+        unit_kill_now(unit_root(), unit);
     return code == OVERRULED ? complain(RUNNER_OCF_ERROR, unit, "is still active") : code;
 }
 
@@ -537,6 +572,8 @@ int main(int argc, char **argv)
 {
     static const char *const actions[] = {"start", "stop", "monitor", "status"};
 
+    if (argc == 2 && strcmp(argv[1], UNIT_UNLOAD_ARGUMENT) == 0)
+        return unit_unload_when_idle(unit_root());
     if (argc != 3) {
         fprintf(stderr, "usage: holdfast-systemd ACTION UNIT\n");
         return RUNNER_OCF_INVALID_PARAM;

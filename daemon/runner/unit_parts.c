@@ -45,13 +45,14 @@ static bool parts_is_resource(const char *root, const char *name)
 }
 
 /* Whether the cluster runs the service here in its own right, or through another trigger. */
-static bool parts_has_other_owner(sd_bus *bus, const char *root, const char *service)
+static bool parts_has_other_owner(sd_bus *bus, const char *root, const char *service, const char *own_trigger)
 {
     HF_CLEANUP(hf_freep) char *path = systemd_unit_path(service);
     HF_CLEANUP(systemd_list_freep) char **triggers = systemd_get_list(bus, path, "TriggeredBy");
 
     for (char **trigger = triggers; *trigger != NULL; trigger++)
-        if (parts_is_resource(root, *trigger) && parts_is_up(bus, *trigger))
+        if (strcmp(*trigger, own_trigger) != 0 && parts_is_resource(root, *trigger) &&
+            parts_is_up(bus, *trigger))
             return true;
     return parts_is_resource(root, service);
 }
@@ -67,7 +68,7 @@ static void parts_add_triggered(sd_bus *bus, const char *root, const char *name,
     for (size_t i = 0; i < services.count; i++) {
         const char *service = services.names[i];
 
-        if (strcmp(service, parts->all.names[0]) == 0 || parts_has_other_owner(bus, root, service))
+        if (strcmp(service, parts->all.names[0]) == 0 || parts_has_other_owner(bus, root, service, name))
             continue;
         unit_set_add(&parts->all, service);
         if (parts_is_up(bus, service)) {
@@ -129,4 +130,61 @@ void unit_parts_kill(sd_bus *bus, const char *root, const char *unit)
     for (size_t i = 0; i < parts.remaining.count; i++)
         sd_bus_call_method(bus, MANAGER, "KillUnit", NULL, NULL, "ssi", parts.remaining.names[i], "all",
                            SIGKILL);
+}
+
+/* --- before the stop --- */
+
+static bool parts_would_be_unneeded(sd_bus *bus, const char *name, const struct unit_set *stopped)
+{
+    HF_CLEANUP(unit_set_clear) struct unit_set wanting = {0};
+
+    if (!relations_stops_when_unneeded(bus, name))
+        return false;
+    relations_add_wanting(bus, name, &wanting);
+    for (size_t i = 0; i < wanting.count; i++)
+        if (!unit_set_has(stopped, wanting.names[i]) && parts_is_up(bus, wanting.names[i]))
+            return false;
+    return true;
+}
+
+static void parts_foresee_from(sd_bus *bus, const char *root, const char *name, struct unit_set *stopped)
+{
+    HF_CLEANUP(unit_set_clear) struct unit_set services = {0}, wanted = {0};
+
+    relations_add_parts(bus, name, stopped);
+    unit_notes_recall(root, name, &services);
+    relations_add_triggered(bus, name, &services);
+    for (size_t i = 0; i < services.count; i++)
+        if (!parts_has_other_owner(bus, root, services.names[i], name))
+            unit_set_add(stopped, services.names[i]);
+    relations_add_wanted(bus, name, &wanted);
+    for (size_t i = 0; i < wanted.count; i++)
+        if (parts_would_be_unneeded(bus, wanted.names[i], stopped))
+            unit_set_add(stopped, wanted.names[i]);
+}
+
+struct unit_set unit_parts_foresee(sd_bus *bus, const char *root, const char *unit)
+{
+    HF_CLEANUP(unit_set_clear) struct unit_set stopped = {0};
+    HF_CLEANUP(hf_freep) char *path = systemd_unit_path(unit), *id = NULL;
+    struct unit_set result = {0};
+
+    unit_set_add(&stopped, unit);
+    for (size_t i = 0; i < stopped.count; i++)
+        parts_foresee_from(bus, root, stopped.names[i], &stopped);
+    for (size_t i = 0; i < stopped.count; i++) {
+        HF_CLEANUP(hf_freep) char *connections = relations_connection_pattern(bus, stopped.names[i]);
+
+        unit_set_add(&result, stopped.names[i]);
+        if (connections != NULL)
+            unit_set_add(&result, connections);
+    }
+    /* A lost connection looks like a unit without relations, so this question comes last. */
+    id = systemd_get_text(bus, path, SYSTEMD_UNIT, "Id");
+    if (id == NULL) {
+        unit_set_clear(&result);
+        return (struct unit_set){0};
+    }
+    unit_set_add(&result, id);
+    return result;
 }

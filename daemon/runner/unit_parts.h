@@ -8,6 +8,7 @@
 #define HF_RUNNER_UNIT_PARTS_H
 
 #include "proto/systemd/bus.h"
+#include "proto/systemd/relations.h"
 
 /* Whether a part has not finished its stop, or still needs one. */
 bool unit_parts_remain(sd_bus *bus, const char *root, const char *unit);
@@ -15,5 +16,8 @@ bool unit_parts_remain(sd_bus *bus, const char *root, const char *unit);
 bool unit_parts_stop(sd_bus *bus, const char *root, const char *unit);
 /* Sends SIGKILL to all processes of the remaining parts. */
 void unit_parts_kill(sd_bus *bus, const char *root, const char *unit);
+/* Returns a running unit, followed by the names or patterns of the units that a stop would end with it.  The
+ * set is empty if systemd did not answer. */
+struct unit_set unit_parts_foresee(sd_bus *bus, const char *root, const char *unit);
 
 #endif

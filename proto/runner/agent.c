@@ -150,7 +150,7 @@ static void set_unit(struct environment *environment, const struct operation *ca
 {
     HF_CLEANUP(hf_freep) char *timeout = hf_asprintf("%u", call->timeout_ms);
 
-    if (call->interval_ms > 0 || strcmp(call->task, "stop") == 0)
+    if (call->interval_ms > 0 || strcmp(call->task, "stop") == 0 || strcmp(call->task, "start") == 0)
         environment_set(environment, UNIT_TIMEOUT_VARIABLE, timeout);
     if (operation_param(call, UNIT_STRAY_PARAM) != NULL)
         environment_set(environment, UNIT_STRAY_VARIABLE, "1");

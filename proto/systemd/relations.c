@@ -77,15 +77,30 @@ void relations_add_wanted(sd_bus *bus, const char *unit, struct unit_set *set)
         relations_follow(bus, unit, relations[i], relations_leads_to_service, set);
 }
 
+void relations_add_wanting(sd_bus *bus, const char *unit, struct unit_set *set)
+{
+    static const char *const relations[] = {"WantedBy", "RequiredBy", "RequisiteOf", "BoundBy", "UpheldBy"};
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(relations); i++)
+        relations_follow(bus, unit, relations[i], NULL, set);
+}
+
+char *relations_connection_pattern(sd_bus *bus, const char *unit)
+{
+    if (!unit_is_trigger(unit) || !relations_get_flag(bus, unit, SYSTEMD ".Socket", "Accept"))
+        return NULL;
+    return hf_asprintf("%.*s@[0-9]*-*.service", (int)(strrchr(unit, '.') - unit), unit);
+}
+
 /* A reload can make systemd forget which socket these instances belong to, so they are found by name. */
 static void relations_add_connections(sd_bus *bus, const char *socket, struct unit_set *set)
 {
-    HF_CLEANUP(hf_freep) char *prefix = hf_strndup(socket, (size_t)(strrchr(socket, '.') - socket));
-    HF_CLEANUP(hf_freep) char *pattern = hf_asprintf("%s@[0-9]*-*.service", prefix);
+    HF_CLEANUP(hf_freep) char *pattern = relations_connection_pattern(bus, socket);
     HF_CLEANUP(sd_bus_message_unrefp) sd_bus_message *reply = NULL;
     const char *name;
 
-    if (sd_bus_call_method(bus, MANAGER, "ListUnitsByPatterns", NULL, &reply, "asas", 4, "active",
+    if (pattern == NULL ||
+        sd_bus_call_method(bus, MANAGER, "ListUnitsByPatterns", NULL, &reply, "asas", 4, "active",
                            "activating", "deactivating", "reloading", 1, pattern) < 0 ||
         sd_bus_message_enter_container(reply, 'a', "(ssssssouso)") <= 0)
         return;
@@ -99,8 +114,12 @@ void relations_add_triggered(sd_bus *bus, const char *unit, struct unit_set *set
     if (!unit_is_trigger(unit))
         return;
     relations_follow(bus, unit, "Triggers", NULL, set);
-    if (relations_get_flag(bus, unit, SYSTEMD ".Socket", "Accept"))
-        relations_add_connections(bus, unit, set);
+    relations_add_connections(bus, unit, set);
+}
+
+bool relations_needs_reload(sd_bus *bus, const char *unit)
+{
+    return relations_get_flag(bus, unit, SYSTEMD_UNIT, "NeedDaemonReload");
 }
 
 bool relations_stops_when_unneeded(sd_bus *bus, const char *unit)

@@ -23,6 +23,12 @@ void relations_add_wanted(sd_bus *bus, const char *unit, struct unit_set *set);
 /* Adds what a socket, timer or path unit triggers, including the services of single connections. */
 void relations_add_triggered(sd_bus *bus, const char *unit, struct unit_set *set);
 
+/* Adds the units that keep this one from being unneeded. */
+void relations_add_wanting(sd_bus *bus, const char *unit, struct unit_set *set);
+/* Returns a pattern for the services of a socket's single connections, or NULL.  The caller frees it. */
+char *relations_connection_pattern(sd_bus *bus, const char *unit);
+
+bool relations_needs_reload(sd_bus *bus, const char *unit);
 bool relations_stops_when_unneeded(sd_bus *bus, const char *unit);
 bool relations_refuses_manual_stop(sd_bus *bus, const char *unit);
 

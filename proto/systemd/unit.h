@@ -15,7 +15,7 @@
 /* For a stop that must not be late, the time in ms after which the unit's processes are killed. */
 #define UNIT_KILL_PARAM "CRM_meta_kill_after"
 #define UNIT_KILL_VARIABLE "HOLDFAST_KILL_AFTER_MS"
-/* The timeout of a recurring monitor or a stop, in ms. */
+/* The timeout of a recurring monitor, a start or a stop, in ms. */
 #define UNIT_TIMEOUT_VARIABLE "HOLDFAST_TIMEOUT_MS"
 
 /* Appends .service unless the name has the suffix of a unit type.  The caller frees the result. */

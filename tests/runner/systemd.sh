@@ -28,12 +28,12 @@ equal "a failed unit does not run" "7 " "$(with failed done monitor web.socket)"
 
 story "start and stop wait for the end of the job"
 equal "a start that succeeds" "0 " "$(with inactive done start web)"
-equal "and what it asked of systemd" "Reload AddMatch Subscribe StartUnit Get LoadUnit Get Get" \
-    "$(grep -v '^RemoveMatch' "$dir/calls" | tr '\n' ' ' | sed 's/ $//')"
+equal "and what it asked of systemd" "Reload AddMatch Subscribe StartUnit LoadUnit" \
+    "$(grep -vx 'RemoveMatch\|Get' "$dir/calls" | tr '\n' ' ' | sed 's/ $//')"
 check "the drop-in keeps systemd's hands off" grep -qx 'Restart=no' "$dir/web.service.d/50-holdfast.conf"
 equal "a start that fails says how" "1 ocf-exit-reason:web.service: failed" "$(with inactive failed start web)"
 equal "a stop that succeeds" "0 " "$(with active done stop web)"
-equal "the reload does not delay it" "StopUnit Reload" "$(grep -x 'StopUnit\|Reload' "$dir/calls" | xargs)"
+equal "it does not reload systemd" "StopUnit" "$(grep -x 'StopUnit\|Reload' "$dir/calls" | xargs)"
 refute "the drop-in is gone" test -e "$dir/web.service.d"
 equal "a stop that times out says so" "1 ocf-exit-reason:web.service: timeout" "$(with active timeout stop web)"
 equal "a timer starts" "0 " "$(with inactive done start job.timer)"
@@ -42,6 +42,11 @@ equal "its drop-in has no section for services" "[Unit]" "$(grep '^\[' "$dir/job
 story "a unit that was already running"
 equal "a probe finds it" "0 " "$(HOLDFAST_PROBE=1 with active done monitor old)"
 refute "and changes nothing" test -e "$dir/old.service.d"
+exec {stopping}>"$dir/.holdfast-stops"
+flock --shared $stopping
+with active done monitor old >/dev/null
+refute "a monitor does not reload systemd during a stop" grep Reload "$dir/calls"
+exec {stopping}>&-
 equal "a monitor finds it" "0 " "$(with active done monitor old)"
 check "and adds the drop-in" grep -qx 'Restart=no' "$dir/old.service.d/zz-holdfast.conf"
 with active done monitor old >/dev/null

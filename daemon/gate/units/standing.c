@@ -16,6 +16,7 @@
 #include "proto/conf/guard_conf.h"
 #include "proto/runner/gate.h"
 #include "proto/systemd/bus.h"
+#include "proto/systemd/reload.h"
 #include "proto/systemd/unit.h"
 #include "proto/systemd/watch.h"
 
@@ -28,6 +29,7 @@
 #define RELOAD_MARK HF_RUNDIR "/units-changed"
 
 enum { FILE_MAX = 16 * 1024 };
+enum { STOPS_AWAITED_MS = 5000 }; /* a new standing gate takes effect only with the reload */
 
 /* --- the gate --- */
 
@@ -207,6 +209,9 @@ static struct hf_error *standing_reload(void)
 
     if (access(RELOAD_MARK, F_OK) != 0)
         return NULL;
+
+    HF_CLEANUP(reload_unlockp) int turn = reload_take_turn(UNIT_RUNTIME_DIRECTORY, STOPS_AWAITED_MS);
+
     number = systemd_connect(&bus);
     if (number >= 0)
         number = sd_bus_call_method(bus, MANAGER, "Reload", NULL, NULL, "");
