@@ -52,7 +52,8 @@ struct own_lease {
     bool is_outdated; /* the CIB may have something other than sent */
 
     enum lapse lapse;
-    int64_t lapse_due; /* ms: the end of LAPSE_SUSPECTED or LAPSE_STOPPING */
+    int64_t lapse_due;     /* ms: the end of LAPSE_SUSPECTED or LAPSE_STOPPING */
+    struct id_set overdue; /* the units that were stopped out of order during this lapse */
 };
 
 struct own_lease *own_lease_new(void)
@@ -64,6 +65,7 @@ void own_lease_free(struct own_lease *lease)
 {
     id_set_clear(&lease->shared);
     id_set_clear(&lease->to_park);
+    id_set_clear(&lease->overdue);
     free(lease);
 }
 
@@ -415,18 +417,28 @@ bool own_lease_is_stopping(const struct node *node)
     return node->local->lease->lapse == LAPSE_STOPPING;
 }
 
+static bool own_lease_is_unit(const struct operation *op)
+{
+    return strcmp(op->class, "systemd") == 0 || strcmp(op->class, "service") == 0;
+}
+
+/* The time after which no exclusive unit may be left running. */
+static int64_t own_lease_kill_time(const struct own_lease *lease)
+{
+    return lease->lapse_due - PLANNING_MS - KILL_MS;
+}
+
 /* systemd waits for 90 s by default, whereas the hold time allows only for the operation's timeout.  A stop
  * that is repeated after a crash of the runner has even less time. */
 void own_lease_limit_stop(const struct node *node, struct operation *call)
 {
     enum lapse lapse = node->local->lease->lapse;
-    int64_t left_ms = node->local->lease->lapse_due - PLANNING_MS - KILL_MS - node->now;
+    int64_t left_ms = own_lease_kill_time(node->local->lease) - node->now;
     uint32_t after_ms = call->timeout_ms > 2 * KILL_MS ? call->timeout_ms - KILL_MS : call->timeout_ms / 2;
     char text[12];
 
     if ((lapse != LAPSE_STOPPING && lapse != LAPSE_STUCK) || strcmp(call->task, "stop") != 0 ||
-        (strcmp(call->class, "systemd") != 0 && strcmp(call->class, "service") != 0) ||
-        !own_lease_is_exclusive(node, call))
+        !own_lease_is_unit(call) || !own_lease_is_exclusive(node, call))
         return;
     if (left_ms < after_ms)
         after_ms = left_ms > 0 ? (uint32_t)left_ms : 0;
@@ -466,6 +478,22 @@ static void own_lease_force_stop(struct node *node, const struct operation *star
     leases_run_at_once(node, start, "stop");
 }
 
+/* If systemd does not answer, a stop hangs or fails, and the stops that are ordered after it never begin. */
+static void own_lease_stop_overdue(struct node *node, const struct operation *start)
+{
+    struct own_lease *lease = node->local->lease;
+    HF_CLEANUP(id_set_clear) struct id_set unit = {0};
+
+    if (!node->local->executor.attached || !own_lease_is_unit(start) || !own_lease_covers(node, *start) ||
+        started_is_ending(node, start->resource) || id_set_has(&lease->overdue, start->resource))
+        return;
+    id_set_assign(&unit, start->resource);
+    id_set_add_all(&lease->overdue, &unit);
+    node_log(node, LOG_ERR, "%s has not stopped in the time that the node lease allows: killing it",
+             start->resource);
+    leases_run_at_once(node, start, "stop");
+}
+
 /* A node that cannot stop everything, or not in time, rejoins, so that the administrator can see why. */
 static void own_lease_follow_lapse(struct node *node, bool is_idle)
 {
@@ -480,6 +508,8 @@ static void own_lease_follow_lapse(struct node *node, bool is_idle)
             started_each(node, own_lease_force_stop);
         node_effect_add(node, NODE_REJOIN_GROUP);
     }
+    if (lease->lapse == LAPSE_STOPPING && own_lease_kill_time(lease) <= node->now)
+        started_each(node, own_lease_stop_overdue);
     if (!has_lapsed) {
         lease->lapse = LAPSE_NONE;
     } else if (lease->lapse == LAPSE_NONE) {
@@ -487,6 +517,7 @@ static void own_lease_follow_lapse(struct node *node, bool is_idle)
         lease->lapse_due = node->now + SECOND_LOOK_MS;
     } else if (lease->lapse == LAPSE_SUSPECTED && lease->lapse_due <= node->now) {
         lease->lapse = LAPSE_STOPPING;
+        id_set_assign(&lease->overdue, "");
         lease->lapse_due = lease->has_terms ? node->now + lease->stop_ms + PLANNING_MS : INT64_MAX;
         node_log(node, LOG_ERR,
                  "the node lease was not renewed in time: leaving the group to stop the resources");
@@ -542,6 +573,8 @@ int64_t own_lease_deadline(const struct node *node)
     int64_t deadline =
         lease->lapse == LAPSE_SUSPECTED || lease->lapse == LAPSE_STOPPING ? lease->lapse_due : INT64_MAX;
 
+    if (lease->lapse == LAPSE_STOPPING && lease->has_terms && node->now < own_lease_kill_time(lease))
+        deadline = own_lease_kill_time(lease);
     if (own_lease_is_valid(node) && lease->report.valid_until / NS_PER_MS < deadline)
         deadline = lease->report.valid_until / NS_PER_MS;
     if (lease->order.wanted && quorum_grace(node) < deadline)
