@@ -309,6 +309,8 @@ void started_free(struct node *node);
 const xmlNode *units_primitive(struct node *node, const char *resource);
 struct units *units_new(void);
 void units_free(struct units *units);
+/* Takes the result of each operation that is not recurring. */
+void units_result(struct node *node, const struct operation_result *result);
 /* The stop of a stray has begun or ended. */
 void units_stopping(struct node *node, const char *resource, bool is_stopping);
 /* The ids of the ungated strays that are left running, separated by spaces; or NULL. */

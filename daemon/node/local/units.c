@@ -13,6 +13,8 @@
 enum {
     LOOK_MS = 250, /* changes within this time share one pass over the units */
     /* The report that a unit has ended may arrive after the result of its stop. */
+    REPORT_MS = 750,
+    /* A second instance may end by itself, and the owner's history may be about to change. */
     SECOND_GRACE_MS = 750,
     /* Another resource may have pulled the unit in, just before the cluster starts it here. */
     SOLE_GRACE_MS = 3000,
@@ -36,6 +38,9 @@ struct unit {
     bool is_down;         /* it is known to be inactive or starting */
     int64_t missed_since; /* ms: since when the history has shown it running all the same, or 0 */
     bool is_outage_reported;
+    bool was_stopped; /* the cluster has run a stop since the unit was last seen active */
+    bool is_outdated; /* an operation has contradicted the last report, and no report has followed */
+    int64_t ask_at;   /* ms: when to ask for that report, or 0 */
 };
 
 struct units {
@@ -189,6 +194,9 @@ static void units_configure(struct node *node, struct units *units)
         unit->is_down = was->is_down;
         unit->missed_since = was->missed_since;
         unit->is_outage_reported = was->is_outage_reported;
+        unit->was_stopped = was->was_stopped;
+        unit->is_outdated = was->is_outdated;
+        unit->ask_at = was->ask_at;
     }
     units_clear(&old);
 }
@@ -243,6 +251,38 @@ struct node_units node_units(const struct node *node)
     return (struct node_units){node->local->units->generation, node->local->units->list};
 }
 
+/* --- the age of a report --- */
+
+/* systemd sends no signals while it reloads, so a report can be many seconds older than a result. */
+void units_result(struct node *node, const struct operation_result *result)
+{
+    struct unit *unit = units_find(node->local->units, result->op.resource);
+    bool is_stop = strcmp(result->op.task, "stop") == 0, is_start = strcmp(result->op.task, "start") == 0;
+    bool is_probe = strcmp(result->op.task, "monitor") == 0;
+    bool is_up = (is_start || is_probe) && result->rc == RUNNER_OCF_OK;
+    bool is_down = is_stop ? result->rc == RUNNER_OCF_OK : is_probe && result->rc == RUNNER_OCF_NOT_RUNNING;
+
+    if (unit == NULL || unit->shared)
+        return;
+    unit->was_stopped = is_stop || (unit->was_stopped && !is_start);
+    if (result->status != RUNNER_DONE || !((is_up && unit->is_down) || (is_down && unit->active)))
+        return;
+    unit->is_outdated = true;
+    unit->ask_at = node->now + REPORT_MS;
+    units_look_by(node->local->units, unit->ask_at);
+}
+
+/* The unit may have changed back, which can go unreported.  A new watcher reports every unit. */
+static void units_ask_again(struct node *node, struct unit *unit)
+{
+    if (unit->ask_at > node->now) {
+        units_look_by(node->local->units, unit->ask_at);
+    } else if (unit->ask_at != 0) {
+        unit->ask_at = 0;
+        node->local->units->generation++;
+    }
+}
+
 /* --- strays --- */
 
 /* The history does not show this stop, so nothing else would report the second instance. */
@@ -285,7 +325,8 @@ static bool units_is_idle(const struct node *node, const struct unit *unit)
 
 static bool units_is_stray(const struct node *node, const struct unit *unit)
 {
-    return unit->active && started_with(node, unit->resource) == NULL && units_is_idle(node, unit);
+    return unit->active && !unit->is_outdated && started_with(node, unit->resource) == NULL &&
+           units_is_idle(node, unit);
 }
 
 /* If only a probe has found a gated unit, its gate may not be bound to the lease yet. */
@@ -307,7 +348,7 @@ static bool units_can_adopt(struct node *node, const struct unit *unit)
  * so that a second instance does not replace an owner that restarts.  Returns true while it is under way. */
 static bool units_adopt(struct node *node, struct unit *unit)
 {
-    if (!unit->is_new || !units_is_idle(node, unit))
+    if (!unit->is_new || unit->is_outdated || !units_is_idle(node, unit))
         return false;
     if (unit->lock_until == 0)
         unit->lock_until = node->now + quorum_own_lock(node)->lease_ms + SOLE_GRACE_MS;
@@ -380,11 +421,13 @@ static void units_look(struct node *node, struct unit *unit)
     units_handle(node, unit, primitive, stray_judge(node, primitive));
 }
 
-/* The monitor tolerates a restart by hand or by a package upgrade, but clients are not served meanwhile. */
+/* The monitor tolerates a restart by hand or by a package upgrade, but clients are not served meanwhile.
+ * Without quorum, the history does not show the stops that this node has run. */
 static void units_look_for_outage(struct node *node, struct unit *unit)
 {
     bool is_missed =
-        unit->is_down &&
+        unit->is_down && !unit->is_outdated && !unit->was_stopped &&
+        !started_is_ending(node, unit->resource) &&
         history_shown_state(history_last(executor_history_of(node, unit->resource))) == OPERATION_RUNNING &&
         !stray_is_unmanaged(node, cib_document_find(cib_replica_document(node->replica), unit->resource));
 
@@ -427,6 +470,9 @@ void units_changed(struct node *node, const char *resource, bool active, bool is
     if (unit == NULL || unit->shared)
         return;
     unit->is_down = !active || is_starting;
+    unit->was_stopped = unit->was_stopped && unit->is_down;
+    unit->is_outdated = false;
+    unit->ask_at = 0;
     unit->missed_since = unit->is_down ? unit->missed_since : 0;
     units_look_by(node->local->units, node->now + LOOK_MS);
     if (unit->active == active)
@@ -456,6 +502,7 @@ void units_settle(struct node *node)
     units->look_at = INT64_MAX;
     units_write_list(node, units);
     for (size_t i = 0; i < units->count; i++) {
+        units_ask_again(node, &units->at[i]);
         units_look(node, &units->at[i]);
         units_look_for_outage(node, &units->at[i]);
     }

@@ -1,0 +1,93 @@
+/* unit_reports.c - a node does not take its own starts and stops of a unit for someone else's.
+ *
+ * The simulation has no systemd, so each story sends the reports of holdfast-units itself. */
+#include "daemon/node/base/base.h"
+#include "tests/sim/machine.h"
+#include "tests/sim/one_resource.h"
+
+enum { SLOW_TOKEN_MS = 10000, STEP_MS = 100, A_WHILE_MS = 20000 };
+
+#define UNIT                                                                                                 \
+    STORY_BEGIN("false")                                                                                     \
+    STORY_RESOURCE("<primitive id='r' class='systemd' type='web'/>")
+#define ROLE(role) "<change>" META("target-role", role) "</change>"
+
+static void say(struct cluster *cluster, bool active)
+{
+    daemon_step(&cluster->machines[N2],
+                &(struct node_event){.type = NODE_UNIT, .unit = {"r", active, false}});
+}
+
+static struct cluster *make(struct report *report, const char *configuration)
+{
+    struct cluster *cluster = cluster_new(&(struct cluster_options){.nodes = 2,
+                                                                    .locks = true,
+                                                                    .token_ms = SLOW_TOKEN_MS,
+                                                                    .print = report->print,
+                                                                    .configuration = configuration});
+
+    expect_settled(report, cluster);
+    one_resource_place(report, cluster, N2);
+    say(cluster, true);
+    return cluster;
+}
+
+static bool reports_outage(struct cluster *cluster)
+{
+    for (int ms = 0; ms < A_WHILE_MS; ms += STEP_MS) {
+        cluster_elapse(cluster, STEP_MS);
+        if (problems_any(daemon_node(&cluster->machines[N2]), NODE_INACTIVE_TROUBLE))
+            return true;
+    }
+    return false;
+}
+
+static void a_stop_by_hand_is_an_outage(struct report *report)
+{
+    struct cluster *cluster = make(report, UNIT "</change>");
+
+    say(cluster, false);
+    expect(report, reports_outage(cluster), "the node reports it");
+    cluster_free(cluster);
+}
+
+/* The history cannot show the stop until corosync has formed a new membership. */
+static void a_stop_after_a_lost_lock_is_none(struct report *report)
+{
+    struct cluster *cluster = make(report, UNIT META("requires", "lease") "</change>");
+
+    one_resource_cut(cluster, N2);
+    for (int ms = 0; ms < A_WHILE_MS && cluster_where(cluster, "r") == N2; ms += STEP_MS)
+        cluster_elapse(cluster, STEP_MS);
+    expect(report, cluster_where(cluster, "r") != N2, "the node stops the unit");
+    say(cluster, false);
+    expect(report, !reports_outage(cluster), "the node blames nobody else");
+    cluster_free(cluster);
+}
+
+static void only_a_new_report_shows_a_stray(struct report *report)
+{
+    struct cluster *cluster = make(report, UNIT "</change>");
+    unsigned stops = cluster_count(cluster, "stop");
+    uint64_t generation = node_units(daemon_node(&cluster->machines[N2])).generation;
+
+    expect_done(report, cluster, N1, ROLE("Stopped"));
+    cluster_elapse(cluster, A_WHILE_MS);
+    expect(report, cluster_count(cluster, "stop") == stops + 1, "the old report causes no second stop");
+    expect(report, node_units(daemon_node(&cluster->machines[N2])).generation == generation + 1,
+           "the node asks again, once");
+    say(cluster, true);
+    cluster_elapse(cluster, A_WHILE_MS);
+    expect(report, cluster_count(cluster, "stop") == stops + 2, "a new report does");
+    cluster_free(cluster);
+}
+
+int main(int argc, char **argv)
+{
+    static const struct story stories[] = {STORY(a_stop_by_hand_is_an_outage),
+                                           STORY(a_stop_after_a_lost_lock_is_none),
+                                           STORY(only_a_new_report_shows_a_stray),
+                                           {NULL, NULL}};
+
+    return story_main(stories, argc, argv);
+}
