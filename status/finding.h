@@ -42,6 +42,7 @@
     X(PROTECTION_WAIVED, "protection-waived")                                                                \
     X(SHORT_MAX_HOLD, "short-max-hold")                                                                      \
     X(STARTED_BY_SYSTEMD, "started-by-systemd")                                                              \
+    X(UNIT_PULLS_IN_UNGATED, "unit-pulls-in-ungated")                                                        \
     X(UNIT_LEAVES_PROCESSES, "unit-leaves-processes")                                                        \
     X(UNIT_ALSO_ENABLED, "unit-also-enabled")                                                                \
     X(UNIT_NOT_ENABLED, "unit-not-enabled")                                                                  \

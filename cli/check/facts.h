@@ -16,9 +16,10 @@
 /* One run of the collectors below. */
 struct survey {
     struct hf_buf facts;
-    const xmlNode *cib; /* NULL if it is unavailable */
-    bool published;     /* the facts are for the CIB, which more users can read than `check' */
-    bool serves_locks;  /* set by survey_guard() */
+    const xmlNode *cib;     /* NULL if it is unavailable */
+    bool published;         /* the facts are for the CIB, which more users can read than `check' */
+    bool serves_locks;      /* set by survey_guard() */
+    bool has_skipped_units; /* systemd did not answer in time */
     int64_t began_ns;
     int netlink;
     char key[HF_SHA256_TEXT]; /* a secret that all nodes share, or "" */
@@ -67,6 +68,9 @@ const char *survey_distribution_unit(const xmlNode *primitive, size_t index, boo
 
 /* facts_drbd.c: does nothing unless the primitive is a DRBD device. */
 void survey_drbd(struct survey *survey, const xmlNode *primitive);
+
+/* facts_unit_pulls.c: does nothing unless the primitive is a gated unit. */
+void survey_unit_pulls(struct survey *survey, const xmlNode *primitive);
 
 /* facts_units.c: whether a generator has made the unit, for example from /etc/fstab. */
 bool survey_unit_is_generated(const char *name);

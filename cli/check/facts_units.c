@@ -9,11 +9,11 @@
 #include <unistd.h>
 
 #include "cli/check/facts.h"
+#include "cli/check/unit_properties.h"
 #include "cli/config/agents.h"
 #include "cli/config/resources.h"
 #include "cli/session/session.h"
 #include "daemon/cib/query.h"
-#include "lib/clock.h"
 #include "lib/process/program.h"
 #include "proto/conf/guard_conf.h"
 #include "proto/conf/web_conf.h"
@@ -24,9 +24,6 @@
 #define GENERATED_UNITS "/run/systemd/generator"
 #define INIT_SCRIPT_UNITS GENERATED_UNITS ".late" /* systemd-sysv-generator writes them */
 #define DEPENDENCIES "/*.{wants,requires,upholds}"
-
-/* Limits each call, and the age of a survey that still makes one, so that the node answers in time. */
-enum { SYSTEMCTL_MS = 3000 };
 
 static bool has_suffix(const char *text, const char *suffix)
 {
@@ -152,54 +149,68 @@ static void look_at_unit(struct survey *survey, const char *name, const char *re
     globfree(&found);
 }
 
-/* A unit with a drop-in directory is skipped, because a drop-in may replace the command. */
-static void look_at_unit_program(struct survey *survey, const char *name, const char *resource)
+/* Returns NULL if the file does not settle which program runs.  The caller frees the result. */
+static char *program_in_file(const char *unit)
 {
-    HF_CLEANUP(hf_freep) char *unit = unit_full_name(name), *drop_ins = hf_asprintf(UNITS "/%s.d", unit);
+    HF_CLEANUP(hf_freep) char *drop_ins = hf_asprintf(UNITS "/%s.d/*.conf", unit);
     HF_CLEANUP(hf_freep) char *path = NULL, *program = NULL, *root = NULL;
+    glob_t found = {0};
+    bool has_drop_in = glob(drop_ins, GLOB_NOESCAPE, NULL, &found) == 0;
 
+    globfree(&found);
     hf_error_free(agent_find(&(struct agent_name){"systemd", NULL, unit}, &path));
-    if (path == NULL || access(drop_ins, F_OK) == 0)
-        return;
+    if (path == NULL || has_drop_in)
+        return NULL;
     program = unit_setting(path, "ExecStart");
     root = unit_setting(path, "RootDirectory");
-    if (program == NULL || root != NULL || *program != '/' || strpbrk(program, "%\\") != NULL ||
-        survey_is_on_shared_storage(survey, program))
+    return program == NULL || root != NULL || strpbrk(program, "%\\") != NULL ? NULL : HF_STEAL(program);
+}
+
+/* Returns NULL if the unit may fail to run its program, or sees other files than this process does. */
+static char *program_in_properties(const char *properties)
+{
+    static const char *const mounts[] = {"RootDirectory", "RootImage", "BindPaths", "BindReadOnlyPaths"};
+    static const char start[] = "{ path=";
+    HF_CLEANUP(hf_freep) char *command = unit_properties_get(properties, "ExecStart");
+    const char *end = strstr(command, " ; argv[]=");
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(mounts); i++) {
+        HF_CLEANUP(hf_freep) char *value = unit_properties_get(properties, mounts[i]);
+
+        if (*value != '\0')
+            return NULL;
+    }
+    if (end == NULL || strncmp(command, start, strlen(start)) != 0 ||
+        strstr(end, " ; ignore_errors=yes") != NULL)
+        return NULL;
+    return hf_strndup(command + strlen(start), (size_t)(end - command) - strlen(start));
+}
+
+static void look_at_unit_program(struct survey *survey, const char *program, const char *resource)
+{
+    if (program == NULL || *program != '/' || survey_is_on_shared_storage(survey, program))
         return;
     survey_watch(survey, program);
     if (access(program, X_OK) != 0)
         SURVEY_FACT(survey, FACT_PROGRAM_MISSING, resource, program);
 }
 
-/* Only systemd can merge a unit's drop-ins, and judge the result. Returns "" if it does not answer in time.
- * The caller frees the result. */
-static char *unit_property(const struct survey *survey, const char *name, const char *property)
+static void look_at_settings(struct survey *survey, const char *name, const char *resource)
 {
-    HF_CLEANUP(hf_freep) char *unit = unit_full_name(name), *option = hf_asprintf("--property=%s", property);
-    HF_CLEANUP(hf_buf_free) struct hf_buf value = {0};
-    char *argv[] = {(char *)"systemctl", (char *)"show", (char *)"--value", option, (char *)"--", unit, NULL};
+    static const char wanted[] =
+        "LoadState,KillMode,ExecStart,RootDirectory,RootImage,BindPaths,BindReadOnlyPaths";
+    HF_CLEANUP(hf_freep) char *unit = unit_full_name(name), *program = NULL;
+    HF_CLEANUP(hf_freep) char *properties = unit_properties_ask(survey, unit, wanted);
+    HF_CLEANUP(hf_freep) char *state = unit_properties_get(properties, "LoadState");
+    HF_CLEANUP(hf_freep) char *mode = unit_properties_get(properties, "KillMode");
 
-    if (hf_realtime_ns() - survey->began_ns <= (int64_t)SYSTEMCTL_MS * 1000000)
-        hf_error_free(program_call(argv, NULL, SYSTEMCTL_MS, &value));
-    return hf_strndup(hf_buf_text(&value), strcspn(hf_buf_text(&value), "\n"));
-}
-
-static void look_at_load_state(struct survey *survey, const char *name, const char *resource)
-{
-    HF_CLEANUP(hf_freep) char *state = unit_property(survey, name, "LoadState");
-
+    if (!is_masked(name))
+        program = strcmp(state, "loaded") == 0 ? program_in_properties(properties) : program_in_file(unit);
+    look_at_unit_program(survey, program, resource);
     if (strcmp(state, "bad-setting") == 0 || strcmp(state, "error") == 0)
         SURVEY_FACT(survey, FACT_AGENT_MISSING, resource, name, "invalid-unit");
-}
-
-static void look_at_kill_mode(struct survey *survey, const char *name, const char *resource)
-{
-    HF_CLEANUP(hf_freep) char *unit = unit_full_name(name), *mode = NULL;
-
-    if (survey->published || !has_suffix(unit, ".service"))
-        return;
-    mode = unit_property(survey, name, "KillMode");
-    if (strcmp(mode, "process") == 0 || strcmp(mode, "none") == 0)
+    if (!survey->published && has_suffix(unit, ".service") &&
+        (strcmp(mode, "process") == 0 || strcmp(mode, "none") == 0))
         SURVEY_FACT(survey, FACT_LEFTOVERS, resource, mode);
 }
 
@@ -245,12 +256,8 @@ static void look_at_resource(struct survey *survey, const xmlNode *primitive)
         look_at_unit(survey, type, id, "systemd");
     if (is_unit && is_masked(type))
         SURVEY_FACT(survey, FACT_BOOT, type, "masked", id);
-    else if (is_unit)
-        look_at_unit_program(survey, type, id);
-    if (is_unit) {
-        look_at_load_state(survey, type, id);
-        look_at_kill_mode(survey, type, id);
-    }
+    if (is_unit)
+        look_at_settings(survey, type, id);
     if (strcmp(class_, "ocf") == 0 && strcmp(type, "Filesystem") == 0)
         look_at_file_system(survey, primitive);
     if (own && strcmp(type, "IPVS") == 0 && is_masked("holdfast-checkd"))
@@ -345,6 +352,12 @@ void survey_units(struct survey *survey)
     watch_units(survey);
     look_for_rivals(survey, cib_section(survey->cib, "resources"));
     survey_each_primitive(survey, look_at_resource);
+    if (booted && !survey->published)
+        survey_each_primitive(survey, survey_unit_pulls);
+    /* A slow reload must not change the cluster's health, so only `check' hears of this. */
+    if (booted && !survey->published && survey->has_skipped_units)
+        SURVEY_FACT(survey, FACT_UNOBSERVED, "units",
+                    "some units were not examined, because systemd did not answer in time");
     if (booted && (survey->cib != NULL || access(GUARD_CONFIG, F_OK) == 0))
         look_at_boot(survey);
     /* Before a cluster exists, HAProxy is the service that it is most likely to run. */

@@ -63,6 +63,7 @@ enum fact_source {
     X(PACKAGE_MANAGER, "package-manager", 0)                                                                 \
     X(PROGRAM_MISSING, "program-missing", 0)                                                                 \
     X(PROXY_REFUSED, "haproxy", 0)                                                                           \
+    X(PULLS_IN, "pulls-in", 0)                                                                               \
     X(RIVAL, "rival", 0)                                                                                     \
     X(SERVICE_GATE, "service-gate", 0)                                                                       \
     X(SHORT_MAX_HOLD, "short-max-hold", 0)                                                                   \

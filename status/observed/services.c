@@ -1,6 +1,10 @@
 /* services.c - findings about resources and alerts that cannot run on a node, or that systemd also starts. */
 #include "status/observed/private.h"
 
+#include <strings.h>
+
+#include "daemon/cib/query.h"
+
 static bool has_failed_on(const struct observed *observed, const char *resource, const char *node)
 {
     const struct status_model *model = observed->report != NULL ? observed->report->model : NULL;
@@ -81,6 +85,35 @@ static void find_leftovers(const struct observed *observed, const struct machine
                 "processes of %s may keep running on %s after a stop, because its unit has KillMode=%s", id,
                 machine->name, fact->field[1]),
             "set KillMode=mixed in the unit, unless the service has only one process");
+    }
+}
+
+static bool may_run_twice(const xmlNode *primitive)
+{
+    const char *needs = cib_meta(primitive, "requires");
+
+    return needs != NULL && (strcasecmp(needs, "quorum") == 0 || strcasecmp(needs, "nothing") == 0);
+}
+
+/* With fencing, a gated unit also waits until the lost node runs nothing. */
+static void find_pulled_in(const struct observed *observed, const struct machine *machine)
+{
+    if (observed->report != NULL && observed->report->model->fencing_enabled)
+        return;
+    FACTS_EACH (fact, &machine->facts, FACT_PULLS_IN) {
+        const char *id = fact->field[0], *other_id = fact->field[1];
+        const xmlNode *gated = observed_resource(observed, id),
+                      *other = observed_resource(observed, other_id);
+
+        if (gated == NULL || other == NULL || !observed_matters(observed, machine, id) ||
+            !observed_relies_on_gate(gated) || observed_relies_on_gate(other) || may_run_twice(other))
+            continue;
+        finding_set_remedy(
+            findings_add(observed->findings, FINDING_UNIT_PULLS_IN_UNGATED, SEVERITY_INFO, id, machine->name,
+                         "%s may run on two nodes after a partition, because it is not gated and systemd "
+                         "starts it on %s together with the gated resource %s",
+                         other_id, machine->name, id),
+            "replace Wants= or Requires= in the unit of %s with an order constraint", id);
     }
 }
 
@@ -196,6 +229,7 @@ void observed_find_services(const struct observed *observed)
         find_missing(observed, machine, FACT_AGENT_MISSING, FINDING_AGENT_MISSING, "agent");
         find_missing(observed, machine, FACT_PROGRAM_MISSING, FINDING_PROGRAM_MISSING, "program");
         find_leftovers(observed, machine);
+        find_pulled_in(observed, machine);
         find_refused(observed, machine);
         find_hooks(observed, machine);
         find_alerts(observed, machine);

@@ -46,6 +46,7 @@ static const char *check_group(const struct finding *finding)
         [FINDING_PROTECTION_WAIVED] = "fencing",
         [FINDING_UNIT_ALSO_ENABLED] = "service",
         [FINDING_UNIT_LEAVES_PROCESSES] = "service",
+        [FINDING_UNIT_PULLS_IN_UNGATED] = "service",
         [FINDING_STARTED_BY_SYSTEMD] = "service",
         [FINDING_NODE_OFFLINE] = "node",
         [FINDING_NODE_UNCLEAN] = "node",

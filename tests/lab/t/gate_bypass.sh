@@ -119,6 +119,17 @@ check "the gate is turned off" configure --wait=60 configure service sloppy with
 check "the command warns" said 'warning: processes of sloppy may keep running .* KillMode=process'
 within 20 "so does holdfast check" eval '{ hf n1 check || true; } | grep "sloppy may keep running on n2 .* KillMode=process"'
 
+story "a gated unit pulls in an ungated resource"
+printf '[Unit]\nWants=between.target\n' | put_unit local.service.d/wants.conf
+printf '[Unit]\nWants=sloppy.service\n' | put_unit between.target
+on n2 systemctl daemon-reload
+within 20 "holdfast check warns" eval '{ hf n1 check || true; } | grep "sloppy may run on two nodes .* on n2 .* gated resource local"'
+
+story "a drop-in names a program that is missing"
+printf '[Service]\nExecStart=\nExecStart=/usr/local/bin/absent\n' | put n2 /etc/systemd/system/local.service.d/program.conf
+on n2 systemctl daemon-reload
+within 20 "holdfast check reports it" eval '{ hf n1 check || true; } | grep "local cannot start on n2: the program /usr/local/bin/absent"'
+
 story "the unit has a mistake on the backup node"
 check "the resource is started" hf n1 --wait=60 resource start sloppy
 on n2 sh -c 'sed -i s/ExecStart/ExecStrat/ /etc/systemd/system/sloppy.service && systemctl daemon-reload'
