@@ -354,6 +354,19 @@ static void kill_if_due(sd_bus *bus, const char *unit, struct job *job)
         unit_kill_cancel(job->killer);
 }
 
+/* The drop-in of an earlier version names the daemons instead of the target. */
+static bool waits_for_daemons(sd_bus *bus, const char *path)
+{
+    HF_CLEANUP(systemd_list_freep) char **later = systemd_get_list(bus, path, "Before");
+
+    for (char **name = later; *name != NULL; name++)
+        if ((strcmp(*name, "holdfast-resources.target") == 0 || strcmp(*name, "holdfastd.service") == 0 ||
+             strcmp(*name, "holdfast-runner.service") == 0) &&
+            unit_has_stop_job(bus, *name))
+            return true;
+    return false;
+}
+
 /* At shutdown, the drop-in orders a stop after that of holdfastd, which in turn waits for the stop.  Only then does a
  * job that has not begun need a reload. */
 static void unblock_stop(sd_bus *bus, const char *unit, struct job *job)
@@ -367,7 +380,7 @@ static void unblock_stop(sd_bus *bus, const char *unit, struct job *job)
             ;
         if (job->result != NULL || state == NULL || strcmp(state, "deactivating") == 0)
             return;
-        if (unit_has_stop_job(bus, "holdfast-resources.target"))
+        if (waits_for_daemons(bus, path))
             break;
         kill_if_due(bus, unit, job);
         hf_sleep_ms(STOP_POLL_MS);
