@@ -165,14 +165,13 @@ static bool is_drop_in_loaded(sd_bus *bus, const char *unit)
     return false;
 }
 
-/* systemd reads the drop-in when it loads the unit, and it keeps few stopped units loaded.  This checks whether that
- * has happened.  It saves a reload, which can take longer than the rest of a failover. */
+/* systemd reads the drop-in when it loads the unit, and it keeps few stopped units loaded.  For a gated unit, this
+ * checks whether that has happened.  It saves a reload, which can take longer than the rest of a failover.  Any other
+ * start reloads, so that it also applies changes to the files of the unit's parts. */
 static bool is_up_to_date(sd_bus *bus, const char *unit, const char *slice)
 {
-    if (!is_drop_in_loaded(bus, unit) || relations_needs_reload(bus, unit))
+    if (slice == NULL || !is_drop_in_loaded(bus, unit) || relations_needs_reload(bus, unit))
         return false;
-    if (slice == NULL)
-        return true;
 
     HF_CLEANUP(hf_freep) char *path = systemd_unit_path(unit);
     HF_CLEANUP(hf_freep) char *actual = systemd_get_text(bus, path, SYSTEMD ".Service", "Slice");

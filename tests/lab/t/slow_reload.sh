@@ -10,7 +10,6 @@ runs() { on "$1" pgrep -f "^sleep $2\$"; } # NODE SECONDS: each unit sleeps for 
 has_ended() { ! runs "$@"; }
 logged() { on n1 journalctl --no-pager -u holdfastd | grep -E -- "$1"; }
 all_run_on() { for seconds in 9001 9002 9003 9004; do runs "$1" $seconds || return; done; } # NODE
-agent() { on n1 timeout 60 /usr/libexec/holdfast/holdfast-systemd "$@"; } # ACTION UNIT
 has_forgotten() { [ "$(on n1 systemctl show --value -p Restart ledger)" = always ]; }
 
 story "a gated unit, and two ungated units of which one has a part"
@@ -55,14 +54,8 @@ check "they move back" hf n1 --wait=60 resource move vip n1
 within 30 "n1 runs them" all_run_on n1
 refute "n1 has not taken them for strays" logged 'not by the cluster|running twice'
 
-story "a start does not reload systemd for a unit that it has not loaded"
-before=$(reloads)
-printf '[Service]\nExecStart=sleep 9006\n' | put_unit fresh.service
-check "the unit starts" agent start fresh
-check "with its drop-in" eval 'on n1 systemctl show -p DropInPaths fresh | grep zz-holdfast.conf'
-equal "systemd has not reloaded" "$before" "$(reloads)"
-
 story "a stop that waits for the runner's own is unblocked, with the drop-in of version 0.3.0 too"
+printf '[Service]\nExecStart=sleep 9006\n' | put_unit fresh.service
 printf '[Unit]\nBefore=holdfast-runner.service\n' | put n2 /run/systemd/system/fresh.service.d/50-holdfast.conf
 on n2 ln -s 50-holdfast.conf /run/systemd/system/fresh.service.d/zz-holdfast.conf
 printf '[Service]\nExecStop=/usr/libexec/holdfast/holdfast-systemd stop fresh\n' |
