@@ -1,5 +1,6 @@
 # shellcheck shell=bash disable=SC2154
-# suite.sh - selects lines of tests/suite and runs them side by side; sourced by tests/check after build.sh.
+# suite.sh - selects lines of tests/suite and runs them side by side; sourced by tests/check after build.sh. It passes
+# each result to results.sh.
 #
 # A line is "TIER KIND SECONDS COMMAND"; tests/suite describes the columns.
 
@@ -87,6 +88,7 @@ report_test() { # PID STATUS
         esac | cat - <(tail -10 "$log") | note_failure
     fi
     count "$command ($((SECONDS - began)) s)" "$p" "$f" "$s"
+    if [[ $f = 0 && $p != 0 ]]; then remember "$command" "$p" "$s" $((SECONDS - began)) "$log"; else forget "$command"; fi
 }
 
 note_failure() { tee -a "$log_dir/failures" | sed 's/^/    /'; }
