@@ -3,7 +3,7 @@ AC_PREREQ([2.69])
 AC_INIT([holdfast], [0.4.0], [], [holdfast])
 AC_CONFIG_SRCDIR([lib/error.h])
 AC_CONFIG_AUX_DIR([build-aux])
-AM_INIT_AUTOMAKE([1.16 foreign subdir-objects -Wall -Wno-portability parallel-tests no-dist-gzip dist-xz])
+AM_INIT_AUTOMAKE([1.16 foreign subdir-objects -Wall -Wno-portability parallel-tests no-dist-gzip dist-xz tar-ustar])
 AM_SILENT_RULES([yes])
 AC_PROG_CC
 AC_SYS_LARGEFILE
