@@ -72,6 +72,7 @@ include ansible/module.am
 include debian/module.am
 include rpm/module.am
 include doc/module.am
+include release/module.am
 endif
 include tests/module.am
 
