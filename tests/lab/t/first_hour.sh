@@ -4,22 +4,27 @@
 #     first_hour.sh           the machines have the built tree in the place of packages
 #     first_hour.sh packages  with the packages
 #     first_hour.sh all       with the packages, and then with an import of each file in tests/lab/legacy as the fifth command
+#     first_hour.sh repository RELEASE
+#                             with the apt repository of a release, on a system that repository.sh has prepared
 #
 # HOLDFAST_PACKAGES names a directory with prebuilt packages.
 . "$(dirname "$0")/../stories.sh"
-need haproxy nginx
 examples=$top/tests/lab/legacy
 packages=
+release=
+if [ "${1:-}" = repository ]; then release=${2:?the directory of a release}; else need haproxy nginx; fi
 
 # --- machines ---
 
 bare() { # with HAProxy or nginx as Debian's packages leave them
     lab down
-    lab up --systemd --nodes 2 --arbiter --token 3000 ${packages:+--peer none} || return 1
+    local without_build=$packages$release
+    lab up --systemd --nodes 2 --arbiter --token 3000 ${without_build:+--peer none} || return 1
     for n in n1 n2 arb; do
         on $n rm -rf /usr/sbin/policy-rc.d /var/lib/apt/lists # the first blocks service starts, the second slows apt down
         on $n systemctl start systemd-journald
     done
+    [ -z "$release" ] || return 0 # the first command installs HAProxy
     for n in n1 n2; do
         on $n mkdir -p "/var/log/$1"
         on $n systemctl enable --now "$1" || return 1
@@ -35,25 +40,53 @@ web() { # ADDRESS: starts an external web server
     on client sh -c "lab-web $1:80 'the page of $1' >/dev/null 2>&1 &"
 }
 
+# --- the repository ---
+
+url=http://10.77.0.250:8080
+subscribe() { # NODE: runs the commands of doc/installation.md that add the repository
+    on "$1" env url=$url sh -ec "$(sed -n '/^## Installing from a release/,/^## /s/^    //p' "$top/doc/installation.md")"
+}
+from_repository() { # NODE PACKAGE
+    on "$1" apt-cache policy "$2" | grep -F -A1 ' *** ' | grep -F "$url/apt"
+}
+publish() {
+    local n
+    on client sh -c "python3 -m http.server --bind 10.77.0.250 --directory '$release' 8080 >/dev/null 2>&1 &"
+    within 30 "a web server publishes the release" gets $url/
+    for n in n1 n2 arb; do
+        on $n sed -i '/^hacluster:/d; /^haclient:/d' /etc/passwd /etc/group # the lab adds them, but a fresh system has neither
+        check "$n adds the repository" subscribe $n
+    done
+    on n1 sh -c 'sed "s|signed-by=[^]]*|signed-by=$(ls /usr/share/keyrings/debian-archive-keyring.* | head -1)|" \
+        /etc/apt/sources.list.d/holdfast.list >/root/other.list; mkdir /root/lists'
+    check "apt would refuse it with another key" says 'is not signed' on n1 apt-get update -o Dir::Etc::SourceList=/root/other.list \
+        -o Dir::Etc::SourceParts=- -o Dir::State::Lists=/root/lists
+}
+
 # --- the README's commands ---
 
 steps() { # prints one line for each: MACHINE COMMAND
     sed -n '/^## First steps/,/^## [^F]/s/^    \([abc]\)# \(.*\)/\1 \2/p' "$top/README.md" | sed 's/  *#.*//'
 }
 installed() { # COMMAND: README's first line, on the nodes; its comment has the arbiter's package
-    local n package
-    [ -n "$packages" ] || return 0
-    for n in n1 n2 arb; do
-        for package in "$packages"/*.deb; do put $n "/root/${package##*/}" <"$package" || return 1; done
-    done
-    on n1 sh -c "cd; yes | $1" && on n2 sh -c "cd; yes | $1" && on arb sh -c 'cd; yes | apt install ./holdfast-arbiter_*.deb'
+    local n package arbiter='./holdfast-arbiter_*.deb'
+    if [ -n "$release" ]; then
+        arbiter=holdfast-arbiter
+    elif [ -n "$packages" ]; then
+        for n in n1 n2 arb; do
+            for package in "$packages"/*.deb; do put $n "/root/${package##*/}" <"$package" || return 1; done
+        done
+    else
+        return 0
+    fi
+    on n1 sh -c "cd; yes | $1" && on n2 sh -c "cd; yes | $1" && on arb sh -c "cd; yes | apt install $arbiter"
 }
 token() { grep -o "$1@.*" "$scratch/setup"; } # node|arbiter: as setup has printed it
 type_on() { # MACHINE COMMAND: with the lab's names and addresses in the place of README's
     local command=${2//192.0.2./10.77.0.}
     command=${command//c.example/arb}
     case $1-$command in
-    a-apt*) installed "$command" ;;
+    a-apt*) installed "$command" >"$scratch/apt" 2>&1 || { tail -20 "$scratch/apt"; false; } ;;
     a-*\ setup\ *) on n1 sh -c "$command" | tee "$scratch/setup" ;;
     a-*) on n1 sh -c "$command" ;;
     b-*) on n2 holdfast join "$(token node)" ;;
@@ -64,6 +97,7 @@ five() { # [COMMAND]: replaces the command that configures the service
     local number=0 name command
     while read -r name command <&3; do
         number=$((number + 1))
+        [ -z "$release" ] || command=${command/'./holdfast_*.deb'/holdfast}
         [ $number != 5 ] || command=${1:-$command}
         check "$number: $name# $command" type_on "$name" "$command"
     done 3< <(steps)
@@ -106,7 +140,12 @@ check "three bare machines" bare haproxy
 [ "$failed" = 0 ] || finish
 web 10.77.0.21
 web 10.77.0.22
+[ -z "$release" ] || publish
 five
+if [ -n "$release" ]; then
+    for n in n1 n2; do check "$n has the repository's package" from_repository $n holdfast; done
+    check "so has the arbiter" from_repository arb holdfast-arbiter
+fi
 survives 10.77.0.10 gets http://10.77.0.10/
 [ "${1:-}" = all ] || finish
 
