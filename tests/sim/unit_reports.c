@@ -82,11 +82,34 @@ static void only_a_new_report_shows_a_stray(struct report *report)
     cluster_free(cluster);
 }
 
+static void a_joining_node_that_stops_a_stray_leaves_the_owner_alone(struct report *report)
+{
+    static const unsigned side[] = {0, 1};
+    struct cluster *cluster = make(report, UNIT "</change>");
+    unsigned starts = cluster_count(cluster, "start");
+
+    expect_done(report, cluster, N2, "<cleanup refresh='true'/>");
+    expect_settled(report, cluster);
+    cluster_cut(cluster, side);
+    cluster_favour(cluster, N2);
+    cluster_elapse(cluster, 3 * A_WHILE_MS);
+    service_get(&cluster->machines[N1], "r")->state = SERVICE_STARTED;
+    cluster_slow(cluster, N1, "r", "stop", A_WHILE_MS - 1000);
+    cluster_runner(cluster, N1);
+    cluster_elapse(cluster, 1000);
+    cluster_heal(cluster);
+    cluster_elapse(cluster, 3 * A_WHILE_MS);
+    expect(report, cluster_where(cluster, "r") == N2, "only the owner runs the unit");
+    expect(report, cluster_count(cluster, "start") == starts, "it was not restarted");
+    cluster_free(cluster);
+}
+
 int main(int argc, char **argv)
 {
     static const struct story stories[] = {STORY(a_stop_by_hand_is_an_outage),
                                            STORY(a_stop_after_a_lost_lock_is_none),
                                            STORY(only_a_new_report_shows_a_stray),
+                                           STORY(a_joining_node_that_stops_a_stray_leaves_the_owner_alone),
                                            {NULL, NULL}};
 
     return story_main(stories, argc, argv);

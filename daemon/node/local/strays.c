@@ -279,26 +279,35 @@ static bool stray_is_doubtful(const struct operation_result *last)
            (last->rc == RUNNER_OCF_OK || last->rc == RUNNER_OCF_DEGRADED);
 }
 
-static bool stray_has_started_elsewhere(struct node *node, const char *resource)
+/* The owner's history has only a probe after a refresh or a maintenance.  That is enough if this node is
+ * already stopping an instance that it has only found. */
+static bool stray_has_owner_elsewhere(struct node *node, const char *resource, bool is_giving_way)
 {
     const xmlNode *primitive = units_primitive(node, resource);
     bool started = false;
 
     return primitive != NULL && stray_judge(node, primitive) == STRAY_SECOND &&
-           stray_owner(node, resource, &started) != 0 && started;
+           stray_owner(node, resource, &started) != 0 && (started || is_giving_way);
 }
 
 xmlHashTable *stray_find_in_history(struct node *node, const struct operation_result *entries, size_t count)
 {
-    xmlHashTable *found = xmlHashCreate(0);
+    xmlHashTable *found = xmlHashCreate(0), *started = xmlHashCreate(0);
 
     for (const struct operation_result *entry = entries; entry < entries + count; entry++) {
+        bool is_giving_way;
+
         if (entry->op.interval_ms > 0)
             continue;
-        if (stray_is_doubtful(entry) && stray_has_started_elsewhere(node, entry->op.resource))
+        if (strcmp(entry->op.task, "start") == 0)
+            xmlHashAddEntry(started, BAD_CAST entry->op.resource, started);
+        is_giving_way = strcmp(entry->op.task, "stop") == 0 &&
+                        xmlHashLookup(started, BAD_CAST entry->op.resource) == NULL;
+        if (stray_is_doubtful(entry) && stray_has_owner_elsewhere(node, entry->op.resource, is_giving_way))
             xmlHashAddEntry(found, BAD_CAST entry->op.resource, found);
         else
             xmlHashRemoveEntry(found, BAD_CAST entry->op.resource, NULL);
     }
+    xmlHashFree(started, NULL);
     return found;
 }
