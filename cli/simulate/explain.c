@@ -152,19 +152,27 @@ static void write_changes(struct hf_writer *writer, struct sched_output *output,
 {
     int n, found = 0;
     const struct sched_change *changes = sched_changes(output, &n);
+    const struct status_model *model = sched_status(output);
+    const struct status_resource *whole = find(model->resources, model->n_resources, resource);
 
     hf_write_list(writer, "changes");
     for (int i = 0; i < n; i++) {
         const struct sched_change *c = &changes[i];
-        if (c->resource == NULL || !is_about(c->resource, resource))
+        bool is_member = c->resource != NULL && whole != NULL &&
+                         find(whole->children, whole->n_children, c->resource) != NULL;
+
+        if (!is_member && (c->resource == NULL || !is_about(c->resource, resource)))
             continue;
         hf_write_object(writer, NULL);
+        if (is_member)
+            hf_write_string(writer, "resource", NULL, c->resource);
         hf_write_string(writer, "change", NULL, c->what);
         hf_write_string(writer, "from", NULL, c->from);
         hf_write_string(writer, "to", NULL, c->to);
         hf_write_bool(writer, "blocked", NULL, c->blocked);
         hf_write_end(writer);
-        hf_write_line(writer, "  next: %s %s%s%s%s", c->what, c->from != NULL ? c->from : "",
+        hf_write_line(writer, "  next: %s %s%s%s%s%s%s", c->what, is_member ? c->resource : "",
+                      is_member ? " " : "", c->from != NULL ? c->from : "",
                       c->from != NULL && c->to != NULL ? " -> " : "", c->to != NULL ? c->to : "",
                       c->blocked ? " (blocked)" : "");
         found++;

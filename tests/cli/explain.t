@@ -211,7 +211,8 @@ big on n1:
 $ with 's|<rsc_location id="loc"|<rsc_order id="ord" first="big" then="g"/>&|; s|id="big" class="ocf" provider="pacemaker" type="Dummy">|&<meta_attributes id="x"><nvpair id="x1" name="target-role" value="Stopped"/></meta_attributes>|' explain g@n1
 g on n1:
   now: stopped
-  next: no change
+  next: Start g1 n3 (blocked)
+  next: Start g2 n3 (blocked)
   -INFINITY  resource big is set to be stopped (target-role=Stopped); g depends on big
              hint: holdfast resource start big
   -INFINITY  g2 on n1: g2 must run with g1, which is placed on n3
