@@ -439,6 +439,8 @@ void sc_list_stop_timeouts(struct run *run);
 void sc_mark_recorded_stops(struct run *run);
 /* It omits an ordering that would form a cycle with the existing ones. */
 void sc_apply_stop_order(struct run *run);
+/* Returns the attribute HISTORY_STOP_ORDER or HISTORY_STOP_TIMEOUTS from any node that has it, or NULL. */
+const char *sc_deletion_record(const struct run *run, const char *name);
 void sc_list_stop_order(struct run *run);
 bool sc_awaits_probe(const struct resource *rsc, const struct node *node);
 /* Whether the resource runs according to this history, or may; a failed operation leaves that open. */

@@ -94,11 +94,14 @@ static void order_after_stop(struct run *run, struct resource *old, struct actio
 {
     struct actions stops = sc_find_actions(run, old, sc_key(TASK_STOP), NULL, false);
     const struct node *kept_on = old->active.at[0];
+    bool is_blocked = (old->flags & RSC_BLOCKED) != 0;
 
+    for (int i = 0; i < stops.n; i++)
+        is_blocked = is_blocked || stops.at[i]->cause.kind == DUE_TO_DELETED;
     for (int i = 0; i < old->active.n; i++)
         if (old->active.at[i]->maintenance)
             kept_on = old->active.at[i];
-    if (((old->flags & RSC_BLOCKED) || kept_on->maintenance) && is_exclusive_in_any_role(run, start->rsc))
+    if ((is_blocked || kept_on->maintenance) && is_exclusive_in_any_role(run, start->rsc))
         sc_block_start(
             start,
             hf_arena_printf(run->arena,

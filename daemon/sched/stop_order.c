@@ -12,10 +12,11 @@ enum { LIST_BYTES_MAX = 1024 * 1024 }; /* further pairs are left out */
 struct namesakes {
     struct resources all;
     bool is_deleted_and_active;
+    const struct resource *obstacle; /* the blocked resource that this is, or that must stop before this */
 };
 
 struct stop_pair {
-    const struct namesakes *first, *then;
+    struct namesakes *first, *then;
     const char *text;
 };
 
@@ -46,12 +47,17 @@ static void stop_order_index(struct run *run, const struct resources *list, stru
     }
 }
 
-static const char *stop_order_record(const struct run *run)
+const char *sc_deletion_record(const struct run *run, const char *name)
 {
     for (int i = 0; i < run->nodes.n; i++)
-        if (sc_attr(&run->nodes.at[i]->attrs, HISTORY_STOP_ORDER) != NULL)
-            return sc_attr(&run->nodes.at[i]->attrs, HISTORY_STOP_ORDER);
+        if (sc_attr(&run->nodes.at[i]->attrs, name) != NULL)
+            return sc_attr(&run->nodes.at[i]->attrs, name);
     return NULL;
+}
+
+static const char *stop_order_record(const struct run *run)
+{
+    return sc_deletion_record(run, HISTORY_STOP_ORDER);
 }
 
 /* The recorded pairs that still matter. */
@@ -103,14 +109,31 @@ void sc_mark_recorded_stops(struct run *run)
     }
 }
 
-/* A node without quorum stops what it can. */
-static const struct resource *stop_order_obstacle(const struct run *run, const struct namesakes *first)
+static const struct resource *stop_order_blocked(const struct namesakes *same)
 {
-    const struct resource *rsc = first->all.at[0];
+    for (int i = 0; i < same->all.n; i++)
+        if ((same->all.at[i]->flags & RSC_BLOCKED) && same->all.at[i]->held_by == NULL &&
+            same->all.at[i]->active.n > 0)
+            return same->all.at[i];
+    return NULL;
+}
 
-    return run->quorate && first->is_deleted_and_active && (rsc->flags & RSC_BLOCKED) && rsc->held_by == NULL
-               ? rsc
-               : NULL;
+/* A record has only the direct dependencies, so an obstacle is passed down until nothing changes. */
+static void stop_order_find_obstacles(const struct stop_pairs *pairs)
+{
+    bool has_changed = true;
+
+    for (int i = 0; i < pairs->n; i++)
+        pairs->at[i].first->obstacle = stop_order_blocked(pairs->at[i].first);
+    while (has_changed) {
+        has_changed = false;
+        for (const struct stop_pair *pair = pairs->at; pair < pairs->at + pairs->n; pair++)
+            if (pair->first->obstacle != NULL && pair->then->obstacle == NULL &&
+                !sc_is_vip(pair->then->all.at[0])) {
+                pair->then->obstacle = pair->first->obstacle;
+                has_changed = true;
+            }
+    }
 }
 
 /* An address holds no data, so it need not stay. */
@@ -121,7 +144,8 @@ static void stop_order_block(struct run *run, struct action *action, const struc
         return;
     action->flags &= ~(unsigned)ACT_RUNNABLE;
     action->reason =
-        hf_arena_printf(run->arena, "the deleted resource %s, which has not stopped", obstacle->id);
+        hf_arena_printf(run->arena, "%s%s, which has not stopped",
+                        (obstacle->flags & RSC_REMOVED) ? "the deleted resource " : "", obstacle->id);
     action->cause.kind = DUE_TO_DELETED;
 }
 
@@ -130,15 +154,21 @@ void sc_apply_stop_order(struct run *run)
     static const enum task ends[] = {TASK_DEMOTE, TASK_STOP};
     const struct stop_pairs pairs = stop_order_recall(run);
 
+    if (run->quorate) /* a node without quorum stops what it can */
+        stop_order_find_obstacles(&pairs);
     for (const struct stop_pair *pair = pairs.at; pair < pairs.at + pairs.n; pair++) {
         const struct actions stops = stop_order_actions(run, pair->first, TASK_STOP);
+        const struct actions erasures = stop_order_actions(run, pair->then, TASK_DELETE);
 
+        /* A resource that stays must keep its history, which alone shows that it runs. */
+        for (int i = 0; i < erasures.n; i++)
+            stop_order_block(run, erasures.at[i], pair->first->obstacle);
         for (size_t e = 0; e < HF_ARRAY_LENGTH(ends); e++) {
             const struct actions later = stop_order_actions(run, pair->then, ends[e]);
 
             for (int i = 0; i < later.n; i++) {
                 sc_order_unless_later(run, &stops, later.at[i]);
-                stop_order_block(run, later.at[i], stop_order_obstacle(run, pair->first));
+                stop_order_block(run, later.at[i], pair->first->obstacle);
             }
         }
     }

@@ -136,6 +136,9 @@ void sc_list_stop_timeouts(struct run *run)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf text = {0};
 
+    /* A deleted resource has no history until the search has found it again. */
+    if (sc_deletion_record(run, HISTORY_STOP_TIMEOUTS) != NULL && sc_is_any_node_searching(run))
+        hf_buf_printf(&text, "%s ", sc_deletion_record(run, HISTORY_STOP_TIMEOUTS));
     list_stop_timeouts(run, &run->resources, &text);
     run->stop_timeouts = hf_arena_strdup(run->arena, hf_buf_text(&text));
 }
