@@ -112,7 +112,7 @@ static void adopt(struct node *node, struct sched_output *plan, struct hf_error 
 
     if (error == NULL && reprobe_outdates(node, plan)) {
         sched_output_free(plan);
-        controller_want(node, "a maintenance has ended");
+        controller_want(node, "some resources must be probed again");
         return;
     }
     planning_drop(controller);
