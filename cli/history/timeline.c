@@ -371,12 +371,18 @@ static void describe_result(struct timeline *timeline, const struct logged *line
 static void describe_failure(struct timeline *timeline, const struct logged *line)
 {
     const struct event_record *record = &line->record;
+    struct service *service = service_of(timeline, record->subject);
     bool monitor = strcmp(record->task, "monitor") == 0;
     const char *text =
         hf_arena_printf(timeline->arena, "failed%s%s on %s (%s)", monitor ? "" : " to ",
                         monitor ? "" : record->task, writer_of(timeline, line), record->reason);
 
-    service_of(timeline, record->subject)->failed = true;
+    /* A healthy service may keep running after its stop has failed, so the outage counts from the next stop.
+     */
+    if (!service->failed && decides(service, line, "stop", "demote") && service->end != NULL &&
+        service->end->record.kind == RECORD_ORDERED)
+        service->end = NULL;
+    service->failed = true;
     if (is_news(timeline, "failure", record->subject, text, THIS_CHAPTER))
         say(timeline, line, record->subject, text);
 }

@@ -105,6 +105,19 @@ static void test_an_outage_does_not_count_from_an_earlier_one(void **state)
               "  00:00:50  b          db started on b\n");
 }
 
+static void test_an_outage_does_not_count_from_a_failed_stop(void **state)
+{
+    const struct node_log logs[] = {{"b", "@ordered\tdb\tstop\tb\n5 0 3 11 1000 6 -\n"
+                                          "@failed\tdb\tstop\t\t\trunner lost\t0\n5 0 3 12 11000 4 -\n"
+                                          "@ordered\tdb\tstop\tb\n5 0 3 13 12000 6 -\n"
+                                          "@done\tdb\tstop\n5 0 3 14 12500 6 -\n"
+                                          "@ordered\tdb\tstart\tb\n5 0 3 15 13000 6 -\n"
+                                          "@done\tdb\tstart\n5 0 3 16 13000 6 -\n"}};
+    HF_CLEANUP(hf_freep) char *text = tell(logs, 1, NULL);
+
+    assert_non_null(strstr(text, "db started on b (outage at least 1.0 s)\n"));
+}
+
 /* fs is renamed while it runs on n1, fails over under its new name, and gets its old name back. */
 static void test_a_removed_resource_has_no_previous_node(void **state)
 {
@@ -160,6 +173,7 @@ int main(void)
         cmocka_unit_test(test_the_order_is_the_clusters),
         cmocka_unit_test(test_a_cause_appears_once),
         cmocka_unit_test(test_an_outage_does_not_count_from_an_earlier_one),
+        cmocka_unit_test(test_an_outage_does_not_count_from_a_failed_stop),
         cmocka_unit_test(test_a_removed_resource_has_no_previous_node),
         cmocka_unit_test(test_a_daemon_that_left_may_still_run),
         cmocka_unit_test(test_the_daemons_own_changes_are_omitted),
