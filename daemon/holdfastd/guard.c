@@ -55,6 +55,7 @@ struct guard_side {
     uint32_t notice_ms; /* corosync's, or 0 until it is known */
     bool has_cgroup2;
     bool is_hold_short; /* in those facts */
+    bool is_silent;     /* see guard_client_is_silent() */
     qb_loop_timer_handle beat, silence, absence, new_timing, renewal;
 };
 
@@ -222,7 +223,7 @@ static const char *service_gate_support(const struct guard_side *side)
 
     if (!side->locks)
         return FACT_GATE_NO_LOCKS;
-    if (!status->attached)
+    if (!status->attached || side->is_silent)
         return FACT_GATE_NO_GUARD;
     if (!status->gate.kernel)
         return FACT_GATE_NO_BPF;
@@ -254,6 +255,7 @@ static void tell_facts(struct guard_side *side)
     side->facts = hf_buf_take(&text);
     event.facts.source = FACTS_GUARD;
     event.facts.text = side->facts;
+    event.facts.is_urgent = side->is_silent;
     side->step(side->context, &event);
 }
 
@@ -277,6 +279,7 @@ static void tell_vips(struct guard_side *side)
     free(heard.names);
     event.vips.expected = true;
     event.vips.attached = status->attached;
+    event.vips.silent = side->is_silent = guard_client_is_silent(side->client);
     event.vips.notice_ms = status->right.notice_ms;
     event.vips.lease_ms = side->lease_ms;
     event.vips.list = list;
@@ -380,8 +383,22 @@ static void on_detached(void *context, const char *why)
         qb_loop_timer_add(side->loop, QB_LOOP_HIGH, 0, side, tell_absence, &side->absence);
 }
 
+/* A renewal ends the silence too, but the client does not report it as a change. */
+static void review_silence(struct guard_side *side)
+{
+    if (side->is_silent && side->absence == 0 && !guard_client_is_silent(side->client))
+        qb_loop_timer_add(side->loop, QB_LOOP_HIGH, 0, side, tell_absence, &side->absence);
+}
+
 static void on_lock(void *context, const char *lock, uint64_t token)
 {
+    struct guard_side *side = context;
+
+    /* The coordinator must know this before a resource stops, or it would order the start here again. */
+    if (!side->is_silent && guard_client_is_silent(side->client))
+        tell_vips(side);
+    else
+        review_silence(side);
     if (strcmp(lock, NODE_CLUSTER_LOCK) == 0)
         tell_cluster_lock(context);
     else
@@ -419,6 +436,7 @@ static void on_extended(void *context, const char *lock, int64_t left_ns)
 
     if (strncmp(lock, NODE_LEASE_LOCK_PREFIX, strlen(NODE_LEASE_LOCK_PREFIX)) == 0 && side->renewal == 0)
         qb_loop_timer_add(side->loop, QB_LOOP_HIGH, 0, side, tell_renewal, &side->renewal);
+    review_silence(side);
     if (side->extended != NULL)
         side->extended(side->context, left_ns / (int64_t)MS);
 }

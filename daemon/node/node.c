@@ -454,7 +454,7 @@ static void dispatch(struct node *node, const struct node_event *event)
     case NODE_ALERTED:
         break; /* see alerts_settle() */
     case NODE_FACTS:
-        observations_take(node, event->facts.source, event->facts.text);
+        observations_take(node, event->facts.source, event->facts.text, event->facts.is_urgent);
         break;
     case NODE_UNIT:
         units_changed(node, event->unit.resource, event->unit.active, event->unit.is_starting);

@@ -240,6 +240,7 @@ struct node_event {
         struct {
             enum fact_source source;
             const char *text; /* replaces the source's earlier facts */
+            bool is_urgent;   /* they must reach the coordinator before the next result does */
         } facts;
         struct {
             const char *resource;
@@ -276,6 +277,7 @@ struct node_event {
             bool expected; /* there is a guard, or is to be */
             bool missing;  /* there is no guard.conf, and no guard that had one */
             bool attached; /* it is reached, and the list is complete */
+            bool silent;   /* it has said nothing for a lease, so the list is out of date */
             const struct vip_state *list;
             size_t count;
             uint32_t notice_ms; /* under quorum two nodes may be MASTER for so long, or some times that */

@@ -148,7 +148,8 @@ static bool location_words(struct run *run, struct sched_reason *reason, const s
     if (sc_eq(reason->id, SC_NO_GUARD)) {
         reason->kind = SCHED_CAUSE_NODE_UNHEALTHY;
         reason->root_resource = NULL;
-        reason->cause = "the node cannot get the resource's lock, because holdfast-guard is not running";
+        reason->cause =
+            "the node cannot get the resource's lock, because holdfast-guard is not running or hangs";
         return true;
     }
     if (sc_prefix(id, DRBD_CONSTRAINT_PREFIX)) {

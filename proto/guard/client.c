@@ -943,6 +943,19 @@ bool guard_client_owns(const struct guard_client *client, const char *lock, uint
     return true;
 }
 
+bool guard_client_is_silent(const struct guard_client *client)
+{
+    int64_t now = hf_boottime_ns();
+
+    for (size_t i = 0; i < client->status.lock_count; i++) {
+        const struct guard_lock *lock = &client->status.locks[i];
+
+        if (lock->wanted && lock->state == LEASE_OWNING && now >= lock->until)
+            return true;
+    }
+    return false;
+}
+
 uint64_t guard_client_losses(const struct guard_client *client)
 {
     uint64_t losses = 0;

@@ -34,7 +34,7 @@ void node_hurry(struct node *node, const char *resource);
 /* --- observations.c --- */
 
 /* Replaces the facts of one source. */
-void observations_take(struct node *node, enum fact_source source, const char *text);
+void observations_take(struct node *node, enum fact_source source, const char *text, bool is_urgent);
 void observations_settle(struct node *node);
 int64_t observations_deadline(const struct node *node);
 

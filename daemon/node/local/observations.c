@@ -44,12 +44,14 @@ void observations_free(struct observations *observations)
     free(observations);
 }
 
-void observations_take(struct node *node, enum fact_source source, const char *text)
+void observations_take(struct node *node, enum fact_source source, const char *text, bool is_urgent)
 {
     struct observations *observations = node->local->observations;
 
     debounce_set(&observations->sources[source].facts, text, node->now);
     observations->sources[source].changes_at = node->now;
+    if (is_urgent)
+        observations->compare_at = node->now;
 }
 
 static void observations_watch_runner(struct node *node)
@@ -63,7 +65,7 @@ static void observations_watch_runner(struct node *node)
     observations->runner_missing = !executor_is_attached(node);
     if (observations->runner_missing)
         FACT_WRITE(&text, FACT_DAEMON, "holdfast-runner", "stopped");
-    observations_take(node, FACTS_RUNNER, hf_buf_text(&text));
+    observations_take(node, FACTS_RUNNER, hf_buf_text(&text), false);
 }
 
 /* An update can be lost in a membership change, so each is verified later. Only one is under way at a time.

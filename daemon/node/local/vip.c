@@ -49,6 +49,7 @@ struct vip {
     bool there;          /* the guard has it */
     bool listed;         /* ... in the news being read */
     bool promoted;       /* the guard's word */
+    bool has_lapsed;     /* its lock is taken to have run out, because the guard is silent */
     bool taken;          /* another node is known to have it */
     uint64_t token;      /* of the lock, 0 without one */
     uint64_t promotions; /* the guard's count */
@@ -82,6 +83,7 @@ struct doubt {
 struct vips {
     bool expected; /* there is a guard to be heard */
     bool attached;
+    bool silent;
     int64_t resumes_until; /* ms: a guard that has just started may not have its locks again before then */
     int64_t wait_until; /* ms: until then the guard is waited for; 0: it is not waited for any more */
     bool look;          /* something changed: guard and history have to be compared */
@@ -323,6 +325,9 @@ void vip_adopt_into(struct node *node, xmlDoc *scratch)
         const xmlNode *entry = history_resource(state, vip->resource);
         const xmlNode *op = history_last(entry);
 
+        /* A node that has left the group would otherwise claim a VIP that it has long lost. */
+        vip->has_lapsed = vips->silent && vip->token > 0;
+        vip->promoted = vip->promoted && !vip->has_lapsed;
         vip->term_said = 0;
         vip->last_call = op == NULL ? 0 : number(op, "call-id");
         vip->settle_at = node->now + SETTLE_MS;
@@ -477,6 +482,9 @@ static void take_state(struct node *node, const struct vip_state *state, const s
     bool was_there = vip->there, master = state->state == VRRP_MASTER;
     bool faulty = state->poor || state->state == VRRP_FAULT, was_faulty = vip->unfit != NULL;
 
+    if (vip->has_lapsed && event->vips.silent)
+        return;
+    vip->has_lapsed = false;
     if (master && state->token > 0 && state->token < vip->token)
         return; /* of a lock that was lost since */
     if (!master || !vip->promoted || state->became_master != vip->promotions)
@@ -514,6 +522,7 @@ void vip_guard_news(struct node *node, const struct node_event *event)
         vips->wait_until = node->now + (event->vips.lease_ms > GUARD_LIMIT_MS ? event->vips.lease_ms : GUARD_LIMIT_MS);
     vips->expected = event->vips.expected;
     vips->attached = event->vips.attached;
+    vips->silent = event->vips.silent;
     if (!vips->attached)
         return; /* what it said holds: who else takes a VIP has a newer lock */
     if (again) {

@@ -9,6 +9,7 @@ is_stopped() { ! on "$1" test -e "/run/responder-${2:-8080}/pid"; }
 has_ended() { [ "$(master_pid "$1" 2>/dev/null)" != "$2" ]; } # NODE PID
 is_promoted() { on "$1" test -e /run/responder-8081/promoted; }
 takeovers() { lab log "$1" holdfastd | grep -c 'the lease of its previous node has expired'; }
+starts_ordered_on() { { lab log n1 holdfastd; lab log n2 holdfastd; } | grep -c "web_start_0 on $1\$"; }
 status_says() { hf "$1" status | grep -E -- "$2"; }
 restart() { # NODE PROGRAM: the daemon crashes, and the lab starts it again
     on "$1" pkill -KILL -x "${2:0:15}"
@@ -95,6 +96,17 @@ on $owner rm /run/responder.hang
 on $owner pkill -CONT -x holdfastd
 await_roles "the service is restarted" is_owner
 hf n1 --wait=60 resource cleanup web >/dev/null
+
+story "the owner's guard hangs"
+await_roles "one node serves, and the other stands by" is_owner
+check "the service prefers its node" hf n1 --wait=60 configure location prefer web 1000: $owner
+starts=$(starts_ordered_on $owner)
+on $owner pkill -STOP -x holdfast-guard
+within 20 "the other node takes over" answers $spare
+equal "no start was ordered on the node whose guard hangs" "$starts" "$(starts_ordered_on $owner)"
+on $owner pkill -CONT -x holdfast-guard
+within 60 "the service returns when the guard works again" is_owner $owner $spare
+check "the preference is removed" hf n1 --wait=60 configure delete prefer
 
 story "a process leaves the cgroup"
 for node in n1 n2; do on $node touch /run/responder.escape; done
