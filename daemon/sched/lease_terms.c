@@ -79,12 +79,13 @@ static void survey_unprobed(struct survey *survey, struct resource *rsc)
 }
 
 /* Someone who has stopped an unmanaged resource may start it again at any time, and no monitor would notice.
- */
+ * The maintenance of a node makes only those resources unmanaged that its history shows to be running. */
 static void survey_stopped_by_hand(struct survey *survey, struct resource *rsc)
 {
     const struct node *node = survey->node;
+    bool is_left_alone = node->maintenance || !(rsc->flags & RSC_MANAGED);
 
-    if (!(rsc->flags & (RSC_MANAGED | RSC_REMOVED)) && rsc->active.n == 0 && !node->shutdown &&
+    if (is_left_alone && !(rsc->flags & RSC_REMOVED) && rsc->active.n == 0 && !node->shutdown &&
         sc_top(rsc)->kind != KIND_CLONE && sc_must_stop(survey->run, rsc, false) &&
         sc_is_listed(sc_attr(&node->attrs, HISTORY_PARKED), rsc->xml_id))
         add_to_list(survey, rsc);

@@ -100,6 +100,27 @@ static void a_resource_stays_parked_while_it_is_restarted_by_hand(struct report 
     cluster_free(cluster);
 }
 
+/* Until n2 is lost, a rule keeps r off n1, as a colocation with a VIP would. */
+static void the_same_holds_in_the_maintenance_of_a_node(struct report *report)
+{
+    struct cluster *cluster = make(report, UNFENCED(R("20s")), N2);
+
+    change(report, cluster,
+           "<change><create into='constraints'><rsc_location id='off' rsc='r' node='n1' score='-INFINITY'/>"
+           "</create></change>");
+    change(report, cluster, "<attribute node='n2' name='maintenance' value='on' lifetime='forever'/>");
+    cluster_break(cluster, N2, "r");
+    change(report, cluster, "<cleanup refresh='true'/>");
+    change(report, cluster, "<attribute node='n1' name='x' value='1' lifetime='reboot'/>"); /* another plan */
+    start_by_hand(cluster, N2);
+    one_resource_cut(cluster, N2);
+    cluster_elapse(cluster, SETTLE_MS);
+    change(report, cluster, "<change><delete id='off'/></change>");
+    cluster_elapse(cluster, TAKEOVER_MS);
+    expect(report, service_get(&cluster->machines[N1], "r")->state == SERVICE_STOPPED, "n1 does not start r");
+    cluster_free(cluster);
+}
+
 static void the_report_of_a_stray_ends_with_its_daemon(struct report *report)
 {
     struct cluster *cluster = make(report, UNFENCED(R("20s")), N1);
@@ -282,6 +303,7 @@ static const struct story stories[] = {
     STORY(a_second_instance_is_found),
     STORY(a_node_that_has_missed_the_end_is_probed_too),
     STORY(a_resource_stays_parked_while_it_is_restarted_by_hand),
+    STORY(the_same_holds_in_the_maintenance_of_a_node),
     STORY(the_report_of_a_stray_ends_with_its_daemon),
     STORY(a_node_is_probed_before_it_leaves),
     STORY(an_instance_with_the_new_parameters_is_found),
