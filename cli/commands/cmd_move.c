@@ -12,6 +12,7 @@
 #include "cli/simulate/explain.h"
 #include "cli/commands/move_check.h"
 #include "cli/commands/move_watch.h"
+#include "cli/commands/unmanaged.h"
 #include "cli/config/moves.h"
 #include "cli/config/resources.h"
 #include "daemon/cib/query.h"
@@ -566,6 +567,16 @@ static struct hf_error *await_move(struct session *session, struct request *requ
     return error;
 }
 
+/* The other node would try to promote the VIP again and again, while the owner keeps its lock. */
+static struct hf_error *check_owner_is_managed(xmlDoc *cib, const struct move *move)
+{
+    HF_CLEANUP(hf_freep) char *owner = only_node(cib, move->id);
+
+    if (owner == NULL || (strcmp(owner, move->node) == 0) != move->away)
+        return NULL;
+    return unmanaged_check_move(cib, move->id, owner);
+}
+
 static struct hf_error *carry_out(struct session *session, int argc, char **argv, struct request *request)
 {
     HF_CLEANUP(hf_freep) char *here = NULL;
@@ -578,6 +589,9 @@ static struct hf_error *carry_out(struct session *session, int argc, char **argv
                             "hint: to withdraw it from a node, run 'holdfast resource ban %s NODE'",
                             argv[1], argv[1]);
     error = read_arguments(argc, argv, request->before, wanted, &here);
+    if (error == NULL && request->live && !session->force &&
+        resource_is_vip(resource_in(request->before, argv[1])))
+        error = check_owner_is_managed(request->before, &wanted->move);
     session->wait_ms = -1; /* the changes must return at once, so that the move can be watched */
     if (error == NULL && !request->ban && request->live && wanted->until[0] == '\0' &&
         resource_is_vip(resource_in(request->before, argv[1])))

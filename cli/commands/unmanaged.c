@@ -97,6 +97,19 @@ struct hf_error *unmanaged_check_restart(struct session *session, const char *id
                         found);
 }
 
+struct hf_error *unmanaged_check_move(xmlDoc *cib, const char *id, const char *node)
+{
+    HF_CLEANUP(hf_freep)
+    char *found = unmanaged_find(cib, (struct search){.within = resource_in(cib, id), .node = node});
+
+    if (*found == '\0')
+        return NULL;
+    return hf_error_new(HF_REFUSED,
+                        "'%s' cannot leave %s while it is unmanaged or in maintenance there\n"
+                        "hint: let the cluster manage it first",
+                        id, node);
+}
+
 void unmanaged_warn_of_stop(struct session *session)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL, *cib = NULL;

@@ -9,6 +9,8 @@
 struct hf_error *unmanaged_check_rename(struct session *session, const char *id) HF_MUST_CHECK;
 /* Returns HF_REFUSED if the resource, or a part of it, would keep running through a restart. */
 struct hf_error *unmanaged_check_restart(struct session *session, const char *id) HF_MUST_CHECK;
+/* Returns HF_REFUSED if the resource runs on this node, and the cluster would leave it there. */
+struct hf_error *unmanaged_check_move(xmlDoc *cib, const char *id, const char *node) HF_MUST_CHECK;
 /* Warns about the resources that keep running when holdfastd stops on this node. */
 void unmanaged_warn_of_stop(struct session *session);
 /* Warns about the resources that stay on the node if it goes into standby. */

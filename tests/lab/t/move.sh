@@ -34,6 +34,12 @@ refute "and only there" has_vip n1
 equal "without a constraint" 0 "$(hf n1 configure show | grep -c cli-)"
 check "explain names the node that has the address" grep -q 'promoted on n2, which has the address' <<<"$(hf n1 explain vip)"
 
+story "a VIP is not moved off a node in maintenance"
+check "the owner enters maintenance" hf n1 --wait=60 node maintenance n2
+check "the move is refused at once" says "cannot leave n2" hf n1 resource move vip n1
+check "the maintenance ends" hf n1 --wait=60 node ready n2
+check "and the address has stayed" has_vip n2
+
 story "a VIP that was moved leaves a service that cannot start, and such a move is undone"
 put n1 /root/follower.crm <<'CRM'
 primitive follower ocf:holdfast:command params start='test ! -e /etc/broken && touch /run/follower' stop='rm -f /run/follower' strict=true
