@@ -326,8 +326,11 @@ void vip_adopt_into(struct node *node, xmlDoc *scratch)
         const xmlNode *op = history_last(entry);
 
         /* A node that has left the group would otherwise claim a VIP that it has long lost. */
-        vip->has_lapsed = vips->silent && vip->token > 0;
-        vip->promoted = vip->promoted && !vip->has_lapsed;
+        vip->has_lapsed = vip->has_lapsed || (vips->silent && vip->promoted && vip->token > 0);
+        if (vip->has_lapsed) {
+            vip->promoted = false;
+            free(HF_STEAL(vip->line));
+        }
         vip->term_said = 0;
         vip->last_call = op == NULL ? 0 : number(op, "call-id");
         vip->settle_at = node->now + SETTLE_MS;
