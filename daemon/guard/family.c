@@ -246,7 +246,9 @@ static void family_follow(struct guard *guard, struct family *family, const stru
         family_route(guard, family->vip, master && !family->vip->steps.held);
     if (decision->send_advert) {
         family->resigning = decision->advert_priority == 0;
-        if (!family->resigning)
+        /* After a pause, an advert is overdue in the same step in which the lease is found to have ended. The
+         * successor would take it for that of a foreign router. */
+        if (!family->resigning && (group->lock == NULL || !group->lock->lost))
             family_advertise(guard, family, decision->advert_priority);
     }
     if (decision->announce > 0 && vip_has_layer2(&family->vip->config))

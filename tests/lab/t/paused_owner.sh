@@ -13,4 +13,14 @@ for owner in n1 n2 n1; do
     refute "it reports no other router" grep CONTESTED "$scratch/reports"
     within 60 "the cluster is healthy" hf $owner cluster health
 done
+
+# Corosync tolerates this pause, so the successor's report reaches status at once.
+for owner in n1 n2 n1; do
+    story "$owner pauses for little more than the lease"
+    check "it owns the VIP" hf $owner --wait=60 resource move vip $owner
+    lab stop $owner && sleep 5 && lab cont $owner
+    for _ in {1..10}; do hf $owner status && sleep 0.3; done >"$scratch/reports"
+    refute "its successor reports no other router" grep CONTESTED "$scratch/reports"
+    within 60 "the cluster is healthy" hf $owner cluster health
+done
 finish
