@@ -21,6 +21,7 @@
 #    loaded                     the digest of the files in use
 #    refused                    the digest of the refused files, and the reason
 #    requested                  exists from `holdfast resource reload` until the reload begins
+#    hung                       exists if the last monitor has found that the program does nothing
 
 program_name=$(basename "$OCF_RESKEY_binary")
 
@@ -322,6 +323,8 @@ stop() { # [SECONDS for open connections]
     # Reserve five seconds for SIGTERM and SIGKILL.
     longest=$((timeout > 5 ? (timeout - 5) * 1000 : 0))
     [ "$graceful" -le $longest ] || graceful=$longest
+    # A hung proxy finishes no connection, and new clients would wait with it.
+    [ ! -e "$dir/hung" ] || graceful=0
     # The graceful signal closes the listeners and lets connections finish.  SIGTERM exits cleanly at once.
     if [ "$graceful" -gt 0 ] && kill -s "$graceful_signal" "$group" 2>/dev/null && all_gone_within "$graceful"; then
         :
