@@ -572,7 +572,7 @@ static struct hf_error *check_owner_is_managed(xmlDoc *cib, const struct move *m
 {
     HF_CLEANUP(hf_freep) char *owner = only_node(cib, move->id);
 
-    if (owner == NULL || (strcmp(owner, move->node) == 0) != move->away)
+    if (owner == NULL || move->node == NULL || (strcmp(owner, move->node) == 0) != move->away)
         return NULL;
     return unmanaged_check_move(cib, move->id, owner);
 }
