@@ -152,6 +152,12 @@ static bool location_words(struct run *run, struct sched_reason *reason, const s
             "the node cannot get the resource's lock, because holdfast-guard is not running or hangs";
         return true;
     }
+    if (sc_eq(reason->id, SC_LOCK_LOST)) {
+        reason->kind = SCHED_CAUSE_NODE_UNHEALTHY;
+        reason->root_resource = NULL;
+        reason->cause = "the node has lost the resource's lock, and is stopping its instance";
+        return true;
+    }
     if (sc_prefix(id, DRBD_CONSTRAINT_PREFIX)) {
         reason->cause =
             hf_arena_printf(run->arena, "DRBD's data on this node is outdated (constraint %s)", id);

@@ -419,8 +419,10 @@ void sc_ban_new_role(struct run *run, const char *id, struct resource *rsc, stru
 void sc_ban_role(struct run *run, const char *id, struct resource *rsc, struct node *node, bool promoted);
 
 /* --- own_locks.c --- */
-/* Bans resources with requires=lease from nodes without a guard.  The bans have the id SC_NO_GUARD. */
+/* Bans resources with requires=lease from nodes without a guard, and from nodes that have lost the lock to a
+ * successor.  These are the ids of the bans. */
 #define SC_NO_GUARD "#no-guard"
+#define SC_LOCK_LOST "#lock-lost"
 void sc_apply_own_locks(struct run *run);
 /* Whether the resource, or one inside it, has failed on the node and has not been stopped. */
 bool sc_has_failed_on(const struct resource *rsc, const struct node *node);

@@ -622,6 +622,7 @@ struct resource {
     const char *pending_task;
     struct node *pending_node;
     enum task under_way; /* the step that its agent is taking now, if that counts (sched_input) */
+    struct node *stopping_on; /* where that step is a stop */
     struct node *lock_node;
     int64_t lock_time;
     bool params_have_rules, params_checked;

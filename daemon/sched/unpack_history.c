@@ -570,6 +570,8 @@ static void count_under_way(struct event *event)
     else if (event->task != TASK_PROMOTE)
         return;
     rsc->under_way = event->task;
+    if (event->task == TASK_STOP)
+        rsc->stopping_on = event->node;
 }
 
 static void pending(struct event *event, const struct past_op *last_failure)

@@ -26,6 +26,9 @@ enum {
     "' score='" score "'/></create>"
 #define STOP                                                                                                 \
     "<change><create into='meta'><nvpair id='stop' name='target-role' value='Stopped'/></create></change>"
+#define NO_FAILBACK                                                                                          \
+    "<change><set id='on-n1'><attr name='score' value='100'/></set>"                                         \
+    "<create into='meta'><nvpair id='sticky' name='resource-stickiness' value='100'/></create></change>"
 
 /* clang-format off */
 static const char primitive[] =
@@ -313,6 +316,20 @@ SCENARIO(a_pause_beyond_the_lease_ends_with_one_instance, 2)
            "one instance remains");
 }
 
+SCENARIO(the_silent_instance_does_not_interrupt_its_successor, 2)
+{
+    unsigned before = activations(scene);
+
+    expect_done(scene->report, scene->cluster, 0, NO_FAILBACK);
+    calm_down(scene);
+    cluster_slow(scene->cluster, 0, "r", scene->promotable ? "demote" : "stop", 2000);
+    freeze(scene, 0);
+    cluster_elapse(scene->cluster, TAKEOVER_MS);
+    thaw(scene, 0);
+    calm_down(scene);
+    expect(scene->report, serving(scene) == 1 && activations(scene) == before + 1, "n2 takes over once");
+}
+
 /* --- removing the gate --- */
 
 /* While an operation is pending, the node rereads the runner's history, which still has the leased one. */
@@ -346,6 +363,7 @@ static const struct story stories[] = {
     STORY(a_frozen_successor_discards_its_stale_order),
     STORY(a_pause_within_the_lease_changes_nothing),
     STORY(a_pause_beyond_the_lease_ends_with_one_instance),
+    STORY(the_silent_instance_does_not_interrupt_its_successor),
     STORY(a_resource_that_no_longer_needs_a_lease_is_not_stopped_for_it),
     {NULL, NULL},
 };
