@@ -8,7 +8,7 @@
 
 #include "proto/guard/service_map.h"
 
-static bool locks_is_of_resource(const struct lock *lock)
+bool locks_is_of_resource(const struct lock *lock)
 {
     return lock->group == NULL &&
            strncmp(lock->want.lock, SERVICE_LOCK_PREFIX, strlen(SERVICE_LOCK_PREFIX)) == 0;

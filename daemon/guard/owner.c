@@ -3,6 +3,7 @@
 
 enum {
     ABSENCE_MS = 10000,
+    LATE_BEAT_MS = 1000,
     PRIORITIES_MS = 5, /* how long the priorities of a large group are batched */
 };
 
@@ -77,21 +78,35 @@ static int64_t owner_absent_since(const struct guard *guard)
     return guard->alive_at + guard->alive.limit_ms * MS;
 }
 
+/* If corosync hangs as well, the other nodes exclude this one after a few seconds, and stop everything unless
+ * they have the lock `cluster' by then.  With node leases, it does no harm to release that lock early. */
+static bool owner_has_missed_a_beat(const struct guard *guard)
+{
+    const struct node_lease_order *order = &guard->own.state.order;
+    int64_t ms = guard->alive.limit_ms / GUARD_BEATS_IN_LIMIT + LATE_BEAT_MS;
+
+    return order->wanted && guard->alive.limit_ms != 0 &&
+           guard->now - guard->alive_at >= (ms > order->pause_ms ? ms : order->pause_ms) * MS;
+}
+
 /* A lock without a drain time or a running resource only permits decisions.  None are made while holdfastd is
  * absent, so release it. */
 void owner_check_absence(struct guard *guard)
 {
-    if (guard->now - ABSENCE_MS * MS < owner_absent_since(guard))
+    bool is_deserted = guard->now - ABSENCE_MS * MS >= owner_absent_since(guard);
+
+    if (is_deserted)
+        guard->own.is_deserted = true;
+    else if (!owner_has_missed_a_beat(guard))
         return;
-    guard->own.is_deserted = true;
     for (size_t i = 0; i < guard->locks.count; i++) {
         struct lock *lock = guard->locks.items[i];
 
         if (!lock->ordered || !lock->wanted || locks_need_drain(guard, &lock->want) ||
-            locks_covers_resource(lock))
+            locks_covers_resource(lock) || (!is_deserted && locks_is_of_resource(lock)))
             continue;
-        update_log(guard, LOG_WARNING, "lock %s is left to other nodes: holdfastd has not responded for %d s",
-                   lock->want.lock, ABSENCE_MS / 1000);
+        update_log(guard, LOG_WARNING, "lock %s is left to other nodes: holdfastd has not responded",
+                   lock->want.lock);
         locks_unwant(guard, lock);
     }
 }

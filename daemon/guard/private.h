@@ -391,6 +391,7 @@ const char *locks_holder(const struct guard *guard, const struct lock *lock);
 bool locks_is_followed(const struct guard *guard, const struct lock *lock);
 /* Whether the lock covers a resource that keeps running after the lease expires, and must be stopped. */
 bool locks_need_drain(const struct guard *guard, const struct guard_want *want);
+bool locks_is_of_resource(const struct lock *lock);
 /* Whether a running resource depends on the lock.  Releasing it would close the resource's gate. */
 bool locks_covers_resource(const struct lock *lock);
 

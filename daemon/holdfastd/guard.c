@@ -19,7 +19,6 @@ enum {
     LIMIT_MIN_MS = 1000, /* of silence, before the guard stops feeding the watchdog */
     LIMIT_WATCHED_MS = 5000, /* with a watchdog, and nothing said of how long others wait */
     LIMIT_MAX_MS = 10000,
-    BEATS_IN_LIMIT = 3,
     ANSWER_MIN_MS = 300, /* for the first answer of the guard, however short the lease */
 };
 
@@ -594,8 +593,8 @@ static void on_beat(void *data)
     struct guard_side *side = data;
 
     beat(side);
-    qb_loop_timer_add(side->loop, QB_LOOP_HIGH, side->limit_ms / BEATS_IN_LIMIT * MS, side, on_beat,
-                      &side->beat);
+    qb_loop_timer_add(side->loop, QB_LOOP_HIGH, side->limit_ms / GUARD_BEATS_IN_LIMIT * MS, side,
+                      on_beat, &side->beat);
 }
 
 void guard_side_duty(struct guard_side *side, struct node_duty duty)

@@ -147,6 +147,8 @@ struct guard_address {
     char fault[GUARD_TEXT_MAX + 1]; /* what is wrong, "" if nothing */
 };
 
+enum { GUARD_BEATS_IN_LIMIT = 3 };
+
 /* holdfastd's heartbeat for the watchdog. */
 struct guard_alive {
     bool needed;       /* something runs here that must not outlive its lock: the watchdog shall guard it */

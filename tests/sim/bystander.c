@@ -50,22 +50,6 @@ static void add_restart(struct plan *plan, uint64_t *chance, unsigned owner)
         .kind = FAULT_KILL_DAEMON, .at = at, .lasts = 200, .on = owner + 1, .other = owner + 1};
 }
 
-static bool has_either(const struct plan *plan, enum fault_kind one, enum fault_kind other)
-{
-    for (size_t i = 0; i < plan->count; i++)
-        if (plan->faults[i].kind == one || plan->faults[i].kind == other)
-            return true;
-    return false;
-}
-
-/* A guard without its daemon may keep the lock `cluster' for longer than the others wait (doc/faq.md). */
-static bool is_stated_limit(const struct plan *plan)
-{
-    return has_either(plan, FAULT_KILL_DAEMON, FAULT_STOP_DAEMON) &&
-           (has_either(plan, FAULT_COROSYNC, FAULT_STOP_COROSYNC) ||
-            has_either(plan, FAULT_KILL_GUARD, FAULT_STOP_GUARD));
-}
-
 static bool stays_on(struct cluster *cluster, const struct plan *plan, unsigned owner, int64_t end)
 {
     for (int64_t now; (now = world_now(cluster_world(cluster))) < end;) {
@@ -120,9 +104,7 @@ static void run(uint64_t seed, struct report *totals)
     if (options.vips != NULL)
         put_behind_vip(&report, cluster, owner, seed % 8 == 2);
     cluster_slow(cluster, owner, "r", "start", (int64_t)2 * LOOK_MS); /* so that a restart shows */
-    do
-        end = draw_faults(&plan, &chance, world_now(cluster_world(cluster)), owner);
-    while (cluster_decider(cluster) != owner && is_stated_limit(&plan));
+    end = draw_faults(&plan, &chance, world_now(cluster_world(cluster)), owner);
     if (plan.count == 1 && seed % 5 >= 3)
         add_restart(&plan, &chance, owner);
     expect(&report, stays_on(cluster, &plan, owner, end + AFTERMATH_MS), "r keeps running");
