@@ -70,6 +70,15 @@ void failed_stops_note(struct node *node, const struct operation_result *result)
     (*link)->due = failed_stops_due(node, node->now - (*link)->since, REPEAT_LATEST_MS);
 }
 
+bool failed_stops_has(const struct node *node, const char *resource)
+{
+    const struct failed_stop *entry = node->local->failed_stops;
+
+    while (entry != NULL && strcmp(entry->resource, resource) != 0)
+        entry = entry->next;
+    return entry != NULL;
+}
+
 /* --- whether the node may act --- */
 
 /* An explicit on-fail asks for what Pacemaker does. */

@@ -259,6 +259,17 @@ bool own_lease_protects_all(const struct node *node)
            (node->local->lease->order.occupied && own_lease_is_settled(node));
 }
 
+static bool own_lease_is_stuck(const struct node *node, struct operation start)
+{
+    return failed_stops_has(node, start.resource) && !started_is_ending(node, start.resource) &&
+           own_lease_covers(node, start);
+}
+
+bool own_lease_cannot_stop(const struct node *node)
+{
+    return node->local->failed_stops != NULL && started_any_such(node, own_lease_is_stuck);
+}
+
 int64_t own_lease_time_to_stop_ms(const struct node *node)
 {
     int64_t ms = (int64_t)node->local->lease->stop_ms;

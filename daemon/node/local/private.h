@@ -230,6 +230,8 @@ bool own_lease_runs_exclusive(const struct node *node);
 bool own_lease_protects_all(const struct node *node);
 /* How long this node may take to stop its resources without quorum, because the others wait for its lock. */
 int64_t own_lease_time_to_stop_ms(const struct node *node);
+/* Whether the stop of a resource that is not parked has failed, and is not being repeated. */
+bool own_lease_cannot_stop(const struct node *node);
 /* For a new daemon: whether the guard holds a valid lease for the resources of an earlier one. */
 bool own_lease_is_inherited(const struct node *node);
 bool own_lease_is_needed_by(const struct node *node, struct operation action);
@@ -400,6 +402,8 @@ void witness_free(struct witness *witness);
 
 /* Takes each result, and each entry of the runner's history in the order of the calls. */
 void failed_stops_note(struct node *node, const struct operation_result *result);
+/* Whether the last stop of the resource has failed. */
+bool failed_stops_has(const struct node *node, const char *resource);
 /* The probe that started_recheck() has run found the resource stopped. */
 void failed_stops_found_nothing(struct node *node, const char *resource);
 void failed_stops_free(struct node *node);

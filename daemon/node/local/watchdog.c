@@ -102,7 +102,7 @@ static bool watchdog_lacks_quorum(const struct node *node)
     return quorum_now(node, &term) != CIB_QUORUM_YES && quorum_grace(node) == INT64_MAX;
 }
 
-/* A node that loses quorum but keeps its lease is reset only if a stop takes longer than it may. */
+/* A node that loses quorum but keeps its lease is reset only if a stop fails or takes too long. */
 static void watchdog_time_stops(struct node *node)
 {
     struct watchdog_claim *claim = node->local->watchdog;
@@ -115,7 +115,8 @@ static void watchdog_time_stops(struct node *node)
 
 static bool watchdog_allows_stops(const struct node *node)
 {
-    return node->now < node->local->watchdog->stop_by && own_lease_time_to_stop_ms(node) > 0;
+    return node->now < node->local->watchdog->stop_by && own_lease_time_to_stop_ms(node) > 0 &&
+           !own_lease_cannot_stop(node);
 }
 
 /* If another node fails during a restart, the first view takes longer than the guard waits for a heartbeat.
