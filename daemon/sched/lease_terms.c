@@ -26,12 +26,17 @@ struct survey {
     struct names listed;
 };
 
+static void append_id(struct survey *survey, const char *id)
+{
+    hf_buf_printf(&survey->list, "%s%s", survey->list.length > 0 ? " " : "", id);
+}
+
 static void add_to_list(struct survey *survey, struct resource *rsc)
 {
     if (sc_names_get(&survey->listed, rsc->xml_id) != NULL)
         return;
     sc_names_put(survey->run, &survey->listed, rsc->xml_id, rsc, true);
-    hf_buf_printf(&survey->list, "%s%s", survey->list.length > 0 ? " " : "", rsc->xml_id);
+    append_id(survey, rsc->xml_id);
 }
 
 static void survey_shared(struct survey *survey, const struct resources *list)
@@ -103,6 +108,27 @@ static void survey_deleted_vip(struct survey *survey, struct resource *rsc)
         add_to_list(survey, rsc);
 }
 
+/* A deleted resource has no history until its node has found it again, and stays parked meanwhile. */
+static void survey_searched(struct survey *survey)
+{
+    const char *record = sc_attr(&survey->node->attrs, HISTORY_PARKED);
+
+    if (record == NULL || sc_attr(&survey->node->attrs, HISTORY_SEARCHING) == NULL)
+        return;
+    if (sc_eq(record, HISTORY_PARKED_ALL)) {
+        hf_buf_free(&survey->list);
+        append_id(survey, record);
+        return;
+    }
+    for (size_t length; (length = strcspn(record, " ")) > 0; record += length + (record[length] == ' ')) {
+        HF_CLEANUP(hf_freep) char *id = hf_strndup(record, length);
+        const struct resource *rsc = sc_rsc_find(survey->run, id);
+
+        if ((rsc == NULL || (rsc->flags & RSC_REMOVED)) && sc_names_get(&survey->listed, id) == NULL)
+            append_id(survey, id);
+    }
+}
+
 static void survey_node(struct survey *survey, const struct resources *list)
 {
     for (int i = 0; i < list->n; i++) {
@@ -140,6 +166,7 @@ void sc_find_lease_terms(struct run *run)
             continue;
         survey.terms = survey.node->lease_terms = HF_ARENA_NEW(run->arena, struct sched_lease_terms);
         survey_node(&survey, &run->resources);
+        survey_searched(&survey);
         survey.terms->shared = shared;
         survey.terms->parked = take_list(&survey);
         if (strlen(survey.terms->parked) > PARKED_BYTES_MAX)

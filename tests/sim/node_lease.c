@@ -201,6 +201,18 @@ static void a_failed_stop_keeps_the_lock_or_ends_in_a_reset(struct report *repor
     }
 }
 
+static void a_failed_stop_ends_the_time_for_stops(struct report *report)
+{
+    struct cluster *cluster = make_with(
+        report, (struct cluster_options){.configuration = UNFENCED(R("60s")), .watchdog_ms = WATCHDOG_MS});
+
+    cluster_failures(cluster, 0, 100);
+    world_hang_corosync(cluster_world(cluster), N2, true);
+    expect(report, time_until_on(cluster, N1) < 30000, "the reset does not wait for the stop timeout");
+    expect(report, *cluster_wrong(cluster) == '\0', cluster_wrong(cluster));
+    cluster_free(cluster);
+}
+
 #define VIP_BEFORE_R                                                                                         \
     "<create into='constraints'><rsc_order id='after' first='vip-clone' first-action='promote' then='r' "    \
     "then-action='start'/></create><create into='constraints'><rsc_colocation id='with' score='INFINITY' "   \
@@ -934,6 +946,30 @@ static void a_parked_resource_waits_under_another_id_too(struct report *report)
     cluster_free(cluster);
 }
 
+static void a_deleted_resource_stays_parked_while_its_node_looks_for_it(struct report *report)
+{
+    struct cluster *cluster = make(report, WATCHDOG_MS);
+    bool has_stayed = true;
+
+    expect_done(report, cluster, N1,
+                "<attribute node='n2' name='maintenance' value='on' lifetime='forever'/>");
+    expect_done(report, cluster, N1, "<change><delete id='r-on'/><delete id='r'/></change>");
+    cluster_elapse(cluster, 5000);
+    cluster_slow(cluster, N2, "r", "monitor", 2000);
+    cluster_kill(cluster, N2, 200);
+    for (int64_t ms = 0; ms < 15000; ms += LOOK_MS) {
+        has_stayed = has_stayed && is_parked(cluster, "n2");
+        cluster_elapse(cluster, LOOK_MS);
+    }
+    expect(report, has_stayed, "the record is never empty");
+    expect_done(report, cluster, N1,
+                "<attribute node='n2' name='maintenance' value='off' lifetime='forever'/>");
+    cluster_elapse(cluster, 15000);
+    expect(report, cluster_where(cluster, "r") == -1 && !is_parked(cluster, "n2"),
+           "it ends with the resource");
+    cluster_free(cluster);
+}
+
 static void a_resource_is_bound_again_after_parking(struct report *report)
 {
     struct cluster *cluster = make(report, WATCHDOG_MS);
@@ -1267,6 +1303,21 @@ static void a_holder_that_loses_its_daemon_and_then_corosync_stops_nothing(struc
     cluster_free(cluster);
 }
 
+static void a_holder_whose_daemon_and_corosync_hang_stops_nothing(struct report *report)
+{
+    for (int64_t delay_ms = 0; delay_ms < 4000; delay_ms += 500) {
+        struct cluster *cluster = make(report, delay_ms % 1000 == 0 ? 0 : WATCHDOG_MS);
+        unsigned stops = cluster_count(cluster, "stop");
+
+        cluster_elapse(cluster, delay_ms);
+        expect(report, cluster_decider(cluster) == N1, "n1 holds the lock 'cluster'");
+        world_hang_corosync(cluster_world(cluster), N1, true);
+        process_stop(world_place(cluster_world(cluster), N1), true);
+        expect_undisturbed(report, cluster, stops);
+        cluster_free(cluster);
+    }
+}
+
 static void a_restarted_holder_without_corosync_gives_up_the_lock(struct report *report)
 {
     struct cluster *cluster = make(report, 0);
@@ -1397,6 +1448,7 @@ static const struct story stories[] = {
     STORY(watchdog_fencing_allows_for_a_slow_stop_under_the_lease),
     STORY(a_node_that_has_stopped_releases_its_lock),
     STORY(a_failed_stop_keeps_the_lock_or_ends_in_a_reset),
+    STORY(a_failed_stop_ends_the_time_for_stops),
     STORY(a_vip_stays_with_a_service_whose_stop_has_failed),
     STORY(a_vip_moves_for_the_services_that_can_follow),
     STORY(an_instance_that_stays_promoted_is_monitored),
@@ -1437,6 +1489,7 @@ static const struct story stories[] = {
     STORY(an_early_confirmation_ends_the_parking),
     STORY(a_rollback_does_not_unpark_a_lost_node),
     STORY(a_parked_resource_waits_under_another_id_too),
+    STORY(a_deleted_resource_stays_parked_while_its_node_looks_for_it),
     STORY(a_resource_is_bound_again_after_parking),
     STORY(a_node_without_its_daemon_delays_no_other_resource),
     STORY(no_cluster_option_unparks_a_lost_node),
@@ -1456,6 +1509,7 @@ static const struct story stories[] = {
     STORY(a_restarted_daemon_may_wait_for_its_first_view),
     STORY(a_probe_without_a_runner_stops_nothing),
     STORY(a_holder_that_loses_its_daemon_and_then_corosync_stops_nothing),
+    STORY(a_holder_whose_daemon_and_corosync_hang_stops_nothing),
     STORY(a_restarted_holder_without_corosync_gives_up_the_lock),
     STORY(a_short_max_hold_leaves_the_timed_wait),
     STORY(the_timed_wait_outlasts_a_rename),
