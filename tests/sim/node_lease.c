@@ -142,6 +142,25 @@ static void an_idle_node_does_not_win_a_partition(struct report *report)
     }
 }
 
+/* Under packet loss, n2's lock server may receive the last renewal late, and the release not at all. */
+static void the_offer_outlasts_a_lost_release(struct report *report)
+{
+    for (int64_t delay_ms = 0; delay_ms < 3000; delay_ms += 250) {
+        struct cluster *cluster = one_resource_cluster(
+            report, (struct cluster_options){.configuration = UNFENCED(R("20s")), .lease_ms = 2000});
+        unsigned stops;
+
+        one_resource_place(report, cluster, N2);
+        stops = cluster_count(cluster, "stop");
+        cut_corosync(report, cluster);
+        cluster->cables[N1][N2].lag_ms = 1200;
+        cluster_elapse(cluster, delay_ms);
+        cluster->cables[N1][N2].cut = true;
+        expect_undisturbed(report, cluster, stops);
+        cluster_free(cluster);
+    }
+}
+
 static void a_winner_that_goes_to_standby_gives_way(struct report *report)
 {
     struct cluster *cluster = make_busy(report, 0);
@@ -1443,6 +1462,7 @@ static void a_node_without_a_daemon_is_left_alone_if_fencing_is_disabled(struct 
 static const struct story stories[] = {
     STORY(a_power_cut_costs_one_hold_time),
     STORY(an_idle_node_does_not_win_a_partition),
+    STORY(the_offer_outlasts_a_lost_release),
     STORY(a_winner_that_goes_to_standby_gives_way),
     STORY(a_node_that_keeps_its_lease_may_stop_slowly),
     STORY(watchdog_fencing_allows_for_a_slow_stop_under_the_lease),

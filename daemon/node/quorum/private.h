@@ -36,6 +36,7 @@ struct yield {
     enum { YIELD_NONE, YIELD_WAITING, YIELD_RELEASED, YIELD_DONE } state;
     int64_t silent_since; /* ms: identifies the silence */
     int64_t due;          /* ms: the end of YIELD_WAITING or YIELD_RELEASED */
+    int64_t least_due;    /* ms: the end of YIELD_RELEASED if the silence ends early */
     int64_t stale_due;    /* ms: the end of the offer of a node whose view is stale; 0: none */
     int64_t standby_due;  /* ms: the offer of a lone node in standby; 0: none, INT64_MAX: it was made */
 };

@@ -2,9 +2,9 @@
  *
  * Of two nodes, the side that holds the lock continues.  If that side is idle, the other one stops its
  * resources for nothing, and they stay down if they cannot run elsewhere.  An idle node therefore releases
- * the lock when corosync has been silent for a while, and bids again a moment later.  If the other node
- * works, it has the lock by then.  If it is dead, this node has the lock back before corosync reports the
- * loss.
+ * the lock when corosync has been silent for a while, and bids again just before corosync can report a loss.
+ * If the other node works, it has the lock by then, even if packet loss has kept the release from a server.
+ * If it is dead, this node has the lock back in time.
  *
  * A node that has won and then goes to standby makes the same offer.
  *
@@ -45,12 +45,15 @@ bool yield_is_under_way(const struct node *node)
     return node->quorum->yield.state == YIELD_RELEASED || node->quorum->yield.stale_due != 0;
 }
 
-static void yield_release(struct node *node)
+static void yield_release(struct node *node, int64_t until)
 {
+    int64_t least = node->now + yield_duration_ms(node);
+
     node_log(node, LOG_NOTICE,
              "offering the lock 'cluster' to the other node: it is unreachable, and this node is idle");
     node->quorum->yield.state = YIELD_RELEASED;
-    node->quorum->yield.due = node->now + yield_duration_ms(node);
+    node->quorum->yield.due = until > least ? until : least;
+    node->quorum->yield.least_due = least;
     quorum_view(node);
 }
 
@@ -80,7 +83,7 @@ static void yield_in_standby(struct node *node, bool (*is_idle)(const struct nod
     } else if (yield->standby_due <= node->now) {
         yield->standby_due = INT64_MAX;
         if (node->quorum->lock.owned)
-            yield_release(node);
+            yield_release(node, 0);
     }
 }
 
@@ -115,6 +118,8 @@ void yield_settle(struct node *node, bool members_support, bool (*is_idle)(const
     yield_in_standby(node, is_idle);
     yield_while_stale(node, members_support, is_idle);
     if (yield->state == YIELD_RELEASED) {
+        if (yield->silent_since != node->quorum->silence.since)
+            yield->due = yield->least_due;
         if (yield->due <= node->now) {
             yield->state = YIELD_DONE;
             quorum_view(node);
@@ -128,7 +133,7 @@ void yield_settle(struct node *node, bool members_support, bool (*is_idle)(const
     } else if (yield->state == YIELD_WAITING && yield->due <= node->now) {
         yield->state = YIELD_DONE;
         if (yield_is_useful(node) && is_idle(node))
-            yield_release(node);
+            yield_release(node, yield->silent_since + node->notice_ms - BID_MS);
     }
 }
 
