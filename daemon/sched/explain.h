@@ -23,6 +23,9 @@ const char *sc_confirm_remedy(struct run *run, const struct node *node);
 bool sc_is_asked(const char *node, const struct node *there);
 /* Describes the resource's last failure on the node, as in "start failed: ...".  NULL if there is none. */
 const char *sc_failure_text(struct run *run, const struct resource *rsc, const struct node *node);
+/* The latest failure of the resource or one of its members on the node, even if it is over; or NULL. */
+const struct status_failure *sc_last_failure(const struct run *run, const struct resource *rsc,
+                                             const struct node *node);
 /* Whether the resource or one of its members is inactive and has failed somewhere, even if a retry is
  * planned. */
 bool sc_is_failing(struct run *run, const struct resource *rsc);

@@ -21,6 +21,20 @@ static const struct status_failure *last_failure(const struct run *run, const st
     return found;
 }
 
+const struct status_failure *sc_last_failure(const struct run *run, const struct resource *rsc,
+                                             const struct node *node)
+{
+    const struct status_failure *found = rsc->children.n == 0 ? last_failure(run, rsc, node) : NULL;
+
+    for (int i = 0; run->model.n_failures > 0 && i < rsc->children.n; i++) {
+        const struct status_failure *failure = sc_last_failure(run, rsc->children.at[i], node);
+
+        if (failure != NULL && (found == NULL || failure->last_change > found->last_change))
+            found = failure;
+    }
+    return found;
+}
+
 const char *sc_failure_text(struct run *run, const struct resource *rsc, const struct node *node)
 {
     const struct status_failure *failure = last_failure(run, rsc, node);

@@ -74,7 +74,9 @@ void sc_note_promotion_with(struct run *run, const struct resource *instance, co
     sc_last_note(run)->cause =
         hf_arena_printf(run->arena, "%s %s be promoted with %s, which %s on this node", instance->xml_id,
                         score_words(colocation->score), colocation->primary->id,
-                        (score > 0) == (colocation->score > 0) ? "runs" : "does not run");
+                        (score > 0) != (colocation->score > 0)        ? "does not run"
+                        : sc_has_failed_on(colocation->primary, node) ? "has failed"
+                                                                      : "runs");
     sc_last_note(run)->on = colocation->score > 0 ? colocation->primary->id : NULL;
     sc_last_note(run)->on_promoted = colocation->primary_role == ROLE_PROMOTED;
 }

@@ -8,6 +8,7 @@
 #include "daemon/sched/gateway.h"
 
 enum { COLOCATIONS_MAX = 100 }; /* how many colocations are followed; they may form a cycle */
+enum { RECOVERY_S = 60 };       /* a later stop is not the answer to a failure */
 
 struct services {
     struct sched_service *at;
@@ -165,18 +166,51 @@ static bool is_companion(const struct resource *rsc, const struct colocation *wi
            !is_address(with->primary) && sc_top(with->primary)->kind != KIND_BUNDLE;
 }
 
+/* Between the stop and the start, only the times show that both belong to the recovery from a failure. */
+static bool awaits_restart(struct run *run, const struct resource *rsc, const struct node *node)
+{
+    const struct status_failure *failure = sc_last_failure(run, rsc, node);
+    const struct past_op *last;
+
+    if (failure == NULL || rsc->active.n > 0 || !is_planned(rsc, TASK_START, node))
+        return false;
+    last = sc_last_change(sc_instance_history(run, node, rsc));
+    return last != NULL && last->task == TASK_STOP &&
+           sc_xml_long(last->xml, "last-rc-change", 0) <=
+               failure->last_change + failure->exec_ms / 1000 + RECOVERY_S;
+}
+
+/* The instance that has failed on the node and has not been started again yet, or NULL.  A resource outside a
+ * clone is reported as an outage of its own. */
+static const struct resource *recovering_on(struct run *run, const struct resource *rsc,
+                                            const struct node *node)
+{
+    const struct resource *found = NULL;
+
+    for (int i = 0; found == NULL && i < rsc->children.n; i++)
+        found = recovering_on(run, rsc->children.at[i], node);
+    if (rsc->children.n > 0 || sc_top(rsc)->kind != KIND_CLONE)
+        return found;
+    return sc_has_failed_on(rsc, node) || awaits_restart(run, rsc, node) ? rsc : NULL;
+}
+
 static struct sched_reason missing_companion(struct run *run, struct resource *rsc, const struct node *node)
 {
     for (const struct resource *owner = rsc; owner != NULL; owner = owner->parent) {
         for (int i = 0; i < owner->this_with.n; i++) {
             const struct colocation *with = owner->this_with.at[i];
+            const struct resource *failed;
             struct sched_reason reason;
 
             if (!is_companion(rsc, with) ||
-                serves_on(with->primary, node, with->primary_role == ROLE_PROMOTED) ||
-                is_coming(with->primary, node) || awaits_probe(with->primary, node) || is_coming(rsc, NULL))
+                serves_on(with->primary, node, with->primary_role == ROLE_PROMOTED))
                 continue;
-            reason = sc_main_reason(run, with->primary, node->name);
+            failed = recovering_on(run, with->primary, node);
+            if (failed == NULL &&
+                (is_coming(with->primary, node) || awaits_probe(with->primary, node) || is_coming(rsc, NULL)))
+                continue;
+            reason = failed != NULL ? failure_reason(run, failed, node)
+                                    : sc_main_reason(run, with->primary, node->name);
             reason.on = with->primary->id;
             if (reason.cause == NULL)
                 reason.cause = "its scores place it on another node";

@@ -347,14 +347,6 @@ static bool are_together(const struct run *run, const struct resource *rsc, cons
     return false;
 }
 
-static bool failed_on(struct run *run, const struct resource *rsc, const struct node *node)
-{
-    for (int i = 0; i < rsc->children.n; i++)
-        if (failed_on(run, rsc->children.at[i], node))
-            return true;
-    return rsc->children.n == 0 && sc_failure_text(run, rsc, node) != NULL;
-}
-
 /* Whether the resource has finished starting on the node and has not failed. */
 static bool has_started_on(const struct resource *rsc, const struct node *node)
 {
@@ -374,7 +366,7 @@ static bool will_be_beside(struct run *run, const struct colocation *with, const
     if (!promoted && sc_top(with->primary)->kind == KIND_CLONE)
         return has_started_on(with->primary, node);
     return is_moving_to(with->primary, node, promoted) &&
-           (is_on(with->primary, node, promoted) || !failed_on(run, with->primary, node));
+           (is_on(with->primary, node, promoted) || sc_last_failure(run, with->primary, node) == NULL);
 }
 
 static bool parts(struct run *run, struct resource *rsc, const struct node *node, struct sched_reason *reason)

@@ -256,6 +256,17 @@ situation "no node announces an anycast VIP" 'down vip-not-served' \
 situation "the VIP is banned from the backup" 'degraded no-failover' 'holdfast resource ban vip-clone n2 && settle'
 situation "the backup's proxy fails" 'degraded instance-stopped no-failover (operation-failed)' 'fail_start n2 proxy'
 says "192.0.2.10 has no node to fail over to, because it needs proxies"
+sick_proxy() { # NODE
+    holdfast configure monitor proxy 10s && settle &&
+        sed -i "/<node_state id=\"${1#n}\"/,/<\/node_state>/{/id=\"proxy_monitor_10000\"/s/rc-code=\"0\"/rc-code=\"1\"/}" cib.xml
+}
+situation "the backup's proxy is about to be restarted" 'degraded instance-stopped (operation-failed)' 'sick_proxy n2'
+situation "the owner's proxy is about to be restarted" 'down vip-without-service instance-stopped (operation-failed)' 'sick_proxy n1'
+says "192.0.2.10 is on n1, where proxies is not running: monitor failed"
+same "explain does not say that it runs there" 0 "$(holdfast explain vip | grep -c 'n1: .*which runs on this node')"
+situation "it has been stopped for the restart" 'down vip-without-service (operation-failed)' \
+    'holdfast configure monitor proxy 10s && settle && settle --op-inject proxy_monitor_10000@n1=1 &&
+     sed -i "/<node_state id=\"1\"/,/<\/node_state>/{/id=\"proxy_monitor_/d; /id=\"proxy_last_0\"/s/ operation=\"start/ operation=\"stop/}" cib.xml'
 situation "the proxy is stopped" 'down vip-without-service (resource-disabled)' 'holdfast resource stop proxies && settle'
 situation "the proxy in a group with its address is stopped" 'down vip-without-service (resource-disabled)' \
     'follower systemd:haproxy && holdfast configure group site ip lb && settle && holdfast resource stop lb && settle'
