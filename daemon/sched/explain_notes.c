@@ -213,6 +213,11 @@ static bool note_words(struct run *run, enum note_kind note, struct sched_reason
             run->arena, "the move to this node has no effect, because %s would be down there", reason->id);
         reason->remedy = hf_arena_printf(run->arena, "holdfast explain %s", reason->id);
     }
+    if (note == SC_NOTE_PROXY_DOWN) {
+        reason->cause = hf_arena_printf(
+            run->arena, "%s is not running on this node, and another node can serve clients", reason->id);
+        reason->remedy = hf_arena_printf(run->arena, "holdfast explain %s", reason->id);
+    }
     if (known != NULL) {
         reason->cause = known->words;
         reason->rank = known->rank;

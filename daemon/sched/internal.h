@@ -623,7 +623,13 @@ bool sc_vip_moved(struct run *run, const struct resource *rsc, const struct node
 struct vip_company {
     int missing;
     const struct resource *first; /* of those that are missing, or NULL */
+    bool is_coming;               /* one of them is a proxy that the cluster is starting there */
+    bool strands;                 /* an unmanaged service would have to stay on another node */
 };
+/* A clone that the VIP follows and that is not running on the node after a failure, or NULL.  With `starting', a
+ * first start counts too. */
+const struct resource *sc_vip_ailing_proxy(struct run *run, struct resource *clone, const struct node *node,
+                                           bool starting);
 /* Adds the services and proxies that would be down if the VIP were promoted on the node, which it `owns' now or not. */
 void sc_vip_company(struct run *run, struct resource *clone, const struct node *node, bool owns,
                     struct vip_company *company);

@@ -414,6 +414,7 @@ enum note_kind {
     SC_NOTE_PROMOTION_SCORE,
     SC_NOTE_VIP_MOVED,
     SC_NOTE_MOVE_IGNORED,
+    SC_NOTE_PROXY_DOWN,
     SC_NOTE_PREEMPT_DELAY,
     SC_NOTE_NO_TABLE,
     SC_NOTE_SYNC_BANNED,
@@ -745,6 +746,7 @@ struct run {
     } expired_ops; /* recurring operations whose failure expired: started again */
     int n_instances, n_disabled, n_blocked;
     int64_t recheck_by;
+    bool awaits_proxy; /* for sched_awaits_proxy() */
     struct {
         const char **at;
         int n, capacity;

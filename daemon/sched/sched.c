@@ -156,6 +156,11 @@ int64_t sched_next_recheck(const struct sched_output *output)
     return output->run.recheck_by;
 }
 
+bool sched_awaits_proxy(const struct sched_output *output)
+{
+    return output->run.awaits_proxy;
+}
+
 const char *const *sched_warnings(const struct sched_output *output, int *count)
 {
     *count = output->run.warnings.n;

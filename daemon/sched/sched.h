@@ -242,6 +242,8 @@ bool sched_lacks_guard(const xmlNode *state);
 enum sched_hold sched_holds(const struct sched_output *output, const char *node);
 /* Epoch seconds at which to run again even if nothing happens (rules, failure-timeout), 0 for none. */
 int64_t sched_next_recheck(const struct sched_output *output);
+/* Whether a VIP stays with a failed proxy only until the proxy on another node has started. */
+bool sched_awaits_proxy(const struct sched_output *output);
 /* What was wrong with the configuration, in the order found. */
 const char *const *sched_warnings(const struct sched_output *output, int *count);
 

@@ -29,7 +29,8 @@ struct candidate {
     bool requested; /* `resource move` has left a constraint for this node */
     bool owns;      /* the group is promoted here now */
     bool no_table;  /* the group is a gateway, and the node lacks its connection table */
-    bool overruled; /* a move chose this node, but more of the group's services can run on another */
+    bool overruled; /* more of the group's services can run on another node, whatever moves and scores say */
+    const struct resource *ailing; /* a proxy that has failed here or is still starting, or NULL */
     struct vip_placed placed;
     struct vip_company company;
 };
@@ -310,26 +311,78 @@ static bool is_moved_to(const struct candidate *candidate)
     return candidate->placed.time != 0 || candidate->requested;
 }
 
+/* Returns whether a move or an ailing proxy makes it necessary to compare the nodes' services.  A group
+ * without an owner does not avoid a first start, because the fastest node would then win over the preferred
+ * one. */
+static bool needs_company(struct run *run, struct sync_group *group)
+{
+    bool any = false;
+
+    for (int n = 0; n < run->nodes.n; n++) {
+        struct candidate *candidate = &group->nodes[n];
+        bool starting = group->owner != NULL && !candidate->owns;
+
+        for (int m = 0; run->input->probes_first && candidate->ailing == NULL && m < group->members.n; m++)
+            candidate->ailing = sc_vip_ailing_proxy(run, group->members.at[m], run->nodes.at[n], starting);
+        any = any || is_moved_to(candidate) || candidate->ailing != NULL;
+    }
+    return any;
+}
+
+/* The fewest services that would be down on a node that can take the group. */
+static int fewest_missing(struct run *run, const struct sync_group *group, bool may_strand)
+{
+    int fewest = INT_MAX;
+
+    for (int n = 0; n < run->nodes.n; n++) {
+        const struct vip_company *company = &group->nodes[n].company;
+
+        if (can_own(run, group, n) && !run->nodes.at[n]->maintenance && (may_strand || !company->strands) &&
+            company->missing < fewest)
+            fewest = company->missing;
+    }
+    return fewest;
+}
+
 /* A move only chooses between healthy nodes.  It must not keep the group where a service or proxy is down. */
 static void overrule_moves(struct run *run, struct sync_group *group)
 {
-    bool any = false;
-    int fewest = INT_MAX;
+    int fewest = fewest_missing(run, group, true);
 
-    for (int n = 0; n < run->nodes.n; n++)
-        any = any || is_moved_to(&group->nodes[n]);
-    for (int n = 0; any && n < run->nodes.n; n++) {
-        struct candidate *candidate = &group->nodes[n];
-
-        if (!can_own(run, group, n))
-            continue;
-        for (int m = 0; m < group->members.n; m++)
-            sc_vip_company(run, group->members.at[m], run->nodes.at[n], candidate->owns, &candidate->company);
-        if (candidate->company.missing < fewest && !run->nodes.at[n]->maintenance)
-            fewest = candidate->company.missing;
-    }
     for (int n = 0; n < run->nodes.n; n++)
         group->nodes[n].overruled = is_moved_to(&group->nodes[n]) && group->nodes[n].company.missing > fewest;
+}
+
+/* A proxy that is restarted in place keeps its colocation's score, although it serves no client.  While any
+ * proxy is ailing, the group also avoids the nodes that have none, which their scores might otherwise prefer.
+ */
+static void avoid_ailing_proxies(struct run *run, struct sync_group *group)
+{
+    const struct candidate *owner = group->owner == NULL ? NULL : &group->nodes[group->owner->index];
+    int fewest = fewest_missing(run, group, false);
+    bool any = false;
+
+    for (int n = 0; n < run->nodes.n; n++)
+        any = any || (group->nodes[n].ailing != NULL && group->nodes[n].company.missing > fewest);
+    for (int n = 0; n < run->nodes.n; n++) {
+        struct candidate *candidate = &group->nodes[n];
+
+        candidate->overruled |= any && candidate->company.missing > fewest;
+        run->awaits_proxy |= owner != NULL && owner != candidate && owner->ailing != NULL &&
+                             owner->company.missing <= fewest && candidate->company.is_coming;
+    }
+}
+
+static void compare_company(struct run *run, struct sync_group *group)
+{
+    if (!needs_company(run, group))
+        return;
+    for (int n = 0; n < run->nodes.n; n++)
+        for (int m = 0; can_own(run, group, n) && m < group->members.n; m++)
+            sc_vip_company(run, group->members.at[m], run->nodes.at[n], group->nodes[n].owns,
+                           &group->nodes[n].company);
+    overrule_moves(run, group);
+    avoid_ailing_proxies(run, group);
 }
 
 static void choose_node(struct run *run, struct sync_group *group)
@@ -363,7 +416,9 @@ static void explain(struct run *run, const struct sync_group *group, const struc
     const struct candidate *candidate = &group->nodes[node->index];
 
     if (candidate->overruled)
-        sc_note(run, instance, node, -SC_INFINITY, SC_NOTE_MOVE_IGNORED, candidate->company.first->xml_id);
+        sc_note(run, instance, node, -SC_INFINITY,
+                is_moved_to(candidate) ? SC_NOTE_MOVE_IGNORED : SC_NOTE_PROXY_DOWN,
+                candidate->company.first->xml_id);
     if (candidate->delayed)
         sc_note(run, instance, node, -1, SC_NOTE_PREEMPT_DELAY, NULL);
     if (candidate->no_table && node != group->chosen)
@@ -410,7 +465,7 @@ void sc_sync_group_decide(struct run *run, struct sync_group *group)
     collect_candidates(run, group);
     if (group->gateway != NULL)
         compare_tables(run, group);
-    overrule_moves(run, group);
+    compare_company(run, group);
     hold_back(run, group);
     choose_node(run, group);
     for (int m = 0; m < group->members.n; m++)

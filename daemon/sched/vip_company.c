@@ -1,8 +1,9 @@
 /* vip_company.c - finds the resources that belong with a VIP and would be down on a node.
  *
  * There are two kinds.  A service follows the VIP by a colocation, and is placed after it.  The VIP follows a
- * proxy, which has been placed already.  sync_group.c uses the result to end the effect of a move. */
-#include "daemon/sched/model.h"
+ * proxy, which has been placed already.  sync_group.c uses the result to end the effect of a move, and to
+ * take the VIP away from a failed proxy. */
+#include "daemon/sched/explain.h"
 
 enum { STARTED_S = 3 }; /* how soon to look again at a proxy that is starting */
 
@@ -49,6 +50,9 @@ static void company_add_service(struct search *search, struct resource *rsc)
     if (rsc->kind != KIND_GROUP && (rsc->flags & RSC_MANAGED) &&
         (placement == NULL || placement->score <= -SC_INFINITY))
         company_lacks(search, rsc);
+    if (rsc->kind == KIND_PRIMITIVE && !(rsc->flags & RSC_MANAGED) && rsc->active.n > 0 &&
+        !sc_nodes_have(&rsc->active, search->node))
+        search->company->strands = true;
     company_add_followers(search, rsc);
 }
 
@@ -77,10 +81,13 @@ static bool company_is_there(struct search *search, const struct resource *rsc, 
     if (rsc->children.n == 0) {
         if (rsc->assigned != search->node || (promoted && rsc->next_role != ROLE_PROMOTED))
             return false;
-        if (!started ||
-            (sc_nodes_have(&rsc->active, search->node) && !(rsc->flags & (RSC_START_PENDING | RSC_FAILED))))
+        if (!started || (sc_nodes_have(&rsc->active, search->node) && rsc->under_way != TASK_STOP &&
+                         !(rsc->flags & (RSC_START_PENDING | RSC_FAILED))))
             return true;
-        sc_recheck(search->run, search->run->now + STARTED_S);
+        if (rsc->flags & RSC_MANAGED) {
+            search->company->is_coming = true;
+            sc_recheck(search->run, search->run->now + STARTED_S);
+        }
         return false;
     }
     for (int i = 0; i < rsc->children.n; i++) {
@@ -90,6 +97,19 @@ static bool company_is_there(struct search *search, const struct resource *rsc, 
     return there > 0 && (rsc->kind != KIND_GROUP || there >= wanted);
 }
 
+static bool company_is_proxy(const struct colocation *with)
+{
+    return with->score > 0 && with->attribute == NULL && !company_is_vip(with->primary) &&
+           sc_top(with->primary)->kind != KIND_BUNDLE;
+}
+
+/* Only such a proxy can run on a node before the VIP moves there. */
+static bool company_is_cloned(const struct colocation *with)
+{
+    return with->primary_role != ROLE_PROMOTED && sc_top(with->primary)->kind == KIND_CLONE;
+}
+
+/* The owner keeps the VIP during a probe or a planned restart of a proxy that has not failed there. */
 static void company_add_proxies(struct search *search, struct resource *clone)
 {
     struct colocations list = sc_this_with(search->run, clone);
@@ -97,13 +117,34 @@ static void company_add_proxies(struct search *search, struct resource *clone)
     for (int i = 0; i < list.n; i++) {
         const struct colocation *with = list.at[i];
         bool promoted = with->primary_role == ROLE_PROMOTED;
-        bool started = !search->owns && !promoted && sc_top(with->primary)->kind == KIND_CLONE;
+        bool started = company_is_cloned(with) &&
+                       (!search->owns || sc_last_failure(search->run, with->primary, search->node) != NULL);
 
-        if (with->score > 0 && with->attribute == NULL && !company_is_vip(with->primary) &&
-            sc_top(with->primary)->kind != KIND_BUNDLE && company_is_new(search, with->primary) &&
+        if (company_is_proxy(with) && company_is_new(search, with->primary) &&
             !company_is_there(search, with->primary, promoted, started))
             company_lacks(search, with->primary);
     }
+}
+
+const struct resource *sc_vip_ailing_proxy(struct run *run, struct resource *clone, const struct node *node,
+                                           bool starting)
+{
+    struct colocations list = sc_this_with(run, clone);
+
+    for (int i = 0; i < list.n; i++) {
+        const struct colocation *with = list.at[i];
+        struct vip_company company = {0};
+        struct search search = {.run = run, .node = node, .company = &company};
+        bool has_failed;
+
+        if (!company_is_proxy(with) || !company_is_cloned(with))
+            continue;
+        has_failed = sc_last_failure(run, with->primary, node) != NULL;
+        if ((has_failed || starting) && !company_is_there(&search, with->primary, false, true) &&
+            (has_failed || company.is_coming))
+            return with->primary;
+    }
+    return NULL;
 }
 
 void sc_vip_company(struct run *run, struct resource *clone, const struct node *node, bool owns,

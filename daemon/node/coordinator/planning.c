@@ -136,7 +136,7 @@ static void adopt(struct node *node, struct sched_output *plan, struct hf_error 
     note_failures(node);
     deletions_planned(controller);
     lost_planned(node, controller->plan);
-    controller->awaits_takeover = lost_awaited(node);
+    controller->awaits_takeover = lost_awaited(node) || sched_awaits_proxy(controller->plan);
     vip_distribute(node, controller->plan);
     lease_terms_distribute(node, controller->plan);
     succession_planned(node);

@@ -191,7 +191,7 @@ struct controller {
     bool held;                 /* actions wait for an operation that is not one of this transition */
     bool drained;              /* end_lock() is finished with this plan */
     bool awaits_guard;         /* a node had no guard when the latest plan was ordered */
-    bool awaits_takeover;      /* it holds a resource on a lost node for a limited time */
+    bool awaits_takeover;      /* a takeover waits for a lost node, or for the start of a proxy */
     bool *handed;              /* per action: delegated to another VIP's agent; may be NULL */
     struct adopted *adopted;
     size_t n_adopted, adopted_capacity;
