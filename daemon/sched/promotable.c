@@ -352,6 +352,13 @@ bool sc_may_be_promoted_still(struct run *run, const struct resource *rsc)
     return false;
 }
 
+/* Only the guard of an unmanaged VIP can release its lock, so a promotion elsewhere would wait in vain.  If that
+ * guard dies, the others take over without an order. */
+static bool may_have_lost_vip(const struct resource *rsc)
+{
+    return sc_is_vip(rsc) && ((rsc->flags & RSC_FAILED) || sched_lacks_guard(rsc->active.at[0]->state));
+}
+
 /* Whether it is promoted, and out of the cluster's hands: held by a lost node, or not managed. */
 static bool stays_promoted(const struct run *run, const struct resource *rsc)
 {
@@ -361,7 +368,8 @@ static bool stays_promoted(const struct run *run, const struct resource *rsc)
     if (rsc->children.n > 0 || rsc->orig_role != ROLE_PROMOTED)
         return false;
     return rsc->held_by != NULL ||
-           (run->input->probes_first && !(rsc->flags & RSC_MANAGED) && !sc_is_vip(rsc) && rsc->active.n > 0 && rsc->active.at[0]->online);
+           (run->input->probes_first && !(rsc->flags & RSC_MANAGED) && rsc->active.n > 0 && rsc->active.at[0]->online &&
+            !may_have_lost_vip(rsc));
 }
 
 /* Such an instance uses up a promotion even if clone-max, a constraint or a score gives it no place. */

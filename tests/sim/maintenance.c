@@ -1,4 +1,5 @@
 /* maintenance.c - when a maintenance ends, the cluster finds out what the administrator has started. */
+#include "daemon/sched/history.h"
 #include "tests/sim/machine.h"
 #include "tests/sim/one_resource.h"
 
@@ -294,7 +295,62 @@ static void the_only_candidate_takes_its_vip_back(struct report *report)
     cluster_free(cluster);
 }
 
+/* n2 has the VIP and is in maintenance.  The attribute is what `resource move' leaves on n1. */
+static struct cluster *make_with_forced_move(struct report *report, bool has_daemon)
+{
+    static const char *const vips[] = {"vip", NULL};
+    struct cluster *cluster = one_resource_cluster(
+        report, (struct cluster_options){.configuration = UNFENCED(STORY_VIP), .vips = vips});
+    unsigned promotions;
+
+    change(report, cluster,
+           "<change><create into='constraints'><rsc_location id='prefer' rsc='vip-clone' role='Promoted' "
+           "node='n2' score='100'/></create></change>");
+    change(report, cluster, N2_MAINTENANCE("on"));
+    if (!has_daemon) {
+        cluster_crash(cluster, N2, 10 * TAKEOVER_MS);
+        cluster_elapse(cluster, TAKEOVER_MS);
+    }
+    promotions = cluster_count(cluster, "promote");
+    change(report, cluster,
+           "<attribute node='n1' name='" HISTORY_PLACED "vip' value='1.1' lifetime='reboot'/>");
+    expect(report, cluster_count(cluster, "promote") == promotions, "no promotion is attempted");
+    expect(report, cluster_where(cluster, "vip") == N2, "n2 keeps the VIP");
+    return cluster;
+}
+
+static void a_forced_move_of_a_vip_waits_for_the_end(struct report *report)
+{
+    struct cluster *cluster = make_with_forced_move(report, true);
+
+    change(report, cluster, N2_MAINTENANCE("off"));
+    expect(report, cluster_where(cluster, "vip") == N1, "n1 has the VIP");
+    expect_settled(report, cluster);
+    cluster_free(cluster);
+}
+
+static void a_vip_fails_over_despite_a_forced_move(struct report *report)
+{
+    for (int i = 0; i < 6; i++) {
+        struct cluster *cluster = make_with_forced_move(report, i % 2 == 0);
+
+        if (i / 2 == 0)
+            cluster_power_off(cluster, N2);
+        else if (i / 2 == 1)
+            cluster_stop_guard(cluster, N2, true);
+        else
+            cluster_link(cluster, N2, false);
+        cluster_elapse(cluster, 1000);
+        expect(report, cluster_where(cluster, "vip") == N1, "n1 takes the VIP over");
+        cluster_elapse(cluster, SETTLE_MS);
+        expect(report, cluster_where(cluster, "vip") == N1, "n1 keeps it");
+        cluster_free(cluster);
+    }
+}
+
 static const struct story stories[] = {
+    STORY(a_forced_move_of_a_vip_waits_for_the_end),
+    STORY(a_vip_fails_over_despite_a_forced_move),
     STORY(the_only_candidate_takes_its_vip_back),
     STORY(a_vip_fails_over_to_a_backup_that_was_probed),
     STORY(nothing_starts_on_a_dependency_that_was_stopped_by_hand),

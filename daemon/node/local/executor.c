@@ -373,8 +373,8 @@ static void outdated(struct node *node, const struct operation_result *result)
 /* The coordinator learns that the promotion did not happen; it is no failure of the resource. */
 static void lost_race(struct node *node, const struct operation_result *result)
 {
-    node_log(node, LOG_NOTICE, "%s of %s: another node has taken over the resource", result->op.task,
-             result->op.resource);
+    node_log(node, LOG_NOTICE, "%s of %s did not take place: another node owns the VIP, or this node has a fault",
+             result->op.task, result->op.resource);
     vip_not_promoted(node, result->op.resource);
     end_unrecorded(node, result, result->rc, result->status);
 }
