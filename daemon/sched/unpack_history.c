@@ -696,6 +696,14 @@ static void not_installed(struct event *event, const struct past_op **last_failu
     failed(event, configured, fail_role, last_failure, on_fail);
 }
 
+/* The start that ended a failure is no longer in the history once the role has changed. */
+static void forget_if_restarted(struct event *event, const struct past_op *last_failure, enum on_fail *on_fail)
+{
+    if (last_failure != NULL && last_failure->call >= 0 &&
+        sc_xml_long(event->op->xml, HISTORY_START_CALL, -1) > last_failure->call)
+        forget_failure(event, on_fail);
+}
+
 static void unpack_op(struct run *run, struct resource *rsc, struct node *node, const struct past_op *op,
                       const struct past_op **last_failure, enum on_fail *on_fail)
 {
@@ -703,6 +711,7 @@ static void unpack_op(struct run *run, struct resource *rsc, struct node *node, 
 
     if (!read_event(&event))
         return;
+    forget_if_restarted(&event, *last_failure, on_fail);
     bool expired = check_expiry(&event);
     int original_rc = event.rc;
     remap(&event, on_fail, expired);

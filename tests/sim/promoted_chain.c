@@ -206,7 +206,83 @@ static void a_new_runner_demotes_after_the_dependents_have_stopped(struct report
     cluster_free(site.cluster);
 }
 
+#define ANY_NODE                                                                                             \
+    "<change><create into='constraints'><rsc_location id='any' rsc='c'>"                                     \
+    "<rule id='any-r' role='Promoted' score='10'><expression id='any-e' attribute='#uname' "                 \
+    "operation='defined'/></rule></rsc_location></create></change>"
+
+static void ban_promotion(struct report *report, struct cluster *cluster, const char *clone, unsigned node)
+{
+    HF_CLEANUP(hf_freep)
+    char *request = hf_asprintf("<change><create into='constraints'><rsc_location id='ban' rsc='%s' "
+                                "role='Promoted' node='n%u' score='-INFINITY'/></create></change>",
+                                clone, node + 1);
+
+    expect_done(report, cluster, N1, request);
+    cluster_elapse(cluster, SETTLE_MS);
+}
+
+static void end_ban(struct report *report, struct cluster *cluster)
+{
+    expect_done(report, cluster, N1, "<change><delete id='ban'/></change>");
+    cluster_elapse(cluster, SETTLE_MS);
+}
+
+/* The promotion times out on n2, which is then restarted and promoted. */
+static struct cluster *make_recovered(struct report *report, const char *clone, const char *id)
+{
+    static const char *const vips[] = {"vip", NULL};
+    struct cluster *cluster = one_resource_cluster(
+        report, (struct cluster_options){
+                    .vips = vips, .configuration = STORY_BEGIN("false") DATABASE STORY_VIP "</change>"});
+
+    expect_done(report, cluster, N1, ANY_NODE);
+    ban_promotion(report, cluster, clone, N2);
+    end_ban(report, cluster);
+    cluster_slow(cluster, N2, id, "promote", TAKEOVER_MS);
+    ban_promotion(report, cluster, clone, N1);
+    cluster_slow(cluster, N2, id, "promote", 0);
+    cluster_elapse(cluster, TAKEOVER_MS);
+    /* A real agent causes a new plan by setting its score. */
+    expect_done(report, cluster, N1, "<attribute node='n2' name='score' value='1' lifetime='reboot'/>");
+    cluster_elapse(cluster, SETTLE_MS);
+    end_ban(report, cluster);
+    expect(report, one_resource_status_says(cluster, N1, "promote failed on n2"), "the promotion has failed");
+    return cluster;
+}
+
+static void a_later_demotion_does_not_revive_a_failure(struct report *report)
+{
+    struct cluster *cluster = make_recovered(report, "c", "db");
+    unsigned stops = cluster_count(cluster, "stop");
+
+    expect(report, cluster_promoted(cluster, "db") == N2, "n2 has recovered");
+    cluster_slow(cluster, N2, "db", "demote", SETTLE_MS + 5000);
+    ban_promotion(report, cluster, "c", N2);
+    expect(report, !one_resource_status_says(cluster, N1, "promote failed:"), "status does not blame it");
+    cluster_elapse(cluster, SETTLE_MS);
+    end_ban(report, cluster);
+    expect(report, cluster_promoted(cluster, "db") == N1, "n1 is promoted");
+    expect(report, cluster_count(cluster, "stop") == stops, "nothing is restarted");
+    cluster_free(cluster);
+}
+
+static void a_move_by_the_guard_does_not_revive_a_failure(struct report *report)
+{
+    struct cluster *cluster = make_recovered(report, "vip-clone", "vip");
+    unsigned stops = cluster_count(cluster, "stop");
+
+    expect(report, cluster_where(cluster, "vip") == N2, "n2 has recovered");
+    cluster_link(cluster, N2, false);
+    cluster_elapse(cluster, SETTLE_MS);
+    expect(report, cluster_where(cluster, "vip") == N1, "n1 has the VIP");
+    expect(report, cluster_count(cluster, "stop") == stops, "nothing is restarted");
+    cluster_free(cluster);
+}
+
 static const struct story stories[] = {
+    STORY(a_later_demotion_does_not_revive_a_failure),
+    STORY(a_move_by_the_guard_does_not_revive_a_failure),
     STORY(a_new_runner_demotes_after_the_dependents_have_stopped),
     STORY(a_hung_monitor_does_not_delay_the_demotion),
     STORY(a_colocation_does_not_end_the_hold_of_a_promotion),

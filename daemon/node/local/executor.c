@@ -194,6 +194,18 @@ void executor_record_term(struct node *node, const xmlNode *lrm_resource, const 
     node_status_update(node, &update, 0);
 }
 
+/* Without this, a failure from before the start would look current again once the role changes. */
+static void add_start_call(const struct node *node, struct operation *op)
+{
+    const struct operation *start = started_with(node, op->resource);
+    HF_CLEANUP(hf_freep) char *call = NULL;
+
+    if (start == NULL || (strcmp(op->task, "promote") != 0 && strcmp(op->task, "demote") != 0))
+        return;
+    call = hf_asprintf("%" PRIu64, start->call_id);
+    operation_add_param(op, HISTORY_FOLLOWS_START, call);
+}
+
 /* The success of an operation that no transition ordered and no agent did; the caller clears it. */
 static struct operation_result own_result(struct node *node, const struct operation *op)
 {
@@ -218,6 +230,7 @@ void executor_record_move(struct node *node, const xmlNode *lrm_resource, const 
     HF_CLEANUP(operation_result_clear) struct operation_result result = own_result(node, &move);
 
     keep_digests(&result.op, last);
+    add_start_call(node, &result.op);
     result.moved = true;
     if (scratch != NULL)
         record(node, scratch, NULL, &result);
@@ -827,6 +840,7 @@ static struct operation *complete(struct node *node, struct operation op, const 
     leases_classify(call);
     if (leases_stops_promoted(node, call))
         operation_add_param(call, HISTORY_STOPS_PROMOTED, "true");
+    add_start_call(node, call);
     own_lease_limit_stop(node, call);
     add_digests(node, call, of);
     userdata_pack(call);
