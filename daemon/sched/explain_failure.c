@@ -131,6 +131,15 @@ void sc_failure_remedy(struct run *run, const struct resource *rsc, const struct
 
 /* --- counted failures --- */
 
+/* Failed promotions explain nothing on a node where a constraint forbids the promotion anyway. */
+static bool is_held_back_by_promotions(const struct resource *rsc, const struct node *node)
+{
+    const struct resource *instance =
+        rsc->parent != NULL && rsc->parent->kind == KIND_GROUP ? rsc->parent : rsc;
+
+    return rsc->failed_promotions > 0 && rsc->assigned == node && instance->promotion_wish > -SC_INFINITY;
+}
+
 /* Describes the failcount, the time of the last failure, and its expiry. */
 static const char *count_words(struct run *run, struct resource *rsc, const struct node *node, int count,
                                int64_t last, bool banned)
@@ -146,7 +155,7 @@ static const char *count_words(struct run *run, struct resource *rsc, const stru
                       sc_time_text(run, last));
     if (count < SC_INFINITY && rsc->ban_after_failures > 0 && rsc->ban_after_failures < SC_INFINITY)
         hf_buf_printf(&text, "; migration-threshold is %d", rsc->ban_after_failures);
-    if (rsc->failed_promotions > 0 && rsc->assigned == node)
+    if (is_held_back_by_promotions(rsc, node))
         hf_buf_puts(&text, "; the promotion is retried if no other instance can be promoted");
     if (banned && last > 0 && rsc->failure_expiration_ms > 0)
         hf_buf_printf(&text, "; expires at %s (failure-timeout)",
@@ -167,8 +176,12 @@ static bool is_recoverable(const struct resource *rsc, const struct node *there,
 {
     if ((rsc->flags & (RSC_FAILED | RSC_BLOCKED | RSC_STAYS_STOPPED)) || there->standby_onfail)
         return false;
-    return failure == NULL ||
-           (failure->interval_ms > 0 && (failure->rc == OCF_ERROR || failure->rc == OCF_NOT_RUNNING));
+    if (failure == NULL)
+        return true;
+    return (failure->interval_ms > 0 || sc_eq(failure->operation, "promote") ||
+            sc_eq(failure->operation, "demote")) &&
+           (failure->status == TIMED_OUT || failure->rc == OCF_ERROR || failure->rc == OCF_NOT_RUNNING ||
+            failure->rc == OCF_FAILED_PROMOTED);
 }
 
 static bool can_start(const struct resource *rsc)
@@ -200,7 +213,7 @@ static void explain_on(struct run *run, struct resource *rsc, struct node *there
     /* Something else prevents the restart, and is the better explanation. */
     if (!banned && count > 0 && !can_start(rsc) && is_recoverable(rsc, there, last_failure(run, rsc, there)))
         reason.rank = SCHED_RANK_SCORE;
-    if (rsc->failed_promotions > 0 && rsc->assigned == there) {
+    if (is_held_back_by_promotions(rsc, there)) {
         reason.rank = SCHED_RANK_FAILURE;
         reason.score = -SC_INFINITY;
     }

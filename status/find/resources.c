@@ -45,15 +45,19 @@ static bool is_later(const xmlNode *element, const char *attribute, int64_t time
     return hf_parse_int64(hf_xml_get(element, attribute), &value) && value > time;
 }
 
-/* A stop or the loss of a node long after a failure is not part of the recovery from that failure. */
+/* A stop, a demotion or the loss of a node long after a failure is not part of the recovery from that
+ * failure. A later promotion that succeeded has ended the recovery. */
 static bool is_superseded(const struct status_report *report, const struct status_failure *failure)
 {
     HF_XML_EACH (state, hf_xml_child(report->root, "status"), "node_state") {
         const xmlNode *last = history_last(history_resource(state, failure->resource));
+        const char *task = hf_xml_get_or(last, "operation", "");
+        int64_t ended = failure->last_change + failure->exec_ms / 1000;
 
         if (is_later(state, HISTORY_LOST_AT, failure->last_change + RECOVERY_S) ||
-            (strcmp(hf_xml_get_or(last, "operation", ""), "stop") == 0 &&
-             is_later(last, "last-rc-change", failure->last_change + failure->exec_ms / 1000 + RECOVERY_S)))
+            ((strcmp(task, "stop") == 0 || strcmp(task, "demote") == 0) &&
+             is_later(last, "last-rc-change", ended + RECOVERY_S)) ||
+            (history_shown_state(last) == OPERATION_PROMOTED && is_later(last, "last-rc-change", ended)))
             return true;
     }
     return false;

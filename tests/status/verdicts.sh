@@ -348,6 +348,19 @@ situation "a planned start after a recovered failure" 'healthy (resource-startin
 situation "that start waits for a daemon" 'down resource-stopped daemon-not-running (operation-failed)' \
     'old_crash && stopped && fact n2 daemons daemon holdfast-runner hung'
 says "app is not running: its start waits for a daemon"
+old_promotion_failure() {
+    replicated pgsql && attribute n2 master-sql 10 && settle --op-inject sql_promote_0@n1=1 &&
+        sed -i "/sql_last_failure_0/s/last-rc-change=\"[0-9]*/last-rc-change=\"$(($(date +%s) - 300))/" cib.xml
+}
+situation "an outage after a recovered promotion" 'down resource-stopped (operation-failed)' \
+    'old_promotion_failure && holdfast configure location never sqls rule -inf: defined "#uname" && settle'
+says "constraint never forbids"
+situation "a move after a recovered promotion" 'healthy (resource-starting) (operation-failed)' \
+    'old_promotion_failure && holdfast configure location there sqls role=Promoted inf: n2 && simulate && pend n2 sql promote &&
+     sed -i "/operation=\"demote\"/s/ call-id=/ start-call-id=\"99\"&/" cib.xml'
+situation "the node of that failure is banned later" 'degraded no-failover (operation-failed)' \
+    'old_promotion_failure && holdfast configure location never sqls role=Promoted -inf: n1 && settle'
+says "constraint never forbids"
 situation "a crash loop" 'degraded resource-flapping' 'crash && crash && crash'
 situation "a failure bars a node" 'degraded resource-barred (not-on-preferred-node) (operation-failed)' 'fail_start n2 app'
 situation "it starts nowhere" 'down resource-stopped resource-stopped (operation-failed) (operation-failed)' \
