@@ -147,18 +147,23 @@ static void order_new_resources(struct run *run, const struct resources *deleted
 struct deleted_vips {
     struct actions stops;
     struct action *stopped; /* follows all stops, to save edges */
-    const char *obstacle;   /* names a VIP that its owner will not stop */
+    const char *obstacle;   /* names a VIP that a possible owner will not stop */
 };
 
-static bool is_deleted_vip_owned(struct run *run, const struct history *history)
+static bool is_deleted_vip_running(struct run *run, const struct history *history, bool *promoted)
 {
     const struct resource *rsc = history->id != NULL ? sc_rsc_find(run, history->id) : NULL;
-    bool promoted = false;
 
     return history->id != NULL && (rsc == NULL || (rsc->flags & RSC_REMOVED)) &&
            sc_eq(hf_xml_get(history->entry, "provider"), "holdfast") &&
-           sc_eq(hf_xml_get(history->entry, "type"), "VIP") && sc_may_be_running(history, &promoted) &&
-           promoted;
+           sc_eq(hf_xml_get(history->entry, "type"), "VIP") && sc_may_be_running(history, promoted);
+}
+
+/* A backup's daemon keeps its guard from taking over a deleted VIP.  One that hangs or is dead may have
+ * missed the deletion. */
+static bool may_take_vip(const struct node *node)
+{
+    return node->online && node->expected_up && sc_attr(&node->attrs, HISTORY_LEFT_ALONE) != NULL;
 }
 
 /* A node that was lost stops a deleted VIP for lack of quorum, unless it has parked it. */
@@ -178,16 +183,17 @@ static void find_deleted_vips(struct run *run, struct node *node, struct deleted
         const char *id = all->at[i].id;
         const struct resource *rsc;
         struct action *stop;
+        bool promoted = false;
 
-        if (!is_deleted_vip_owned(run, &all->at[i]))
+        if (!is_deleted_vip_running(run, &all->at[i], &promoted))
             continue;
         rsc = sc_rsc_find(run, id);
         stop = rsc != NULL ? sc_find_action(rsc, sc_key(TASK_STOP), node) : NULL;
-        if (keeps_vip(node, id, rsc))
+        if (promoted ? keeps_vip(node, id, rsc) : may_take_vip(node))
             found->obstacle = hf_arena_printf(
                 run->arena, "the deleted VIP %s, which may have the same address and has not stopped on %s",
                 id, node->name);
-        else if (stop != NULL)
+        else if (stop != NULL && (promoted || (stop->flags & ACT_RUNNABLE)))
             SC_PUSH(run, &found->stops, stop);
     }
 }

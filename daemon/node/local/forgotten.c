@@ -54,8 +54,16 @@ static bool forgotten_was_absent(const struct node *node)
            cib_transient(state, NODE_LEFT_ALONE) != NULL;
 }
 
+static bool forgotten_is_configured(const struct node *node, const char *resource)
+{
+    HF_CLEANUP(hf_freep) char *id = hf_strndup(resource, strcspn(resource, ":"));
+
+    return cib_document_find(cib_replica_document(node->replica), id) != NULL;
+}
+
 /* An instance that no monitor watches may have been given another role, and has no promotion score.  A node
- * that is alone keeps such a history, because it may have to demote the instance at once. */
+ * that is alone keeps such a history, because it may have to demote the instance at once.  The history of
+ * a deleted resource stays too, because nothing else makes its replacement wait. */
 static bool forgotten_is_doubtful(const struct node *node, const struct operation_result *entry)
 {
     const struct operation *op = &entry->op;
@@ -63,7 +71,7 @@ static bool forgotten_is_doubtful(const struct node *node, const struct operatio
     if (op->interval_ms > 0 || entry->status != RUNNER_DONE || leases_is_followed(node, op))
         return false;
     if (started_with(node, op->resource) != NULL)
-        return op->promotable && node->n_members > 1;
+        return op->promotable && node->n_members > 1 && forgotten_is_configured(node, op->resource);
     return operation_shown_state(op->task, entry->rc) == OPERATION_STOPPED;
 }
 
