@@ -137,14 +137,21 @@ static void collect(const xmlNode *parent, struct status_vips *vips)
     }
 }
 
-struct status_vips status_vips_read(struct hf_arena *arena, const xmlNode *cib,
-                                    const struct status_model *model)
+static const bool *read_guards(struct hf_arena *arena, const xmlNode *cib, const struct status_model *model)
 {
-    struct status_vips vips = {0};
     bool *guard_down = hf_arena_alloc(arena, ((size_t)model->n_nodes + 1) * sizeof(*guard_down));
 
     for (int i = 0; i < model->n_nodes; i++)
         guard_down[i] = guard_is_down(cib_node_state(cib, model->nodes[i].name));
+    return guard_down;
+}
+
+struct status_vips status_vips_read(struct hf_arena *arena, const xmlNode *cib,
+                                    const struct status_model *model)
+{
+    struct status_vips vips = {0};
+    const bool *guard_down = read_guards(arena, cib, model);
+
     collect(cib_section(cib, "resources"), &vips);
     for (size_t i = 0; i < vips.count; i++) {
         struct status_vip *vip = &vips.item[i];
@@ -154,6 +161,18 @@ struct status_vips status_vips_read(struct hf_arena *arena, const xmlNode *cib,
         read_nodes(arena, cib, model, guard_down, vip);
     }
     return vips;
+}
+
+bool status_vip_may_linger(struct hf_arena *arena, const xmlNode *cib, const struct status_model *model,
+                           const char *id)
+{
+    struct status_vip vip = {.id = id};
+
+    read_nodes(arena, cib, model, read_guards(arena, cib, model), &vip);
+    for (const struct status_vip_node *node = vip.nodes; node < vip.nodes + vip.n_nodes; node++)
+        if (node->online && !node->guard_down && strcmp(node->state, "BACKUP") == 0 && node->priority > 0)
+            return true;
+    return vip.owner != NULL;
 }
 
 const struct status_vip *status_vips_find(const struct status_vips *vips, const char *id)

@@ -44,6 +44,9 @@ struct status_vips {
 /* The caller frees the array `item`. Everything else belongs to the arena or the CIB. */
 struct status_vips status_vips_read(struct hf_arena *arena, const xmlNode *cib,
                                     const struct status_model *model);
+/* Whether a guard has last reported that it serves this deleted VIP, or that it would take it over. */
+bool status_vip_may_linger(struct hf_arena *arena, const xmlNode *cib, const struct status_model *model,
+                           const char *id);
 /* These return NULL if there is no match, and accept a NULL vip. */
 const struct status_vip *status_vips_find(const struct status_vips *vips, const char *id);
 const struct status_vip_node *status_vip_on(const struct status_vip *vip, const char *node);

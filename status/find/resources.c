@@ -448,7 +448,8 @@ static void find_departed_vip(const struct status_vip *vip, const struct status_
     finding_set_remedy(finding, "run 'holdfast cluster start' on %s", owner->name);
 }
 
-/* A VIP that no guard knows may be the new name of a deleted one, which the cluster leaves alone. */
+/* A VIP that no guard knows may be the new name of a deleted one, which the cluster leaves alone or
+ * cannot stop without a daemon. */
 static const struct status_resource *kept_predecessor(const struct status_report *report,
                                                       const struct status_vip *vip)
 {
@@ -457,8 +458,12 @@ static const struct status_resource *kept_predecessor(const struct status_report
     for (int i = 0; vip != NULL && vip->n_nodes == 0 && i < model->n_resources; i++) {
         const struct status_resource *old = &model->resources[i];
 
-        if (old->removed && old->n_nodes > 0 && !old->managed && !old->failed && old->agent != NULL &&
-            strcmp(old->agent, "ocf:holdfast:VIP") == 0)
+        if (!old->removed || old->n_nodes == 0 || old->failed || old->agent == NULL ||
+            strcmp(old->agent, "ocf:holdfast:VIP") != 0)
+            continue;
+        if (!old->managed ||
+            (findings_find(&report->findings, FINDING_DAEMON_NOT_RUNNING, "holdfastd", NULL) != NULL &&
+             status_vip_may_linger(report->arena, report->root, model, old->id)))
             return old;
     }
     return NULL;
@@ -468,11 +473,10 @@ static void find_renamed_vip(const struct status_vip *vip, const struct status_r
                              struct findings *findings)
 {
     finding_set_remedy(
-        findings_add(
-            findings, FINDING_RESOURCE_WAITING, SEVERITY_DEGRADED, vip->id, NULL,
-            "%s has not started, because the deleted VIP %s is not managed and may still be serving %s",
-            vip->id, old->id, vip->name),
-        "end the maintenance, and make sure that holdfastd runs on every node");
+        findings_add(findings, FINDING_RESOURCE_WAITING, SEVERITY_DEGRADED, vip->id, NULL,
+                     "%s has not started, because the deleted VIP %s %s and may still be serving %s", vip->id,
+                     old->id, old->managed ? "has not been stopped" : "is not managed", vip->name),
+        "%smake sure that holdfastd runs on every node", old->managed ? "" : "end the maintenance, and ");
 }
 
 /* Reports a planned start that only other operations can delay.  A short delay is an ordinary transition:

@@ -198,7 +198,31 @@ static void a_dead_node_does_not_delay_the_new_vip(struct report *report)
     expect_new_vip(report, cluster);
 }
 
+static void a_daemon_hangs_during_the_rename(struct report *report)
+{
+    for (unsigned i = 0; i < 4; i++) {
+        unsigned owner = i % 2, hung = i / 2, other = 1 - hung;
+        struct cluster *cluster = make(report, owner);
+
+        process_stop(world_place(cluster->world, hung), true);
+        cluster_request(cluster, other, RENAME, 1000);
+        for (int look = 0; look < 10; look++) {
+            watch(report, cluster, SETTLE_MS / 2);
+            if (is_answered(cluster, OLD))
+                expect(report, !one_resource_status_says(cluster, other, "is not served"),
+                       "status reports no outage while the old VIP answers");
+            else
+                expect(report, !one_resource_status_says(cluster, other, "may still be serving"),
+                       "status does not rely on a VIP that has stopped");
+        }
+        process_stop(world_place(cluster->world, hung), false);
+        watch(report, cluster, 2 * SETTLE_MS);
+        expect_new_vip(report, cluster);
+    }
+}
+
 static const struct story stories[] = {
+    STORY(a_daemon_hangs_during_the_rename),
     STORY(the_new_vip_starts_after_a_slow_stop),
     STORY(the_owner_stays_in_maintenance),
     STORY(the_owner_leaves),
