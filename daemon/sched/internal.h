@@ -630,6 +630,8 @@ struct vip_company {
  * first start counts too. */
 const struct resource *sc_vip_ailing_proxy(struct run *run, struct resource *clone, const struct node *node,
                                            bool starting);
+/* Requests another run if one of these proxies is being started.  Call it after the orderings have updated the actions. */
+void sc_await_proxies(struct run *run);
 /* Adds the services and proxies that would be down if the VIP were promoted on the node, which it `owns' now or not. */
 void sc_vip_company(struct run *run, struct resource *clone, const struct node *node, bool owns,
                     struct vip_company *company);

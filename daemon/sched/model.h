@@ -747,6 +747,7 @@ struct run {
     int n_instances, n_disabled, n_blocked;
     int64_t recheck_by;
     bool awaits_proxy; /* for sched_awaits_proxy() */
+    struct resources coming_proxies; /* instances whose start can change the choice of a VIP's node */
     struct {
         const char **at;
         int n, capacity;

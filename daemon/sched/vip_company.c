@@ -74,7 +74,7 @@ static void company_add_followers(struct search *search, struct resource *rsc)
 
 /* With `started', the instance must already run there.  Otherwise each retry of a broken proxy would call the
  * VIP back. */
-static bool company_is_there(struct search *search, const struct resource *rsc, bool promoted, bool started)
+static bool company_is_there(struct search *search, struct resource *rsc, bool promoted, bool started)
 {
     int there = 0, wanted = 0;
 
@@ -86,7 +86,7 @@ static bool company_is_there(struct search *search, const struct resource *rsc, 
             return true;
         if (rsc->flags & RSC_MANAGED) {
             search->company->is_coming = true;
-            sc_recheck(search->run, search->run->now + STARTED_S);
+            SC_PUSH(search->run, &search->run->coming_proxies, rsc);
         }
         return false;
     }
@@ -145,6 +145,20 @@ const struct resource *sc_vip_ailing_proxy(struct run *run, struct resource *clo
             return with->primary;
     }
     return NULL;
+}
+
+void sc_await_proxies(struct run *run)
+{
+    for (int i = 0; i < run->coming_proxies.n; i++) {
+        const struct resource *proxy = run->coming_proxies.at[i];
+        const struct action *start = sc_first_action(proxy, TASK_START, proxy->assigned);
+
+        if (start != NULL && (start->flags & ACT_RUNNABLE)) {
+            sc_recheck(run, run->now + STARTED_S);
+            return;
+        }
+    }
+    run->awaits_proxy = false;
 }
 
 void sc_vip_company(struct run *run, struct resource *clone, const struct node *node, bool owns,

@@ -176,6 +176,21 @@ static void a_planned_restart_moves_nothing(struct report *report)
     finish(report, cluster);
 }
 
+static void a_start_that_is_blocked_is_not_awaited(struct report *report)
+{
+    struct cluster *cluster = make(report, 2, PROXIES("1000") R("20s"));
+    unsigned transitions;
+
+    change(report, cluster,
+           META("target-role", "Stopped") CONSTRAINT("<rsc_order id='after' first='r' then='proxies'/>"));
+    expect_done(report, cluster, N1, "<attribute node='n2' name='new' value='plan' lifetime='reboot'/>");
+    cluster_elapse(cluster, NOTICE_MS);
+    transitions = cluster_transitions(cluster);
+    expect_stays(report, cluster, N1, SETTLE_MS);
+    expect(report, cluster_transitions(cluster) == transitions, "the scheduler rests");
+    finish(report, cluster);
+}
+
 static const struct story stories[] = {
     STORY(the_vip_moves_before_the_restart_and_stays),
     STORY(a_preferred_node_gets_the_vip_back_when_its_proxy_runs),
@@ -185,6 +200,7 @@ static const struct story stories[] = {
     STORY(the_first_proxy_to_recover_gets_the_vip),
     STORY(a_node_without_a_proxy_is_passed_over),
     STORY(a_planned_restart_moves_nothing),
+    STORY(a_start_that_is_blocked_is_not_awaited),
     {NULL, NULL},
 };
 
