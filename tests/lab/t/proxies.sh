@@ -112,6 +112,15 @@ within 30 "reaches the other node" has_new_worker n1 "$old"
 for n in n1 n2; do check "$n has the file" on $n sed -i 's/ 10.77.0.32:80 check/ 10.77.0.31:80 check/' $file; done
 within 30 "a change to it is loaded" serves $site/ web1
 check "servers keep their short names" hf n2 haproxy ready 10.77.0.31
+
+story "the owner's proxy hangs"
+if has n1 $site; then owner=n1 backup=n2; else owner=n2 backup=n1; fi
+check "its processes are paused" on $owner sh -c "kill -STOP \$(cat $state/pid) \$(pgrep -P \$(cat $state/pid))"
+within 60 "the VIP moves" has $backup $site
+within 10 "and clients are served" serves $site/ web1
+within 60 "the proxy is restarted" worker $owner
+check "the cluster settles" hf n2 --wait=60 resource cleanup haproxy-clone
+check "the VIP has stayed" has $backup $site
 check "the proxy is stopped" hf n2 --wait=60 resource stop haproxy-clone
 
 story "a pair of nginx"
