@@ -17,8 +17,8 @@ static char *split(char *text, const char *separator)
     return at + strlen(separator);
 }
 
-/* The first word of "web_start_0 on n1" */
-static void read_old_order(char *key, struct event_record *record)
+/* The first and the last word of "web_start_0 on n1" */
+static void read_old_order(char *key, const char *node, struct event_record *record)
 {
     char *interval = strrchr(key, '_');
     char *task = interval == NULL ? NULL : memrchr(key, '_', (size_t)(interval - key));
@@ -29,6 +29,7 @@ static void read_old_order(char *key, struct event_record *record)
     record->kind = RECORD_ORDERED;
     record->subject = key;
     record->task = task + 1;
+    record->node = node;
 }
 
 /* What follows "start of " in "start of web: done, exit code 0 (ok), 28 ms" */
@@ -82,7 +83,7 @@ static struct event_record record_of_old_text(char *text)
     if (rest != NULL && strncmp(rest, "of ", 3) == 0)
         read_old_result(text, rest + 3, &record);
     else if (rest != NULL && strncmp(rest, "on ", 3) == 0 && strchr(rest + 3, ' ') == NULL)
-        read_old_order(text, &record);
+        read_old_order(text, rest + strlen("on "), &record);
     return record;
 }
 

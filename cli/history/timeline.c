@@ -17,6 +17,7 @@
 enum {
     QUIET_MS = 60000,
     BRIEF_LOSS_MS = 3000, /* a shorter loss of quorum is a normal part of a failover */
+    SLOW_MS = 1000,       /* the duration of a faster start or stop is not shown */
     SUBJECTS_SHOWN = 5,
 };
 
@@ -36,7 +37,11 @@ struct witness {
     bool quorate;
     const struct logged *no_quorum; /* when it lost quorum, unless it has regained it */
     size_t no_quorum_entry;
-    const struct logged *loss; /* when it last lost another machine */
+};
+
+/* What one witness knows about another node. */
+struct absence {
+    const struct logged *loss; /* when it lost that node, unless the node has joined since */
 };
 
 /* The most recent statement about a subject. */
@@ -45,15 +50,18 @@ struct statement {
     size_t chapter;
 };
 
-/* An interruption is timed with two records of the coordinator, so that only one clock is involved. */
+/* No record shows when clients were served.  A resource may serve during a slow stop or on a node that is cut
+ * off, and may be silent on a frozen node that nobody has missed yet.  The timeline therefore states no
+ * outage. It states only how long an operation took, and the time between two records of one node. */
 struct service {
     const xmlNode *element;
     const char *node;           /* where it last ran, or NULL */
-    const struct logged *end;   /* the order to stop it, or the loss of its node */
-    const struct logged *start; /* the order to start it again */
-    const struct logged *began; /* the result of its last start */
+    const struct logged *began; /* the result of its last start, or the order if that node's log is missing */
+    const struct logged *end;   /* the first order or result since then that stops it there */
+    const struct logged *stopped; /* the result of that stop */
+    const struct logged *failure; /* its first failure there since then */
     bool failed;
-    bool was_removed; /* it has left the configuration since its last start */
+    bool is_removed; /* it has left the configuration since its last start */
 };
 
 struct timeline {
@@ -179,6 +187,22 @@ static void describe_changes(struct timeline *timeline, uint64_t epoch)
 
 /* --- nodes --- */
 
+static struct absence *absence_of(struct timeline *timeline, const struct logged *line, const char *node)
+{
+    HF_CLEANUP(hf_freep) char *topic = hf_asprintf("absence %zu", line->writer);
+
+    return state_of(timeline, topic, node, sizeof(struct absence));
+}
+
+/* A witness that joins has missed what the other nodes did meanwhile. */
+static void end_absence(struct timeline *timeline, const struct logged *line)
+{
+    if (*line->record.node != '\0')
+        absence_of(timeline, line, line->record.node)->loss = NULL;
+    for (size_t i = 0; *line->record.node == '\0' && i < timeline->input->count; i++)
+        absence_of(timeline, line, timeline->input->logs[i].node)->loss = NULL;
+}
+
 static void describe_membership(struct timeline *timeline, const struct logged *line)
 {
     const char *name = cib_property(xmlDocGetRootElement(timeline->input->cib), "cluster-name");
@@ -187,8 +211,10 @@ static void describe_membership(struct timeline *timeline, const struct logged *
     const char *node = own ? writer_of(timeline, line) : line->record.node, *text, *state;
     struct witness *witness = &timeline->witnesses[line->writer];
 
+    if (joined)
+        end_absence(timeline, line);
     if (line->record.kind == RECORD_LOST) {
-        witness->loss = line;
+        absence_of(timeline, line, node)->loss = line;
         state = text = "stopped responding";
     } else {
         state = joined ? "joined" : "left";
@@ -251,51 +277,97 @@ static bool decides(const struct service *service, const struct logged *line, co
     return strcmp(line->record.task, task) == 0;
 }
 
-/* The lost node's log may be unavailable. A start under an unchanged configuration is then a takeover. */
-static bool ran_on_lost_node(const struct service *service, const struct logged *loss,
-                             const struct logged *line)
+static bool has_log(const struct timeline *timeline, const char *node)
 {
-    if (service->began != NULL && service->began > loss)
-        return false; /* that outage is over */
-    return service->node != NULL ? strcmp(service->node, loss->record.node) == 0
-                                 : loss->place[PLACE_EPOCH] == line->place[PLACE_EPOCH];
+    for (size_t i = 0; i < timeline->input->count; i++)
+        if (strcmp(timeline->input->logs[i].node, node) == 0)
+            return timeline->input->logs[i].text != NULL;
+    return false;
+}
+
+static void note_start(struct service *service, const struct logged *line, const char *node)
+{
+    *service = (struct service){.element = service->element, .node = node, .began = line};
+}
+
+/* The stop of a second instance, such as one that a returning node still had, does not end the service. */
+static void note_stop(struct service *service, const struct logged *line, const char *node)
+{
+    if (service->is_removed || (service->node != NULL && strcmp(service->node, node) != 0))
+        return;
+    service->node = node;
+    if (service->end == NULL)
+        service->end = line;
+    if (service->stopped == NULL && line->record.kind == RECORD_DONE)
+        service->stopped = line;
 }
 
 static void note_order(struct timeline *timeline, const struct logged *line)
 {
     struct service *service = service_of(timeline, line->record.subject);
-    const struct logged *loss = timeline->witnesses[line->writer].loss;
 
-    if (decides(service, line, "stop", "demote") && service->end == NULL)
-        service->end = line;
-    if (!decides(service, line, "start", "promote"))
-        return;
-    service->start = line;
-    if (service->was_removed)
-        return;
-    if (service->end == NULL && loss != NULL && ran_on_lost_node(service, loss, line)) {
-        service->end = loss;
-        service->node = loss->record.node;
-    }
+    if (has_log(timeline, line->record.node))
+        return; /* the result says more */
+    if (decides(service, line, "stop", "demote"))
+        note_stop(service, line, line->record.node);
+    else if (decides(service, line, "start", "promote"))
+        note_start(service, line, line->record.node);
 }
 
-/* A failure is noticed after it happens, so its outage is a lower bound. */
-static const char *outage_of(struct timeline *timeline, const struct service *service, int64_t start_ms)
+static bool same_configuration(const struct logged *one, const struct logged *other)
 {
-    const struct logged *end = service->end, *start = service->start;
-    int64_t ms;
-    bool lost;
+    return one->place[PLACE_EPOCH] == other->place[PLACE_EPOCH];
+}
 
-    if (end == NULL || start == NULL || end->writer != start->writer || start->ms < end->ms)
-        return "";
-    lost = end->record.kind == RECORD_LOST;
-    /* The resource was disabled or renamed, and a separate change has brought it back. */
-    if (!lost && !service->failed && end->place[PLACE_EPOCH] != start->place[PLACE_EPOCH])
-        return "";
-    ms = start->ms - end->ms + start_ms;
-    return hf_arena_printf(timeline->arena, " (%s%soutage %s %" PRId64 ".%d s)", lost ? end->record.node : "",
-                           lost ? " stopped responding; " : "",
-                           lost || service->failed ? "at least" : "about", ms / 1000, (int)(ms % 1000 / 100));
+/* Returns the record in which the writer of `start' lost the node that was running the resource, or NULL. */
+static const struct logged *loss_before(struct timeline *timeline, const struct service *service,
+                                        const struct logged *start)
+{
+    const struct logged *loss =
+        service->began == NULL ? NULL : absence_of(timeline, start, service->node)->loss;
+
+    if (loss == NULL || loss < service->began || (service->end != NULL && service->end < loss))
+        return NULL;
+    /* Only the missing log could show that the resource had been disabled. */
+    return service->began->record.kind == RECORD_DONE || same_configuration(loss, start) ? loss : NULL;
+}
+
+static void add_time(struct hf_buf *details, const char *before, int64_t ms, const char *after)
+{
+    int64_t tenths = (ms + 50) / 100;
+
+    if (ms >= 0) /* the clock may have been set back */
+        hf_buf_printf(details, "; %s %" PRId64 ".%d s%s", before, tenths / 10, (int)(tenths % 10), after);
+}
+
+static const char *describe_start(struct timeline *timeline, const struct service *service,
+                                  const struct logged *line, const char *verb)
+{
+    HF_CLEANUP(hf_buf_free) struct hf_buf details = {0};
+    const struct logged *loss = loss_before(timeline, service, line), *stop = service->stopped;
+    const struct logged *failure = service->failure;
+    const char *node = writer_of(timeline, line);
+    const char *text = (loss != NULL || service->end != NULL) && strcmp(service->node, node) != 0
+                           ? hf_arena_printf(timeline->arena, "moved from %s to %s", service->node, node)
+                           : hf_arena_printf(timeline->arena, "%s on %s", verb, node);
+
+    if (loss != NULL) {
+        hf_buf_printf(&details, "; %s stopped responding", service->node);
+        add_time(&details, verb, line->ms - loss->ms, " after that was detected");
+    } else if (failure != NULL && failure->writer == line->writer && same_configuration(failure, line)) {
+        add_time(&details, "recovered", line->ms - failure->ms, " after the failure was detected");
+    } else {
+        if (stop != NULL && stop->record.ms >= SLOW_MS && same_configuration(stop, line))
+            add_time(&details, strcmp(stop->record.task, "stop") == 0 ? "the stop took" : "the demotion took",
+                     stop->record.ms, "");
+        if (line->record.ms >= SLOW_MS)
+            add_time(&details,
+                     strcmp(line->record.task, "start") == 0 ? "the start took" : "the promotion took",
+                     line->record.ms, "");
+    }
+    return details.length == 0
+               ? text
+               : hf_arena_printf(timeline->arena, "%s (%s)", text, details.data + strlen("; "));
 }
 
 static const char *verb_for(const char *task)
@@ -345,19 +417,15 @@ static void describe_result(struct timeline *timeline, const struct logged *line
     struct service *service = service_of(timeline, record->subject);
     const char *node = writer_of(timeline, line), *verb = verb_for(record->task), *text;
 
+    if (decides(service, line, "stop", "demote"))
+        note_stop(service, line, node);
     if (verb == NULL || (service->failed && strcmp(record->task, "stop") == 0))
         return; /* that stop is only a consequence of the failure */
-    text = hf_arena_printf(timeline->arena, "%s on %s", verb, node);
-    if (decides(service, line, "start", "promote")) {
-        if (service->was_removed)
-            service->end = NULL; /* the id now names a new resource, which has had no outage or move */
-        if (service->node != NULL && service->end != NULL && strcmp(service->node, node) != 0)
-            text = hf_arena_printf(timeline->arena, "moved from %s to %s", service->node, node);
-        text = hf_arena_printf(timeline->arena, "%s%s", text, outage_of(timeline, service, record->ms));
-        *service = (struct service){.element = service->element, .node = node, .began = line};
-    } else if (decides(service, line, "stop", "demote") || strcmp(record->task, "migrate_from") == 0) {
-        service->node = node;
-    }
+    text = decides(service, line, "start", "promote")
+               ? describe_start(timeline, service, line, verb)
+               : hf_arena_printf(timeline->arena, "%s on %s", verb, node);
+    if (decides(service, line, "start", "promote") || strcmp(record->task, "migrate_from") == 0)
+        note_start(service, line, node);
     if (strcmp(record->task, "start") == 0) {
         service->failed = false;
         is_news(timeline, "failure", record->subject, "", THIS_CHAPTER);
@@ -377,14 +445,18 @@ static void describe_failure(struct timeline *timeline, const struct logged *lin
         hf_arena_printf(timeline->arena, "failed%s%s on %s (%s)", monitor ? "" : " to ",
                         monitor ? "" : record->task, writer_of(timeline, line), record->reason);
 
-    /* A healthy service may keep running after its stop has failed, so the outage counts from the next stop.
-     */
-    if (!service->failed && decides(service, line, "stop", "demote") && service->end != NULL &&
-        service->end->record.kind == RECORD_ORDERED)
-        service->end = NULL;
+    if (service->failure == NULL && service->node != NULL &&
+        strcmp(service->node, writer_of(timeline, line)) == 0)
+        service->failure = line;
     service->failed = true;
     if (is_news(timeline, "failure", record->subject, text, THIS_CHAPTER))
         say(timeline, line, record->subject, text);
+}
+
+/* The id may later name a new resource, which has not moved. */
+static void note_removal(struct service *service)
+{
+    *service = (struct service){.element = service->element, .is_removed = true};
 }
 
 /* --- records --- */
@@ -422,7 +494,7 @@ static void describe(struct timeline *timeline, const struct logged *line)
         describe_failure(timeline, line);
         break;
     case RECORD_REMOVED:
-        service_of(timeline, line->record.subject)->was_removed = true;
+        note_removal(service_of(timeline, line->record.subject));
         break;
     case RECORD_MOVED:
         describe_move(timeline, line, &line->record);

@@ -12,7 +12,8 @@
 #include "lib/xml.h"
 
 /* The logs of version 0.2.0: generation, version, the node's own ms, priority, text */
-static const char n1[] = "5 0 3 10 7200000000 5 n3 left: its machine is not heard any more\n"
+static const char n1[] = "5 0 3 5 7199990000 6 web_start_0 on n3\n"
+                         "5 0 3 10 7200000000 5 n3 left: its machine is not heard any more\n"
                          "5 0 3 11 7200000100 6 transition 7: 2 actions, because a member was lost\n"
                          "5 0 3 11 7200000100 6 web_start_0 on n2\n"
                          "5 0 3 14 7200000900 5 transition 7: 2 of 2 actions done, 0 failed\n"
@@ -48,13 +49,12 @@ static void test_the_order_is_the_clusters(void **state)
     (void)state;
     assert_null(hf_xml_parse(changes, strlen(changes), "test", &revisions));
     text = tell(logs, 3, xmlDocGetRootElement(revisions));
-    assert_string_equal(
-        text,
-        "1970-02-11 16:00:00  n2: n3 stopped responding\n"
-        "  16:00:00  n2         web moved from n3 to n2 (n3 stopped responding; outage at least 0.8 s)\n"
-        "\n1970-03-25 08:14:59  anna changed the configuration: resource move db n2\n"
-        "  08:15:00  n1         db stopped on n1\n"
-        "  16:15:00  n2         db moved from n1 to n2 (outage about 0.8 s)\n");
+    assert_string_equal(text, "1970-02-11 16:00:00  n2: n3 stopped responding\n"
+                              "  16:00:00  n2         web moved from n3 to n2 (n3 stopped responding; "
+                              "started 0.8 s after that was detected)\n"
+                              "\n1970-03-25 08:14:59  anna changed the configuration: resource move db n2\n"
+                              "  08:15:00  n1         db stopped on n1\n"
+                              "  16:15:00  n2         db moved from n1 to n2\n");
 }
 
 /* The stored format of version 0.3.0. The texts that the timeline must not depend on are replaced by "-". */
@@ -86,36 +86,94 @@ static void test_a_cause_appears_once(void **state)
                               "  00:00:20  c          cluster web is HEALTHY\n");
 }
 
-static void test_an_outage_does_not_count_from_an_earlier_one(void **state)
-{
-    const struct node_log logs[] = {{"b", "@lost\t\t\tb\n5 0 3 10 1000 5 -\n"
-                                          "@ordered\tdb\tstart\tb\n5 0 3 11 2000 6 -\n"
-                                          "@done\tdb\tstart\n5 0 3 12 2000 6 -\n"
-                                          "@ordered\tdb\tstart\tb\n5 0 3 13 20000 6 -\n"
-                                          "@done\tdb\tstart\n5 0 3 14 20000 6 -\n"
-                                          "@ordered\tdb\tstop\tb\n5 0 4 15 30000 6 -\n"
-                                          "@ordered\tdb\tstart\tb\n5 0 5 16 50000 6 -\n"
-                                          "@done\tdb\tstart\n5 0 5 17 50000 6 -\n"}};
-    HF_CLEANUP(hf_freep) char *text = tell(logs, 1, NULL);
+/* The records are "TYPE FIELDS" and "EPOCH UPDATES MS". */
+#define AT(record, epoch, updates, ms) record "\n5 0 " #epoch " " #updates " " #ms " 6 -\n"
+#define LOST(node) "@lost\t\t\t" node
+#define JOINED(node) "@joined\t\t\t" node
+#define ORDERED(task, node) "@ordered\tdb\t" task "\t" node
+#define DONE(task, ms) "@done\tdb\t" task "\t\t\t\t" #ms
 
-    assert_string_equal(
-        text, "1970-01-01 00:00:01  b: b stopped responding\n"
-              "  00:00:02  b          db started on b (b stopped responding; outage at least 1.0 s)\n"
-              "  00:00:20  b          db started on b\n"
-              "  00:00:50  b          db started on b\n");
+/* Checks the last statement about db. A NULL log is missing. */
+static void expect_last(const char *expected, const char *a, const char *b)
+{
+    HF_CLEANUP(hf_freep) char *text = tell((const struct node_log[]){{"a", a}, {"b", b}}, 2, NULL);
+    const char *last = "";
+
+    for (const char *at = text; (at = strstr(at, " db ")) != NULL; at++)
+        last = at + strlen(" db ");
+
+    HF_CLEANUP(hf_freep) char *line = hf_strndup(last, strcspn(last, "\n"));
+
+    assert_string_equal(line, expected);
 }
 
-static void test_an_outage_does_not_count_from_a_failed_stop(void **state)
+/* Clients were not served for the whole pause, which began before any record. */
+static void test_a_move_after_a_freeze_has_no_outage(void **state)
 {
-    const struct node_log logs[] = {{"b", "@ordered\tdb\tstop\tb\n5 0 3 11 1000 6 -\n"
-                                          "@failed\tdb\tstop\t\t\trunner lost\t0\n5 0 3 12 11000 4 -\n"
-                                          "@ordered\tdb\tstop\tb\n5 0 3 13 12000 6 -\n"
-                                          "@done\tdb\tstop\n5 0 3 14 12500 6 -\n"
-                                          "@ordered\tdb\tstart\tb\n5 0 3 15 13000 6 -\n"
-                                          "@done\tdb\tstart\n5 0 3 16 13000 6 -\n"}};
-    HF_CLEANUP(hf_freep) char *text = tell(logs, 1, NULL);
+    expect_last("moved from b to a",
+                AT(LOST("b"), 3, 2, 13000) AT(JOINED("b"), 3, 3, 14500) AT(ORDERED("stop", "b"), 3, 4, 16000)
+                    AT(ORDERED("start", "a"), 3, 6, 16200) AT(DONE("start", 300), 3, 7, 16500),
+                AT(DONE("start", 300), 3, 1, 1000) AT(DONE("stop", 200), 3, 5, 16200));
+}
 
-    assert_non_null(strstr(text, "db started on b (outage at least 1.0 s)\n"));
+/* The resource may serve during most of either operation. */
+static void test_slow_operations_are_not_called_an_outage(void **state)
+{
+    expect_last("moved from b to a (the stop took 30.0 s; the start took 2.0 s)",
+                AT(ORDERED("stop", "b"), 4, 2, 10000) AT(ORDERED("start", "a"), 4, 4, 40000)
+                    AT(DONE("start", 2000), 4, 5, 42000),
+                AT(DONE("start", 300), 3, 1, 1000) AT(DONE("stop", 30000), 4, 3, 40000));
+}
+
+/* The lost node serves until it stops the resource, and the start waits for its lock after the order. */
+static void test_a_takeover_is_timed_from_its_detection(void **state)
+{
+    expect_last("moved from b to a (b stopped responding; started 30.0 s after that was detected)",
+                AT(LOST("b"), 3, 2, 10000) AT(ORDERED("start", "a"), 3, 3, 10100)
+                    AT(DONE("start", 100), 3, 9, 40000),
+                AT(DONE("start", 300), 3, 1, 1000) AT(ORDERED("stop", "b"), 3, 4, 39000)
+                    AT(DONE("stop", 100), 3, 5, 39100));
+}
+
+static void test_a_loss_is_blamed_only_with_evidence(void **state)
+{
+    /* Nothing shows that it ran there. */
+    expect_last("started on a",
+                AT(LOST("b"), 3, 2, 1000) AT(ORDERED("start", "a"), 3, 3, 2000)
+                    AT(DONE("start", 0), 3, 4, 2000),
+                NULL);
+    /* It may have been disabled there. */
+    expect_last("started on a",
+                AT(ORDERED("start", "b"), 3, 1, 500) AT(LOST("b"), 4, 2, 1000)
+                    AT(ORDERED("start", "a"), 5, 3, 2000) AT(DONE("start", 0), 5, 4, 2000),
+                NULL);
+    /* The node has returned long ago. */
+    expect_last("started on a",
+                AT(LOST("b"), 3, 2, 1000) AT(JOINED("b"), 3, 3, 2000) AT(ORDERED("start", "a"), 3, 4, 900000)
+                    AT(DONE("start", 0), 3, 5, 900000),
+                AT(DONE("start", 0), 3, 1, 500));
+    /* The takeover is over. */
+    expect_last("started on a",
+                AT(LOST("b"), 3, 2, 1000) AT(DONE("start", 0), 3, 3, 2000) AT(DONE("start", 0), 3, 4, 20000),
+                AT(DONE("start", 0), 3, 1, 500));
+}
+
+/* A gated resource starts on a before b is missed, and b stops its silent instance when it returns. */
+static void test_the_stop_of_an_old_instance_begins_no_move(void **state)
+{
+    expect_last("started on a",
+                AT(DONE("start", 0), 3, 2, 3000) AT(ORDERED("stop", "b"), 3, 3, 6000)
+                    AT(ORDERED("start", "a"), 3, 5, 50000) AT(DONE("start", 0), 3, 6, 50000),
+                AT(DONE("start", 0), 3, 1, 500) AT(DONE("stop", 0), 3, 4, 6000));
+}
+
+static void test_a_recovery_is_timed_from_the_first_failure(void **state)
+{
+    expect_last("started on a (recovered 12.0 s after the failure was detected)",
+                AT(DONE("start", 0), 3, 0, 500) AT("@failed\tdb\tmonitor\t\t\terror", 3, 1, 1000)
+                    AT("@failed\tdb\tstop\t\t\terror", 3, 2, 11000) AT(DONE("stop", 500), 3, 3, 12500)
+                        AT(DONE("start", 0), 3, 4, 13000),
+                "");
 }
 
 /* fs is renamed while it runs on n1, fails over under its new name, and gets its old name back. */
@@ -172,8 +230,12 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_the_order_is_the_clusters),
         cmocka_unit_test(test_a_cause_appears_once),
-        cmocka_unit_test(test_an_outage_does_not_count_from_an_earlier_one),
-        cmocka_unit_test(test_an_outage_does_not_count_from_a_failed_stop),
+        cmocka_unit_test(test_a_move_after_a_freeze_has_no_outage),
+        cmocka_unit_test(test_slow_operations_are_not_called_an_outage),
+        cmocka_unit_test(test_a_takeover_is_timed_from_its_detection),
+        cmocka_unit_test(test_a_loss_is_blamed_only_with_evidence),
+        cmocka_unit_test(test_the_stop_of_an_old_instance_begins_no_move),
+        cmocka_unit_test(test_a_recovery_is_timed_from_the_first_failure),
         cmocka_unit_test(test_a_removed_resource_has_no_previous_node),
         cmocka_unit_test(test_a_daemon_that_left_may_still_run),
         cmocka_unit_test(test_the_daemons_own_changes_are_omitted),

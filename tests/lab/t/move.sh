@@ -92,7 +92,7 @@ told() { hf n2 history story >"$scratch/story"; grep -qE "$1" "$scratch/story" |
 counts() { hf n1 metrics | awk -v name="$1_count" '$1 == name && $2 > 0 { found = 1 } END { exit !found }'; }
 check "who was lost" told ' n1:? +n2 stopped responding'
 check "what was done about it" told "$vip moved from n2 to n1 "
-within 30 "for how long there was no service" told 'd moved from n2 to n1 \(n2 stopped responding; outage at least [0-9.]+ s'
+within 30 "how long the takeover took" told 'd moved from n2 to n1 \(n2 stopped responding; started [0-9.]+ s after'
 check "and who changed what" told 'root changed the configuration: resource clear d'
 check "changes that were made" counts holdfast_change_seconds
 check "the loss that was made good" counts holdfast_recovery_seconds
