@@ -74,6 +74,6 @@ void event_record_describe_move(struct hf_buf *out, const struct event_record *r
     if (is_set(record->reason))
         hf_buf_printf(out, " (%s%s", record->reason, tenths > 0 ? "; " : ")");
     if (tenths > 0)
-        hf_buf_printf(out, "%soutage %" PRId64 ".%d s)", is_set(record->reason) ? "" : " (", tenths / 10,
-                      (int)(tenths % 10));
+        hf_buf_printf(out, "%soutage at most %" PRId64 ".%d s)", is_set(record->reason) ? "" : " (",
+                      tenths / 10, (int)(tenths % 10));
 }

@@ -22,7 +22,7 @@ enum record_type {
     RECORD_ORDERED,   /* subject, task, node: the coordinator began an operation */
     RECORD_DONE,      /* subject, task, ms: an operation succeeded on the writer's node */
     RECORD_FAILED,    /* subject, task, ms, reason */
-    RECORD_MOVED,     /* subject, node, from, reason, ms (the outage, or 0): a VIP has a new owner */
+    RECORD_MOVED,     /* subject, node, from, reason, ms (longest outage, or 0): a VIP has a new owner */
     RECORD_VERDICT,   /* subject is the verdict */
     RECORD_ADOPTED,   /* subject is a verdict that another node has announced */
     RECORD_FINDING,   /* subject is the code of a new finding, and node is where it applies */
@@ -44,7 +44,8 @@ struct event_record {
 char *event_record_encode(const struct event_record *record);
 /* Splits line in place. Returns false, with line unchanged, if it is not a record. */
 bool event_record_decode(char *line, struct event_record *record);
-/* Appends what follows the subject of a move: "moved from a to b (a stopped responding; outage 0.3 s)". */
+/* Appends what follows the subject of a move, as in
+ * "moved from a to b (a stopped responding; outage at most 0.3 s)". */
 void event_record_describe_move(struct hf_buf *out, const struct event_record *record);
 
 #endif

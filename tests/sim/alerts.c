@@ -1,7 +1,8 @@
 /* alerts.c - tests which node reports the cluster's health, and that restarts neither lose nor repeat alerts.
  */
-#include <stddef.h>
+#include <string.h>
 
+#include "tests/sim/machine.h"
 #include "tests/sim/story.h"
 
 enum { REPORTED_MS = 20000 };
@@ -138,6 +139,26 @@ static void a_planned_move_is_not_blamed_on_an_earlier_failure(struct report *re
     cluster_free(cluster);
 }
 
+static void an_announce_step_leaves_the_outage_unknown(struct report *report)
+{
+    for (unsigned steps = 0; steps <= 1; steps++) {
+        struct cluster *cluster = make(report, 7);
+        const char *mail;
+
+        if (steps > 0)
+            expect_done(report, cluster, 0,
+                        "<change><create into='vip'><instance_attributes id='steps'><nvpair id='step' "
+                        "name='announce_step' value='true'/></instance_attributes></create></change>");
+        cluster_elapse(cluster, REPORTED_MS);
+        cluster_power_off(cluster, (unsigned)cluster_promoted(cluster, "vip"));
+        cluster_elapse(cluster, REPORTED_MS);
+        mail = hf_buf_text(&cluster->mailed);
+        expect(report, strstr(mail, "vip moved") != NULL, "the move is reported");
+        expect(report, (strstr(mail, "outage") != NULL) == (steps == 0), "with a limit if there is one");
+        cluster_free(cluster);
+    }
+}
+
 int main(int argc, char **argv)
 {
     static const struct story stories[] = {
@@ -147,6 +168,7 @@ int main(int argc, char **argv)
         STORY(a_crash_is_reported_even_if_the_restart_is_quick),
         STORY(a_resource_that_is_created_again_has_not_moved),
         STORY(a_planned_move_is_not_blamed_on_an_earlier_failure),
+        STORY(an_announce_step_leaves_the_outage_unknown),
         {NULL, NULL},
     };
 

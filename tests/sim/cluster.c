@@ -376,6 +376,7 @@ void cluster_free(struct cluster *cluster)
     free(cluster->last_shot);
     hf_buf_free(&cluster->wrong);
     hf_buf_free(&cluster->alerted);
+    hf_buf_free(&cluster->mailed);
     hf_buf_free(&cluster->calls);
     free(cluster);
 }

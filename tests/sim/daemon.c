@@ -340,6 +340,7 @@ static void daemon_perform(struct machine *machine, const struct node_effect *ef
         break;
     case NODE_ALERT:
         hf_buf_printf(&cluster->alerted, "%s: %s\n", machine->name, effect->alert->text);
+        hf_buf_puts(&cluster->mailed, effect->alert->input != NULL ? effect->alert->input : "");
         if (effect->alert->ticket != 0)
             process_post(daemon->process, SIM_MS, daemon_alerted, machine, &effect->alert->ticket,
                          sizeof(uint64_t));

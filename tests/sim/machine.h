@@ -134,7 +134,7 @@ struct cluster {
     struct written *ledger;
     size_t n_written, ledger_capacity;
     const char *rule; /* the first that was broken; NULL: none */
-    struct hf_buf wrong, alerted;
+    struct hf_buf wrong, alerted, mailed;
     struct hf_buf calls; /* a line for each call to an agent, its operation */
     unsigned transitions, multicasts, exits, resets, failed_stops;
     bool fencing_broken;

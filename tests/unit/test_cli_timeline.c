@@ -79,7 +79,7 @@ static void test_a_cause_appears_once(void **state)
 
     assert_string_equal(text, "1970-01-01 00:00:09  b: a stopped responding\n"
                               "  00:00:09  b          192.0.2.10 and 192.0.2.11 moved from a to b (a stopped "
-                              "responding; outage 0.3 s)\n"
+                              "responding; outage at most 0.3 s)\n"
                               "  00:00:09  b          db failed to start on b (disk full)\n"
                               "  00:00:12  b          cluster web is DOWN: db is stopped\n"
                               "  00:00:12  b          an error of a later version\n"

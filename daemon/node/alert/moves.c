@@ -200,6 +200,18 @@ static bool is_anycast(const struct node *node, const char *resource)
     return announce != NULL && strcmp(announce, "anycast") == 0;
 }
 
+/* The guard measures from the previous owner's last advert until its own gate opens.  That limits the outage
+ * only if clients need nothing but the guard's announcement to find the new owner. */
+static int64_t longest_outage(const struct node *node, const struct move *move)
+{
+    const xmlNode *vip = cib_document_find(cib_replica_document(node->replica), move->resource);
+    const char *announce = cib_parameter(vip, "announce"), *step = cib_parameter(vip, "announce_step");
+
+    if ((announce != NULL && strcmp(announce, "arp") != 0) || (step != NULL && *step != '\0'))
+        return 0;
+    return vip_number(node, move->to, move->resource, "failover");
+}
+
 static void report_vip(struct node *node, const struct move *move, uint32_t from, bool ordered)
 {
     bool failover = false;
@@ -211,7 +223,7 @@ static void report_vip(struct node *node, const struct move *move, uint32_t from
                                         .node = node_name(node, move->to),
                                         .from = from == 0 ? NULL : node_name(node, from),
                                         .reason = reason,
-                                        .ms = vip_number(node, move->to, move->resource, "failover")};
+                                        .ms = longest_outage(node, move)};
     HF_CLEANUP(hf_freep) char *text = describe(&record);
 
     node_log(node, LOG_NOTICE, "%s", text);

@@ -115,7 +115,7 @@ within 60 "that it was fenced" told "$other" log "Fencing Operation .* of $owner
 within 60 "the node is back" online "$other" n1 n2
 within 30 "and that is told" told "$other" log "Node '$owner' is now 'member'"
 
-moved="$vip moved from $owner to $other \(.*outage [0-9.]+ s\)"
+moved="$vip moved from $owner to $other \(.*outage at most [0-9.]+ s\)"
 within 60 "a mail reports the failover" mailed day "$moved"
 within 60 "and the fencing" mailed day "$owner was fenced"
 within 30 "a selection still gets its events" mailed events "Node $owner is now lost"

@@ -56,7 +56,7 @@ has_history() {
 has_old_events() { hf n1 --json history story since=@1 | jq -e ".story[0].\"time-ms\" == ${first_event_ms[$version]}"; }
 # Only n2 logged these moves, and the timeline can merge them only if it reads their typed records.
 has_old_failover() {
-    hf n1 history story since=@1 | grep -F '10.77.0.101 and 10.77.0.102 moved from n1 to n2 (n1 stopped responding; outage 1.1 s)'
+    hf n1 history story since=@1 | grep -F '10.77.0.101 and 10.77.0.102 moved from n1 to n2 (n1 stopped responding; outage at most 1.1 s)'
 }
 managed_versions() { hf "$1" --json file history $managed | jq '.versions[].version' | xargs; } # NODE
 managed_file_reads() { # TEXT
