@@ -13,10 +13,11 @@
 
 enum { VIP_STALLED_S = 3, SLOW_OPERATION_S = 5, RECOVERY_S = 60 };
 
-/* An unfinished operation that has to end before a start or a promotion can begin. */
+/* An unfinished operation that has to end before a service can serve. */
 struct prerequisite {
     const char *service, *node;
     const char *noun, *participle;
+    bool is_gain; /* a start or a promotion */
     bool is_slow, is_deleted;
 };
 
@@ -281,8 +282,12 @@ static void note_prerequisite(const struct status_report *report, const char *no
 {
     static const struct {
         const char *task, *noun, *participle;
-    } kinds[] = {
-        {"monitor", "probe", "probed"}, {"stop", "stop", "stopped"}, {"demote", "demotion", "demoted"}};
+        bool is_gain;
+    } kinds[] = {{"monitor", "probe", "probed", false},
+                 {"stop", "stop", "stopped", false},
+                 {"demote", "demotion", "demoted", false},
+                 {"start", "start", "started", true},
+                 {"promote", "promotion", "promoted", true}};
     const xmlNode *last = history_last(history);
     const char *id = hf_xml_get_or(history, "id", ""), *service;
     int64_t since;
@@ -300,6 +305,7 @@ static void note_prerequisite(const struct status_report *report, const char *no
                                   .node = node,
                                   .noun = kinds[i].noun,
                                   .participle = kinds[i].participle,
+                                  .is_gain = kinds[i].is_gain,
                                   .is_slow = hf_parse_int64(hf_xml_get(last, "last-rc-change"), &since) &&
                                              since < report->input.now - SLOW_OPERATION_S};
     }
@@ -479,7 +485,7 @@ static void find_renamed_vip(const struct status_vip *vip, const struct status_r
         "%smake sure that holdfastd runs on every node", old->managed ? "" : "end the maintenance, and ");
 }
 
-/* Reports a planned start that only other operations can delay.  A short delay is an ordinary transition:
+/* Reports a planned start that only operations can delay.  A short delay is an ordinary transition:
  * during a probe the service may well be running, for example after a restart of the agent runner. */
 static void find_starting(const struct status_report *report, const struct sched_service *service,
                           const struct status_vip *vip, const struct prerequisites *prerequisites,
@@ -492,15 +498,18 @@ static void find_starting(const struct status_report *report, const struct sched
         (service->coming_to == NULL || pending_operation(report, service, service->coming_to) == NULL))
         slow = prerequisite_of(prerequisites, NULL);
     if (slow == NULL || !slow->is_slow) {
+        bool waits = own != NULL && !own->is_gain;
+
         findings_add(findings, FINDING_RESOURCE_STARTING, SEVERITY_INFO, service->id, NULL, "%s is %s%s",
-                     service->id, own != NULL ? "being " : "", own != NULL ? own->participle : "starting");
+                     service->id, waits ? "being " : "", waits ? own->participle : "starting");
         return;
     }
     if (own != NULL && vip == NULL) {
         finding = findings_add(findings, FINDING_RESOURCE_STOPPED, outage_severity(service), service->id,
                                NULL, "%s is still being %s on %s", service->id, own->participle, own->node);
         finding->effect_length = strlen(finding->message);
-        finding_append(finding, ": it cannot start until the %s has finished", own->noun);
+        if (!own->is_gain)
+            finding_append(finding, ": it cannot start until the %s has finished", own->noun);
     } else {
         finding = add_outage(report, findings, service, vip, &(struct sched_reason){0});
         finding->effect_length = strlen(finding->message);
@@ -580,7 +589,7 @@ static void find_moving(const struct sched_service *service, const struct prereq
 {
     const struct prerequisite *own = service->is_coming ? prerequisite_of(prerequisites, service->id) : NULL;
 
-    if (own != NULL && service->node != NULL && strcmp(own->node, service->node) == 0)
+    if (own != NULL && !own->is_gain && service->node != NULL && strcmp(own->node, service->node) == 0)
         findings_add(findings, FINDING_RESOURCE_STARTING, SEVERITY_INFO, service->id, NULL,
                      "%s is being %s on %s", service->id, own->participle, own->node);
 }

@@ -176,6 +176,14 @@ says "app is still being stopped on n2"
 situation "a start waits for the slow stop of another resource" 'down resource-stopped resource-stopped' \
     'forget n2 app && pend n2 db stop 10'
 says "its start may have to wait for the slow stop of db on n2"
+situation "a start has just begun" 'healthy (resource-starting)' 'pend n2 app start'
+says "app is starting"
+situation "a start takes long" 'down resource-stopped' 'pend n2 app start 10'
+says "app is still being started on n2"
+situation "another resource waits for such a start" 'down resource-stopped resource-stopped' 'forget n2 app && pend n2 db start 10'
+says "its start may have to wait for the slow start of db on n2"
+situation "a promotion takes long" 'down resource-stopped' 'replicated mariadb && pend n1 sql promote 10'
+says "sqls is still being promoted on n1"
 situation "no arbiter" 'degraded no-arbiter' 'guard n1 MASTER quorum && guard n2 BACKUP quorum'
 situation "the owner has only its guard" 'degraded daemon-not-running' 'left_alone n1'
 sed -i /n1-guard/d cib.xml
