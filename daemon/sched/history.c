@@ -54,6 +54,23 @@ enum operation_state history_shown_state(const xmlNode *op)
                : OPERATION_UNKNOWN;
 }
 
+static bool reports_role(const xmlNode *op, bool promoted)
+{
+    return history_shown_state(op) == (promoted ? OPERATION_PROMOTED : OPERATION_RUNNING);
+}
+
+bool history_shows_serving(const xmlNode *lrm_resource, bool promoted)
+{
+    const xmlNode *last = history_last(lrm_resource);
+    int64_t since = 0, call = 0;
+
+    hf_parse_int64(hf_xml_get(last, "call-id"), &since);
+    HF_XML_EACH (op, lrm_resource, "lrm_rsc_op")
+        if (hf_parse_int64(hf_xml_get(op, "call-id"), &call) && call > since && !reports_role(op, promoted))
+            return false;
+    return reports_role(last, promoted);
+}
+
 bool history_fencing_is_outdated(const xmlNode *node_state, const xmlNode *event)
 {
     int64_t lost, time;

@@ -97,6 +97,10 @@ struct history_place {
  * even if probes are turned off, and no healthy resource is disturbed before that. */
 #define HISTORY_STARTED_HERE HISTORY_PRIVATE "#started"
 enum { HISTORY_STARTED_BYTES_MAX = 4 * 1024 };
+/* Followed by the id of a resource that served nowhere when a cleanup erased its failure on this node.  The value is
+ * the time of the cleanup in epoch seconds.  The node on which the resource serves next removes the attribute. */
+#define HISTORY_CLEARED HISTORY_PRIVATE "#cleared-"
+enum { HISTORY_CLEARED_S = 60 }; /* an older one is void, because nodes before version 0.4.0 do not remove it */
 /* Present while the node probes deleted resources that it has started, and that are not in its history. */
 #define HISTORY_SEARCHING HISTORY_PRIVATE "#searching"
 /* The gated resources that the node would take over without waiting for corosync, separated by spaces. */
@@ -110,6 +114,8 @@ const xmlNode *history_resource(const xmlNode *node_state, const char *resource)
 const xmlNode *history_last(const xmlNode *lrm_resource);
 /* operation_shown_state() of an <lrm_rsc_op>, which may be NULL. */
 enum operation_state history_shown_state(const xmlNode *op);
+/* Whether the last change of state and every later monitor show the resource running, or promoted. */
+bool history_shows_serving(const xmlNode *lrm_resource, bool promoted);
 /* Whether a <fence-event> dates from before the latest loss of its target, whose state is node_state. */
 bool history_fencing_is_outdated(const xmlNode *node_state, const xmlNode *event);
 /* Records one operation in <status>: the entry is made or replaced as Pacemaker's executor would (one entry

@@ -105,24 +105,6 @@ const struct status_node *evidence_unmonitored_owner(const struct status_report 
     return owner != NULL && (!owner->online || evidence_daemon_is_gone(report, owner)) ? owner : NULL;
 }
 
-static bool reports_role(const xmlNode *op, bool promoted)
-{
-    return history_shown_state(op) == (promoted ? OPERATION_PROMOTED : OPERATION_RUNNING);
-}
-
-/* The last change of state and every later monitor must agree. */
-static bool was_serving(const xmlNode *history, bool promoted)
-{
-    const xmlNode *last = history_last(history);
-    int64_t since = 0, call = 0;
-
-    hf_parse_int64(hf_xml_get(last, "call-id"), &since);
-    HF_XML_EACH (op, history, "lrm_rsc_op")
-        if (hf_parse_int64(hf_xml_get(op, "call-id"), &call) && call > since && !reports_role(op, promoted))
-            return false;
-    return reports_role(last, promoted);
-}
-
 /* The history is lost when all daemons stop, but the parking record is not. */
 static bool was_left_on(const struct status_report *report, const struct sched_service *service,
                         const char *node)
@@ -130,7 +112,7 @@ static bool was_left_on(const struct status_report *report, const struct sched_s
     const xmlNode *history = history_resource(cib_node_state(report->root, node), service->primitive);
 
     if (history != NULL)
-        return was_serving(history, service->is_promotable);
+        return history_shows_serving(history, service->is_promotable);
     return service->lost_on != NULL && strcmp(service->lost_on, node) == 0 &&
            cib_own_value(cib_node(report->root, node), CIB_ATTRIBUTES, HISTORY_PARKED) != NULL;
 }
@@ -157,7 +139,7 @@ const struct status_node *evidence_departed_owner(const struct status_report *re
         const xmlNode *state = cib_node_state(report->root, node->name);
 
         if (!node->online && strcmp(hf_xml_get_or(state, "expected", ""), "down") == 0 &&
-            was_serving(history_resource(state, vip->id), true))
+            history_shows_serving(history_resource(state, vip->id), true))
             return node;
     }
     return NULL;
@@ -175,6 +157,21 @@ bool evidence_is_retried(const struct status_report *report, const char *service
             const char *retried = sched_service_of(report->plan, pair.suffix);
 
             if (retried != NULL && strcmp(retried, service) == 0)
+                return true;
+        }
+    }
+    return false;
+}
+
+bool evidence_was_cleared(const struct status_report *report, const char *service)
+{
+    HF_XML_EACH (state, hf_xml_child(report->root, "status"), "node_state") {
+        CIB_EACH_TRANSIENT (pair, state, HISTORY_CLEARED) {
+            const char *cleared = sched_service_of(report->plan, pair.suffix);
+            int64_t when;
+
+            if (cleared != NULL && strcmp(cleared, service) == 0 && hf_parse_int64(pair.value, &when) &&
+                when > report->input.now - HISTORY_CLEARED_S)
                 return true;
         }
     }

@@ -33,6 +33,8 @@ const struct status_node *evidence_departed_owner(const struct status_report *re
 bool evidence_quorum_is_elsewhere(const struct status_report *report);
 /* Whether the coordinator has cleared the service's failures in order to try it again. */
 bool evidence_is_retried(const struct status_report *report, const char *service);
+/* Whether a cleanup has just erased the service's failure, and the service has not served since. */
+bool evidence_was_cleared(const struct status_report *report, const char *service);
 /* Whether the time, in epoch seconds, is recent enough for a failure to say something about the present. */
 bool evidence_is_recent(const struct status_report *report, int64_t time);
 /* Appends the scheduler's reason to the finding's message, and sets its remedy and its cause. */

@@ -530,6 +530,27 @@ static bool is_briefly_unknown(const struct status_report *report, const struct 
            (own == NULL || !own->is_slow) && start_obstacle(report, service) == NULL;
 }
 
+/* Without its history, a failed resource would look like one that is new or was refreshed. */
+static bool is_recovering(const struct status_report *report, const struct sched_service *service)
+{
+    return (service->is_coming || service->awaits_probe) && start_obstacle(report, service) == NULL &&
+           evidence_was_cleared(report, service->id);
+}
+
+static void find_recovering(const struct sched_service *service, const struct status_vip *vip,
+                            struct findings *findings)
+{
+    struct finding *finding = vip != NULL
+                                  ? add_vip_outage(findings, vip, outage_severity(service))
+                                  : findings_add(findings, FINDING_RESOURCE_STOPPED, outage_severity(service),
+                                                 service->id, NULL, "%s is not known to %s", service->id,
+                                                 service->is_promotable ? "be promoted" : "run");
+
+    finding->effect_length = strlen(finding->message);
+    finding_append(finding, ": it had failed, and the cluster is trying it again after a cleanup");
+    finding_set_remedy(finding, "run 'holdfast status --watch' to see the result");
+}
+
 static void find_left_behind(const char *id, const char *state, const char *node, struct findings *findings)
 {
     finding_set_remedy(findings_add(findings, FINDING_RESOURCE_WAITING, SEVERITY_DEGRADED, id, node,
@@ -563,6 +584,8 @@ static void find_outage(const struct status_report *report, const struct sched_s
         find_left_with_vip(service, evidence_unmonitored_host(report, service), SEVERITY_DEGRADED, findings);
     } else if (vip == NULL && offline_vip_owner(report, service) != NULL) {
         find_left_with_vip(service, offline_vip_owner(report, service), SEVERITY_DOWN, findings);
+    } else if (is_recovering(report, service)) {
+        find_recovering(service, vip, findings);
     } else if ((vip == NULL || vip->n_nodes == 0) && is_briefly_unknown(report, service, prerequisites)) {
         findings_add(findings, FINDING_RESOURCE_STARTING, SEVERITY_INFO, service->id, NULL,
                      "%s is being probed", service->id);

@@ -4,6 +4,7 @@
 #include "daemon/cib/document.h"
 #include "daemon/cib/query.h"
 #include "daemon/node/local/private.h"
+#include "daemon/sched/history.h"
 #include "lib/alloc.h"
 
 /* The target of the request: a primitive, or a resource that contains others. */
@@ -78,6 +79,74 @@ static bool cleanup_is_migrating(const xmlNode *entry)
     return false;
 }
 
+/* --- the evidence of an outage --- */
+
+static bool cleanup_is_promotable(const struct node *node, const char *resource)
+{
+    HF_CLEANUP(hf_freep) char *id = hf_strndup(resource, strcspn(resource, ":"));
+
+    for (const xmlNode *around = cib_document_find(cib_replica_document(node->replica), id); around != NULL;
+         around = around->parent)
+        if (cib_is_resource(around) && cib_is_promotable(around))
+            return true;
+    return false;
+}
+
+static bool cleanup_finds_serving(const struct node *node, const char *resource)
+{
+    bool promoted = cleanup_is_promotable(node, resource);
+    char id[12];
+
+    for (size_t i = 0; i < node->n_members; i++)
+        if (history_shows_serving(cib_document_history(cib_replica_document(node->replica),
+                                                       node_id_text(node->members[i].id, id), resource),
+                                  promoted))
+            return true;
+    return false;
+}
+
+/* The mark is in the update that erases the failure, so that no report is without both. */
+static void cleanup_mark(struct node *node, const char *resource, struct hf_buf *update)
+{
+    HF_CLEANUP(hf_freep) char *name = hf_asprintf(HISTORY_CLEARED "%s", resource);
+    HF_CLEANUP(hf_freep) char *now = hf_asprintf("%" PRId64, node->wall);
+    char id[12];
+
+    if (!cleanup_finds_serving(node, resource))
+        cib_status_set_attribute(update, node_id_text(node->self, id), name, now);
+}
+
+/* A resource that was deleted or stays stopped leaves its mark behind. */
+static void cleanup_drop_void_marks(const struct node *node, const xmlNode *state, struct hf_buf *update)
+{
+    int64_t when;
+
+    CIB_EACH_TRANSIENT (pair, state, HISTORY_CLEARED)
+        if (!hf_parse_int64(pair.value, &when) || when <= node->wall - HISTORY_CLEARED_S)
+            cib_status_set_attribute(update, hf_xml_get(state, "id"), pair.name, NULL);
+}
+
+void cleanup_note_result(struct node *node, const struct operation_result *result)
+{
+    enum operation_state shown = operation_shown_state(result->op.task, result->rc);
+    HF_CLEANUP(hf_freep) char *name = NULL;
+    struct hf_buf update = {0};
+    char id[12];
+
+    if (result->op.interval_ms > 0 || result->status != RUNNER_DONE ||
+        (shown != OPERATION_RUNNING && shown != OPERATION_PROMOTED))
+        return;
+    name = hf_asprintf(HISTORY_CLEARED "%s", result->op.resource);
+    for (size_t i = 0; i < node->n_members; i++)
+        if (cib_document_attribute(cib_replica_document(node->replica), node_id_text(node->members[i].id, id),
+                                   name) != NULL &&
+            (shown == OPERATION_PROMOTED || !cleanup_is_promotable(node, result->op.resource)))
+            cib_status_set_attribute(&update, id, name, NULL);
+    node_status_update(node, &update, 0);
+}
+
+/* --- requests --- */
+
 void node_cleanup(struct node *node, const char *resource, bool refresh, bool confirms_stop)
 {
     const struct wanted wanted = {.document = cib_replica_document(node->replica), .id = resource};
@@ -86,6 +155,7 @@ void node_cleanup(struct node *node, const char *resource, bool refresh, bool co
     const xmlNode *lrm = hf_xml_child(hf_xml_child(state, "lrm"), "lrm_resources");
     struct hf_buf update = {0};
 
+    cleanup_drop_void_marks(node, state, &update);
     CIB_EACH_TRANSIENT (pair, state, "")
         if (cleanup_counts(&wanted, pair.name))
             cib_status_set_attribute(&update, id, pair.name, NULL);
@@ -95,6 +165,8 @@ void node_cleanup(struct node *node, const char *resource, bool refresh, bool co
         if (!cleanup_covers(&wanted, name, strlen(name)) || (!refresh && !cleanup_has_failed(entry)) ||
             cleanup_is_migrating(entry))
             continue;
+        if (cleanup_has_failed(entry))
+            cleanup_mark(node, name, &update);
         node_effect_add(node, NODE_FORGET)->resource = hf_strdup(name);
         cib_status_remove_history(&update, id, name, NULL);
         if (confirms_stop)

@@ -371,6 +371,7 @@ static void end_result(struct node *node, const struct operation_result *result)
     leases_result(node, result);
     failed_stops_note(node, result);
     publish_result(node, result);
+    cleanup_note_result(node, result);
 }
 
 /* A monitor that was started for a role which the VIP has no more. */

@@ -318,6 +318,11 @@ void units_stopping(struct node *node, const char *resource, bool is_stopping);
 /* The ids of the ungated strays that are left running, separated by spaces; or NULL. */
 const char *units_left_running(const struct node *node);
 
+/* --- cleanup.c --- */
+
+/* Removes the marks HISTORY_CLEARED of a resource that serves again. */
+void cleanup_note_result(struct node *node, const struct operation_result *result);
+
 /* --- forgotten.c --- */
 
 /* Call for each update that removes history. */

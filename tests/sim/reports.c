@@ -1,0 +1,82 @@
+/* reports.c - checks what status says while a resource recovers. */
+#include <string.h>
+
+#include "tests/sim/one_resource.h"
+
+#include "lib/xml.h"
+#include "status/report.h"
+#include "tests/sim/machine.h"
+
+enum { LOOK_MS = 20, OPERATION_MS = 1000 };
+
+static enum verdict verdict_on(struct cluster *cluster, unsigned node)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;
+    HF_CLEANUP(status_report_freep)
+    struct status_report *report = daemon_status(&cluster->machines[node], &reply);
+
+    return report->verdict;
+}
+
+/* Sends the request, and returns for how long n2 then says "down". */
+static int64_t time_down_after(struct report *report, struct cluster *cluster, const char *request)
+{
+    int64_t down = 0;
+
+    expect_done(report, cluster, N1, request);
+    for (int64_t ms = 0; ms < 4 * OPERATION_MS; ms += LOOK_MS) {
+        down += verdict_on(cluster, N2) == VERDICT_DOWN ? LOOK_MS : 0;
+        cluster_elapse(cluster, LOOK_MS);
+    }
+    expect(report, cluster_where(cluster, "r") == N1 && verdict_on(cluster, N2) != VERDICT_DOWN, "r runs");
+    return down;
+}
+
+static struct cluster *make_failed(struct report *report, const char *configuration)
+{
+    struct cluster *cluster =
+        one_resource_cluster(report, (struct cluster_options){.configuration = configuration});
+
+    one_resource_place(report, cluster, N1);
+    cluster_break(cluster, N1, "r");
+    cluster_elapse(cluster, 10000);
+    cluster_slow(cluster, N1, "r", "monitor", OPERATION_MS);
+    return cluster;
+}
+
+static void a_cleanup_does_not_end_an_outage(struct report *report)
+{
+    struct cluster *cluster =
+        make_failed(report, STORY_BEGIN("false") R_WITH("on-fail='stop'", "20s") "</change>");
+
+    expect(report, verdict_on(cluster, N2) == VERDICT_DOWN, "r is down");
+    expect(report, time_down_after(report, cluster, "<cleanup resource='r'/>") > OPERATION_MS / 2,
+           "r is down during its probe");
+    expect(report, time_down_after(report, cluster, "<cleanup resource='r' refresh='true'/>") == 0,
+           "a refresh after that is no outage");
+    cluster_break(cluster, N1, "r");
+    cluster_elapse(cluster, 10000);
+    cluster_slow(cluster, N1, "r", "start", OPERATION_MS);
+    expect(report, time_down_after(report, cluster, "<cleanup resource='r'/>") > OPERATION_MS / 2,
+           "r is down during its start");
+    cluster_free(cluster);
+}
+
+static void a_cleanup_after_a_recovery_is_no_outage(struct report *report)
+{
+    struct cluster *cluster = make_failed(report, STORY_BEGIN("false") R("20s") "</change>");
+
+    expect(report, time_down_after(report, cluster, "<cleanup resource='r'/>") == 0, "r is never down");
+    cluster_free(cluster);
+}
+
+int main(int argc, char **argv)
+{
+    static const struct story stories[] = {
+        STORY(a_cleanup_does_not_end_an_outage),
+        STORY(a_cleanup_after_a_recovery_is_no_outage),
+        {NULL, NULL},
+    };
+
+    return story_main(stories, argc, argv);
+}
