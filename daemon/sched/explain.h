@@ -36,6 +36,8 @@ void sc_failure_remedy(struct run *run, const struct resource *rsc, const struct
 void sc_fencing_words(struct run *run, const struct node *node, struct sched_reason *reason);
 /* Explains how long rsc or a member may still run on a lost node.  Returns false if that does not apply. */
 bool sc_held_words(struct run *run, const struct resource *rsc, struct sched_reason *reason);
+/* Explains that a start or promotion of the primitive waits for its own lock.  Returns false if none does. */
+bool sc_lock_words(struct run *run, const struct resource *rsc, struct sched_reason *reason);
 /* Whether the node is absent but keeps its resources.  If so, sets the cause and remedy. */
 bool sc_left_words(struct run *run, const struct node *node, struct sched_reason *reason);
 

@@ -204,6 +204,47 @@ bool sc_held_words(struct run *run, const struct resource *rsc, struct sched_rea
     return true;
 }
 
+/* The node that holds the lock for which the pending operation on `node' waits, or NULL. */
+static const char *lock_holder(struct run *run, const struct resource *rsc, const struct node *node)
+{
+    const struct history *history = sc_instance_history(run, node, rsc);
+    const struct past_op *last = sc_last_change(history);
+    const char *key, *value;
+
+    if (!node->online || last == NULL || !sc_eq(sc_op_says(last, OP_STATUS), "-1"))
+        return NULL;
+    key = sc_op_says(last, OP_TRANSITION);
+    value = sc_attr(&node->attrs, hf_arena_printf(run->arena, HISTORY_LOCK_AWAITED "%s", history->id));
+    return key != NULL && value != NULL && sc_prefix(value, key) && value[strlen(key)] == ' '
+               ? value + strlen(key) + 1
+               : NULL;
+}
+
+bool sc_lock_words(struct run *run, const struct resource *rsc, struct sched_reason *reason)
+{
+    for (int i = 0; rsc->kind == KIND_PRIMITIVE && i < rsc->active.n; i++) {
+        const char *holder = lock_holder(run, rsc, rsc->active.at[i]);
+
+        if (holder == NULL)
+            continue;
+        *reason = (struct sched_reason){.resource = rsc->id,
+                                        .node = rsc->active.at[i]->name,
+                                        .rank = SCHED_RANK_FENCING,
+                                        .kind = SCHED_CAUSE_TAKEOVER,
+                                        .root_node = holder};
+        reason->cause =
+            hf_arena_printf(run->arena,
+                            "the %s waits for the lock of %s, which %s still holds; the lock is free when %s "
+                            "has %s the resource, or "
+                            "one lease after its last renewal",
+                            sc_top(rsc)->flags & RSC_PROMOTABLE ? "promotion" : "start", rsc->xml_id, holder,
+                            holder, sc_top(rsc)->flags & RSC_PROMOTABLE ? "demoted" : "stopped");
+        reason->remedy = hf_arena_printf(run->arena, "ssh root@%s holdfast status", holder);
+        return true;
+    }
+    return false;
+}
+
 /* --- quorum and tickets --- */
 
 /* A clause that names the unreachable nodes, or "". */
@@ -307,6 +348,8 @@ void sc_explain_state(struct run *run, const struct resource *rsc, struct reason
     }
     explain_role(run, rsc, list);
     if (reason.cause != NULL && (!(rsc->flags & RSC_MANAGED) || (rsc->flags & RSC_BLOCKED)))
+        sc_add_reason(list, reason);
+    if (sc_lock_words(run, rsc, &reason))
         sc_add_reason(list, reason);
     explain_quorum(run, rsc, list);
     explain_tickets(run, rsc, list);

@@ -103,6 +103,9 @@ enum { HISTORY_STARTED_BYTES_MAX = 4 * 1024 };
 enum { HISTORY_CLEARED_S = 60 }; /* an older one is void, because nodes before version 0.4.0 do not remove it */
 /* Present while the node probes deleted resources that it has started, and that are not in its history. */
 #define HISTORY_SEARCHING HISTORY_PRIVATE "#searching"
+/* Followed by the id of a resource whose start or promotion waits on this node for a lock that another node holds.  The
+ * value is the transition key of that operation, a space, and the name of the holder. */
+#define HISTORY_LOCK_AWAITED HISTORY_PRIVATE "#lock-awaited-"
 /* The gated resources that the node would take over without waiting for corosync, separated by spaces. */
 #define HISTORY_STANDBY HISTORY_PRIVATE "#standby-for"
 

@@ -140,6 +140,8 @@ static void inspect_instances(struct run *run, struct resource *rsc, struct sche
         inspect_instances(run, rsc->children.at[i], service);
     if (rsc->kind != KIND_PRIMITIVE)
         return;
+    if (rsc->pending_task != NULL)
+        sc_lock_words(run, rsc, &service->locked);
     service->was_left_serving |= rsc->held_by != NULL && !rsc->held_unseen;
     if (node != NULL && (rsc->held_by != NULL || !node->online) &&
         (!service->is_promotable || rsc->orig_role == ROLE_PROMOTED))

@@ -27,6 +27,7 @@ struct sched_service {
     bool awaits_probe;     /* it is not managed, and a node has yet to report whether it runs */
     /* Each reason has a cause only if its condition holds. */
     struct sched_reason failed;    /* an instance has failed and has not been recovered yet */
+    struct sched_reason locked;    /* its start or promotion waits for a lock that root_node holds */
     struct sched_reason barred;    /* earlier failures keep it off an online node */
     struct sched_reason unmanaged; /* it runs, but would not be recovered */
     struct sched_reason no_spare;  /* other nodes are usable, but none of them could take over */

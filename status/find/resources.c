@@ -207,6 +207,19 @@ static void find_waiting(const struct status_report *report, const struct sched_
                            trouble->node, trouble->node);
 }
 
+static void find_locked_out(const struct status_report *report, const struct sched_service *service,
+                            struct findings *findings)
+{
+    const char *holder = service->locked.root_node;
+    bool may_serve = evidence_unmonitored_host(report, service) != NULL;
+
+    evidence_explain(findings,
+                     findings_add(findings, FINDING_RESOURCE_WAITING,
+                                  may_serve ? SEVERITY_DEGRADED : SEVERITY_DOWN, service->id, holder,
+                                  "%s is waiting for takeover from %s", service->id, holder),
+                     &service->locked);
+}
+
 static bool is_waiting(const struct sched_trouble *trouble)
 {
     return trouble != NULL &&
@@ -580,6 +593,8 @@ static void find_outage(const struct status_report *report, const struct sched_s
         find_departed_vip(vip, evidence_departed_owner(report, vip), findings);
     } else if (vip == NULL && is_waiting(top)) {
         find_waiting(report, top, service, findings);
+    } else if (service->locked.cause != NULL) {
+        find_locked_out(report, service, findings);
     } else if (vip == NULL && evidence_unmonitored_host(report, service) != NULL) {
         find_left_with_vip(service, evidence_unmonitored_host(report, service), SEVERITY_DEGRADED, findings);
     } else if (vip == NULL && offline_vip_owner(report, service) != NULL) {

@@ -70,11 +70,49 @@ static void a_cleanup_after_a_recovery_is_no_outage(struct report *report)
     cluster_free(cluster);
 }
 
+static bool explain_says(struct cluster *cluster, unsigned node, const char *text)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;
+    HF_CLEANUP(status_report_freep)
+    struct status_report *report = daemon_status(&cluster->machines[node], &reply);
+    int count = 0;
+    HF_CLEANUP(hf_freep) struct sched_reason *reasons = sched_explain(report->plan, "r", NULL, &count);
+
+    return count > 0 && strstr(reasons[0].cause, text) != NULL;
+}
+
+/* n1 keeps renewing its locks while it stops r. */
+static void expect_wait(struct report *report, const char *configuration, const char *words)
+{
+    struct cluster *cluster =
+        one_resource_cluster(report, (struct cluster_options){.nodes = 3, .configuration = configuration});
+
+    one_resource_place(report, cluster, N1);
+    cluster_slow(cluster, N1, "r", "stop", 15000);
+    world_hang_corosync(cluster->world, N1, true);
+    cluster_elapse(cluster, 15000);
+    for (unsigned node = N2; node <= N3; node++) {
+        expect(report, one_resource_status_says(cluster, node, words), "status says what r waits for");
+        expect(report, explain_says(cluster, node, words), "so does explain");
+    }
+    cluster_elapse(cluster, TAKEOVER_MS);
+    expect(report, cluster_where(cluster, "r") > N1, "another node takes over");
+    cluster_free(cluster);
+}
+
+static void a_gated_resource_waits_for_its_lock(struct report *report)
+{
+    expect_wait(report,
+                STORY_BEGIN("false") R("20s") META("requires", "lease") META("gated", "true") "</change>",
+                "the lock of r, which n1 still holds");
+}
+
 int main(int argc, char **argv)
 {
     static const struct story stories[] = {
         STORY(a_cleanup_does_not_end_an_outage),
         STORY(a_cleanup_after_a_recovery_is_no_outage),
+        STORY(a_gated_resource_waits_for_its_lock),
         {NULL, NULL},
     };
 

@@ -45,6 +45,7 @@ struct tenant {
     bool interrupted;            /* its gate has closed for good, and nothing was ordered since */
     struct operation *waiting;   /* to be run once the lock is owned */
     int64_t wait_until;
+    char *published_wait;        /* the value of HISTORY_LOCK_AWAITED, or NULL */
     int64_t adopt_until;         /* ms: it was found running without its lock, which is awaited; or 0 */
     int64_t claim_until;         /* ms: it was started by hand, and the next probe needs its lock; or 0 */
 };
@@ -654,6 +655,26 @@ static bool is_overdue(const struct node *node, const struct tenant *tenant)
            !may_stay(node, tenant) && !is_being_resumed(node, tenant);
 }
 
+/* Only this node knows why its pending operation has not begun. */
+static void publish_wait(struct node *node, struct tenant *tenant)
+{
+    const struct own_lock *lock = tenant->waiting != NULL ? lock_of(node, tenant->last.resource) : NULL;
+    HF_CLEANUP(hf_freep) char *name = NULL, *value = NULL;
+    struct hf_buf update = {0};
+    char id[12];
+
+    if (lock != NULL && lock->holder[0] != '\0' && strcmp(lock->holder, node->config.name) != 0)
+        value = hf_asprintf("%s %s", tenant->waiting->transition_key, lock->holder);
+    if (value == NULL ? tenant->published_wait == NULL
+                      : tenant->published_wait != NULL && strcmp(value, tenant->published_wait) == 0)
+        return;
+    name = hf_asprintf(HISTORY_LOCK_AWAITED "%s", tenant->last.resource);
+    cib_status_set_attribute(&update, node_id_text(node->self, id), name, value);
+    free(tenant->published_wait);
+    tenant->published_wait = HF_STEAL(value);
+    node_status_update(node, &update, 0);
+}
+
 static void settle_tenant(struct node *node, struct tenant *tenant)
 {
     bool own = owns(node, tenant);
@@ -668,6 +689,7 @@ static void settle_tenant(struct node *node, struct tenant *tenant)
         go(node, tenant);
     else if (tenant->waiting != NULL && tenant->wait_until <= node->now)
         give_up_waiting(node, tenant, "it was not granted within the operation's timeout");
+    publish_wait(node, tenant);
     adopt(node, tenant, own);
     if (tenant->claim_until <= node->now || node->leaving)
         tenant->claim_until = 0;
@@ -841,6 +863,7 @@ void leases_free(struct leases *leases)
     for (struct tenant *tenant; (tenant = leases->tenants) != NULL;) {
         leases->tenants = tenant->next;
         operation_free(tenant->waiting);
+        free(tenant->published_wait);
         operation_clear(&tenant->last);
         free(tenant);
     }
