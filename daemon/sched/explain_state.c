@@ -130,25 +130,30 @@ static const char *why_it_stays(const struct resource *held)
            "no-quorum-policy=freeze)";
 }
 
-/* There is no time to give, because a node that is still running keeps renewing its lease. */
+/* There is no countdown, because a node that is still running keeps renewing its lease. */
 static const char *lease_words(struct run *run, const struct resource *held)
 {
     const struct node *node = held->held_by;
+    int64_t hold_ms = 0;
 
+    hf_parse_int64(hf_xml_get(node->state, NODE_LEASE_HOLD), &hold_ms);
     return hf_arena_printf(
         run->arena,
-        "%s may run on %s, which is unreachable and still holds its node lease; the takeover "
-        "waits until the node releases the lease or the lease expires; a fence device%s would reduce the "
-        "wait",
+        "%s may run on %s, which is unreachable and still holds its node lease; the takeover waits until the "
+        "node has stopped its resources and releases the lease, or until the lease expires%s; a fence "
+        "device%s would reduce the wait",
         sc_printable_id(held), node->name,
+        hold_ms > 0 ? hf_arena_printf(run->arena, ", about %lld s after its last renewal",
+                                      (long long)((hold_ms + 999) / 1000))
+                    : "",
         hf_xml_get(node->state, NODE_WATCHDOG) != NULL ? "" : ", a watchdog or a shorter stop timeout");
 }
 
 static const char *timed_words(struct run *run, const struct resource *held)
 {
     const struct node *node = held->held_by;
-    /* A node without a claim has not published its hold time, so its lock may outlast the timed wait. */
-    bool is_open = sc_attr(&node->attrs, HISTORY_LEASE_AWAITED) != NULL && node->lost.free_at <= run->now;
+    /* The node may still be renewing its lock, which can then outlast the timed wait. */
+    bool is_open = sc_attr(&node->attrs, HISTORY_LEASE_AWAITED) != NULL;
 
     return hf_arena_printf(
         run->arena,

@@ -107,12 +107,18 @@ static void a_gated_resource_waits_for_its_lock(struct report *report)
                 "the lock of r, which n1 still holds");
 }
 
+static void another_resource_waits_for_the_node_lease(struct report *report)
+{
+    expect_wait(report, STORY_BEGIN("false") R("20s") "</change>", " s after its last renewal");
+}
+
 int main(int argc, char **argv)
 {
     static const struct story stories[] = {
         STORY(a_cleanup_does_not_end_an_outage),
         STORY(a_cleanup_after_a_recovery_is_no_outage),
         STORY(a_gated_resource_waits_for_its_lock),
+        STORY(another_resource_waits_for_the_node_lease),
         {NULL, NULL},
     };
 
