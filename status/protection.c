@@ -2,6 +2,7 @@
 #include "status/protection.h"
 
 #include <string.h>
+#include <strings.h>
 
 #include "daemon/cib/query.h"
 #include "daemon/sched/history.h"
@@ -58,6 +59,23 @@ struct status_protection status_protection_read(const xmlNode *cib, const struct
     }
     fence_config_free(config);
     return protection;
+}
+
+static bool ignores_failure(const xmlNode *primitive, const char *operation)
+{
+    const char *policy = cib_operation_meta(primitive, operation, "on-fail");
+
+    return policy != NULL && strcasecmp(policy, "ignore") == 0;
+}
+
+bool status_ignores_failed_stop(const xmlNode *primitive)
+{
+    const xmlNode *top = primitive;
+
+    while (cib_is_resource(top->parent))
+        top = top->parent;
+    return ignores_failure(primitive, "stop") ||
+           (cib_is_promotable(top) && ignores_failure(primitive, "demote"));
 }
 
 /* The records name a clone's primitive, without the number of an instance. */

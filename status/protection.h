@@ -26,6 +26,9 @@ struct status_protection {
 
 struct status_protection status_protection_read(const xmlNode *cib, const struct status_model *model,
                                                 const struct status_problems *problems);
+/* Whether on-fail=ignore lets another node take over after the primitive has failed to stop or to be demoted.
+ */
+bool status_ignores_failed_stop(const xmlNode *primitive);
 /* Whether the node would keep the resource running if it were cut off, so that no watchdog would end it. */
 bool status_is_parked(const xmlNode *cib, const struct status_model *model,
                       const struct status_resource *resource, const struct status_node *node);

@@ -3,6 +3,7 @@
 
 #include "daemon/cib/shared_storage.h"
 #include "status/observed/private.h"
+#include "status/protection.h"
 
 enum { NAMES_LIMIT = 80 }; /* bytes */
 
@@ -36,9 +37,7 @@ static bool is_exclusive(const xmlNode *primitive)
 
 static bool ignores_failed_stop(const xmlNode *primitive)
 {
-    const char *policy = cib_operation_meta(primitive, "stop", "on-fail");
-
-    return policy != NULL && strcasecmp(policy, "ignore") == 0 && is_exclusive(primitive);
+    return status_ignores_failed_stop(primitive) && is_exclusive(primitive);
 }
 
 static bool runs_everywhere(const xmlNode *clone)
@@ -171,5 +170,5 @@ void observed_find_waivers(const struct observed *observed)
     add_waiver(observed, "no-quorum-policy", &split, "a network partition",
                "holdfast configure property no-quorum-policy=stop");
     add_waiver(observed, "on-fail", &unstopped, "a failed stop",
-               "remove on-fail=ignore from the stop operation or from op_defaults");
+               "remove on-fail=ignore from the stop or demote operation, or from op_defaults");
 }

@@ -1,9 +1,11 @@
 /* protection.c - see protection.h. */
 #include "status/render/protection.h"
 
+#include <libxml/hash.h>
 #include <string.h>
 #include <strings.h>
 
+#include "daemon/cib/query.h"
 #include "lib/alloc.h"
 #include "status/find/evidence.h"
 #include "status/render/failover.h"
@@ -16,6 +18,7 @@ struct survey {
     struct hf_writer *writer;
     const struct status_model *model;
     const struct status_report *report;
+    xmlHashTable *waived; /* the ids of the primitives that ignore a failed stop */
     int names;
     struct {
         struct hf_buf text;
@@ -43,9 +46,27 @@ static bool vip_has_lock(const struct status_vip *vip, const char *node)
     return state != NULL && strcmp(state->right, "lock") == 0;
 }
 
-static unsigned protection_of(const struct status_report *report, const struct status_resource *resource,
+static void index_waived(xmlHashTable *waived, const xmlNode *parent)
+{
+    HF_XML_EACH_ANY (child, parent) {
+        if (!hf_xml_is(child, "primitive"))
+            index_waived(waived, child);
+        else if (status_ignores_failed_stop(child))
+            xmlHashAddEntry(waived, BAD_CAST hf_xml_get_or(child, "id", ""), waived);
+    }
+}
+
+static bool is_waived(const struct survey *survey, const struct status_resource *resource)
+{
+    HF_CLEANUP(hf_freep) char *id = hf_strndup(resource->id, strcspn(resource->id, ":"));
+
+    return xmlHashLookup(survey->waived, BAD_CAST id) != NULL;
+}
+
+static unsigned protection_of(const struct survey *survey, const struct status_resource *resource,
                               const struct status_node *node)
 {
+    const struct status_report *report = survey->report;
     unsigned protection;
 
     if (strcmp(resource->agent, "ocf:holdfast:VIP") == 0) /* a VIP moves without waiting for fencing */
@@ -56,6 +77,10 @@ static unsigned protection_of(const struct status_report *report, const struct s
     protection = report->protection.of_node[node - report->model->nodes] |
                  (requires_is(resource, "lease") ? PROTECTED_BY_LEASE : 0) |
                  (resource->gate == STATUS_GATE_VERIFIED ? PROTECTED_BY_SERVICE_GATE : 0);
+    /* Only the gate silences an instance that the cluster regards as stopped. */
+    if (is_waived(survey, resource))
+        protection &=
+            resource->gate == STATUS_GATE_VERIFIED ? PROTECTED_BY_LEASE | PROTECTED_BY_SERVICE_GATE : 0;
     if (!status_is_parked(report->root, report->model, resource, node))
         return protection;
     /* A fence device and the service gate work even if the node does not stop the resource. */
@@ -104,7 +129,7 @@ static void write_failover(struct survey *survey, const struct status_resource *
 static void write_instance(struct survey *survey, const struct status_resource *resource,
                            const struct status_node *node)
 {
-    unsigned protection = protection_of(survey->report, resource, node);
+    unsigned protection = protection_of(survey, resource, node);
 
     hf_write_object(survey->writer, NULL);
     hf_write_string(survey->writer, "resource", NULL, resource->id);
@@ -190,6 +215,8 @@ void protection_write(struct hf_writer *writer, const struct status_report *repo
     const struct status_model *model = report->model;
     struct survey survey = {.writer = writer, .model = model, .report = report, .names = (int)names};
 
+    survey.waived = xmlHashCreate(0);
+    index_waived(survey.waived, cib_section(report->root, "resources"));
     survey.failovers = failover_context_new(report);
     survey.times.limit = survey.names;
     hf_write_list(writer, "protection");
@@ -202,4 +229,5 @@ void protection_write(struct hf_writer *writer, const struct status_report *repo
         hf_buf_free(&survey.lines[i].text);
     failover_table_clear(&survey.times);
     failover_context_free(survey.failovers);
+    xmlHashFree(survey.waived, NULL);
 }

@@ -43,6 +43,10 @@ $ park db; sed -i '/node_state id="1"/s/in_ccm="true" crmd="online" join="member
   * parked (a failover waits for an operator): [ db ]
 $ cp usual.xml cib.xml; holdfast configure property maintenance-mode=true >/dev/null 2>&1; protection | grep -E 'parked|watchdog'
   * parked (a failover waits for an operator): [ db mail queue ]
+$ cp usual.xml cib.xml; holdfast configure op_defaults on-fail=ignore >/dev/null 2>&1; protection
+Protection:
+  * none: [ db mail queue cache ]
+  * lease and gate: [ vip ]
 $ cp usual.xml cib.xml
 $ sed -i '/stonith-enabled/s/false/true/' cib.xml; protection
 Protection:

@@ -344,6 +344,8 @@ situation "a stop may leave processes behind" 'healthy (unit-leaves-processes)' 
 situation "the lock servers do not hold a lock for long enough" 'healthy (short-max-hold)' 'fact n2 guard short-max-hold yes'
 situation "a partition stops nothing" 'healthy (protection-waived)' 'holdfast configure property no-quorum-policy=ignore'
 situation "a failed stop is ignored" 'healthy (protection-waived)' 'holdfast configure op_defaults on-fail=ignore && settle'
+situation "a failed demotion is ignored" 'healthy (protection-waived)' \
+    'replicated mariadb && holdfast --force configure load update - <<<"primitive sql ocf:heartbeat:mariadb op demote on-fail=ignore"'
 situation "gated resources need no watchdog" healthy 'fact n2 machine watchdog no && sed -i "/_monitor_10000/d" cib.xml &&
     holdfast configure monitor db 7s && holdfast resource meta shop set requires lease && holdfast resource meta shop set gated true'
 situation "a recovered failure" 'healthy (operation-failed)' crash
