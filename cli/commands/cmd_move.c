@@ -577,6 +577,14 @@ static struct hf_error *check_owner_is_managed(xmlDoc *cib, const struct move *m
     return unmanaged_check_move(cib, move->id, owner);
 }
 
+/* Whether the move takes the resource from the only node that runs it. */
+static bool needs_stop(xmlDoc *cib, const struct move *move)
+{
+    HF_CLEANUP(hf_freep) char *owner = only_node(cib, move->id);
+
+    return owner != NULL && move->node != NULL && (strcmp(owner, move->node) == 0) == move->away;
+}
+
 static struct hf_error *carry_out(struct session *session, int argc, char **argv, struct request *request)
 {
     HF_CLEANUP(hf_freep) char *here = NULL;
@@ -592,6 +600,9 @@ static struct hf_error *carry_out(struct session *session, int argc, char **argv
     if (error == NULL && request->live && !session->force &&
         resource_is_vip(resource_in(request->before, argv[1])))
         error = check_owner_is_managed(request->before, &wanted->move);
+    if (error == NULL && !resource_is_vip(resource_in(request->before, argv[1])) &&
+        needs_stop(request->before, &wanted->move))
+        unmanaged_warn_of_request(session, argv + 1, 1, UNMANAGED_STOP);
     session->wait_ms = -1; /* the changes must return at once, so that the move can be watched */
     if (error == NULL && !request->ban && request->live && wanted->until[0] == '\0' &&
         resource_is_vip(resource_in(request->before, argv[1])))

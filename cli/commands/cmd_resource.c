@@ -96,11 +96,13 @@ static struct hf_error *set_meta(struct session *session, char **ids, int count,
 
 static struct hf_error *run_start(struct session *session, int argc, char **argv)
 {
+    unmanaged_warn_of_request(session, argv + 1, argc - 1, UNMANAGED_START);
     return set_meta(session, argv + 1, argc - 1, "target-role", "Started");
 }
 
 static struct hf_error *run_stop(struct session *session, int argc, char **argv)
 {
+    unmanaged_warn_of_request(session, argv + 1, argc - 1, UNMANAGED_STOP);
     return set_meta(session, argv + 1, argc - 1, "target-role", "Stopped");
 }
 

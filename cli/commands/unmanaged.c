@@ -10,6 +10,7 @@
 #include "lib/file.h"
 #include "lib/print.h"
 #include "lib/xml.h"
+#include "lib/zone.h"
 #include "proto/node_lease.h"
 #include "setup/machine.h"
 #include "status/report.h"
@@ -81,6 +82,121 @@ struct hf_error *unmanaged_check_rename(struct session *session, const char *id)
                         id);
 }
 
+/* --- requests that have no effect yet --- */
+
+/* Reading the status and running the scheduler is slow in a large cluster, and most have nothing unmanaged.
+ */
+static bool unmanaged_is_configured(const xmlNode *element)
+{
+    const char *name = hf_xml_get_or(element, "name", "");
+    bool value = false;
+
+    if (cib_is_pair(element) && hf_parse_bool(hf_xml_get(element, "value"), &value))
+        return value ? strcmp(name, "maintenance") == 0 || strcmp(name, "maintenance-mode") == 0
+                     : strcmp(name, "is-managed") == 0;
+    HF_XML_EACH_ANY (child, element)
+        if (unmanaged_is_configured(child))
+            return true;
+    return false;
+}
+
+/* Returns the first unmanaged primitive that is, or is not, running and belongs to `within'. */
+static const struct status_resource *unmanaged_first(const struct status_resource *list, int count,
+                                                     const xmlNode *within, bool running)
+{
+    for (const struct status_resource *one = list; one < list + count; one++) {
+        const struct status_resource *found =
+            unmanaged_first(one->children, one->n_children, within, running);
+
+        if (found != NULL)
+            return found;
+        if (one->agent != NULL && !one->managed && (one->n_nodes > 0) == running &&
+            resource_covers(within, one->id))
+            return one;
+    }
+    return NULL;
+}
+
+/* Returns what happens to the resource instead, why, and a hint; or NULL.  The caller frees the result. */
+static char *unmanaged_describe(struct sched_output *plan, const xmlNode *resource, bool running)
+{
+    const struct status_model *model = sched_status(plan);
+    const struct status_resource *found =
+        unmanaged_first(model->resources, model->n_resources, resource, running);
+    int count = 0;
+    HF_CLEANUP(hf_freep)
+    struct sched_reason *reasons = found == NULL ? NULL : sched_explain(plan, found->id, NULL, &count);
+
+    for (int i = 0; i < count; i++)
+        if (reasons[i].rank == SCHED_RANK_LEFT && reasons[i].remedy != NULL &&
+            (reasons[i].kind == SCHED_CAUSE_UNMANAGED || reasons[i].kind == SCHED_CAUSE_NODE_MAINTENANCE))
+            return hf_asprintf("%s %s%s: %s\nhint: to let the cluster act on it, run '%s'", found->id,
+                               running ? "keeps running on " : "stays stopped",
+                               running ? found->nodes[0] : "", reasons[i].cause, reasons[i].remedy);
+    return NULL;
+}
+
+/* Returns NULL if the cluster's state cannot be read.  A node may be in maintenance without the configuration
+ * showing that, so a command that waits anyway always looks at the status. */
+static struct sched_output *unmanaged_plan(struct session *session, xmlDoc **cib)
+{
+    int64_t now = time(NULL);
+    const struct sched_input input = {
+        .now = now, .utc_offset = hf_utc_offset(now), .show_scores = true, .probes_first = true};
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *configured = NULL;
+    HF_CLEANUP(hf_error_freep) struct hf_error *error = NULL;
+    struct sched_output *plan = NULL;
+
+    if (session->wait_ms < 0) {
+        error = session_configuration(session, &configured);
+        if (error != NULL || !unmanaged_is_configured(xmlDocGetRootElement(configured)))
+            return NULL;
+    }
+    error = session_cib(session, cib);
+    if (error == NULL)
+        error = sched_run(*cib, &input, &plan);
+    return plan;
+}
+
+static void unmanaged_warn_of_one(struct session *session, struct sched_output *plan, const xmlNode *resource,
+                                  bool running)
+{
+    HF_CLEANUP(hf_freep) char *text = resource == NULL ? NULL : unmanaged_describe(plan, resource, running);
+
+    if (text == NULL)
+        return;
+    hf_print_message("holdfast: warning: %s\n", text);
+    session->result.warned_of_unmanaged = true;
+}
+
+void unmanaged_warn_of_request(struct session *session, char *const *ids, int count,
+                               enum unmanaged_request request)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
+    struct sched_output *plan = unmanaged_plan(session, &cib);
+    const xmlNode *tags = cib_section(xmlDocGetRootElement(cib), "tags");
+
+    for (int i = 0; plan != NULL && i < count; i++) {
+        unmanaged_warn_of_one(session, plan, resource_in(cib, ids[i]), request != UNMANAGED_START);
+        HF_XML_EACH (reference, hf_xml_child_by_id(tags, "tag", ids[i]), "obj_ref")
+            unmanaged_warn_of_one(session, plan, resource_in(cib, hf_xml_get_or(reference, "id", "")),
+                                  request != UNMANAGED_START);
+    }
+    sched_output_free(plan);
+}
+
+/* A restart would report success, although the resource stays stopped. */
+static struct hf_error *unmanaged_check_start(struct session *session, const char *id)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
+    struct sched_output *plan = unmanaged_plan(session, &cib);
+    const xmlNode *resource = plan == NULL ? NULL : resource_in(cib, id);
+    HF_CLEANUP(hf_freep) char *text = resource == NULL ? NULL : unmanaged_describe(plan, resource, false);
+
+    sched_output_free(plan);
+    return text == NULL ? NULL : hf_error_new(HF_REFUSED, "%s", text);
+}
+
 struct hf_error *unmanaged_check_restart(struct session *session, const char *id)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
@@ -89,13 +205,17 @@ struct hf_error *unmanaged_check_restart(struct session *session, const char *id
     HF_CLEANUP(hf_freep)
     char *found = resource == NULL ? NULL : unmanaged_find(cib, (struct search){.within = resource});
 
-    if (found == NULL || *found == '\0')
+    if (found == NULL)
         return NULL;
+    if (*found == '\0')
+        return unmanaged_check_start(session, id);
     return hf_error_new(HF_REFUSED,
                         "the cluster does not restart resources that are unmanaged or in maintenance: %s\n"
                         "hint: let the cluster manage them first",
                         found);
 }
+
+/* --- moves and nodes --- */
 
 struct hf_error *unmanaged_check_move(xmlDoc *cib, const char *id, const char *node)
 {

@@ -7,7 +7,15 @@
 /* Returns HF_REFUSED if the cluster would stop the resource under its old id, and not start it under the new
  * one. */
 struct hf_error *unmanaged_check_rename(struct session *session, const char *id) HF_MUST_CHECK;
-/* Returns HF_REFUSED if the resource, or a part of it, would keep running through a restart. */
+
+enum unmanaged_request { UNMANAGED_START, UNMANAGED_STOP };
+
+/* Warns about each resource or tag on which the request has no effect yet, and says why.  A move needs a
+ * stop. */
+void unmanaged_warn_of_request(struct session *session, char *const *ids, int count,
+                               enum unmanaged_request request);
+/* Returns HF_REFUSED if the resource, or a part of it, would keep running or stay stopped through a restart.
+ */
 struct hf_error *unmanaged_check_restart(struct session *session, const char *id) HF_MUST_CHECK;
 /* Returns HF_REFUSED if the resource runs on this node, and the cluster would leave it there. */
 struct hf_error *unmanaged_check_move(xmlDoc *cib, const char *id, const char *node) HF_MUST_CHECK;

@@ -281,7 +281,8 @@ static bool is_blocked(struct view *view, const char *id)
 }
 
 /* Returns the number of stops that are blocked.  An unmanaged resource is not expected to stop yet. */
-static int tell_missing_stops(const struct view *before, struct view *now, struct hf_buf *text)
+static int tell_missing_stops(const struct session *session, const struct view *before, struct view *now,
+                              struct hf_buf *text)
 {
     int count = 0, bad = 0;
     const struct sched_service *services = sched_services(now->output, &count);
@@ -289,9 +290,11 @@ static int tell_missing_stops(const struct view *before, struct view *now, struc
     for (const struct sched_service *one = services; one < services + count; one++) {
         if (!one->is_disabled || one->node == NULL || !is_changed(before, now, one->id))
             continue;
-        if (!is_blocked(now, one->id))
-            hf_print_message("holdfast: warning: %s is disabled, but still runs on %s\n", one->id, one->node);
-        else if (++bad <= TOLD)
+        if (!is_blocked(now, one->id) && !session->result.warned_of_unmanaged)
+            hf_print_message(
+                "holdfast: warning: %s is disabled, but still runs on %s\nhint: run 'holdfast explain %s'\n",
+                one->id, one->node, one->id);
+        else if (is_blocked(now, one->id) && ++bad <= TOLD)
             hf_buf_printf(text, "%s'%s' cannot stop on %s\nhint: run 'holdfast explain %s'",
                           bad > 1 ? "\n" : "", one->id, one->node, one->id);
     }
@@ -314,7 +317,7 @@ struct hf_error *outcome_check(struct session *session, const xmlDoc *before, co
     if (error == NULL && now.output != NULL && bad == 0)
         bad = tell_refusals(session, &then, &now, named, &text);
     if (error == NULL && now.output != NULL && bad == 0)
-        bad = tell_missing_stops(&then, &now, &text);
+        bad = tell_missing_stops(session, &then, &now, &text);
     if (error == NULL && now.output != NULL && then.output != NULL && bad == 0)
         bad = stuck_describe(then.output, now.output, &text);
     view_clear(&then);

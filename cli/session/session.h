@@ -30,6 +30,7 @@ struct session_result {
     struct hf_buf lines;
     bool attempted;   /* the command tried to change something */
     bool prints_data; /* its standard output is data */
+    bool warned_of_unmanaged; /* it has said why a resource keeps its state */
 };
 
 struct session {
