@@ -47,6 +47,11 @@ static const char *mode_end(const xmlNode *node, const char *mode, int64_t now)
     return until_is_over(end, now) ? NULL : end;
 }
 
+bool until_is_on(const xmlNode *node, const char *mode, int64_t now)
+{
+    return mode_end(node, mode, now) != NULL;
+}
+
 char *until_words(const xmlDoc *cib, const xmlNode *node, const char *mode, int64_t now)
 {
     HF_CLEANUP(hf_freep) char *subject = hf_asprintf("%s-%s", mode, hf_xml_get_or(node, "uname", ""));

@@ -12,6 +12,8 @@ char *until_set_id(const char *node, const char *mode);
 const char *until_noted(const xmlDoc *cib, const char *subject);
 /* Whether the end time has passed. Returns false if end is NULL. */
 bool until_is_over(const char *end, int64_t now);
+/* Whether the configuration puts the <node>, which may be NULL, in the mode. */
+bool until_is_on(const xmlNode *node, const char *mode, int64_t now);
 
 /* Describes an active mode that has an end time or a note: "in standby until ..., by anna: a new disk".
  * Otherwise returns NULL. The caller frees the result. */

@@ -1256,7 +1256,7 @@ static struct hf_error *run_rollback(struct session *session, int argc, char **a
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *revision = NULL;
     struct rollback wanted;
-    struct session_edit edit = {.editor = rollback_editor, .context = &wanted};
+    struct session_edit edit = {.editor = rollback_editor, .context = &wanted, .restores = true};
     struct hf_error *error = fetch_revision(session, argv[1], &revision);
     bool changed = false;
 

@@ -9,6 +9,7 @@
 #include "proto/checkd/words.h"
 #include "cli/config/gated.h"
 #include "cli/config/idle_vips.h"
+#include "cli/config/modes.h"
 #include "cli/config/resources.h"
 #include "cli/config/shared_units.h"
 #include "cli/crm/acl_rules.h"
@@ -397,6 +398,7 @@ void review_warn(const xmlNode *before, const xmlNode *after)
     gated_each_warning(before, after, print_warning, NULL);
     shared_units_each_warning(before, after, print_warning, NULL);
     idle_vips_each_warning(before, after, print_warning, NULL);
+    modes_warn_of_deletions(before, after);
     HF_XML_EACH (alert, hf_xml_child(after, "alerts"), "alert")
         review_alert(before, alert);
 }

@@ -7,6 +7,7 @@
 #include <inttypes.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "cli/apply/operational.h"
@@ -15,6 +16,7 @@
 #include "cli/session/outcome.h"
 #include "cli/session/summary.h"
 #include "cli/config/gated.h"
+#include "cli/config/modes.h"
 #include "cli/config/old_nodes.h"
 #include "cli/config/review.h"
 #include "cli/config/secrets.h"
@@ -515,6 +517,8 @@ static struct hf_error *change_once(struct session *session, const struct sessio
         error = retry_with_sets(session, before, after, error);
     if (error == NULL)
         review_warn(configuration_of(before), configuration_of(after));
+    if (error == NULL && (edit->anew || edit->restores))
+        modes_warn_of_replacement(configuration_of(before), configuration_of(after), time(NULL));
     session->result.attempted = true;
     if (error == NULL && *changed && session->origin != NULL)
         summary_write(configuration_of(before), configuration_of(after), &session->result.lines);
@@ -585,6 +589,8 @@ static struct hf_error *collect(struct session *session, const struct session_ed
         return error;
     }
     *changed = !crm_same(configuration_of(pending->working), configuration_of(after), true, NULL);
+    if (edit->anew || edit->restores)
+        modes_warn_of_replacement(configuration_of(pending->working), configuration_of(after), time(NULL));
     if (edit->seen == NULL || *changed)
         pending->count++;
     xmlFreeDoc(pending->working);

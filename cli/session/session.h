@@ -80,6 +80,7 @@ struct session_edit {
     session_editor *editor;
     void *context;
     bool anew; /* the editor writes the whole configuration anew */
+    bool restores; /* it puts back an earlier configuration */
     /* The CIB that the user had before their eyes, borrowed, or NULL: the editor works on that, and what
      * it changes there is changed in the newest one. HF_CONFLICT if somebody else changed the same
      * meanwhile. */

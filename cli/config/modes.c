@@ -1,0 +1,145 @@
+/* modes.c - see modes.h. */
+#include "cli/config/modes.h"
+
+#include <libxml/hash.h>
+
+#include "daemon/cib/query.h"
+#include "lib/print.h"
+#include "status/until.h"
+
+static bool modes_flag(const char *text, bool otherwise)
+{
+    hf_parse_bool(text, &otherwise);
+    return otherwise;
+}
+
+static bool modes_cluster_is_in_maintenance(const xmlNode *configuration)
+{
+    return modes_flag(cib_property(configuration, "maintenance-mode"), false);
+}
+
+static bool modes_is_unmanaged(const xmlNode *primitive)
+{
+    return modes_flag(cib_meta(primitive, "maintenance"), false) ||
+           !modes_flag(cib_meta(primitive, "is-managed"), true);
+}
+
+/* --- resources --- */
+
+struct comparison {
+    const xmlNode *other; /* a <configuration> */
+    xmlHashTable *twins;  /* its primitives; NULL until they are needed */
+    /* Gets an unmanaged primitive, and the one with its id in the other configuration or NULL. */
+    void (*visit)(const char *id, const xmlNode *twin);
+};
+
+static void modes_index(xmlHashTable *index, const xmlNode *parent)
+{
+    HF_XML_EACH_ANY (child, parent) {
+        if (hf_xml_is(child, "primitive"))
+            xmlHashAddEntry(index, BAD_CAST hf_xml_get_or(child, "id", ""), child);
+        else if (cib_is_resource(child))
+            modes_index(index, child);
+    }
+}
+
+static void modes_walk(struct comparison *comparison, const xmlNode *parent)
+{
+    HF_XML_EACH_ANY (child, parent) {
+        const char *id = hf_xml_get_or(child, "id", "");
+
+        if (!hf_xml_is(child, "primitive")) {
+            modes_walk(comparison, child);
+        } else if (modes_is_unmanaged(child)) {
+            if (comparison->twins == NULL) {
+                comparison->twins = xmlHashCreate(0);
+                modes_index(comparison->twins, cib_section(comparison->other, "resources"));
+            }
+            comparison->visit(id, xmlHashLookup(comparison->twins, BAD_CAST id));
+        }
+    }
+}
+
+static void modes_each_unmanaged(const xmlNode *configuration, struct comparison comparison)
+{
+    modes_walk(&comparison, cib_section(configuration, "resources"));
+    xmlHashFree(comparison.twins, NULL);
+}
+
+static void modes_warn_if_deleted(const char *id, const xmlNode *twin)
+{
+    if (twin == NULL)
+        hf_print_message(
+            "holdfast: warning: %s was unmanaged or in maintenance, but that ends with its deletion: the "
+            "cluster stops it on every node that is not in maintenance\n",
+            id);
+}
+
+static void modes_warn_if_managed(const char *id, const xmlNode *twin)
+{
+    if (twin != NULL && !modes_is_unmanaged(twin))
+        hf_print_message(
+            "holdfast: warning: %s is no longer unmanaged or in maintenance\n"
+            "hint: to keep the cluster from acting on it, run 'holdfast resource maintenance %s on'\n",
+            id, id);
+}
+
+static void modes_warn_if_unmanaged(const char *id, const xmlNode *twin)
+{
+    if (twin != NULL && !modes_is_unmanaged(twin))
+        hf_print_message("holdfast: warning: %s is now unmanaged or in maintenance, so it is not recovered\n",
+                         id);
+}
+
+static bool modes_stops_deleted(const xmlNode *configuration)
+{
+    const xmlNode *defaults = cib_section(configuration, "rsc_defaults");
+
+    return !modes_cluster_is_in_maintenance(configuration) &&
+           modes_flag(cib_property(configuration, "stop-removed-resources"),
+                      modes_flag(cib_property(configuration, "stop-orphan-resources"), true)) &&
+           !modes_flag(cib_value(defaults, CIB_META, "maintenance", NULL), false) &&
+           modes_flag(cib_value(defaults, CIB_META, "is-managed", NULL), true);
+}
+
+void modes_warn_of_deletions(const xmlNode *before, const xmlNode *after)
+{
+    if (modes_stops_deleted(after))
+        modes_each_unmanaged(before, (struct comparison){.other = after, .visit = modes_warn_if_deleted});
+}
+
+/* --- nodes and the cluster --- */
+
+static void modes_warn_of_node(const xmlNode *old, const xmlNode *new, const char *mode, const char *end,
+                               int64_t now)
+{
+    const char *name = hf_xml_get_or(old, "uname", "");
+    bool was_on = until_is_on(old, mode, now), is_on = until_is_on(new, mode, now);
+
+    if (was_on && !is_on)
+        hf_print_message("holdfast: warning: node %s is no longer in %s\n"
+                         "hint: to undo that, run 'holdfast node %s %s'\n",
+                         name, mode, mode, name);
+    else if (is_on && !was_on)
+        hf_print_message("holdfast: warning: node %s is now in %s\n"
+                         "hint: to undo that, run 'holdfast node %s %s'\n",
+                         name, mode, end, name);
+}
+
+void modes_warn_of_replacement(const xmlNode *before, const xmlNode *after, int64_t now)
+{
+    bool was_on = modes_cluster_is_in_maintenance(before);
+
+    if (was_on != modes_cluster_is_in_maintenance(after))
+        hf_print_message("holdfast: warning: the cluster is %s in maintenance mode\n"
+                         "hint: to undo that, run 'holdfast maintenance %s'\n",
+                         was_on ? "no longer" : "now", was_on ? "on" : "off");
+    HF_XML_EACH (old, cib_section(before, "nodes"), "node") {
+        const xmlNode *new = cib_node(after, hf_xml_get_or(old, "uname", ""));
+
+        modes_warn_of_node(old, new, "standby", "online", now);
+        modes_warn_of_node(old, new, "maintenance", "ready", now);
+    }
+    modes_each_unmanaged(before, (struct comparison){.other = after, .visit = modes_warn_if_managed});
+    modes_each_unmanaged(after, (struct comparison){.other = before, .visit = modes_warn_if_unmanaged});
+}

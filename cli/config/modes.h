@@ -1,0 +1,15 @@
+/* modes.h - warns about changes that turn standby, maintenance or management on or off as a side effect.
+ *
+ * before and after are <configuration> elements.  The warnings go to standard error. */
+#ifndef HF_CLI_CONFIG_MODES_H
+#define HF_CLI_CONFIG_MODES_H
+
+#include <libxml/tree.h>
+#include <stdint.h>
+
+/* For a change that replaces the whole configuration.  now is in epoch seconds. */
+void modes_warn_of_replacement(const xmlNode *before, const xmlNode *after, int64_t now);
+/* The meta attributes that keep the cluster from stopping a resource are deleted with it. */
+void modes_warn_of_deletions(const xmlNode *before, const xmlNode *after);
+
+#endif
