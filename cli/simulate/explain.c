@@ -124,6 +124,21 @@ static bool is_online(const struct status_model *model, const char *name)
     return false;
 }
 
+/* The words for an active primitive or group that is not known to run, or NULL. */
+static const char *doubtful_state(const struct status_resource *rsc)
+{
+    for (int i = 0; rsc->kind == STATUS_GROUP && i < rsc->n_children; i++)
+        if (doubtful_state(&rsc->children[i]) != NULL)
+            return doubtful_state(&rsc->children[i]);
+    if (rsc->kind != STATUS_PRIMITIVE || rsc->n_nodes == 0)
+        return NULL;
+    if (rsc->waiting || rsc->unmonitored)
+        return "may run";
+    if (rsc->failed)
+        return rsc->n_nodes == 1 ? "failed" : "may run";
+    return rsc->pending != NULL && strcmp(rsc->pending, "start") == 0 ? "starting" : NULL;
+}
+
 /* Where it is now. */
 static void write_state(struct hf_writer *writer, const struct status_model *model, const char *resource)
 {
@@ -142,7 +157,8 @@ static void write_state(struct hf_writer *writer, const struct status_model *mod
     }
     hf_write_end(writer);
     if (clone == NULL && nodes.length > 0)
-        hf_write_line(writer, "  now: %s on %s", is_certain ? "runs" : "may run", hf_buf_text(&nodes));
+        hf_write_line(writer, "  now: %s on %s", !is_certain ? "may run" : doubtful_state(rsc) != NULL ? doubtful_state(rsc) : "runs",
+                      hf_buf_text(&nodes));
     else if (clone == NULL)
         hf_write_line(writer, "  now: stopped");
 }

@@ -44,7 +44,7 @@ $ cat >cib.xml <<'END'
 $ with() { sed "$1" cib.xml >t.xml; shift; CIB_file=t.xml holdfast "$@"; }; meta() { with "s|id=\"$1\" class=\"ocf\" provider=\"pacemaker\" type=\"Dummy\">|&<meta_attributes id=\"x\"><nvpair id=\"x1\" name=\"$2\" value=\"$3\"/></meta_attributes>|" explain "$1"; }; option() { with "s|<nvpair id=\"o1\"|<nvpair id=\"o9\" name=\"$1\" value=\"$2\"/>&|" explain "$3"; }
 $ holdfast explain db
 db:
-  now: runs on n1
+  now: failed on n1
   next: Recover n1
   -INFINITY  n3: an administrator banned the resource from this node (constraint cli-ban-db-on-n3)
              hint: holdfast resource clear db
@@ -60,7 +60,7 @@ db:
              hint: holdfast resource cleanup db
 $ holdfast explain db@n3
 db on n3:
-  now: runs on n1
+  now: failed on n1
   next: Recover n1
   -INFINITY  n3: an administrator banned the resource from this node (constraint cli-ban-db-on-n3)
              hint: holdfast resource clear db
@@ -70,7 +70,7 @@ db on n3:
              hint: holdfast configure delete loc
 $ with 's/#monitor_10000" value="2"/#monitor_10000" value="3"/' explain db@n1
 db on n1:
-  now: runs on n1
+  now: failed on n1
   next: Stop n1
   -INFINITY  n1: monitor failed: it went away (Not running); 3 failures, last at 2023-11-14 22:13:20Z; migration-threshold is 3
              hint: holdfast resource cleanup db
@@ -100,7 +100,7 @@ web on n1:
   next: Start n1
 $ with 's/with-rsc="db" score="INFINITY"/with-rsc="db" score="200"/; s|<rsc_location id="loc"|<rsc_location id="far" rsc="web" node="n1" score="-100000"/>&|' explain db@n1
 db on n1:
-  now: runs on n1
+  now: failed on n1
   next: Recover n1
         100  n1: the resource prefers its current node (resource-stickiness)
              hint: holdfast resource move db
@@ -290,7 +290,7 @@ big on n1:
              hint: holdfast resource cleanup db
 $ with 's|name="monitor" interval="10s"/>|name="monitor" interval="10s" on-fail="block"/>|' explain db@n1
 db on n1:
-  now: runs on n1
+  now: failed on n1
   next: no change
           0  n1: monitor failed: it went away (Not running); the resource is blocked
              hint: holdfast resource cleanup db

@@ -165,6 +165,7 @@ says "app has failed, and may still be running"
 situation "a monitor has found the resource stopped" 'down resource-stopped (operation-failed)' \
     'sed -i "/id=\"app_monitor_10000\"/s/rc-code=\"0\"/rc-code=\"7\"/" cib.xml'
 says "app is not running"
+same "explain does not claim that it runs" "  now: failed on n2" "$(holdfast explain app | grep now:)"
 situation "a stop precedes a planned start" 'healthy (resource-starting)' 'pend n2 app stop'
 says "app is being stopped"
 situation "a move has begun with a stop" 'healthy (resource-starting)' \
@@ -180,6 +181,7 @@ situation "a start has just begun" 'healthy (resource-starting)' 'pend n2 app st
 says "app is starting"
 situation "a start takes long" 'down resource-stopped' 'pend n2 app start 10'
 says "app is still being started on n2"
+same "explain does not claim that it runs" "  now: starting on n2" "$(holdfast explain app | grep now:)"
 situation "another resource waits for such a start" 'down resource-stopped resource-stopped' 'forget n2 app && pend n2 db start 10'
 says "its start may have to wait for the slow start of db on n2"
 situation "a promotion takes long" 'down resource-stopped' 'replicated mariadb && pend n1 sql promote 10'
@@ -192,6 +194,7 @@ situation "a resource is on a node without its daemon" 'degraded daemon-not-runn
 says "n2, not monitored"
 same "it is not said to be in maintenance" "" "$(grep 'in maintenance' <<<"$brief")"
 same "nor in the full status" "" "$(holdfast status | grep 'maintenance\|parked')"
+same "explain does not claim that it runs" "  now: may run on n2" "$(holdfast explain app | grep now:)"
 same "it has no failover time" "" "$(holdfast status | sed -n '/^Expected Failover/,/^$/p' | grep app)"
 situation "a stopped resource is held for that node" 'down resource-waiting daemon-not-running' \
     'left_alone n2 && forget n2 app && attribute n2 "holdfast-private-#lease-awaited" heard'
