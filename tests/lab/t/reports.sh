@@ -1,0 +1,47 @@
+#!/bin/bash
+# reports.sh - commands say what they have not done, and the timeline states only what the nodes know.
+# shellcheck disable=SC2317 # the functions are called by check and within
+# shellcheck source=tests/lab/stories.sh
+. "$(dirname "$0")/../stories.sh"
+
+warns() { "${@:2}" >"$scratch/out" 2>&1 && grep -E "$1" "$scratch/out"; } # PATTERN COMMAND...
+runs_on() { [ "$(hf n1 resource locate d)" = "$1" ]; }
+moves() { hf n1 history story | grep -E " d (moved|started)"; }
+
+check "the lab is up" lab up --nodes 2 --arbiter --lease 2000 --token 3000
+[ "$failed" = 0 ] || finish
+hf n1 configure property stonith-enabled=false
+check "a VIP" hf n1 --wait=60 configure vip "$vip/24"
+check "a resource" hf n1 --wait=60 configure primitive d ocf:heartbeat:Dummy op monitor interval=1s op stop timeout=5s
+check "it follows the VIP" hf n1 --wait=60 configure colocation with inf: d vip-clone:Promoted
+check "they move to n2" hf n1 --wait=60 resource move vip n2
+
+story "the owner is frozen for a little longer than the token timeout"
+lab stop n2 && sleep 4 && lab cont n2
+within 60 "the resource runs on n1" runs_on n1
+within 60 "both nodes are members" online n1 n1 n2
+check "the cluster settles" settled n1
+check "the timeline has the move" eval 'moves | grep "from n2 to n1"'
+refute "and no outage for it" eval 'moves | grep outage'
+
+story "maintenance"
+on n1 sh -c 'echo secret >/root/phrase'
+check "a backup" hf n1 backup /root/backup --passphrase /root/phrase
+check "the maintenance begins" hf n1 --wait=60 maintenance on
+check "a stop says why nothing happens" warns "d keeps running on n1: the cluster is in maintenance" hf n1 --wait=60 resource stop d
+equal "it says that once" 1 "$(grep -c warning "$scratch/out")"
+check "a restore says that it ends the maintenance" warns "no longer in maintenance mode" \
+    hf n1 --wait=60 --force restore /root/backup --passphrase /root/phrase
+
+story "standby"
+revision=$(hf n1 --json configure history | jq '[.revisions[].number | tonumber] | max')
+check "n2 enters standby" hf n1 --wait=60 node standby n2
+check "a rollback says that it ends the standby" warns "n2 is no longer in standby" \
+    hf n1 --wait=60 --force configure rollback "$revision"
+
+story "a stopped resource that is unmanaged"
+check "it is unmanaged" hf n1 --wait=60 resource unmanage d
+on n1 rm /run/resource-agents/Dummy-d.state
+check "its state is read again" eval 'hf n1 --wait=60 resource refresh d; settled n1'
+check "a restart is refused" says "d stays stopped: .* not managed" hf n1 resource restart d
+finish
