@@ -345,8 +345,8 @@ const struct vip_parameter vip_parameters[] = {
                        "With interval=SECONDS or user=USER[:GROUP] it runs on its own schedule and without a "
                        "shell. file=PATH is up while the number in the file is not 0; with times=N, N times "
                        "the number is a weight. process=NAME is up while such a process exists. A ! "
-                       "reverses these three. Weights are those of track_interface. See vip.md for all "
-                       "options.",
+                       "reverses these three. Weights are those of track_interface. TRACKING in "
+                       "ocf_holdfast_VIP(7) has all options.",
     },
     {
         .name = "track_attribute",
