@@ -58,20 +58,10 @@ static void put_man_page(struct hf_buf *out)
         hf_buf_puts(out, parameter->description != NULL ? "\n" : ".\n");
         if (parameter->restarts)
             hf_buf_puts(out, "A change restarts the VIP.\n");
+        hf_buf_puts(out, "Example: ");
+        put_folded(out, parameter->example, "\\-");
+        hf_buf_putc(out, '\n');
     }
-}
-
-static void put_table(struct hf_buf *out)
-{
-    hf_buf_puts(out, "\n| Parameter | What | Default | Example |\n|---|---|---|---|\n");
-    for (size_t i = 0; i < vip_parameter_count; i++) {
-        const struct vip_parameter *parameter = &vip_parameters[i];
-
-        hf_buf_printf(out, "| `%s` | %s%s | %s | `%s` |\n", parameter->name, parameter->summary,
-                      parameter->restarts ? "; a change restarts the VIP" : "",
-                      parameter->by_default != NULL ? parameter->by_default : "", parameter->example);
-    }
-    hf_buf_putc(out, '\n');
 }
 
 /* --- files --- */
@@ -81,7 +71,6 @@ static const struct part {
     void (*put)(struct hf_buf *out);
 } parts[] = {
     {"doc/man/ocf_holdfast_VIP.7", put_man_page},
-    {"doc/vip.md", put_table},
 };
 
 static struct hf_error *read_file(const char *path, struct hf_buf *text)
