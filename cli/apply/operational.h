@@ -1,5 +1,5 @@
 /* operational.h - the parts of a <configuration> that record what operators and the cluster have done, such
- * as a standby or a drain, and that a description therefore does not control.  doc/apply.md lists them. */
+ * as a standby or a drain, and that a description therefore does not control.  holdfast(8) lists them. */
 #ifndef HF_CLI_APPLY_OPERATIONAL_H
 #define HF_CLI_APPLY_OPERATIONAL_H
 
