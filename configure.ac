@@ -52,7 +52,7 @@ AC_SUBST([HF_CFLAGS])
 AC_COMPILE_IFELSE([AC_LANG_PROGRAM([[#include <time.h>]], [[char fits[sizeof(time_t) >= 8 ? 1 : -1]; (void)fits;]])],
     [], [AC_DEFINE([_TIME_BITS], [64], [Use a 64-bit time_t.])])
 
-# Every build, including an arbiter's.  doc/installation.md lists these versions.
+# Every build, including an arbiter's.  doc/internals/portability.md lists these versions.
 PKG_CHECK_MODULES([QB], [libqb >= 2.0])
 PKG_CHECK_MODULES([SSL], [libssl >= 3.0 libcrypto >= 3.0])
 hf_libmd=no
