@@ -1,7 +1,8 @@
 /* track.h - the syntax of the entries in a VIP's track_script.  Pure.
  *
  * An entry with only the options of version 0.1.0 (weight, fall, rise, timeout) is run by the agent's monitor
- * action.  Any other entry is run by the VIP's watcher (daemon/guardd/watch.h).  doc/vip.md has the syntax.
+ * action.  Any other entry is run by the VIP's watcher (daemon/guardd/watch.h).  ocf_holdfast_VIP(7) has the
+ * syntax.
  */
 #ifndef HF_PROTO_GUARD_TRACK_H
 #define HF_PROTO_GUARD_TRACK_H

@@ -70,7 +70,7 @@ class Browser:
         return response.read().decode()
 
 
-# --- the model: the rules of doc/access.md, written independently of the daemon ---
+# --- the model: the rules of doc/access.md and holdfast(8), written independently of the daemon ---
 
 def rights(cib, rules):
     """Maps each element of the configuration to 'deny', 'write' or 'read'."""
@@ -103,7 +103,7 @@ def check_writes(before, after, rules):
 
 
 def removes_free_container(before, after, rules):
-    """Pacemaker lets the user remove only the content.  doc/access.md lists this difference."""
+    """Pacemaker lets the user remove only the content.  holdfast(8) lists this difference."""
     present = {identity(element) for element in after.iter()}
     return any(right != "write" and identity(element) not in present for element, right in rights(before, rules).items())
 
