@@ -99,8 +99,10 @@ static struct hf_error *watchdog_find_problem(const struct watchdog_state *state
         return hf_error_new(HF_FAILED,
                             GUARD_CONF " does not match the watchdog that the guard uses\n"
                                        "hint: run 'holdfast watchdog on' or 'holdfast watchdog off'");
-    if (state->device == NULL || watchdog_is_armed(state))
-        return watchdog_check_fed(state);
+    if (state->device == NULL || watchdog_is_armed(state)) {
+        error = state->device != NULL ? watchdog_check_reset(state->device) : NULL;
+        return error != NULL ? error : watchdog_check_fed(state);
+    }
     error = watchdog_check_device(state->device, (pid_t)state->guard.pid);
     if (error == NULL && state->guard.watchdog.mode == GUARD_WATCHDOG_MISSING)
         error = hf_error_new(HF_FAILED, "%s", state->guard.watchdog.reason);

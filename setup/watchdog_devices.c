@@ -86,6 +86,16 @@ static bool watchdog_softdog_only_logs(void)
     return only_logs;
 }
 
+struct hf_error *watchdog_check_reset(const char *path)
+{
+    if (!watchdog_is_softdog(path) || !watchdog_softdog_only_logs())
+        return NULL;
+    return hf_error_new(HF_REFUSED,
+                        "softdog was loaded with soft_noboot=1, so it does not reset the machine\n"
+                        "hint: remove that option from /etc/modprobe.d, then run 'holdfast watchdog off', "
+                        "'rmmod softdog' and 'holdfast watchdog on'");
+}
+
 char *watchdog_driver(const char *path)
 {
     char *driver =
@@ -163,6 +173,7 @@ static struct hf_error *watchdog_refuse_held(const char *path, pid_t holder)
 
 struct hf_error *watchdog_check_device(const char *path, pid_t guard)
 {
+    struct hf_error *error;
     struct holder holder;
 
     if (access(path, F_OK) != 0)
@@ -170,11 +181,9 @@ struct hf_error *watchdog_check_device(const char *path, pid_t guard)
                             "%s does not exist\n"
                             "hint: load its driver, or let 'holdfast watchdog on' choose a device",
                             path);
-    if (watchdog_is_softdog(path) && watchdog_softdog_only_logs())
-        return hf_error_new(
-            HF_REFUSED, "softdog was loaded with soft_noboot=1, so it does not reset the machine\n"
-                        "hint: remove that option from /etc/modprobe.d, then run 'holdfast watchdog off', "
-                        "'rmmod softdog' and 'holdfast watchdog on'");
+    error = watchdog_check_reset(path);
+    if (error != NULL)
+        return error;
     holder = watchdog_find_holder("[0-9]*", path);
     return holder.pid == 0 || holder.pid == guard ? NULL : watchdog_refuse_held(path, holder.pid);
 }

@@ -19,7 +19,9 @@ struct watchdog_choice {
 
 /* Returns HF_REFUSED in a container, where a watchdog would reset the host. */
 struct hf_error *watchdog_check_kernel(void) HF_MUST_CHECK;
-/* Returns HF_REFUSED if the device is missing, or if a process other than guard has it open. */
+/* Returns HF_REFUSED if the device is known to do nothing when it expires. */
+struct hf_error *watchdog_check_reset(const char *path) HF_MUST_CHECK;
+/* The same, and also if the device is missing, or if a process other than guard has it open. */
 struct hf_error *watchdog_check_device(const char *path, pid_t guard) HF_MUST_CHECK;
 /* Finds a free device, and loads softdog if necessary.  wanted is a path or one of the words above. */
 struct hf_error *watchdog_choose(const char *wanted, pid_t guard,

@@ -17,6 +17,7 @@
 #include "proto/facts/guard.h"
 #include "proto/guard/report.h"
 #include "proto/lock/config.h"
+#include "setup/watchdog_devices.h"
 
 enum { GUARD_MS = 2000, CONFIG_MAX = 65536, LINKS = 8 };
 
@@ -164,6 +165,8 @@ static void add_status(struct survey *survey, const struct guard_config *config,
                              : config->watchdog != NULL;
     /* An idle guard does not try its device. */
     bool is_missing = config->watchdog != NULL && access(config->watchdog, F_OK) != 0;
+    HF_CLEANUP(hf_error_freep)
+    struct hf_error *no_reset = config->watchdog != NULL ? watchdog_check_reset(config->watchdog) : NULL;
     glob_t found = {0};
 
     /* holdfastd publishes these itself, but `check' also works without it. */
@@ -175,6 +178,8 @@ static void add_status(struct survey *survey, const struct guard_config *config,
     }
     if (has && is_valid && config->watchdog == NULL)
         SURVEY_FACT(survey, FACT_WATCHDOG, "yes", "until-reboot");
+    else if (no_reset != NULL)
+        SURVEY_FACT(survey, FACT_WATCHDOG, "yes", "only-logs");
     else
         SURVEY_FACT(survey, FACT_WATCHDOG, has && !is_missing ? "yes" : "no");
     SURVEY_FACT(survey, FACT_WATCHDOG_DEVICE, glob("/dev/watchdog*", 0, NULL, &found) == 0 ? "yes" : "no");

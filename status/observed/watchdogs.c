@@ -85,6 +85,20 @@ static void find_unconfigured(const struct observed *observed, const struct mach
     finding_set_remedy(finding, "holdfast watchdog on");
 }
 
+/* The guard cannot read the kernel's log, so it relies on such a watchdog. */
+static void find_ineffective(const struct observed *observed, const struct machine *machine)
+{
+    struct finding *finding;
+
+    if (facts_find(&machine->facts, FACT_WATCHDOG, "yes", "only-logs") == NULL)
+        return;
+    finding = findings_add(observed->findings, FINDING_NO_WATCHDOG, SEVERITY_DEGRADED, "", machine->name,
+                           "the watchdog of %s does not reset it, because softdog was loaded with "
+                           "soft_noboot=1; a resource can run twice after a partition",
+                           machine->name);
+    finding_set_remedy(finding, "holdfast watchdog status");
+}
+
 void observed_find_watchdogs(const struct observed *observed)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf ids = {0}, nodes = {0};
@@ -93,6 +107,7 @@ void observed_find_watchdogs(const struct observed *observed)
 
     EACH_MACHINE (machine, observed) {
         find_unconfigured(observed, machine);
+        find_ineffective(observed, machine);
         if (facts_find(&machine->facts, FACT_WATCHDOG, "no", NULL) == NULL)
             continue;
         observed_list(&nodes, machine->name);

@@ -103,6 +103,9 @@ check "n2 boots" boot n2
 within 120 "both are members" both_there
 within 30 "softdog is loaded again" states_are n1 true /dev/watchdog1 softdog 7000 n2 false /dev/watchdog1 softdog 5000
 check "status finds no problem" hf n2 watchdog status
+check "softdog is reloaded so that it only logs" on n2 sh -c 'rmmod softdog && modprobe softdog soft_noboot=1'
+check "check reports it" says 'the watchdog of n2 does not reset it' hf n1 check
+on n2 sh -c 'rmmod softdog && modprobe softdog nowayout=0'
 
 story "off"
 equal "the command succeeds" $'n1: off\nn2: off' "$(hf n2 watchdog off)"
