@@ -7,6 +7,7 @@
 
 #include "daemon/sched/constraints.h"
 #include "daemon/sched/history.h"
+#include "daemon/sched/takeover.h"
 
 /* --- what its history says --- */
 
@@ -203,6 +204,14 @@ static struct stop_time longer_stop(struct stop_time a, struct stop_time b)
     return (struct stop_time){.ms = a.ms > b.ms ? a.ms : b.ms, .is_kept = a.is_kept || b.is_kept};
 }
 
+/* A timed maintenance may end, but the other nodes cannot learn that the resource is no longer parked. */
+static bool is_parked_without_quorum(const struct run *run, const struct node *node,
+                                     const struct resource *rsc)
+{
+    return run->input->lease_terms && !run->quorate && node->online &&
+           sc_is_listed(sc_attr(&node->attrs, HISTORY_PARKED), rsc->xml_id);
+}
+
 /* A node stops a resource with requires=lease when it loses the lock, whatever the scheduler says.  It parks
  * an unmanaged one all the same, because its daemon may be stopped next. */
 static bool is_kept(const struct run *run, const struct node *node, const struct resource *rsc)
@@ -214,6 +223,7 @@ static bool is_kept(const struct run *run, const struct node *node, const struct
     if (has_own_lock && !run->is_planned)
         return false;
     return node->maintenance || run->maintenance_mode || (rsc->flags & RSC_MAINTENANCE) ||
+           is_parked_without_quorum(run, node, rsc) ||
            (!(rsc->flags & RSC_MANAGED) && rsc->held_by == NULL) ||
            (run->no_quorum_policy == QUORUM_FREEZE && !has_own_lock);
 }

@@ -1,5 +1,7 @@
 /* maintenance.c - when a maintenance ends, the cluster finds out what the administrator has started. */
 #include "daemon/sched/history.h"
+#include <time.h>
+
 #include "tests/sim/machine.h"
 #include "tests/sim/one_resource.h"
 
@@ -119,6 +121,35 @@ static void the_same_holds_in_the_maintenance_of_a_node(struct report *report)
     change(report, cluster, "<change><delete id='off'/></change>");
     cluster_elapse(cluster, TAKEOVER_MS);
     expect(report, service_get(&cluster->machines[N1], "r")->state == SERVICE_STOPPED, "n1 does not start r");
+    cluster_free(cluster);
+}
+
+static void a_timed_maintenance_that_ends_without_quorum_stops_nothing(struct report *report)
+{
+    struct cluster *cluster = one_resource_cluster(
+        report, (struct cluster_options){.configuration = UNFENCED(R("20s")), .watchdog_ms = WATCHDOG_MS});
+    HF_CLEANUP(hf_freep) char *request = NULL;
+    struct tm parts;
+    char end[32];
+
+    one_resource_place(report, cluster, N2);
+    gmtime_r(&(time_t){machine_wall(&cluster->machines[N2]) + 30}, &parts);
+    strftime(end, sizeof(end), "%Y-%m-%d %H:%M:%SZ", &parts);
+    request =
+        hf_asprintf("<change><create into='2'><instance_attributes id='timed'>"
+                    "<rule id='rule' score='INFINITY'><date_expression id='end' operation='lt' end='%s'/>"
+                    "</rule><nvpair id='mode' name='maintenance' value='on'/></instance_attributes>"
+                    "</create></change>",
+                    end);
+    change(report, cluster, request);
+    cluster_slow(cluster, N2, "r", "stop", 19000);
+    one_resource_cut(cluster, N2);
+    one_resource_expect(report, cluster, N2);
+    expect(report, cluster_resets(cluster) == 0, "no machine was reset");
+    cluster_heal(cluster);
+    one_resource_expect(report, cluster, N2);
+    cluster_power_off(cluster, N2);
+    one_resource_expect(report, cluster, N1);
     cluster_free(cluster);
 }
 
@@ -360,6 +391,7 @@ static const struct story stories[] = {
     STORY(a_node_that_has_missed_the_end_is_probed_too),
     STORY(a_resource_stays_parked_while_it_is_restarted_by_hand),
     STORY(the_same_holds_in_the_maintenance_of_a_node),
+    STORY(a_timed_maintenance_that_ends_without_quorum_stops_nothing),
     STORY(the_report_of_a_stray_ends_with_its_daemon),
     STORY(a_node_is_probed_before_it_leaves),
     STORY(an_instance_with_the_new_parameters_is_found),

@@ -67,6 +67,18 @@ void id_set_add_all(struct id_set *set, const struct id_set *other)
     id_set_assign(set, other->has_all ? HISTORY_PARKED_ALL : hf_buf_text(&text));
 }
 
+void id_set_intersect(struct id_set *set, const struct id_set *other)
+{
+    HF_CLEANUP(hf_buf_free) struct hf_buf text = {0};
+    HF_CLEANUP(hf_freep) char *words = hf_strdup(id_set_text(set->has_all ? other : set));
+    char *rest = words;
+
+    for (const char *id; (id = strsep(&rest, " ")) != NULL;)
+        if (*id != '\0' && id_set_has(other, id))
+            hf_buf_printf(&text, "%s%s", text.length > 0 ? " " : "", id);
+    id_set_assign(set, hf_buf_text(&text));
+}
+
 void id_set_clear(struct id_set *set)
 {
     xmlHashFree(set->ids, NULL);

@@ -19,6 +19,8 @@ const char *id_set_text(const struct id_set *set);
 bool id_set_has(const struct id_set *set, const char *resource);
 bool id_set_includes(const struct id_set *set, const struct id_set *other);
 void id_set_add_all(struct id_set *set, const struct id_set *other);
+/* Removes the ids that the other set lacks. */
+void id_set_intersect(struct id_set *set, const struct id_set *other);
 void id_set_clear(struct id_set *set);
 
 #endif

@@ -155,6 +155,8 @@ void parking_settle(struct node *node)
         return;
     if (!id_set_includes(&parking->wanted, &parking->recorded) && !own_lease_protects_all(node))
         return;
+    /* The other nodes may apply a removal that this node never sees. */
+    id_set_intersect(&parking->committed, &parking->wanted);
     parking->is_writing = true;
     parking->doubtful = cib_replica_generation(node->replica);
     if (!parking_write_record(node, node->self, id_set_text(&parking->wanted), TICKET_OWN | OWN_PARKING))
