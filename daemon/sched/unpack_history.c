@@ -497,6 +497,10 @@ static void failure_handling(struct event *event, enum on_fail *on_fail, enum ro
         sc_op_config(event->run, event->rsc, event->task, event->name, event->interval_ms);
 
     *on_fail = parse_on_fail(event, sc_attr(&config->meta, "on-fail"));
+    if (event->task == TASK_STOP && !event->run->input->all_features &&
+        (*on_fail == FAIL_STOP || *on_fail == FAIL_RESTART || *on_fail == FAIL_BAN) &&
+        !(event->rsc->flags & RSC_REMOTE_CONNECTION))
+        *on_fail = FAIL_BLOCK; /* Pacemaker repeats the stop without a pause. */
     if (*on_fail == FAIL_BLOCK && event->task != TASK_STOP && is_too_late_to_block(event))
         *on_fail = FAIL_RESTART;
     if (*on_fail == FAIL_STOP || (*on_fail == FAIL_RESET_REMOTE && event->rsc->remote_reconnect_ms > 0))

@@ -102,6 +102,20 @@ static void an_explicit_block_waits_for_the_operator(struct report *report)
     cluster_free(cluster);
 }
 
+static void a_stop_that_cannot_be_answered_as_configured_blocks(struct report *report)
+{
+    static const char *const configurations[] = {STORY_BEGIN("false") R("20s' on-fail='fence") "</change>",
+                                                 STORY_BEGIN("false") R("20s' on-fail='restart") "</change>"};
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(configurations); i++) {
+        struct cluster *cluster = make(report, configurations[i]);
+
+        end_by_itself(cluster);
+        one_resource_expect(report, cluster, N1);
+        cluster_free(cluster);
+    }
+}
+
 static void a_deleted_resource_is_probed_too(struct report *report)
 {
     struct cluster *cluster = make(report, STORY_BEGIN("false") R("20s") "</change>");
@@ -167,6 +181,7 @@ int main(int argc, char **argv)
         STORY(a_probe_alone_lifts_no_block),
         STORY(maintenance_delays_the_stop),
         STORY(an_explicit_block_waits_for_the_operator),
+        STORY(a_stop_that_cannot_be_answered_as_configured_blocks),
         STORY(a_deleted_resource_is_probed_too),
         STORY(a_vip_leaves_a_resource_that_a_deleted_one_needs),
         STORY(a_vip_leaves_a_resource_that_a_blocked_one_needs),

@@ -4,6 +4,8 @@
  * until an administrator cleaned it up.  The node therefore keeps probing it, without recording the results.
  * When a probe finds nothing, the node repeats the stop.  Only the success of that stop lifts the block,
  * because a probe does not show that the agent has undone everything. */
+#include <strings.h>
+
 #include "daemon/cib/query.h"
 #include "daemon/node/local/private.h"
 #include "daemon/node/local/strays.h"
@@ -81,17 +83,20 @@ bool failed_stops_has(const struct node *node, const char *resource)
 
 /* --- whether the node may act --- */
 
-/* An explicit on-fail asks for what Pacemaker does. */
+/* An explicit on-fail=block asks for what Pacemaker does. */
 static bool failed_stops_are_left_to_operator(const struct node *node, const char *resource)
 {
     HF_CLEANUP(hf_freep) char *id = hf_strndup(resource, strcspn(resource, ":"));
     const xmlNode *primitive = cib_document_find(cib_replica_document(node->replica), id);
+    const char *on_fail;
 
     if (node_fencing_enabled(node))
         return true;
     if (!hf_xml_is(primitive, "primitive"))
         return stray_is_all_unmanaged(node);
-    return stray_is_unmanaged(node, primitive) || cib_operation_meta(primitive, "stop", "on-fail") != NULL;
+    on_fail = cib_operation_meta(primitive, "stop", "on-fail");
+    return stray_is_unmanaged(node, primitive) ||
+           (on_fail != NULL && (strcasecmp(on_fail, "block") == 0 || strcasecmp(on_fail, "ignore") == 0));
 }
 
 static bool failed_stops_is_last(const struct node *node, const char *resource)
