@@ -1,7 +1,9 @@
 /* unit_reports.c - a node does not take its own starts and stops of a unit for someone else's.
  *
  * The simulation has no systemd, so each story sends the reports of holdfast-units itself. */
+#include "daemon/cib/query.h"
 #include "daemon/node/base/base.h"
+#include "daemon/sched/history.h"
 #include "tests/sim/machine.h"
 #include "tests/sim/one_resource.h"
 
@@ -104,12 +106,27 @@ static void a_joining_node_that_stops_a_stray_leaves_the_owner_alone(struct repo
     cluster_free(cluster);
 }
 
+static void a_unit_that_is_moved_by_hand_is_parked_at_once(struct report *report)
+{
+    struct cluster *cluster = make(report, UNIT "</change>");
+
+    expect_done(report, cluster, N1, "<change>" PROPERTY("maintenance-mode", "true") "</change>");
+    cluster_elapse(cluster, A_WHILE_MS);
+    service_get(&cluster->machines[N1], "r")->state = SERVICE_STARTED;
+    daemon_step(&cluster->machines[N1], &(struct node_event){.type = NODE_UNIT, .unit = {"r", true, false}});
+    cluster_elapse(cluster, 500);
+    expect(report, cib_node_attribute(cib_node(cluster_cib(cluster, N2), "n1"), HISTORY_PARKED) != NULL,
+           "n2 knows that the unit is parked on n1");
+    cluster_free(cluster);
+}
+
 int main(int argc, char **argv)
 {
     static const struct story stories[] = {STORY(a_stop_by_hand_is_an_outage),
                                            STORY(a_stop_after_a_lost_lock_is_none),
                                            STORY(only_a_new_report_shows_a_stray),
                                            STORY(a_joining_node_that_stops_a_stray_leaves_the_owner_alone),
+                                           STORY(a_unit_that_is_moved_by_hand_is_parked_at_once),
                                            {NULL, NULL}};
 
     return story_main(stories, argc, argv);

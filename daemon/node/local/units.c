@@ -33,6 +33,7 @@ struct unit {
     bool is_new;          /* it has become active, and units_adopt() has not decided about it yet */
     int64_t lock_until;   /* ms: its adoption waits for its lock until then, or 0 */
     bool reported;        /* as a problem of this node */
+    bool is_left;         /* it is a stray that this node will not stop, so it must be parked at once */
     int64_t stray_since;  /* ms, or 0 */
     int64_t stop_since;   /* ms: when the stop of the stray began, or 0 */
     bool is_down;         /* it is known to be inactive or starting */
@@ -189,6 +190,7 @@ static void units_configure(struct node *node, struct units *units)
         unit->is_new = was->is_new;
         unit->lock_until = was->lock_until;
         unit->reported = was->reported;
+        unit->is_left = was->is_left;
         unit->stray_since = was->stray_since;
         unit->stop_since = was->stop_since;
         unit->is_down = was->is_down;
@@ -371,6 +373,7 @@ static void units_handle(struct node *node, struct unit *unit, const xmlNode *pr
 {
     int64_t due = unit->stray_since + (verdict == STRAY_SECOND ? SECOND_GRACE_MS : SOLE_GRACE_MS);
 
+    unit->is_left = verdict == STRAY_LEAVE;
     if (node->now < due) {
         units_look_by(node->local->units, due);
     } else if (verdict == STRAY_LEAVE) {
@@ -410,6 +413,7 @@ static void units_look(struct node *node, struct unit *unit)
         return;
     if (!units_is_stray(node, unit)) {
         unit->stray_since = 0;
+        unit->is_left = false;
         units_report(node, unit, NULL);
         return;
     }
@@ -443,7 +447,7 @@ static void units_list_left_running(struct units *units)
     struct hf_buf list = {0};
 
     for (size_t i = 0; i < units->count; i++)
-        if (units->at[i].reported && !units->at[i].gated)
+        if ((units->at[i].reported || units->at[i].is_left) && !units->at[i].gated)
             hf_buf_printf(&list, "%s%s", list.length > 0 ? " " : "", units->at[i].resource);
     free(units->left_running);
     units->left_running = hf_buf_take(&list);
