@@ -251,7 +251,8 @@ void replication_update(struct node *node, struct cib_update *update)
         break;
     case CIB_UPDATE_MEMBER:
         node_log(node, LOG_INFO, "%s is in sync", who);
-        node_record(node, (struct event_record){.kind = RECORD_JOINED, .node = who});
+        if (node->n_members > 1) /* a node that has been cut off joins nobody */
+            node_record(node, (struct event_record){.kind = RECORD_JOINED, .node = who});
         discarded_member(node);
         executor_publish(node); /* results that arrived during the membership change */
         break;

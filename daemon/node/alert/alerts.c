@@ -174,6 +174,7 @@ void alerts_in_sync(struct node *node)
     watch_in_sync(node);
     moves_configuration(node);
     moves_scan(node);
+    verdicts_joined(node);
     HF_XML_EACH (state, hf_xml_child(node_cib(node), "status"), "node_state")
         verdicts_adopt(node, cib_transient(state, ALERT_REPORTED_ATTRIBUTE));
     node->alerts->chosen = false;

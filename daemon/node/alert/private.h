@@ -75,6 +75,8 @@ void verdicts_free(struct verdicts *verdicts);
 void verdicts_touch(struct node *node);
 /* Adds an event to the next notice. Only an urgent one causes a notice. */
 void verdicts_note(struct node *node, const char *text, bool urgent);
+/* This node has joined a group, whose records may be old. */
+void verdicts_joined(struct node *node);
 /* Takes a node's ALERT_REPORTED_ATTRIBUTE, which may be NULL. */
 void verdicts_adopt(struct node *node, const char *record);
 /* Sends the current problems again, if there are any. */

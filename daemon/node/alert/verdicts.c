@@ -14,6 +14,7 @@ enum {
     QUIET_MS = 1000,    /* a report waits until nothing has changed for this long, */
     BUSY_MS = 3000,     /* but no longer than this */
     STARTUP_MS = 10000, /* a new daemon gives the other nodes time to join */
+    JOINING_MS = 2000,  /* the members publish their state again within this time */
     RECHECK_MS = 5000,  /* some findings depend on the time, so reports go on at growing intervals */
     RECHECK_MAX_MS = 600000,
     EVENTS_KEEP_MS = 20000, /* for events that cause no notice on this node */
@@ -26,7 +27,7 @@ struct verdicts {
     bool repeat;
     bool building;
     bool dirty;
-    int64_t began, dirty_since, touched_at, built_at;
+    int64_t began, joined_at, dirty_since, touched_at, built_at;
     struct notice_events events;
     int64_t noted_at, events_due;
     int64_t events_sent_at[HEALTH_FLAPS]; /* of the latest notices with urgent events, oldest first */
@@ -70,6 +71,19 @@ static void revise_record(struct node *node)
     keep_record(node);
 }
 
+void verdicts_joined(struct node *node)
+{
+    node->alerts->verdicts->joined_at = node->now;
+}
+
+/* The log would date a problem from the moment of joining, although it may have ended before. */
+static bool is_outdated(const struct node *node, const struct findings *findings)
+{
+    return findings_find(findings, FINDING_NO_QUORUM, NULL, NULL) != NULL ||
+           (findings_verdict(findings) != VERDICT_HEALTHY &&
+            node->now < node->alerts->verdicts->joined_at + JOINING_MS);
+}
+
 void verdicts_adopt(struct node *node, const char *record)
 {
     struct verdicts *verdicts = node->alerts->verdicts;
@@ -79,8 +93,7 @@ void verdicts_adopt(struct node *node, const char *record)
     if (record == NULL || !health_adopt(&verdicts->health, record))
         return;
     /* The timeline needs the verdict even if the sender is lost later. A returning minority's is outdated. */
-    if (!node->alerts->sends && findings_verdict(findings) != before &&
-        findings_find(findings, FINDING_NO_QUORUM, NULL, NULL) == NULL)
+    if (!node->alerts->sends && findings_verdict(findings) != before && !is_outdated(node, findings))
         log_verdict(node, RECORD_ADOPTED, findings, findings);
     verdicts->delivering = false;
     if (!node->alerts->sends && !verdicts->health.reported.pending)

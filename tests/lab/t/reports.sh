@@ -6,6 +6,8 @@
 
 warns() { "${@:2}" >"$scratch/out" 2>&1 && grep -E "$1" "$scratch/out"; } # PATTERN COMMAND...
 runs_on() { [ "$(hf n1 resource locate d)" = "$1" ]; }
+story_count() { hf "$1" history story | awk -v pattern="$2" '$0 ~ pattern { n++ } END { print n + 0 }'; } # NODE PATTERN
+has_regrouped() { lab log "$1" holdfastd | tac | sed '/node lease was not renewed/q' | grep 'corosync: connected'; }
 moves() { hf n1 history story | grep -E " d (moved|started)"; }
 
 check "the lab is up" lab up --nodes 2 --arbiter --lease 2000 --token 3000
@@ -23,6 +25,18 @@ within 60 "both nodes are members" online n1 n1 n2
 check "the cluster settles" settled n1
 check "the timeline has the move" eval 'moves | grep "from n2 to n1"'
 refute "and no outage for it" eval 'moves | grep outage'
+
+story "the owner is cut off"
+check "the resource moves to n2" hf n1 --wait=60 resource move vip n2
+joins=$(story_count n2 'n2 joined')
+lab cut n2 all
+within 60 "n1 takes over" runs_on n1
+within 60 "n2 has stopped its resources, and forms a group of its own" has_regrouped n2
+equal "its timeline does not call that a join" "$joins" "$(story_count n2 'n2 joined')"
+lab heal
+within 60 "both nodes are members" online n1 n1 n2
+check "the cluster settles" settled n1
+equal "n2 does not log the outage of the others as new" 0 "$(story_count n2 ' n2 .*waiting for takeover from n2')"
 
 story "maintenance"
 on n1 sh -c 'echo secret >/root/phrase'
