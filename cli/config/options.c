@@ -402,8 +402,7 @@ static struct hf_error *check_on_fail(const xmlNode *op)
 
     if (strcmp(name, "stop") == 0 &&
         (demote || strcasecmp(value, "standby") == 0 || strcasecmp(value, "stop") == 0))
-        return hf_error_new(HF_REFUSED, "op stop: found on-fail '%s', expected one of block, fence, ignore",
-                            value);
+        return hf_error_new(HF_REFUSED, "op stop: on-fail=%s is not allowed; use block, fence or ignore", value);
     if (demote && strcmp(name, "promote") != 0 &&
         (strcmp(name, "monitor") != 0 ||
          (strcasecmp(role, "Promoted") != 0 && strcasecmp(role, "Master") != 0)))

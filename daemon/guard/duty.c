@@ -59,7 +59,9 @@ static void duty_enter(struct guard *guard, enum guard_watchdog_mode mode, const
     state->timeout_ms = guard->device.timeout_ms;
     COPY_TEXT(state->reason, why);
     if (mode == GUARD_WATCHDOG_STARVED)
-        update_log(guard, LOG_ERR, "the watchdog is not fed, so this machine will be reset: %s", why);
+        update_log(guard, LOG_ERR,
+                   "the watchdog is not fed, so this machine will be reset unless this ends in time: %s",
+                   why);
     else if (mode == GUARD_WATCHDOG_MISSING)
         update_log(guard, LOG_WARNING, "no watchdog: %s", why);
     else

@@ -134,6 +134,8 @@ static const char *why_it_stays(const struct resource *held)
 static const char *lease_words(struct run *run, const struct resource *held)
 {
     const struct node *node = held->held_by;
+    /* After a restart of the other nodes, nothing is known about it. */
+    bool lacks_watchdog = hf_xml_get(node->state, NODE_WATCHDOG) == NULL && !node->lost.unknown;
     int64_t hold_ms = 0;
 
     hf_parse_int64(hf_xml_get(node->state, NODE_LEASE_HOLD), &hold_ms);
@@ -146,7 +148,7 @@ static const char *lease_words(struct run *run, const struct resource *held)
         hold_ms > 0 ? hf_arena_printf(run->arena, ", about %lld s after its last renewal",
                                       (long long)((hold_ms + 999) / 1000))
                     : "",
-        hf_xml_get(node->state, NODE_WATCHDOG) != NULL ? "" : ", a watchdog or a shorter stop timeout");
+        lacks_watchdog ? ", a watchdog or a shorter stop timeout" : "");
 }
 
 static const char *timed_words(struct run *run, const struct resource *held)

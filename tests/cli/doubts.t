@@ -199,7 +199,7 @@ Created fencing level fl.
 Deleted fencing level fl-n1-1.
 warning: fencing_topology: 'b' is of class ocf, expected a fence device (stonith)
 $ for o in 'stop on-fail=standby' 'start on-fail=demote' 'monitor interval=10s on-fail=demote'; do holdfast configure primitive h Dummy op $o; done
-holdfast: refused (--force overrides): primitive h: op stop: found on-fail 'standby', expected one of block, fence, ignore
+holdfast: refused (--force overrides): primitive h: op stop: on-fail=standby is not allowed; use block, fence or ignore
 holdfast: refused (--force overrides): primitive h: op start: on-fail=demote is valid only for promote, and for monitor with role Promoted
 holdfast: refused (--force overrides): primitive h: op monitor: on-fail=demote is valid only for promote, and for monitor with role Promoted
 [3]
