@@ -288,8 +288,9 @@ bool sc_may_be_replacement(struct run *run, const struct resource *rsc);
 void sc_order_replacements(struct run *run);
 /* NULL unless the resource is a stopped primitive that is about to start. */
 struct action *sc_first_start(const struct resource *rsc);
-/* reason names the resource that is in the way. */
-void sc_block_start(struct action *start, const char *reason);
+/* Blocks the action.  reason names the resource that is in the way. */
+#define SC_BEING_SEARCHED "a deleted resource that is being probed"
+void sc_await_deleted(struct action *action, const char *reason);
 /* Of twins.c: makes a start wait for the stop of another resource that controls the same thing. */
 void sc_order_twins(struct run *run);
 /* Of promotable.c: whether the stop of an instance has failed while it may have been promoted. */

@@ -10,6 +10,7 @@
  * resources with the same agent and parameters have stopped on its node.  Those stops in turn wait for the
  * resources that depend on the new one, or a file system would be unmounted under its database.  The same
  * change may have altered the parameters, so the agent alone counts for a resource that has never run. */
+#include "daemon/sched/history.h"
 #include "daemon/sched/model.h"
 
 #define ANY_DIGEST "*"
@@ -209,6 +210,23 @@ static void order_probes(struct run *run, struct resource *rsc)
     }
 }
 
+/* A deleted resource that has not been found yet may have to stop first.  Without quorum, no stop can wait.
+ */
+static void await_search(const struct run *run, const struct node *node, const struct removed_list *list)
+{
+    if (!run->quorate || sc_attr(&node->attrs, HISTORY_SEARCHING) == NULL)
+        return;
+    for (const struct removed *at = list->at; at < list->at + list->n; at++) {
+        struct action *erasure = sc_first_action(at->stop->rsc, TASK_DELETE, node);
+
+        if (at->stopping)
+            continue;
+        sc_await_deleted(at->stop, SC_BEING_SEARCHED);
+        if (erasure != NULL)
+            sc_await_deleted(erasure, SC_BEING_SEARCHED);
+    }
+}
+
 void sc_order_removed(struct run *run)
 {
     sc_mark_recorded_stops(run);
@@ -217,6 +235,7 @@ void sc_order_removed(struct run *run)
 
         collect(run, run->by_name.at[n], &list);
         order_stops(run, &list);
+        await_search(run, run->by_name.at[n], &list);
         if (list.n > 0 && run->predecessors == NULL)
             run->predecessors = HF_ARENA_NEW(run->arena, struct names);
         for (int i = 0; i < list.n; i++) {

@@ -62,11 +62,11 @@ struct action *sc_first_start(const struct resource *rsc)
     return sc_find_action(rsc, sc_key(TASK_START), rsc->assigned);
 }
 
-void sc_block_start(struct action *start, const char *reason)
+void sc_await_deleted(struct action *action, const char *reason)
 {
-    start->flags &= ~(unsigned)ACT_RUNNABLE;
-    start->reason = reason;
-    start->cause.kind = DUE_TO_DELETED;
+    action->flags &= ~(unsigned)ACT_RUNNABLE;
+    action->reason = reason;
+    action->cause.kind = DUE_TO_DELETED;
 }
 
 static bool is_exclusive_in_any_role(const struct run *run, const struct resource *rsc)
@@ -102,7 +102,7 @@ static void order_after_stop(struct run *run, struct resource *old, struct actio
         if (old->active.at[i]->maintenance)
             kept_on = old->active.at[i];
     if ((is_blocked || kept_on->maintenance) && is_exclusive_in_any_role(run, start->rsc))
-        sc_block_start(
+        sc_await_deleted(
             start,
             hf_arena_printf(run->arena,
                             "the deleted resource %s, which has the same agent and has not stopped on %s",
@@ -135,7 +135,7 @@ static void order_new_resources(struct run *run, const struct resources *deleted
         if (start == NULL || !(sc_is_exclusive(run, rsc, false) || sc_may_be_replacement(run, rsc)))
             continue;
         if (sc_is_any_node_searching(run) && is_exclusive_in_any_role(run, rsc)) /* its agent is unknown */
-            sc_block_start(start, "a deleted resource that is being probed");
+            sc_await_deleted(start, SC_BEING_SEARCHED);
         for (int k = 0; k < deleted->n; k++)
             if (has_same_agent(rsc, deleted->at[k]) && !has_run_beside(run, rsc, deleted->at[k]))
                 order_after_stop(run, deleted->at[k], start);
@@ -219,7 +219,7 @@ static void order_new_vips(struct run *run, struct deleted_vips *deleted, const 
         if (start == NULL || !sc_is_vip(rsc))
             continue;
         if (deleted->obstacle != NULL && has_never_run(run, rsc))
-            sc_block_start(start, deleted->obstacle);
+            sc_await_deleted(start, deleted->obstacle);
         else if (deleted->stops.n > 0)
             sc_order_actions(run, all_stopped(run, deleted), start, AR_ORDERED);
     }
@@ -227,7 +227,7 @@ static void order_new_vips(struct run *run, struct deleted_vips *deleted, const 
 
 static void order_replaced_vips(struct run *run)
 {
-    struct deleted_vips deleted = {0};
+    struct deleted_vips deleted = {.obstacle = sc_is_any_node_searching(run) ? SC_BEING_SEARCHED : NULL};
 
     for (int i = 0; i < run->nodes.n; i++)
         find_deleted_vips(run, run->nodes.at[i], &deleted);

@@ -90,9 +90,9 @@ static void twins_order(struct run *run, struct resource *old, struct action *st
     if (probe != NULL)
         sc_order_actions(run, probe, start, AR_ORDERED);
     if (old->active.n > 0 && (!(old->flags & RSC_MANAGED) || old->active.at[0]->maintenance))
-        sc_block_start(start, hf_arena_printf(run->arena,
-                                              "%s, which has the same parameters and has not stopped on %s",
-                                              old->id, old->active.at[0]->name));
+        sc_await_deleted(start, hf_arena_printf(run->arena,
+                                                "%s, which has the same parameters and has not stopped on %s",
+                                                old->id, old->active.at[0]->name));
     for (int i = 0; i < stops.n; i++)
         sc_order_actions(run, stops.at[i], start, AR_SERIALIZE);
 }
