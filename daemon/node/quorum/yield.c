@@ -2,9 +2,8 @@
  *
  * Of two nodes, the side that holds the lock continues.  If that side is idle, the other one stops its
  * resources for nothing, and they stay down if they cannot run elsewhere.  An idle node therefore releases
- * the lock when corosync has been silent for a while, and bids again just before corosync can report a loss.
- * If the other node works, it has the lock by then, even if packet loss has kept the release from a server.
- * If it is dead, this node has the lock back in time.
+ * the lock when corosync has been silent for a while, and bids again a moment later.  If the other node
+ * works, it has the lock by then.  If it is dead, this node has the lock back when corosync reports the loss.
  *
  * A node that has won and then goes to standby makes the same offer.
  *
@@ -31,6 +30,15 @@ static int64_t yield_time(const struct node *node)
 static int64_t yield_duration_ms(const struct node *node)
 {
     return BID_MS + node->quorum->lock.lease_ms / 8;
+}
+
+/* A lock server may get the last renewal late, and the release not at all. */
+static int64_t yield_end(const struct node *node)
+{
+    int64_t expired = node->now + 2 * (int64_t)node->quorum->lock.lease_ms + BID_MS;
+    int64_t next_view = node->quorum->silence.since + node->notice_ms - BID_MS;
+
+    return expired < next_view ? expired : next_view;
 }
 
 /* With more nodes, corosync's majority decides. */
@@ -133,7 +141,7 @@ void yield_settle(struct node *node, bool members_support, bool (*is_idle)(const
     } else if (yield->state == YIELD_WAITING && yield->due <= node->now) {
         yield->state = YIELD_DONE;
         if (yield_is_useful(node) && is_idle(node))
-            yield_release(node, yield->silent_since + node->notice_ms - BID_MS);
+            yield_release(node, yield_end(node));
     }
 }
 
