@@ -664,6 +664,12 @@ static void persist_free(struct table *table, const struct lock *lock, struct ta
     persist_later(table, updates, &record);
 }
 
+/* By naming itself as the successor of another boot, a node says that it owns the lock at a higher term. */
+static bool succeeds_itself(const struct lock *lock, int node, const struct frame_item *item)
+{
+    return lock->holder == node && !lock->pending.active && strcmp(item->node, lock->cluster->nodes[node].name) == 0;
+}
+
 static void release(struct table *table, struct lock *lock, int node, const struct frame_item *item,
                     int64_t now, struct answers *answers)
 {
@@ -674,7 +680,7 @@ static void release(struct table *table, struct lock *lock, int node, const stru
         answer(answers, lock, FRAME_RELEASED, 0, NOBODY);
         return;
     }
-    if (!is_own(lock, node) || (item->term != lock->term && !any_term)) {
+    if (!(is_own(lock, node) || succeeds_itself(lock, node, item)) || (item->term != lock->term && !any_term)) {
         answer(answers, lock, FRAME_NOT_YOURS, remaining_ms(lock, now), holder_of(lock, now));
         return;
     }

@@ -619,6 +619,17 @@ static bool is_left_to_expire(const struct lock *lock)
     return lock->abandoned || (lock->lasting && lock->rank == LEASE_RANK_WATCH);
 }
 
+/* A server that has restarted with this node holds the lock for the previous boot, and so cannot help if another
+ * server fails.  That hold protects nothing once a majority has granted a higher term. */
+static bool is_held_for_earlier_boot(const struct step *step, const struct lock *lock, const struct view *view)
+{
+    const struct lease *lease = step->lease;
+
+    return lock->lasting && view->held && !view->renewable && view->seen < lock->token &&
+           lease->config.node != NULL && strcmp(view->holder, lease->config.node) == 0 &&
+           majority_until(lease, lock, lock->token, false) > step->now;
+}
+
 /* Asks one server to keep what it granted, or to join in.  A new lease needs a new term, and the old grant is
  * renewed until the server has written that term. */
 static void renew_at(const struct step *step, struct lock *lock, unsigned index)
@@ -631,6 +642,8 @@ static void renew_at(const struct step *step, struct lock *lock, unsigned index)
         ask(step, index, lock, FRAME_RENEW, view->term, NULL);
     if (view->renewable && !has_other_lease(step->lease, view))
         return;
+    if (is_held_for_earlier_boot(step, lock, view))
+        ask(step, index, lock, FRAME_RELEASE, view->seen, step->lease->config.node);
     if (view->asked_term < lock->token || view->asked_term <= view->seen)
         view->asked_term = view->seen < lock->token ? lock->token : view->seen + 1;
     else if (view->asked_drain_ms != lock->drain_ms) /* the server may be writing that term with the other time */

@@ -516,6 +516,23 @@ static void a_rebooted_node_gets_nothing_until_it_has_its_lease(struct report *r
     cluster_free(cluster);
 }
 
+/* Its own lock server has restarted too, and holds the lock for the previous boot for another hold time. */
+static void a_rebooted_node_soon_has_its_lease_from_all_servers(struct report *report)
+{
+    struct cluster *cluster = make(report, 0);
+    unsigned stops;
+
+    cluster_power_off(cluster, N2);
+    one_resource_expect(report, cluster, N1);
+    cluster_power_on(cluster, N2);
+    expect(report, time_until_on(cluster, N2) < 10000, "r fails back");
+    cluster_elapse(cluster, LEASE_MS);
+    stops = cluster_count(cluster, "stop");
+    cluster_power_off(cluster, N1);
+    expect_undisturbed(report, cluster, stops);
+    cluster_free(cluster);
+}
+
 /* --- stops that begin late --- */
 
 static void a_stop_does_not_wait_for_a_reload(struct report *report)
@@ -1484,6 +1501,7 @@ static const struct story stories[] = {
     STORY(a_failed_stop_is_forgiven_once_the_resource_has_stopped),
     STORY(a_cut_off_node_that_stops_in_time_is_not_reset),
     STORY(a_rebooted_node_gets_nothing_until_it_has_its_lease),
+    STORY(a_rebooted_node_soon_has_its_lease_from_all_servers),
     STORY(a_stop_does_not_wait_for_a_reload),
     STORY(an_interrupted_start_is_reported_as_such),
     STORY(a_resource_that_is_blocked_too_late_stops_with_the_others),
