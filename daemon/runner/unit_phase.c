@@ -96,14 +96,15 @@ bool unit_is_abandoned(sd_bus *bus, const char *unit)
     HF_CLEANUP(hf_buf_free) struct hf_buf its_cgroups = {0};
     uint32_t pid = 0;
 
-    sd_bus_get_property_trivial(bus, SYSTEMD, path, SYSTEMD ".Service", "ExecMainPID", NULL, 'u', &pid);
-    if (pid == 0)
-        return false;
     state = systemd_get_text(bus, path, SYSTEMD_UNIT, "ActiveState");
     if (state == NULL || (strcmp(state, "inactive") != 0 && strcmp(state, "failed") != 0))
         return false;
     if (phase_has_survivors(bus, path))
         return true;
+    /* A later attempt to start the unit erases this. */
+    sd_bus_get_property_trivial(bus, SYSTEMD, path, SYSTEMD ".Service", "ExecMainPID", NULL, 'u', &pid);
+    if (pid == 0)
+        return false;
     cgroup = systemd_get_text(bus, path, SYSTEMD ".Service", "ControlGroup");
     file = hf_asprintf("/proc/%u/cgroup", pid);
     return cgroup != NULL && *cgroup != '\0' && hf_read_file(file, CGROUP_FILE_MAX, &its_cgroups) == 0 &&

@@ -98,6 +98,14 @@ story "a stop waits for a child on which systemd has given up"
 printf '[Service]\nExecStart=/bin/sh -c "sh /run/worker; true"\nSendSIGKILL=no\nTimeoutStopSec=100ms\n' | put_unit wrapped.service
 stops_worker wrapped
 
+story "a restart that systemd refuses leaves the old process behind"
+check "the unit starts" agent start wrapped
+within 10 "the worker runs" on n1 test -e /run/working
+refute "the restart fails" on n1 sh -c 'touch /run/busy && systemctl restart wrapped'
+check "the probe does not call the unit stopped" exits 1 agent monitor wrapped
+on n1 rm /run/busy
+check "a stop ends that" agent stop wrapped
+
 story "a probe waits for a start that systemd has queued"
 printf '[Service]\nType=oneshot\nExecStart=/bin/sleep 3\n' | put_unit early.service
 printf '[Unit]\nWants=early.service\nAfter=early.service\n[Service]\nExecStart=/bin/sleep infinity\n' | put_unit late.service
