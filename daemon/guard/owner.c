@@ -79,12 +79,15 @@ static int64_t owner_absent_since(const struct guard *guard)
 }
 
 /* If corosync hangs as well, the other nodes exclude this one after a few seconds, and stop everything unless
- * they have the lock `cluster' by then.  With node leases, it does no harm to release that lock early. */
+ * they have the lock `cluster' by then.  With node leases, it is safe to release that lock early.  An
+ * occupied node keeps it for a daemon that is restarting, which would otherwise stop the resources. */
 static bool owner_has_missed_a_beat(const struct guard *guard)
 {
     const struct node_lease_order *order = &guard->own.state.order;
     int64_t ms = guard->alive.limit_ms / GUARD_BEATS_IN_LIMIT + LATE_BEAT_MS;
 
+    if (order->occupied && guard->unattended_since != NEVER)
+        return false;
     return order->wanted && guard->alive.limit_ms != 0 &&
            guard->now - guard->alive_at >= (ms > order->pause_ms ? ms : order->pause_ms) * MS;
 }
