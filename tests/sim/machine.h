@@ -202,6 +202,7 @@ void sim_server_kill(struct machine *machine);
 /* Gives the server the cluster's key.  With is_new, also tells it that the cluster begins at term. */
 void sim_server_introduce(struct machine *machine, bool is_new, uint64_t term);
 void sim_server_lose_disk(struct machine *machine);
+int64_t sim_server_last_copy(const struct machine *machine); /* ms: when it last worked on the copy */
 bool sim_server_accepts(const struct machine *machine, bool copies);
 /* Length 0 means that the client has closed the connection. */
 void sim_server_receive(struct connection *connection, const void *bytes, size_t length);

@@ -1250,7 +1250,23 @@ static void a_replaced_lock_server_has_the_copy_when_it_grants(struct report *re
     expect_takeover(report, cluster, 0);
 }
 
-/* The guard of the hung daemon keeps the lock `cluster' for 20 s. */
+/* A node that is rolled back to a snapshot learns of the record only from the copy. */
+static void the_parking_record_soon_reaches_the_lock_servers(struct report *report)
+{
+    struct cluster *cluster = make(report, 0);
+    int64_t parked_at;
+
+    cluster_elapse(cluster, 15000);
+    expect_done(report, cluster, N1, "<change>" PROPERTY("maintenance-mode", "true") "</change>");
+    for (int ms = 0; ms < 1000 && !is_parked(cluster, "n2"); ms++)
+        cluster_elapse(cluster, 1);
+    parked_at = world_now(cluster_world(cluster));
+    cluster_elapse(cluster, 500);
+    expect(report, sim_server_last_copy(&cluster->machines[ARBITER]) > parked_at,
+           "the arbiter has a new copy");
+    cluster_free(cluster);
+}
+
 static void a_hung_holder_stops_nothing_on_the_other_node(struct report *report)
 {
     struct cluster *cluster = make(report, 0);
@@ -1541,6 +1557,7 @@ static const struct story stories[] = {
     STORY(a_lone_survivor_still_waits_for_what_is_parked),
     STORY(a_claim_on_disk_ends_when_its_node_has_had_quorum),
     STORY(a_replaced_lock_server_has_the_copy_when_it_grants),
+    STORY(the_parking_record_soon_reaches_the_lock_servers),
     STORY(a_hung_holder_stops_nothing_on_the_other_node),
     STORY(a_problem_with_the_copy_ends_when_the_node_rejoins),
     STORY(a_node_does_not_leave_while_it_looks_for_a_deleted_resource),

@@ -219,6 +219,11 @@ void sim_server_receive(struct connection *connection, const void *bytes, size_t
 
 /* --- start and stop --- */
 
+int64_t sim_server_last_copy(const struct machine *machine)
+{
+    return machine->server->copies_busy_until / SIM_MS;
+}
+
 bool sim_server_accepts(const struct machine *machine, bool copies)
 {
     return machine->server != NULL && machine->has_key &&

@@ -16,7 +16,8 @@
 
 enum {
     AGAIN_MS = 500,
-    BEHIND_MS = 5000,   /* delay of the servers' copy while no node is missing */
+    SOON_MS = 300,      /* delay of the servers' copy while no node is missing, for the changes that follow */
+    BEHIND_MS = 5000,   /* between two such copies */
     ANEW_MS = 600000,   /* refresh interval without changes, in case a server missed one */
     GROWTH = 16 * 1024, /* bytes by which the changes may exceed the snapshot before a new snapshot */
     KEYS_MAX = 4,
@@ -274,13 +275,16 @@ static bool is_behind(const struct node *node)
 {
     struct copies *copies = node->quorum->copies;
     struct cib_lineage here = lineage_here(node);
+    int64_t due = node->now + SOON_MS;
 
     if (!copies->learned)
         return true;
+    if (due < copies->brought_at + BEHIND_MS)
+        due = copies->brought_at + BEHIND_MS;
     if (cib_lineage_compare(&here, &copies->has) == 0)
         copies->behind_at = anew_at(copies);
-    else if (copies->behind_at == 0 || copies->behind_at > node->now + BEHIND_MS)
-        copies->behind_at = node->now + BEHIND_MS;
+    else if (copies->behind_at == 0 || copies->behind_at > due)
+        copies->behind_at = due;
     return copies->behind_at <= node->now;
 }
 
