@@ -3,6 +3,8 @@
 
 #include "tests/sim/one_resource.h"
 
+#include "daemon/cib/query.h"
+#include "daemon/sched/history.h"
 #include "lib/xml.h"
 #include "status/report.h"
 #include "tests/sim/machine.h"
@@ -70,6 +72,27 @@ static void a_cleanup_after_a_recovery_is_no_outage(struct report *report)
     cluster_free(cluster);
 }
 
+static void a_node_that_returns_has_forgotten_the_cleanup(struct report *report)
+{
+    struct cluster *cluster =
+        make_failed(report, STORY_BEGIN("false") R_WITH("on-fail='stop'", "20s") "</change>");
+    static const unsigned sides[WORLD_NODES] = {0, 1};
+
+    expect_done(report, cluster, N1, "<cleanup resource='r'/>");
+    cluster_elapse(cluster, OPERATION_MS / 2);
+    cluster_cut(cluster, sides);
+    cluster_favour(cluster, N2);
+    cluster_elapse(cluster, 40000);
+    expect(report, cluster_where(cluster, "r") == N2, "r serves again");
+    expect_done(report, cluster, N2, "<change><delete id='r-on'/></change>");
+    cluster_slow(cluster, N1, "r", "monitor", 0);
+    cluster_heal(cluster);
+    cluster_elapse(cluster, 5000);
+    expect(report, cib_transient(cib_node_state(cluster_cib(cluster, N2), "n1"), HISTORY_CLEARED "r") == NULL,
+           "the next outage will not be blamed on the cleanup");
+    cluster_free(cluster);
+}
+
 static bool explain_says(struct cluster *cluster, unsigned node, const char *text)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;
@@ -117,6 +140,7 @@ int main(int argc, char **argv)
     static const struct story stories[] = {
         STORY(a_cleanup_does_not_end_an_outage),
         STORY(a_cleanup_after_a_recovery_is_no_outage),
+        STORY(a_node_that_returns_has_forgotten_the_cleanup),
         STORY(a_gated_resource_waits_for_its_lock),
         STORY(another_resource_waits_for_the_node_lease),
         {NULL, NULL},

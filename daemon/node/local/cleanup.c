@@ -133,8 +133,7 @@ void cleanup_note_result(struct node *node, const struct operation_result *resul
     struct hf_buf update = {0};
     char id[12];
 
-    if (result->op.interval_ms > 0 || result->status != RUNNER_DONE ||
-        (shown != OPERATION_RUNNING && shown != OPERATION_PROMOTED))
+    if (result->status != RUNNER_DONE || (shown != OPERATION_RUNNING && shown != OPERATION_PROMOTED))
         return;
     name = hf_asprintf(HISTORY_CLEARED "%s", result->op.resource);
     for (size_t i = 0; i < node->n_members; i++)

@@ -686,6 +686,7 @@ static void put_remembered(struct node *node, struct hf_buf *update)
 
         if (cib_document_attribute(document, id, name) == NULL && !vip_is_own_attribute(name) &&
             strcmp(name, HISTORY_STANDBY) != 0 && strcmp(name, HISTORY_LEASE_AWAITED) != 0 &&
+            strncmp(name, HISTORY_CLEARED, strlen(HISTORY_CLEARED)) != 0 &&
             strcmp(name, HISTORY_SEARCHING) != 0 && strcmp(name, NODE_TROUBLE_ATTRIBUTE NODE_ALONE_TROUBLE) != 0)
             cib_status_set_attribute(update, id, name, pair.value);
     }
