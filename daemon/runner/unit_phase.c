@@ -33,12 +33,18 @@ static bool phase_has_start_job(sd_bus *bus, const char *path)
     return type != NULL && (strcmp(type, "start") == 0 || strcmp(type, "restart") == 0);
 }
 
+static uint64_t phase_time(sd_bus *bus, const char *path, const char *property)
+{
+    uint64_t us = 0;
+
+    sd_bus_get_property_trivial(bus, SYSTEMD, path, SYSTEMD_UNIT, property, NULL, 't', &us);
+    return us;
+}
+
 static bool phase_is_stuck(sd_bus *bus, const char *path)
 {
-    uint64_t changed_us = 0;
+    uint64_t changed_us = phase_time(bus, path, "StateChangeTimestampMonotonic");
 
-    sd_bus_get_property_trivial(bus, SYSTEMD, path, SYSTEMD_UNIT, "StateChangeTimestampMonotonic", NULL, 't',
-                                &changed_us);
     return changed_us != 0 && hf_monotonic_ms() - (int64_t)(changed_us / 1000) > STUCK_MS;
 }
 
@@ -109,6 +115,34 @@ bool unit_is_abandoned(sd_bus *bus, const char *unit)
     file = hf_asprintf("/proc/%u/cgroup", pid);
     return cgroup != NULL && *cgroup != '\0' && hf_read_file(file, CGROUP_FILE_MAX, &its_cgroups) == 0 &&
            strstr(hf_buf_text(&its_cgroups), cgroup) != NULL;
+}
+
+static bool phase_has_stop_command(sd_bus *bus, const char *path)
+{
+    HF_CLEANUP(sd_bus_message_unrefp) sd_bus_message *reply = NULL;
+
+    return sd_bus_get_property(bus, SYSTEMD, path, SYSTEMD ".Service", "ExecStop", NULL, &reply,
+                               "a(sasbttttuii)") >= 0 &&
+           sd_bus_message_enter_container(reply, 'a', "(sasbttttuii)") > 0 &&
+           sd_bus_message_at_end(reply, false) == 0;
+}
+
+static bool phase_service_has(sd_bus *bus, const char *path, const char *property, const char *expected)
+{
+    HF_CLEANUP(hf_freep) char *value = systemd_get_text(bus, path, SYSTEMD ".Service", property);
+
+    return value != NULL && strcmp(value, expected) == 0;
+}
+
+/* The times tell a stop that has timed out from a start that has. */
+bool unit_stop_was_cut_short(sd_bus *bus, const char *unit)
+{
+    HF_CLEANUP(hf_freep) char *path = systemd_unit_path(unit);
+
+    return phase_service_has(bus, path, "Result", "timeout") &&
+           phase_service_has(bus, path, "Type", "oneshot") && phase_has_stop_command(bus, path) &&
+           phase_time(bus, path, "ActiveExitTimestampMonotonic") >
+               phase_time(bus, path, "InactiveExitTimestampMonotonic");
 }
 
 bool unit_has_stop_job(sd_bus *bus, const char *unit)

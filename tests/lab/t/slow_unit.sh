@@ -106,6 +106,15 @@ check "the probe does not call the unit stopped" exits 1 agent monitor wrapped
 on n1 rm /run/busy
 check "a stop ends that" agent stop wrapped
 
+story "systemd cuts short the stop command of a unit without a process"
+printf '[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/bin/true\nExecStop=/bin/sleep 60\nTimeoutStopSec=200ms\n' |
+    put_unit remote.service
+check "the unit starts" agent start remote
+check "its stop fails" exits 1 agent stop remote
+check "so does a probe" exits 1 agent monitor remote
+on n1 systemctl reset-failed remote
+check "until the failure is reset" exits 7 agent monitor remote
+
 story "a probe waits for a start that systemd has queued"
 printf '[Service]\nType=oneshot\nExecStart=/bin/sleep 3\n' | put_unit early.service
 printf '[Unit]\nWants=early.service\nAfter=early.service\n[Service]\nExecStart=/bin/sleep infinity\n' | put_unit late.service
