@@ -144,6 +144,8 @@ bool status_is_parked(const xmlNode *cib, const struct status_model *model,
         return record_names(cib_transient(state, HISTORY_LOST_STOPS), resource->id);
     if (node->unmonitored)
         return model->maintenance_mode || strcmp(model->no_quorum_policy, "freeze") == 0;
+    /* A resource with requires=lease is stopped when its lock is lost. */
     return !resource->managed || resource->blocked || node->maintenance ||
-           strcmp(model->no_quorum_policy, "freeze") == 0;
+           (strcmp(model->no_quorum_policy, "freeze") == 0 &&
+            (resource->required == NULL || strcasecmp(resource->required, "lease") != 0));
 }

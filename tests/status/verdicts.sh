@@ -335,6 +335,9 @@ situation "it has none" 'degraded resource-unmanaged' 'holdfast resource unmanag
 same "no failover time is promised" 1 "$(holdfast status protection | grep -c 'no automatic failover.*vip')"
 situation "a frozen node would keep its resources" 'degraded no-failover' 'holdfast configure property no-quorum-policy=freeze'
 says "would not fail over from n2, because no-quorum-policy=freeze"
+same "they count as parked" 1 "$(holdfast status protection | grep -c 'parked.* app ')"
+holdfast resource meta app set requires lease >/dev/null 2>&1
+same "unless they have a lock of their own" 0 "$(holdfast status protection | grep -c 'parked.* app ')"
 situation "a watchdog does not change that" 'degraded no-failover' \
     'holdfast configure property no-quorum-policy=freeze && sed -i "s/<node_state /&watchdog-ms=\"10000\" /" cib.xml'
 situation "a gate that no monitor has confirmed" 'degraded not-gated' \
