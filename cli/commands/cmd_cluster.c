@@ -308,8 +308,9 @@ static struct hf_error *run_accept_loss(struct session *session, int argc, char 
                   "Permanently discard the changes that other nodes made while this node was down?")))
         return hf_error_new(
             HF_REFUSED,
-            "changes that other nodes made while this node was down would be lost\n"
-            "hint: start one of those nodes; if none will return, --force discards the changes permanently");
+            "changes that other nodes made while this node was down would be lost, and so would the record of "
+            "resources that were left running there, which could then run twice\n"
+            "hint: start one of those nodes; if they are off for good, --force discards the changes permanently");
     return result_add(session, session_call(session, "<accept-loss/>", SESSION_CALL_MS, &reply),
                       "The cluster continues with this node's configuration.");
 }
