@@ -15,6 +15,7 @@
 #include "status/finding.h"
 
 enum {
+    SAME_MOMENT_MS = 1000, /* events further apart get entries of their own */
     QUIET_MS = 60000,
     BRIEF_LOSS_MS = 3000, /* a shorter loss of quorum is a normal part of a failover */
     SLOW_MS = 1000,       /* the duration of a faster start or stop is not shown */
@@ -97,14 +98,15 @@ static struct entry *add_entry(struct timeline *timeline, int64_t ms, const char
     return &timeline->entries[timeline->count++];
 }
 
-/* Adds "SUBJECT TEXT", or only the subject if the previous entry has the same text. */
+/* Adds "SUBJECT TEXT", or only the subject if the previous entry has the same text and time. */
 static void say(struct timeline *timeline, const struct logged *line, const char *subject, const char *text)
 {
     struct entry *entry = timeline->count == 0 ? NULL : &timeline->entries[timeline->count - 1];
     const char *node = writer_of(timeline, line);
 
     if (entry == NULL || entry->text == NULL || entry->node != node || entry->chapter != timeline->chapter ||
-        entry->n_subjects == 0 || strcmp(entry->subjects[0], subject) == 0 || strcmp(entry->text, text) != 0)
+        line->ms - entry->ms >= SAME_MOMENT_MS || entry->n_subjects == 0 ||
+        strcmp(entry->subjects[0], subject) == 0 || strcmp(entry->text, text) != 0)
         entry = add_entry(timeline, line->ms, node, text);
     if (entry->n_subjects < SUBJECTS_SHOWN)
         entry->subjects[entry->n_subjects] = subject;

@@ -216,6 +216,16 @@ static void test_the_daemons_own_changes_are_omitted(void **state)
                               "  00:00:03             anna changed the configuration: members\n");
 }
 
+static void test_a_later_stop_has_its_own_time(void **state)
+{
+    const struct node_log log = {"a", AT("@done\tshop\tstop", 3, 10, 9000) AT("@done\tjob\tstop", 3, 11, 9100)
+                                          AT("@done\tledger\tstop", 3, 12, 12500)};
+    HF_CLEANUP(hf_freep) char *text = tell(&log, 1, NULL);
+
+    assert_non_null(strstr(text, "shop and job stopped on a\n"));
+    assert_non_null(strstr(text, "00:00:12  a          ledger stopped on a\n"));
+}
+
 static void test_nobody_tells_anything(void **state)
 {
     const struct node_log logs[] = {{"n1", "5 0 x\n\n5 0 3 10 7200000000 5\n"}, {"n2", NULL}};
@@ -239,6 +249,7 @@ int main(void)
         cmocka_unit_test(test_a_removed_resource_has_no_previous_node),
         cmocka_unit_test(test_a_daemon_that_left_may_still_run),
         cmocka_unit_test(test_the_daemons_own_changes_are_omitted),
+        cmocka_unit_test(test_a_later_stop_has_its_own_time),
         cmocka_unit_test(test_nobody_tells_anything),
     };
 
