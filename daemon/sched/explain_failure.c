@@ -4,6 +4,7 @@
 #include "lib/error_hint.h"
 
 enum { TIMED_OUT = 2, LEAST_TIMEOUT_S = 60, TIMES_LONGER = 3 };
+enum { LEASED_STOP_S = 45 }; /* the default max-hold of the lock servers covers this */
 
 static const struct status_failure *last_failure(const struct run *run, const struct resource *rsc,
                                                  const struct node *node)
@@ -87,6 +88,8 @@ static const char *longer_timeout(struct run *run, const struct resource *rsc,
     seconds = TIMES_LONGER * sc_seconds(own);
     if (seconds < LEAST_TIMEOUT_S)
         seconds = LEAST_TIMEOUT_S;
+    if (sc_eq(failure->operation, "stop") && !run->fencing_enabled && sc_seconds(own) < LEASED_STOP_S)
+        seconds = LEASED_STOP_S;
     if (op == NULL && sc_eq(failure->operation, "monitor"))
         return hf_arena_printf(run->arena,
                                "holdfast configure op_defaults timeout=%llds && holdfast resource cleanup %s",
