@@ -288,9 +288,9 @@ static int probe(sd_bus *bus, const char *unit)
         return RUNNER_OCF_OK;
     if (unit_parts_remain(bus, unit_root(), unit))
         return complain(RUNNER_OCF_ERROR, unit, "it has stopped, but a unit that stops with it is still running");
-    if (strcmp(state, "failed") == 0 && unit_stop_was_cut_short(bus, unit))
+    if (strcmp(state, "failed") == 0 && unit_stop_command_failed(bus, unit))
         return complain(RUNNER_OCF_ERROR, unit,
-                        "its stop command timed out; once the service has ended, run 'systemctl reset-failed'");
+                        "its stop command failed; once the service has ended, run 'systemctl reset-failed'");
     return unit_is_abandoned(bus, unit)
                ? complain(RUNNER_OCF_ERROR, unit, "systemd has given up on it, but one of its processes is still running")
                : RUNNER_OCF_NOT_RUNNING;

@@ -127,20 +127,13 @@ static bool phase_has_stop_command(sd_bus *bus, const char *path)
            sd_bus_message_at_end(reply, false) == 0;
 }
 
-static bool phase_service_has(sd_bus *bus, const char *path, const char *property, const char *expected)
-{
-    HF_CLEANUP(hf_freep) char *value = systemd_get_text(bus, path, SYSTEMD ".Service", property);
-
-    return value != NULL && strcmp(value, expected) == 0;
-}
-
-/* The times tell a stop that has timed out from a start that has. */
-bool unit_stop_was_cut_short(sd_bus *bus, const char *unit)
+/* The times tell a failed stop from a failed start. */
+bool unit_stop_command_failed(sd_bus *bus, const char *unit)
 {
     HF_CLEANUP(hf_freep) char *path = systemd_unit_path(unit);
+    HF_CLEANUP(hf_freep) char *type = systemd_get_text(bus, path, SYSTEMD ".Service", "Type");
 
-    return phase_service_has(bus, path, "Result", "timeout") &&
-           phase_service_has(bus, path, "Type", "oneshot") && phase_has_stop_command(bus, path) &&
+    return type != NULL && strcmp(type, "oneshot") == 0 && phase_has_stop_command(bus, path) &&
            phase_time(bus, path, "ActiveExitTimestampMonotonic") >
                phase_time(bus, path, "InactiveExitTimestampMonotonic");
 }

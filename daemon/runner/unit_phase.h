@@ -16,9 +16,9 @@ enum unit_phase unit_phase(sd_bus *bus, const char *unit);
 /* Whether a process that should have ended has outlived its service.  That happens with SendSIGKILL=no or
  * KillMode=none, or if it hangs in the kernel. */
 bool unit_is_abandoned(sd_bus *bus, const char *unit);
-/* Whether systemd has killed the stop command of a service without a process of its own.  Such a unit
+/* Whether a failed unit is a service without a process of its own, and has failed in its stop.  Such a unit
  * controls something that runs elsewhere, such as a container, and that may still be running. */
-bool unit_stop_was_cut_short(sd_bus *bus, const char *unit);
+bool unit_stop_command_failed(sd_bus *bus, const char *unit);
 bool unit_has_start_job(sd_bus *bus, const char *unit);
 bool unit_has_stop_job(sd_bus *bus, const char *unit);
 

@@ -106,14 +106,19 @@ check "the probe does not call the unit stopped" exits 1 agent monitor wrapped
 on n1 rm /run/busy
 check "a stop ends that" agent stop wrapped
 
-story "systemd cuts short the stop command of a unit without a process"
-printf '[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/bin/true\nExecStop=/bin/sleep 60\nTimeoutStopSec=200ms\n' |
-    put_unit remote.service
-check "the unit starts" agent start remote
-check "its stop fails" exits 1 agent stop remote
-check "so does a probe" exits 1 agent monitor remote
-on n1 systemctl reset-failed remote
-check "until the failure is reset" exits 7 agent monitor remote
+story "the stop command of a unit without a process fails"
+for command in '/bin/sleep 60' /bin/false; do
+    printf '[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/bin/true\nExecStop=%s\nTimeoutStopSec=200ms\n' "$command" |
+        put_unit remote.service
+    check "the unit starts" agent start remote
+    check "its stop fails with $command" exits 1 agent stop remote
+    check "so does a probe" exits 1 agent monitor remote
+    on n1 systemctl reset-failed remote
+    check "until the failure is reset" exits 7 agent monitor remote
+done
+printf '[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/bin/false\nExecStop=/bin/false\n' | put_unit remote.service
+refute "a start fails" agent start remote
+check "that leaves nothing to stop" agent stop remote
 
 story "a probe waits for a start that systemd has queued"
 printf '[Service]\nType=oneshot\nExecStart=/bin/sleep 3\n' | put_unit early.service
