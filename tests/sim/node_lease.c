@@ -345,6 +345,29 @@ static void a_new_daemon_waits_until_a_new_guard_has_its_locks(struct report *re
     cluster_free(cluster);
 }
 
+static void a_guard_that_has_lost_its_file_does_not_delay_the_reset(struct report *report)
+{
+    for (int is_cut = 0; is_cut < 2; is_cut++) {
+        struct cluster *cluster = make(report, WATCHDOG_MS);
+        unsigned stops = cluster_count(cluster, "stop");
+
+        cluster_slow(cluster, N2, "r", "stop", 19000);
+        if (is_cut)
+            one_resource_cut(cluster, N2);
+        sim_guard_kill(&cluster->machines[N2]);
+        cluster->machines[N2].node_lease = (struct node_lease){0};
+        cluster_elapse(cluster, 100);
+        sim_guard_start(&cluster->machines[N2]);
+        if (is_cut) {
+            time_until_on(cluster, N1);
+            expect_takeover(report, cluster, 1);
+        } else {
+            expect_undisturbed(report, cluster, stops);
+            cluster_free(cluster);
+        }
+    }
+}
+
 static void a_monitor_during_a_restart_of_the_guard_is_no_failure(struct report *report)
 {
     struct cluster *cluster = make_with_vip(report, UNFENCED(STORY_VIP VIP_MONITOR R("20s") VIP_BEFORE_R));
@@ -1507,6 +1530,7 @@ static const struct story stories[] = {
     STORY(an_instance_that_stays_promoted_is_monitored),
     STORY(a_start_behind_an_unmanaged_member_follows_the_promotion),
     STORY(a_new_daemon_waits_until_a_new_guard_has_its_locks),
+    STORY(a_guard_that_has_lost_its_file_does_not_delay_the_reset),
     STORY(a_monitor_during_a_restart_of_the_guard_is_no_failure),
     STORY(a_new_daemon_waits_a_lease_for_a_slow_guard),
     STORY(a_lock_applies_until_the_stop_even_after_an_upgrade),

@@ -118,12 +118,30 @@ bool own_lease_is_claimed(const struct node *node)
 
 /* --- inputs --- */
 
+/* A new guard that has not found its predecessor's file does not know that the node is bound, or until when.
+ */
+static void own_lease_keep_binding(struct node_lease *report, const struct node_lease *previous)
+{
+    if (!previous->is_bound || report->is_bound || (report->order.node != 0 && !report->order.occupied))
+        return;
+    if (report->order.node == 0)
+        report->order = previous->order;
+    report->is_bound = true;
+    report->is_sufficient = previous->is_sufficient;
+    report->token = previous->token;
+    report->valid_until = previous->valid_until;
+    report->held_until = previous->held_until;
+}
+
 void own_lease_news(struct node *node, const struct node_event *event)
 {
     struct own_lease *lease = node->local->lease;
+    const struct node_lease previous = lease->report;
 
     lease->guard = event->node_lease.report == NULL ? GUARD_TOO_OLD : GUARD_SUPPORTS;
     lease->report = event->node_lease.report == NULL ? (struct node_lease){0} : *event->node_lease.report;
+    if (lease->guard == GUARD_SUPPORTS)
+        own_lease_keep_binding(&lease->report, &previous);
     if (event->node_lease.is_first)
         lease->order.node = 0; /* the last order may have been lost with the connection */
     if (lease->order.serial < lease->report.order.serial)
