@@ -167,8 +167,8 @@ static struct guard_lock news_lock(const struct guard *guard, const struct lock 
         status.holder = "";
     if (lock->is_own) {
         report.want.rank = 0;
-    } else if (report.want.rank == LEASE_RANK_WATCH) { /* watching a lock is not bidding for it */
-        report.want.rank = 0;
+    } else if (report.want.rank == LEASE_RANK_WATCH) {           /* watching a lock is not bidding for it */
+        report.want.rank = lock->ordered ? LEASE_RANK_WATCH : 0; /* holdfastd compares it with its order */
         status = (struct lease_lock_status){.state = LEASE_IDLE, .holder = status.holder};
     }
     report.state = status.state;

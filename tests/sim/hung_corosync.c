@@ -343,6 +343,32 @@ static void an_excluded_node_leaves_the_lock_to_the_majority(struct report *repo
     }
 }
 
+/* The excluded node keeps trying to join, so the majority forms one ring after another as well. */
+static void a_minority_does_not_take_the_lock_from_a_stale_majority(struct report *report)
+{
+    for (uint64_t seed = 1; seed <= SEEDS; seed++) {
+        struct cluster *cluster = broken_link_cluster(report, 3, seed);
+        unsigned excluded = (cluster_decider(cluster) + 1) % 3, owner = (excluded + 1 + seed % 2) % 3, stops;
+
+        one_resource_place(report, cluster, owner);
+        stops = cluster_count(cluster, "stop");
+        for (unsigned node = 0; node < 3; node++)
+            world_hang_corosync(cluster->world, node, true);
+        cluster_elapse(cluster, TOKEN_MS);
+        world_report_lone_ring(cluster->world, excluded);
+        for (int ms = 0; ms < RING_EVERY_MS && cluster_holder(cluster, "cluster") != (int)excluded; ms++)
+            cluster_elapse(cluster, 1);
+        expect(report, cluster_holder(cluster, "cluster") != (int)excluded,
+               "the minority never has the lock");
+        cluster_elapse(cluster, 2 * (int64_t)RING_EVERY_MS);
+        for (unsigned node = 0; node < 3; node++)
+            world_hang_corosync(cluster->world, node, false);
+        one_resource_expect(report, cluster, owner);
+        expect(report, cluster_count(cluster, "stop") == stops, "nothing was stopped");
+        cluster_free(cluster);
+    }
+}
+
 static void a_node_that_cannot_act_does_not_keep_a_lock_that_it_wins_back(struct report *report)
 {
     struct cluster *cluster = broken_link_cluster(report, 2, 1);
@@ -406,6 +432,7 @@ static const struct story stories[] = {
     STORY(rings_without_messages_do_not_keep_a_node_without_a_claim),
     STORY(the_holder_of_the_lock_ends_the_patience),
     STORY(an_excluded_node_leaves_the_lock_to_the_majority),
+    STORY(a_minority_does_not_take_the_lock_from_a_stale_majority),
     STORY(a_node_that_cannot_act_does_not_keep_a_lock_that_it_wins_back),
     STORY(an_excluded_node_does_not_blame_the_daemons_of_the_others),
     {NULL, NULL},

@@ -6,6 +6,8 @@
  * lock's term orders the CIB's generations: what the side without the lock did never wins. */
 #include "daemon/node/quorum/private.h"
 
+#include "daemon/lease/lease.h"
+
 /* Lock servers that have just come, too. */
 static bool has_servers(const struct node *node)
 {
@@ -365,6 +367,9 @@ static void want(struct node *node)
         return;
     while (rank < count && cib_member_node(members[rank]) != node->self)
         rank++;
+    /* A minority only watches.  With the lock, it would look like a partition that works (silence.c). */
+    if (is_lock_useless(node) && !node->quorum->lock.owned)
+        rank = LEASE_RANK_WATCH;
     if (node->quorum->lock_wanted && node->quorum->lock_rank == rank)
         return;
     node->quorum->lock_wanted = true;
