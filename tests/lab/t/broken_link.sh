@@ -8,6 +8,7 @@
 . "$top/tests/lab/marker.sh"
 
 sample_status() { for node in n1 n2 n3; do hf "$node" status --brief; done >>"$scratch/status" 2>&1; }
+times_with_lock() { lab log "$1" holdfastd | awk '/the lock .cluster. is held here/ { n++ } END { print n + 0 }'; }
 has_moved() {
     sample_status
     marked n1 || marked n3
@@ -31,6 +32,15 @@ equal "no node blames a daemon" 0 "$(grep -cE '(corosync|holdfastd) (is|does) no
 check "the link is repaired" lab heal
 within 60 "they are one cluster" online n1 n1 n2 n3
 within 60 "the resource runs on n2" marked n2
+
+# Corosync excludes n1, which keeps trying to join. The majority then delivers little or nothing.
+locks=$(times_with_lock n1)
+check "n2 no longer hears n1" lab cut n1 n2 --one-way
+sleep 30 # three times as long as a view takes to become stale
+check "the resource still runs on n2" marked n2
+equal "n1 has not taken the lock" "$locks" "$(times_with_lock n1)"
+check "the link is repaired" lab heal
+within 60 "they are one cluster" online n1 n1 n2 n3
 check "never on two nodes" never_two
 
 finish
