@@ -369,6 +369,27 @@ static void a_minority_does_not_take_the_lock_from_a_stale_majority(struct repor
     }
 }
 
+static void a_majority_that_delivers_nothing_keeps_its_resources(struct report *report)
+{
+    struct cluster *cluster = broken_link_cluster(report, 3, 1);
+    unsigned stops;
+
+    one_resource_place(report, cluster, N3);
+    stops = cluster_count(cluster, "stop");
+    for (unsigned node = 0; node < 3; node++)
+        world_hang_corosync(cluster->world, node, true);
+    for (int ms = 0; ms < TAKEOVER_MS; ms += RING_EVERY_MS / 2) {
+        cluster_elapse(cluster, RING_EVERY_MS / 2);
+        world_report_lone_ring(cluster->world, N1);
+        world_report_empty_ring(cluster->world, 1U << N2 | 1U << N3);
+    }
+    expect(report, cluster_count(cluster, "stop") == stops, "nothing was stopped");
+    for (unsigned node = 0; node < 3; node++)
+        world_hang_corosync(cluster->world, node, false);
+    one_resource_expect(report, cluster, N3);
+    cluster_free(cluster);
+}
+
 static void a_node_that_cannot_act_does_not_keep_a_lock_that_it_wins_back(struct report *report)
 {
     struct cluster *cluster = broken_link_cluster(report, 2, 1);
@@ -433,6 +454,7 @@ static const struct story stories[] = {
     STORY(the_holder_of_the_lock_ends_the_patience),
     STORY(an_excluded_node_leaves_the_lock_to_the_majority),
     STORY(a_minority_does_not_take_the_lock_from_a_stale_majority),
+    STORY(a_majority_that_delivers_nothing_keeps_its_resources),
     STORY(a_node_that_cannot_act_does_not_keep_a_lock_that_it_wins_back),
     STORY(an_excluded_node_does_not_blame_the_daemons_of_the_others),
     {NULL, NULL},

@@ -460,16 +460,23 @@ void world_hang_corosync(struct world *world, unsigned node, bool hung)
     totem_review(world);
 }
 
+void world_report_empty_ring(struct world *world, world_set machines)
+{
+    EACH_HOST (host, world, machines) {
+        if (!totem_is_stuck(host) || !host->process.runs)
+            return;
+    }
+    totem_form(world, machines);
+    totem_review(world);
+    EACH_HOST (host, world, machines) {
+        while (host->inbox.head < host->inbox.count)
+            totem_deliver_next(host);
+    }
+}
+
 void world_report_lone_ring(struct world *world, unsigned node)
 {
-    struct host *host = &world->hosts[node];
-
-    if (!totem_is_stuck(host) || !host->process.runs)
-        return;
-    totem_form(world, 1U << node);
-    totem_review(world);
-    while (host->inbox.head < host->inbox.count)
-        totem_deliver_next(host);
+    world_report_empty_ring(world, 1U << node);
 }
 
 bool world_corosync_hangs(const struct world *world, unsigned node)

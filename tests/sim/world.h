@@ -112,6 +112,8 @@ void world_corosync(struct world *world, unsigned node, bool runs);
 void world_hang_corosync(struct world *world, unsigned node, bool hung);
 /* A hung corosync reports a ring of one that carries no message, as it does behind a broken link. */
 void world_report_lone_ring(struct world *world, unsigned node);
+/* The same for a ring of several machines, all with a hung corosync. */
+void world_report_empty_ring(struct world *world, world_set machines);
 /* Corosync's token timeout, ms; without this a loss is noticed within 20 to 300 ms. */
 void world_token(struct world *world, int64_t ms);
 /* Runs for so many ms. */

@@ -147,6 +147,8 @@ void silence_ring(struct node *node)
         return;
     }
     silence->ring_due = due;
+    if (node->n_names > 2 && node->corosync_quorate)
+        silence->majority_at = node->now;
     if (silence->due < due)
         silence->due = due;
     silence_pinged(node);
@@ -182,12 +184,14 @@ static bool silence_step_sends(const struct node *node)
     return false;
 }
 
+/* A node that corosync keeps reporting in a majority gains nothing by stopping: no other can take over. */
 static bool silence_is_tolerable(const struct node *node)
 {
+    const struct silence *silence = &node->quorum->silence;
+    int64_t since = silence->majority_at > silence->since ? silence->majority_at : silence->since;
     uint32_t term;
 
-    return node->quorum->pause_ms != 0 && !silence_is_unanswered(node) &&
-           node->now < node->quorum->silence.since + PATIENCE_MS &&
+    return node->quorum->pause_ms != 0 && !silence_is_unanswered(node) && node->now < since + PATIENCE_MS &&
            (quorum_now(node, &term) == CIB_QUORUM_YES || quorum_grace(node) != INT64_MAX);
 }
 

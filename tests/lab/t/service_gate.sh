@@ -6,6 +6,7 @@
 
 master_pid() { on "$1" cat "/run/responder-${2:-8080}/pid"; }
 is_stopped() { ! on "$1" test -e "/run/responder-${2:-8080}/pid"; }
+has_ended() { [ "$(master_pid "$1" 2>/dev/null)" != "$2" ]; } # NODE PID
 is_promoted() { on "$1" test -e /run/responder-8081/promoted; }
 takeovers() { lab log "$1" holdfastd | grep -c 'the lease of its previous node has expired'; }
 starts_ordered_on() { { lab log n1 holdfastd; lab log n2 holdfastd; } | grep -c "web_start_0 on $1\$"; }
@@ -62,17 +63,17 @@ equal "no node has taken over by itself" "0 0" "$(takeovers n1) $(takeovers n2)"
 
 story "the owner freezes, and cannot stop the service afterwards"
 on $owner touch /run/responder.hang
+pid=$(master_pid $owner)
 lab stop $owner
 within 5 "the successor answers" answers $spare
-pid=$(master_pid $spare)
 equal "it has not waited for corosync" 1 "$(takeovers $spare)"
 lab cont $owner
 within 10 "the old instance runs, and answers on the loopback interface" answers_locally $owner
 check "it does not answer the client" is_silent $owner
 on $owner rm /run/responder.hang
-within 30 "the old instance stops" is_stopped $owner
+# If the coordinator has seen both instances, it restarts the service, possibly on this node.
+within 30 "the old instance stops" has_ended $owner "$pid"
 await_roles "one node serves, and the other stands by" is_owner
-equal "the successor's instance was not restarted" "$pid" "$(master_pid $owner)"
 
 story "the lease is interrupted while holdfastd is frozen"
 on $owner touch /run/responder.hang
