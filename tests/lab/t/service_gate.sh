@@ -71,7 +71,7 @@ lab cont $owner
 within 10 "the old instance runs, and answers on the loopback interface" answers_locally $owner
 check "it does not answer the client" is_silent $owner
 on $owner rm /run/responder.hang
-# If the coordinator has seen both instances, it restarts the service, possibly on this node.
+# If the coordinator sees both instances before that stop has begun, it restarts the service, possibly on this node.
 within 30 "the old instance stops" has_ended $owner "$pid"
 await_roles "one node serves, and the other stands by" is_owner
 
