@@ -54,6 +54,18 @@ enum operation_state history_shown_state(const xmlNode *op)
                : OPERATION_UNKNOWN;
 }
 
+bool history_shows_restart(const xmlNode *lrm_resource)
+{
+    HF_CLEANUP(hf_freep) char *id = hf_asprintf("%s_last_failure_0", hf_xml_get_or(lrm_resource, "id", ""));
+    const xmlNode *last = history_last(lrm_resource);
+    bool is_start = strcmp(hf_xml_get_or(last, "operation", ""), "start") == 0 &&
+                    history_shown_state(last) == OPERATION_RUNNING;
+    int64_t failure, start;
+
+    return hf_parse_int64(hf_xml_get(hf_xml_child_by_id(lrm_resource, "lrm_rsc_op", id), "call-id"), &failure) &&
+           hf_parse_int64(hf_xml_get(last, is_start ? "call-id" : HISTORY_START_CALL), &start) && start > failure;
+}
+
 static bool reports_role(const xmlNode *op, bool promoted)
 {
     return history_shown_state(op) == (promoted ? OPERATION_PROMOTED : OPERATION_RUNNING);

@@ -55,7 +55,7 @@ struct history_place {
 /* The same for the stop of an instance that may be promoted, and the attribute of that stop's entry. */
 #define HISTORY_STOPS_PROMOTED "CRM_meta_stops_promoted"
 #define HISTORY_WAS_PROMOTED "was-promoted"
-/* The same for a change of role.  Its entry replaces that of the instance's start, and keeps the start's call id. */
+/* The same for a change of role or a stop.  Its entry replaces that of the instance's start, and keeps the start's call id. */
 #define HISTORY_FOLLOWS_START "CRM_meta_start_call_id"
 #define HISTORY_START_CALL "start-call-id"
 
@@ -117,6 +117,8 @@ const xmlNode *history_resource(const xmlNode *node_state, const char *resource)
 const xmlNode *history_last(const xmlNode *lrm_resource);
 /* operation_shown_state() of an <lrm_rsc_op>, which may be NULL. */
 enum operation_state history_shown_state(const xmlNode *op);
+/* Whether the resource has been started again on that node since its last failure there. */
+bool history_shows_restart(const xmlNode *lrm_resource);
 /* Whether the last change of state and every later monitor show the resource running, or promoted. */
 bool history_shows_serving(const xmlNode *lrm_resource, bool promoted);
 /* Whether a <fence-event> dates from before the latest loss of its target, whose state is node_state. */

@@ -47,9 +47,14 @@ static bool is_later(const xmlNode *element, const char *attribute, int64_t time
 }
 
 /* A stop, a demotion or the loss of a node long after a failure is not part of the recovery from that
- * failure. A later promotion that succeeded has ended the recovery. */
+ * failure. A restart in place, or a later promotion that succeeded, has ended the recovery. */
 static bool is_superseded(const struct status_report *report, const struct status_failure *failure)
 {
+    const xmlNode *history = history_resource(cib_node_state(report->root, failure->node), failure->resource);
+
+    if (strcmp(hf_xml_get_or(history_last(history), "operation", ""), "stop") == 0 &&
+        history_shows_restart(history))
+        return true;
     HF_XML_EACH (state, hf_xml_child(report->root, "status"), "node_state") {
         const xmlNode *last = history_last(history_resource(state, failure->resource));
         const char *task = hf_xml_get_or(last, "operation", "");
@@ -560,7 +565,7 @@ static void find_recovering(const struct sched_service *service, const struct st
                                                  service->is_promotable ? "be promoted" : "run");
 
     finding->effect_length = strlen(finding->message);
-    finding_append(finding, ": it had failed, and the cluster is trying it again after a cleanup");
+    finding_append(finding, ": it had failed, and the cluster is trying it again");
     finding_set_remedy(finding, "run 'holdfast status --watch' to see the result");
 }
 

@@ -72,6 +72,22 @@ static void a_cleanup_after_a_recovery_is_no_outage(struct report *report)
     cluster_free(cluster);
 }
 
+static void a_move_after_a_recovery_is_no_outage(struct report *report)
+{
+    struct cluster *cluster = make_failed(report, STORY_BEGIN("false") R("20s") "</change>");
+    bool was_down = false;
+
+    cluster_slow(cluster, N1, "r", "stop", OPERATION_MS);
+    cluster_slow(cluster, N2, "r", "start", OPERATION_MS);
+    expect_done(report, cluster, N1, "<attribute node='n1' name='standby' value='on' lifetime='forever'/>");
+    for (int64_t ms = 0; ms < 4 * (int64_t)OPERATION_MS; ms += LOOK_MS) {
+        was_down = was_down || verdict_on(cluster, N2) == VERDICT_DOWN;
+        cluster_elapse(cluster, LOOK_MS);
+    }
+    expect(report, cluster_where(cluster, "r") == N2 && !was_down, "r moves, and is never called down");
+    cluster_free(cluster);
+}
+
 static void a_node_that_returns_has_forgotten_the_cleanup(struct report *report)
 {
     struct cluster *cluster =
@@ -140,6 +156,7 @@ int main(int argc, char **argv)
     static const struct story stories[] = {
         STORY(a_cleanup_does_not_end_an_outage),
         STORY(a_cleanup_after_a_recovery_is_no_outage),
+        STORY(a_move_after_a_recovery_is_no_outage),
         STORY(a_node_that_returns_has_forgotten_the_cleanup),
         STORY(a_gated_resource_waits_for_its_lock),
         STORY(another_resource_waits_for_the_node_lease),

@@ -119,7 +119,8 @@ static char *failed_companion(struct node *node, uint32_t id, const char *resour
         HF_CLEANUP(hf_freep) char *failed = hf_strndup(pair.suffix, strcspn(pair.suffix, "#"));
         int64_t when = number_in(pair.value);
 
-        if (node->wall - when >= RECENT_FAILURE_S || when < node->alerts->moves->replanned)
+        if (node->wall - when >= RECENT_FAILURE_S || when < node->alerts->moves->replanned ||
+            history_shows_restart(history_resource(state_of(node, id), failed)))
             continue;
         if (sets == NULL && strcmp(failed, resource) != 0)
             sets = colocated_new(node_cib(node));

@@ -200,7 +200,8 @@ static void add_start_call(const struct node *node, struct operation *op)
     const struct operation *start = started_with(node, op->resource);
     HF_CLEANUP(hf_freep) char *call = NULL;
 
-    if (start == NULL || (strcmp(op->task, "promote") != 0 && strcmp(op->task, "demote") != 0))
+    if (start == NULL ||
+        (strcmp(op->task, "promote") != 0 && strcmp(op->task, "demote") != 0 && strcmp(op->task, "stop") != 0))
         return;
     call = hf_asprintf("%" PRIu64, start->call_id);
     operation_add_param(op, HISTORY_FOLLOWS_START, call);
@@ -304,7 +305,8 @@ static struct event_record record_of(const struct operation_result *result, bool
         .kind = RECORD_DONE, .subject = result->op.resource, .task = result->op.task, .ms = result->exec_ms};
     bool probe = result->op.interval_ms == 0 && strcmp(result->op.task, "monitor") == 0;
 
-    if (normal && (probe || result->rc == result->op.target_rc))
+    if (normal ? probe || result->rc == result->op.target_rc
+               : result->status == RUNNER_DONE && !operation_result_failed(result)) /* degraded */
         return record;
     record.kind = RECORD_FAILED;
     record.reason = result->reason[0] != '\0'       ? result->reason
