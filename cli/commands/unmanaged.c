@@ -155,7 +155,7 @@ static struct sched_output *unmanaged_plan(struct session *session, xmlDoc **cib
     error = session_cib(session, cib);
     if (error == NULL)
         error = sched_run(*cib, &input, &plan);
-    return plan;
+    return error == NULL ? plan : NULL;
 }
 
 static void unmanaged_warn_of_one(struct session *session, struct sched_output *plan, const xmlNode *resource,
