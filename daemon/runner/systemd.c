@@ -364,7 +364,7 @@ static bool waits_for_daemons(sd_bus *bus, const char *path)
     for (char **name = later; *name != NULL; name++)
         if ((strcmp(*name, "holdfast-resources.target") == 0 || strcmp(*name, "holdfastd.service") == 0 ||
              strcmp(*name, "holdfast-runner.service") == 0) &&
-            unit_has_stop_job(bus, *name))
+            unit_is_to_go_down(bus, *name))
             return true;
     return false;
 }

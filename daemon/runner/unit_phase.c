@@ -145,6 +145,13 @@ bool unit_has_stop_job(sd_bus *bus, const char *unit)
     return type != NULL && strcmp(type, "stop") == 0;
 }
 
+bool unit_is_to_go_down(sd_bus *bus, const char *unit)
+{
+    HF_CLEANUP(hf_freep) char *path = systemd_unit_path(unit), *type = phase_job_type(bus, path);
+
+    return type != NULL && (strcmp(type, "stop") == 0 || strcmp(type, "restart") == 0);
+}
+
 bool unit_has_start_job(sd_bus *bus, const char *unit)
 {
     HF_CLEANUP(hf_freep) char *path = systemd_unit_path(unit);

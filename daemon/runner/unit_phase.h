@@ -21,5 +21,7 @@ bool unit_is_abandoned(sd_bus *bus, const char *unit);
 bool unit_stop_command_failed(sd_bus *bus, const char *unit);
 bool unit_has_start_job(sd_bus *bus, const char *unit);
 bool unit_has_stop_job(sd_bus *bus, const char *unit);
+/* Whether it has a job that begins with a stop, as a restart does. */
+bool unit_is_to_go_down(sd_bus *bus, const char *unit);
 
 #endif
