@@ -201,7 +201,7 @@ static xmlNode *write_op(xmlNode *resource, const char *id, const struct history
     write_move(xml, result);
     hf_xml_set(xml, HISTORY_GATE, result->gated ? "verified" : NULL);
     hf_xml_set(xml, HISTORY_WAS_PROMOTED, operation_param(op, HISTORY_STOPS_PROMOTED));
-    hf_xml_set(xml, HISTORY_START_CALL, operation_param(op, HISTORY_FOLLOWS_START));
+    hf_xml_set(xml, HISTORY_START_CALL, operation_param(op, RUNNER_START_CALL_PARAM));
     return xml;
 }
 

@@ -55,8 +55,7 @@ struct history_place {
 /* The same for the stop of an instance that may be promoted, and the attribute of that stop's entry. */
 #define HISTORY_STOPS_PROMOTED "CRM_meta_stops_promoted"
 #define HISTORY_WAS_PROMOTED "was-promoted"
-/* The same for a change of role or a stop.  Its entry replaces that of the instance's start, and keeps the start's call id. */
-#define HISTORY_FOLLOWS_START "CRM_meta_start_call_id"
+/* The entry of a change of role or a stop replaces that of the instance's start, and keeps the start's call id. */
 #define HISTORY_START_CALL "start-call-id"
 
 /* A transient attribute of a node that no device fences, and whose machine is not heard: since when (epoch seconds),

@@ -124,7 +124,7 @@ static void set_ocf(struct environment *environment, const struct operation *cal
         char *name;
 
         if (strcmp(param->name, "CRM_meta_op_target_rc") == 0 ||
-            strcmp(param->name, RUNNER_PRIVATE_PARAM) == 0)
+            strcmp(param->name, RUNNER_PRIVATE_PARAM) == 0 || strcmp(param->name, RUNNER_START_CALL_PARAM) == 0)
             continue; /* the cluster's own */
         name = hf_asprintf("%s%s", plain ? "" : "OCF_RESKEY_", param->name);
 

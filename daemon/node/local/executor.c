@@ -204,7 +204,7 @@ static void add_start_call(const struct node *node, struct operation *op)
         (strcmp(op->task, "promote") != 0 && strcmp(op->task, "demote") != 0 && strcmp(op->task, "stop") != 0))
         return;
     call = hf_asprintf("%" PRIu64, start->call_id);
-    operation_add_param(op, HISTORY_FOLLOWS_START, call);
+    operation_add_param(op, RUNNER_START_CALL_PARAM, call);
 }
 
 /* The success of an operation that no transition ordered and no agent did; the caller clears it. */

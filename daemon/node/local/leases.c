@@ -134,7 +134,7 @@ void leases_classify(struct operation *op)
 static bool learns(const char *name)
 {
     return userdata_keeps(name) && strcmp(name, HISTORY_RELOADS_PROMOTED) != 0 &&
-           strcmp(name, HISTORY_STOPS_PROMOTED) != 0 && strcmp(name, HISTORY_FOLLOWS_START) != 0;
+           strcmp(name, HISTORY_STOPS_PROMOTED) != 0 && strcmp(name, RUNNER_START_CALL_PARAM) != 0;
 }
 
 /* A recurring operation does not say the parameters, so it teaches nothing new. */

@@ -16,7 +16,7 @@ static bool userdata_is_of_migration(const char *name)
 static bool userdata_is_of_history(const char *name)
 {
     return userdata_is_of_migration(name) || strcmp(name, HISTORY_RELOADS_PROMOTED) == 0 ||
-           strcmp(name, HISTORY_STOPS_PROMOTED) == 0 || strcmp(name, HISTORY_FOLLOWS_START) == 0;
+           strcmp(name, HISTORY_STOPS_PROMOTED) == 0 || strcmp(name, RUNNER_START_CALL_PARAM) == 0;
 }
 
 bool userdata_keeps(const char *name)
@@ -35,7 +35,7 @@ void userdata_pack(struct operation *op)
     else if (operation_param(op, "CRM_meta_migrate_target") != NULL ||
              operation_param(op, HISTORY_RELOADS_PROMOTED) != NULL ||
              operation_param(op, HISTORY_STOPS_PROMOTED) != NULL ||
-             operation_param(op, HISTORY_FOLLOWS_START) != NULL)
+             operation_param(op, RUNNER_START_CALL_PARAM) != NULL)
         operation_copy_with(&kept, op, userdata_is_of_history);
     hf_put_u8(&out, USERDATA_VERSION);
     hf_put_string(&out, op->transition_key);

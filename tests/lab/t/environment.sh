@@ -5,9 +5,9 @@
 . "$top/tests/lab/peers.sh"
 
 # Pacemaker's own business, which no agent asks for: where its log is, its start-up, its version.  Ours: where the
-# commands are that agents call, and which start an operation follows.
+# commands are that agents call.
 # Pacemaker 3 no longer sets the quorum type, which Holdfast sets as Pacemaker 2 does.
-own='^(HA_SBIN_DIR|HA_LOGFILE|HA_logfile|HA_mcp|PCMK_logfile|PCMK_mcp|PCMK_watchdog|PCMK_LOGFILE|PCMK_LOGFACILITY|(HA|PCMK)_quorum_type|OCF_RESKEY_crm_feature_set|OCF_RESKEY_CRM_meta_start_call_id)='
+own='^(HA_SBIN_DIR|HA_LOGFILE|HA_logfile|HA_mcp|PCMK_logfile|PCMK_mcp|PCMK_watchdog|PCMK_LOGFILE|PCMK_LOGFACILITY|(HA|PCMK)_quorum_type|OCF_RESKEY_crm_feature_set)='
 
 # Which instance of a clone is on which node, and in which order nodes are listed, follows from who came first.
 comparable() { # NOTE
