@@ -652,7 +652,9 @@ static struct operation_result result_of_run(struct job *job, const struct runne
     if (job->cancelled) {
         result = result_of(call, RUNNER_OCF_OK, RUNNER_CANCELLED, "");
     } else if (job->late && job->interrupted) {
-        result = result_of(call, RUNNER_OCF_ERROR, RUNNER_TIMEOUT, "it was interrupted, because the node lease has lapsed");
+        result = result_of(call, RUNNER_OCF_ERROR, RUNNER_TIMEOUT,
+                           "it was interrupted, because the node lease has lapsed; "
+                           "hint: make sure that the node reaches the lock servers");
     } else if (job->late) {
         char *reason = hf_asprintf("%s of %s did not complete within %u ms%s%s", call->task, call->resource,
                                    call->timeout_ms, end->reason[0] == '\0' ? "" : ": ", end->reason);

@@ -100,6 +100,17 @@ static const char *longer_timeout(struct run *run, const struct resource *rsc,
                            interval != NULL ? interval : "", (long long)seconds, sc_top(rsc)->xml_id);
 }
 
+/* The VIP agent only waits for the guard, so a longer timeout would not help. */
+static const char *timeout_remedy(struct run *run, const struct resource *rsc,
+                                  const struct status_failure *failure)
+{
+    if (!sc_is_vip(rsc))
+        return longer_timeout(run, rsc, failure);
+    return hf_arena_printf(
+        run->arena, "make sure that holdfast-guard runs on %s, then run 'holdfast resource cleanup %s'",
+        failure->node, sc_top(rsc)->xml_id);
+}
+
 /* Returns the agent's own hint, or else the command that corrects the parameter that it blames, or NULL. */
 static const char *parameter_remedy(struct run *run, struct resource *rsc, const struct node *node,
                                     const struct status_failure *failure)
@@ -124,8 +135,8 @@ void sc_failure_remedy(struct run *run, const struct resource *rsc, const struct
     const struct status_failure *failure = last_failure(run, rsc, node);
 
     reason->remedy = failure == NULL ? NULL
-                     : failure->status == TIMED_OUT
-                         ? longer_timeout(run, rsc, failure)
+                     : failure->status == TIMED_OUT && hf_hint_of(failure->exit_reason) == NULL
+                         ? timeout_remedy(run, rsc, failure)
                          : parameter_remedy(run, (struct resource *)rsc, node, failure);
     reason->remedy_corrects = reason->remedy != NULL;
     if (reason->remedy == NULL)

@@ -347,6 +347,12 @@ EDIT=$late trouble "a start takes too long" a 'start failed: the operation did n
 primitive a Dummy op start interval=0 timeout=30s op monitor interval=10s timeout=5s
 CRM
 
+EDIT=${late/'exit-reason="[^"]*"//'/'exit-reason="[^"]*"/exit-reason="it was interrupted; hint: see the lock servers"/'} \
+    trouble "a start is interrupted" a 'start failed: it was interrupted' "see the lock servers, then run 'holdfast resource cleanup a'" \
+    -F a_start_0@n1=1 -F a_start_0@n2=1 <<'CRM'
+primitive a Dummy
+CRM
+
 # --- VIP faults that the guards report ---
 
 # FAULT: of the VIP vip, on both nodes
