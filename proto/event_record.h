@@ -28,6 +28,7 @@ enum record_type {
     RECORD_FINDING,   /* subject is the code of a new finding, and node is where it applies */
     RECORD_RESOLVED,  /* subject and node as for a finding */
     RECORD_REMOVED,   /* subject: a resource has left the configuration */
+    RECORD_ALONE,     /* the writer has formed a group without another node */
 };
 
 /* An encoded RECORD_LOG. */

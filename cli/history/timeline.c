@@ -59,7 +59,7 @@ struct service {
     const char *node;           /* where it last ran, or NULL */
     const struct logged *began; /* the result of its last start, or the order if that node's log is missing */
     const struct logged *end;   /* the first order or result since then that stops it there */
-    const struct logged *stopped; /* the result of that stop */
+    const char *stopped_on;     /* another node that has stopped it since then */
     const struct logged *failure; /* its first failure there since then */
     bool failed;
     bool is_removed; /* it has left the configuration since its last start */
@@ -232,6 +232,15 @@ static void describe_membership(struct timeline *timeline, const struct logged *
         say(timeline, line, node, text);
 }
 
+static void describe_solitude(struct timeline *timeline, const struct logged *line)
+{
+    const char *node = writer_of(timeline, line);
+
+    timeline->witnesses[line->writer].quorate = false;
+    if (is_news(timeline, "node", node, "alone", THIS_CHAPTER))
+        say(timeline, line, node, "formed a group of its own");
+}
+
 static void describe_quorum(struct timeline *timeline, const struct logged *line)
 {
     struct witness *witness = &timeline->witnesses[line->writer];
@@ -295,13 +304,15 @@ static void note_start(struct service *service, const struct logged *line, const
 /* The stop of a second instance, such as one that a returning node still had, does not end the service. */
 static void note_stop(struct service *service, const struct logged *line, const char *node)
 {
-    if (service->is_removed || (service->node != NULL && strcmp(service->node, node) != 0))
+    if (service->is_removed)
         return;
+    if (service->node != NULL && strcmp(service->node, node) != 0) {
+        service->stopped_on = node;
+        return;
+    }
     service->node = node;
     if (service->end == NULL)
         service->end = line;
-    if (service->stopped == NULL && line->record.kind == RECORD_DONE)
-        service->stopped = line;
 }
 
 static void note_order(struct timeline *timeline, const struct logged *line)
@@ -342,34 +353,48 @@ static void add_time(struct hf_buf *details, const char *before, int64_t ms, con
         hf_buf_printf(details, "; %s %" PRId64 ".%d s%s", before, tenths / 10, (int)(tenths % 10), after);
 }
 
+static const char *with_details(struct timeline *timeline, const char *text, const struct hf_buf *details)
+{
+    return details->length == 0
+               ? text
+               : hf_arena_printf(timeline->arena, "%s (%s)", text, details->data + strlen("; "));
+}
+
 static const char *describe_start(struct timeline *timeline, const struct service *service,
                                   const struct logged *line, const char *verb)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf details = {0};
-    const struct logged *loss = loss_before(timeline, service, line), *stop = service->stopped;
-    const struct logged *failure = service->failure;
     const char *node = writer_of(timeline, line);
-    const char *text = (loss != NULL || service->end != NULL) && strcmp(service->node, node) != 0
-                           ? hf_arena_printf(timeline->arena, "moved from %s to %s", service->node, node)
-                           : hf_arena_printf(timeline->arena, "%s on %s", verb, node);
+    /* A stop on this node shows that it has been here meanwhile, although no record has that start. */
+    bool was_here = service->stopped_on != NULL && strcmp(service->stopped_on, node) == 0;
+    const struct logged *loss = was_here ? NULL : loss_before(timeline, service, line);
+    const struct logged *failure = service->failure;
+    bool has_moved = (loss != NULL || service->end != NULL) && !was_here && strcmp(service->node, node) != 0;
 
     if (loss != NULL) {
         hf_buf_printf(&details, "; %s stopped responding", service->node);
         add_time(&details, verb, line->ms - loss->ms, " after that was detected");
     } else if (failure != NULL && failure->writer == line->writer && same_configuration(failure, line)) {
         add_time(&details, "recovered", line->ms - failure->ms, " after the failure was detected");
-    } else {
-        if (stop != NULL && stop->record.ms >= SLOW_MS && same_configuration(stop, line))
-            add_time(&details, strcmp(stop->record.task, "stop") == 0 ? "the stop took" : "the demotion took",
-                     stop->record.ms, "");
-        if (line->record.ms >= SLOW_MS)
-            add_time(&details,
-                     strcmp(line->record.task, "start") == 0 ? "the start took" : "the promotion took",
-                     line->record.ms, "");
+    } else if (line->record.ms >= SLOW_MS) {
+        add_time(&details, strcmp(line->record.task, "start") == 0 ? "the start took" : "the promotion took",
+                 line->record.ms, "");
     }
-    return details.length == 0
-               ? text
-               : hf_arena_printf(timeline->arena, "%s (%s)", text, details.data + strlen("; "));
+    return with_details(timeline,
+                        has_moved
+                            ? hf_arena_printf(timeline->arena, "moved from %s to %s", service->node, node)
+                            : hf_arena_printf(timeline->arena, "%s on %s", verb, node),
+                        &details);
+}
+
+static const char *describe_operation(struct timeline *timeline, const struct logged *line, const char *verb)
+{
+    HF_CLEANUP(hf_buf_free) struct hf_buf details = {0};
+
+    if (line->record.ms >= SLOW_MS)
+        add_time(&details, "that took", line->record.ms, "");
+    return with_details(
+        timeline, hf_arena_printf(timeline->arena, "%s on %s", verb, writer_of(timeline, line)), &details);
 }
 
 static const char *verb_for(const char *task)
@@ -423,9 +448,8 @@ static void describe_result(struct timeline *timeline, const struct logged *line
         note_stop(service, line, node);
     if (verb == NULL || (service->failed && strcmp(record->task, "stop") == 0))
         return; /* that stop is only a consequence of the failure */
-    text = decides(service, line, "start", "promote")
-               ? describe_start(timeline, service, line, verb)
-               : hf_arena_printf(timeline->arena, "%s on %s", verb, node);
+    text = decides(service, line, "start", "promote") ? describe_start(timeline, service, line, verb)
+                                                      : describe_operation(timeline, line, verb);
     if (decides(service, line, "start", "promote") || strcmp(record->task, "migrate_from") == 0)
         note_start(service, line, node);
     if (strcmp(record->task, "start") == 0) {
@@ -481,6 +505,9 @@ static void describe(struct timeline *timeline, const struct logged *line)
     case RECORD_CRASHED:
     case RECORD_LEFT:
         describe_membership(timeline, line);
+        break;
+    case RECORD_ALONE:
+        describe_solitude(timeline, line);
         break;
     case RECORD_QUORUM:
     case RECORD_NO_QUORUM:

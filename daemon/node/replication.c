@@ -132,7 +132,7 @@ static void in_sync(struct node *node, struct cib_update *update)
 {
     node_log(node, LOG_NOTICE, "in sync with the group%s",
              update->replaced ? ": took over another member's state" : "");
-    node_record(node, (struct event_record){.kind = RECORD_JOINED});
+    node_record(node, (struct event_record){.kind = node->n_members > 1 ? RECORD_JOINED : RECORD_ALONE});
     show_coordinator(node);
     if (update->replaced) {
         controller_replaced(node);

@@ -119,7 +119,9 @@ static void test_a_move_after_a_freeze_has_no_outage(void **state)
 /* The resource may serve during most of either operation. */
 static void test_slow_operations_are_not_called_an_outage(void **state)
 {
-    expect_last("moved from b to a (the stop took 30.0 s; the start took 2.0 s)",
+    expect_last("stopped on b (that took 30.0 s)", "",
+                AT(DONE("start", 300), 3, 1, 1000) AT(DONE("stop", 30000), 4, 3, 40000));
+    expect_last("moved from b to a (the start took 2.0 s)",
                 AT(ORDERED("stop", "b"), 4, 2, 10000) AT(ORDERED("start", "a"), 4, 4, 40000)
                     AT(DONE("start", 2000), 4, 5, 42000),
                 AT(DONE("start", 300), 3, 1, 1000) AT(DONE("stop", 30000), 4, 3, 40000));
@@ -165,6 +167,24 @@ static void test_the_stop_of_an_old_instance_begins_no_move(void **state)
                 AT(DONE("start", 0), 3, 2, 3000) AT(ORDERED("stop", "b"), 3, 3, 6000)
                     AT(ORDERED("start", "a"), 3, 5, 50000) AT(DONE("start", 0), 3, 6, 50000),
                 AT(DONE("start", 0), 3, 1, 500) AT(DONE("stop", 0), 3, 4, 6000));
+}
+
+/* The runner of a hangs during the takeover, so that start has no record. */
+static void test_a_restart_after_an_unrecorded_start_is_no_move(void **state)
+{
+    expect_last("started on a",
+                AT(LOST("b"), 3, 2, 3000) AT(DONE("stop", 0), 4, 3, 60000) AT(DONE("start", 0), 4, 4, 61000),
+                AT(DONE("start", 0), 3, 1, 500));
+}
+
+static void test_a_node_that_boots_alone_joins_later(void **state)
+{
+    const struct node_log log = {"a", AT("@alone", 3, 1, 1000) AT("@no-quorum", 3, 2, 1000)
+                                          AT(JOINED("a"), 3, 3, 9000)};
+    HF_CLEANUP(hf_freep) char *text = tell(&log, 1, NULL);
+
+    assert_string_equal(text, "1970-01-01 00:00:01  a: a formed a group of its own\n"
+                              "  00:00:09  a          a joined the cluster\n");
 }
 
 static void test_a_recovery_is_timed_from_the_first_failure(void **state)
@@ -245,6 +265,8 @@ int main(void)
         cmocka_unit_test(test_a_takeover_is_timed_from_its_detection),
         cmocka_unit_test(test_a_loss_is_blamed_only_with_evidence),
         cmocka_unit_test(test_the_stop_of_an_old_instance_begins_no_move),
+        cmocka_unit_test(test_a_restart_after_an_unrecorded_start_is_no_move),
+        cmocka_unit_test(test_a_node_that_boots_alone_joins_later),
         cmocka_unit_test(test_a_recovery_is_timed_from_the_first_failure),
         cmocka_unit_test(test_a_removed_resource_has_no_previous_node),
         cmocka_unit_test(test_a_daemon_that_left_may_still_run),
