@@ -66,6 +66,8 @@ static void take_machines(struct node *node, const struct node_event *event)
     free(node->heard);
     node->heard = hf_memdup(event->view.heard, (size_t)event->view.machines * sizeof(*node->heard));
     node->machines = event->view.machines;
+    if (event->view.quorate && !node->corosync_quorate && !event->view.lock_votes)
+        drain_majority_gained(node);
     node->corosync_quorate = event->view.quorate;
     node->lock_votes = event->view.lock_votes;
 }

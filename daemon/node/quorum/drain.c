@@ -61,12 +61,22 @@ void drain_lock_gained(struct node *node)
         wait_for_takeover(node, node->quorum->lock.drain_ms);
 }
 
+/* A lost machine may have been in a majority until now, together with machines whose daemons cannot say so.
+ */
+void drain_majority_gained(struct node *node)
+{
+    if (node->n_names > 2)
+        node->quorum->majority_gained_at = node->now;
+}
+
 /* A machine that kept the lock after it was lost had no reason to stop anything until it lost the lock too.
  * Of drain_reaction_ms(), only the time to notice and one lease have passed by then. */
 int64_t drain_counts_from(const struct node *node, int64_t lost_at)
 {
     int64_t from = node->quorum->lock_gained_at - drain_notice_ms(node) - node->quorum->lock.lease_ms;
 
+    if (node->quorum->majority_gained_at > lost_at)
+        lost_at = node->quorum->majority_gained_at;
     return node->quorum->lock_gained_at != 0 && from > lost_at ? from : lost_at;
 }
 

@@ -59,10 +59,11 @@ struct quorum {
     bool lock_used; /* a node has held the lock since this daemon started */
     bool lock_wanted;
     size_t lock_rank;
-    int64_t pause_ms;      /* see quorum_allow_pause() */
-    uint32_t decider;      /* the other node that holds the lock, according to the guard; 0: none */
-    int64_t decider_since; /* ms */
-    int64_t lock_lost_at;  /* ms: when this node last failed to renew the lock */
+    int64_t pause_ms;           /* see quorum_allow_pause() */
+    uint32_t decider;           /* the other node that holds the lock, according to the guard; 0: none */
+    int64_t decider_since;      /* ms */
+    int64_t majority_gained_at; /* ms, or 0; see drain_majority_gained() */
+    int64_t lock_lost_at;       /* ms: when this node last failed to renew the lock */
     enum quorum_delay delay;
 
     bool was_quorate;       /* at the last quorum_note() */

@@ -95,6 +95,8 @@ int64_t discarded_deadline(const struct node *node);
 
 /* The time from losing a machine here until that machine must know that it has no quorum. */
 int64_t drain_reaction_ms(const struct node *node, uint32_t id);
+/* Corosync has reported that this node's ring has quorum, and the previous one had none. */
+void drain_majority_gained(struct node *node);
 /* The time from which drain_reaction_ms() counts, for a machine that was lost at lost_at. */
 int64_t drain_counts_from(const struct node *node, int64_t lost_at);
 /* Starts the wait for a machine that has just become unreachable. */
