@@ -5,6 +5,7 @@
 #include <strings.h>
 
 #include "daemon/cib/query.h"
+#include "daemon/cib/shared_storage.h"
 #include "daemon/sched/history.h"
 #include "fence/test.h"
 #include "lib/xml.h"
@@ -43,6 +44,24 @@ static unsigned working_means(const struct status_problems *problems, const char
     return PROTECTED_BY_DEVICE | PROTECTED_BY_WATCHDOG;
 }
 
+bool status_is_unreported(const xmlNode *cib, const struct status_node *node)
+{
+    const xmlNode *state = cib_node_state(cib, node->name);
+
+    return !node->online && hf_xml_child(state, "lrm") == NULL && hf_xml_get(state, NODE_WATCHDOG) == NULL;
+}
+
+/* Fencing by watchdog assumes that such a node is equipped like the others (daemon/node/quorum/selffence.c).
+ */
+static const struct status_node *example_for(const xmlNode *cib, const struct status_model *model,
+                                             const struct status_node *node)
+{
+    for (int i = 0; model->fencing_enabled && status_is_unreported(cib, node) && i < model->n_nodes; i++)
+        if (model->nodes[i].online)
+            return &model->nodes[i];
+    return node;
+}
+
 struct status_protection status_protection_read(const xmlNode *cib, const struct status_model *model,
                                                 const struct status_problems *problems)
 {
@@ -52,13 +71,41 @@ struct status_protection status_protection_read(const xmlNode *cib, const struct
 
     for (int i = 0; i < model->n_nodes; i++) {
         const struct status_node *node = &model->nodes[i];
-        const xmlNode *state = hf_xml_child_by_id(hf_xml_child(cib, "status"), "node_state", node->id);
+        const xmlNode *state =
+            hf_xml_child_by_id(hf_xml_child(cib, "status"), "node_state", example_for(cib, model, node)->id);
 
         protection.of_node[i] =
             configured_means(model, config, node, state) & working_means(problems, node->name);
     }
     fence_config_free(config);
     return protection;
+}
+
+bool status_relies_on_gate(const xmlNode *primitive)
+{
+    const char *needs = cib_meta(primitive, "requires");
+    bool gated = false;
+
+    hf_parse_bool(cib_meta(primitive, "gated"), &gated);
+    return gated && needs != NULL && strcasecmp(needs, "lease") == 0 &&
+           shared_storage_of(primitive, hf_xml_get_or(primitive, "id", "")) == NULL;
+}
+
+static bool needs_fencing(const xmlNode *primitive)
+{
+    const xmlNode *template = cib_template(primitive), *agent = template != NULL ? template : primitive;
+    const char *needs = cib_meta(primitive, "requires");
+
+    if (strcmp(hf_xml_get_or(agent, "class", ""), "stonith") == 0 ||
+        (strcmp(hf_xml_get_or(agent, "provider", ""), "holdfast") == 0 &&
+         strcmp(hf_xml_get_or(agent, "type", ""), "VIP") == 0))
+        return false;
+    return needs == NULL || (strcmp(needs, "quorum") != 0 && strcmp(needs, "nothing") != 0);
+}
+
+bool status_is_exclusive(const xmlNode *primitive)
+{
+    return needs_fencing(primitive) && !status_relies_on_gate(primitive);
 }
 
 static bool ignores_failure(const xmlNode *primitive, const char *operation)

@@ -26,6 +26,13 @@ struct status_protection {
 
 struct status_protection status_protection_read(const xmlNode *cib, const struct status_model *model,
                                                 const struct status_problems *problems);
+/* Whether the node has been offline ever since the other nodes started, so that they know nothing about it.
+ */
+bool status_is_unreported(const xmlNode *cib, const struct status_node *node);
+/* Whether the primitive is configured to be protected by the service gate alone. */
+bool status_relies_on_gate(const xmlNode *primitive);
+/* Whether the primitive must not run on two nodes, and has no protection of its own. */
+bool status_is_exclusive(const xmlNode *primitive);
 /* Whether on-fail=ignore lets another node take over after the primitive has failed to stop or to be demoted.
  */
 bool status_ignores_failed_stop(const xmlNode *primitive);

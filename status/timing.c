@@ -31,6 +31,7 @@ struct status_timing status_timing_read(const xmlNode *state)
     fact = facts_next(&facts, FACT_TIMING, NULL);
     if (fact == NULL)
         return timing;
+    timing.is_published = true;
     timing.detection = fact_number(fact, 0);
     timing.lease = fact_number(fact, 1);
     timing.drains = !fact_is(fact, 2, "");
@@ -57,6 +58,11 @@ static int64_t status_timing_needed_hold(const struct status_timing *timing, int
 int64_t status_timing_watchdog_hold(const struct status_timing *timing, int64_t timeout_ms)
 {
     return status_timing_needed_hold(timing, timeout_ms + RESET_MARGIN_MS);
+}
+
+int64_t status_timing_stop_hold(const struct status_timing *timing, int64_t stop_ms)
+{
+    return timing->watchdog > 0 || timing->drains ? 0 : status_timing_needed_hold(timing, stop_ms);
 }
 
 /* The pause may begin a quarter of the timeout after the last feeding. */

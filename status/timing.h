@@ -13,7 +13,8 @@ struct status_timing {
     int64_t watchdog;  /* until the node's watchdog resets it; 0 if it has none */
     int64_t hold;      /* how long the lock servers hold its node lease; 0 if it makes no claim to one */
     int64_t drain;
-    bool drains; /* guard.conf sets `drain' */
+    bool drains;       /* guard.conf sets `drain' */
+    bool is_published; /* false if these are the defaults */
 };
 
 /* Reads what the node has published in its <node_state>.  If it has published nothing, or state is NULL, the
@@ -30,6 +31,8 @@ int64_t status_timing_drain(const struct status_timing *timing);
 int64_t status_timing_reset(const struct status_timing *timing, int n_nodes);
 /* The hold time that the node lease would need with a watchdog that has this timeout. */
 int64_t status_timing_watchdog_hold(const struct status_timing *timing, int64_t timeout_ms);
+/* The same for stops that take this long, or 0 if the node's hold time does not depend on its stops. */
+int64_t status_timing_stop_hold(const struct status_timing *timing, int64_t stop_ms);
 /* The shortest timeout, in whole seconds, with which a watchdog outlasts a pause that corosync tolerates. */
 int64_t status_timing_least_watchdog(const struct status_timing *timing);
 /* Formats an estimate, such as "0.3 s" or "35 s".  The caller frees the result. */

@@ -17,6 +17,7 @@
 #include "proto/facts/guard.h"
 #include "proto/guard/report.h"
 #include "proto/lock/config.h"
+#include "setup/watchdog.h"
 #include "setup/watchdog_devices.h"
 
 enum { GUARD_MS = 2000, CONFIG_MAX = 65536, LINKS = 8 };
@@ -180,6 +181,9 @@ static void add_status(struct survey *survey, const struct guard_config *config,
         SURVEY_FACT(survey, FACT_WATCHDOG, "yes", "until-reboot");
     else if (no_reset != NULL)
         SURVEY_FACT(survey, FACT_WATCHDOG, "yes", "only-logs");
+    else if (has && config->watchdog != NULL && watchdog_is_softdog(config->watchdog) &&
+             access(WATCHDOG_SOFTDOG_FILE, F_OK) != 0)
+        SURVEY_FACT(survey, FACT_WATCHDOG, "yes", "not-loaded-at-boot");
     else
         SURVEY_FACT(survey, FACT_WATCHDOG, has && !is_missing ? "yes" : "no");
     SURVEY_FACT(survey, FACT_WATCHDOG_DEVICE, glob("/dev/watchdog*", 0, NULL, &found) == 0 ? "yes" : "no");

@@ -61,8 +61,6 @@ void observed_find_services(const struct observed *observed);
 void observed_find_software(const struct observed *observed);
 void observed_find_steps(const struct observed *observed);
 void observed_find_unmonitored(const struct observed *observed);
-/* Whether the resource is gated, and uses no shared storage. */
-bool observed_relies_on_gate(const xmlNode *primitive);
 void observed_find_watchdogs(const struct observed *observed);
 void observed_find_short_holds(const struct observed *observed);
 void observed_find_waivers(const struct observed *observed);

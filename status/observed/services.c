@@ -1,5 +1,6 @@
 /* services.c - findings about resources and alerts that cannot run on a node, or that systemd also starts. */
 #include "status/observed/private.h"
+#include "status/protection.h"
 
 #include <strings.h>
 
@@ -76,8 +77,7 @@ static void find_leftovers(const struct observed *observed, const struct machine
         const char *id = fact->field[0];
         const xmlNode *primitive = observed_resource(observed, id);
 
-        if (primitive == NULL || !observed_matters(observed, machine, id) ||
-            observed_relies_on_gate(primitive))
+        if (primitive == NULL || !observed_matters(observed, machine, id) || status_relies_on_gate(primitive))
             continue;
         finding_set_remedy(
             findings_add(
@@ -106,7 +106,7 @@ static void find_pulled_in(const struct observed *observed, const struct machine
                       *other = observed_resource(observed, other_id);
 
         if (gated == NULL || other == NULL || !observed_matters(observed, machine, id) ||
-            !observed_relies_on_gate(gated) || observed_relies_on_gate(other) || may_run_twice(other))
+            !status_relies_on_gate(gated) || status_relies_on_gate(other) || may_run_twice(other))
             continue;
         finding_set_remedy(
             findings_add(observed->findings, FINDING_UNIT_PULLS_IN_UNGATED, SEVERITY_INFO, id, machine->name,

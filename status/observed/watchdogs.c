@@ -1,43 +1,12 @@
 /* watchdogs.c - the findings about resources that nothing keeps from running on two nodes. */
-#include <strings.h>
-
-#include "daemon/cib/shared_storage.h"
 #include "status/observed/private.h"
 #include "status/protection.h"
 
 enum { NAMES_LIMIT = 80 }; /* bytes */
 
-/* A resource whose gate does not work gets the finding not-gated instead. */
-bool observed_relies_on_gate(const xmlNode *primitive)
-{
-    const char *needs = cib_meta(primitive, "requires");
-    bool gated = false;
-
-    hf_parse_bool(cib_meta(primitive, "gated"), &gated);
-    return gated && needs != NULL && strcasecmp(needs, "lease") == 0 &&
-           shared_storage_of(primitive, hf_xml_get_or(primitive, "id", "")) == NULL;
-}
-
-static bool needs_fencing(const xmlNode *primitive)
-{
-    const xmlNode *template = cib_template(primitive), *agent = template != NULL ? template : primitive;
-    const char *needs = cib_meta(primitive, "requires");
-
-    if (strcmp(hf_xml_get_or(agent, "class", ""), "stonith") == 0 ||
-        (strcmp(hf_xml_get_or(agent, "provider", ""), "holdfast") == 0 &&
-         strcmp(hf_xml_get_or(agent, "type", ""), "VIP") == 0))
-        return false;
-    return needs == NULL || (strcmp(needs, "quorum") != 0 && strcmp(needs, "nothing") != 0);
-}
-
-static bool is_exclusive(const xmlNode *primitive)
-{
-    return needs_fencing(primitive) && !observed_relies_on_gate(primitive);
-}
-
 static bool ignores_failed_stop(const xmlNode *primitive)
 {
-    return status_ignores_failed_stop(primitive) && is_exclusive(primitive);
+    return status_ignores_failed_stop(primitive) && status_is_exclusive(primitive);
 }
 
 static bool runs_everywhere(const xmlNode *clone)
@@ -68,7 +37,7 @@ static void list_such(const xmlNode *parent, bool (*test)(const xmlNode *), stru
 /* Lists the resources that must not run on two nodes and have no protection of their own. */
 static void list_exclusive(const xmlNode *resources, struct hf_buf *ids)
 {
-    list_such(resources, is_exclusive, ids);
+    list_such(resources, status_is_exclusive, ids);
 }
 
 /* The guard keeps an armed watchdog that guard.conf no longer names. */
@@ -83,6 +52,17 @@ static void find_unconfigured(const struct observed *observed, const struct mach
                            machine->name);
     finding->fails_check = true;
     finding_set_remedy(finding, "holdfast watchdog on");
+}
+
+/* The administrator may load the module in another way, so the check does not fail. */
+static void find_unloaded(const struct observed *observed, const struct machine *machine)
+{
+    if (facts_find(&machine->facts, FACT_WATCHDOG, "yes", "not-loaded-at-boot") != NULL)
+        finding_set_remedy(
+            findings_add(observed->findings, FINDING_NO_WATCHDOG, SEVERITY_INFO, "", machine->name,
+                         "%s uses softdog, but Holdfast will not load that module at the next boot",
+                         machine->name),
+            "holdfast watchdog on");
 }
 
 /* The guard cannot read the kernel's log, so it relies on such a watchdog. */
@@ -107,6 +87,7 @@ void observed_find_watchdogs(const struct observed *observed)
 
     EACH_MACHINE (machine, observed) {
         find_unconfigured(observed, machine);
+        find_unloaded(observed, machine);
         find_ineffective(observed, machine);
         if (facts_find(&machine->facts, FACT_WATCHDOG, "no", NULL) == NULL)
             continue;

@@ -103,13 +103,22 @@ static char *words_of(unsigned protection)
     return hf_buf_take(&words);
 }
 
-/* An estimate does not apply to a node that has already failed.  A VIP does not depend on holdfastd. */
+static bool has_online_peer(const struct status_model *model, const struct status_node *node)
+{
+    for (const struct status_node *peer = model->nodes; peer < model->nodes + model->n_nodes; peer++)
+        if (peer != node && peer->online)
+            return true;
+    return false;
+}
+
+/* An estimate does not apply to a node that has already failed.  Nor does it apply to a node that is alone,
+ * because an absent node cannot know its claim.  A VIP does not depend on holdfastd. */
 static bool has_estimate(const struct status_report *report, const struct status_resource *resource,
                          const struct status_node *node)
 {
-    return node->online &&
-           (status_vips_find(&report->vips, resource->id) != NULL ||
-            !(evidence_daemon_is_gone(report, node) || evidence_daemon_is_silent(report, node)));
+    return node->online && (status_vips_find(&report->vips, resource->id) != NULL ||
+                            (has_online_peer(report->model, node) && !evidence_daemon_is_gone(report, node) &&
+                             !evidence_daemon_is_silent(report, node)));
 }
 
 static void write_failover(struct survey *survey, const struct status_resource *resource,
@@ -141,6 +150,8 @@ static void write_instance(struct survey *survey, const struct status_resource *
     hf_write_end(survey->writer);
     write_failover(survey, resource, node);
     hf_write_end(survey->writer);
+    if (protection == 0 && status_is_unreported(survey->report->root, node))
+        return; /* it may have a watchdog */
     if (survey->lines[protection].count++ < survey->names)
         hf_buf_printf(&survey->lines[protection].text, " %s", resource->id);
 }

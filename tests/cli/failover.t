@@ -217,3 +217,6 @@ $ sed '/node_state id="2"/s/crmd="online"/crmd="offline"/' usual.xml >cib.xml; s
 shop does not use the service gate, because node n2 is offline and cannot confirm that it supports the gate.
 $ cp usual.xml cib.xml; attribute 1 holdfast-parked db parked; times | grep -w kept | grep -cw db
 1
+$ sed '/node_state id="2"/s/in_ccm.*"member">/in_ccm="false" crmd="offline" join="down" expected="down">/' usual.xml >cib.xml; times | grep -cw 'db\|web'
+0
+[1]

@@ -345,6 +345,9 @@ situation "a gate that no monitor has confirmed" 'degraded not-gated' \
 says "app on n2 has gated=true, but it was started or last probed without the gate"
 situation "a gated resource before its first monitor" healthy \
     'holdfast resource meta app set requires lease && holdfast resource meta app set gated true && sed -i "/app_monitor_10000/d" cib.xml'
+situation "fencing by watchdog, and a node that has been absent since the start" 'down resource-stopped resource-stopped node-unclean' \
+    'holdfast configure property stonith-enabled=true stonith-watchdog-timeout=30s have-watchdog=true && offline n2 &&
+     sed -i "/<node_state id=\"2\"/,/<\/node_state>/{/<lrm[ >]/,/<\/lrm>/d}; s/<node_state id=\"1\"/& watchdog-ms=\"10000\"/" cib.xml'
 situation "a node without a watchdog" 'healthy (no-watchdog)' 'fact n2 machine watchdog no'
 situation "a stop may leave processes behind" 'healthy (unit-leaves-processes)' 'fact n2 machine leftovers app none'
 situation "the lock servers do not hold a lock for long enough" 'healthy (short-max-hold)' 'fact n2 guard short-max-hold yes'

@@ -96,6 +96,9 @@ for edit in 's/watchdog1/watchdog7/' '/^watchdog/d'; do
 done
 check "check warns about the next boot" says 'guard.conf on n1 does not name the watchdog' hf n1 check
 check "on restores the setting" hf n1 watchdog on --timeout 7s n1
+on n1 rm /etc/holdfast/softdog
+check "check notices that softdog would not be loaded" says 'will not load that module' hf n1 check
+check "on restores the file" hf n1 watchdog on --timeout 7s n1
 
 story "a reboot"
 lab off n2 >/dev/null
