@@ -4,6 +4,8 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "cli/config/gated.h"
+#include "cli/config/max_hold.h"
 #include "cli/shell/command.h"
 #include "daemon/cib/query.h"
 #include "lib/error_hint.h"
@@ -14,7 +16,6 @@
 #include "proto/conf/guard_conf.h"
 #include "proto/delays.h"
 #include "proto/facts/facts.h"
-#include "proto/lock/config.h"
 #include "setup/watchdog.h"
 #include "setup/watchdog_devices.h"
 #include "status/timing.h"
@@ -211,47 +212,26 @@ static struct hf_error *watchdog_send(struct session *session, const struct watc
     return error;
 }
 
-/* --- the hold time --- */
+/* --- warnings --- */
 
-/* Returns 0 if the cluster does not use the node lease. */
-static int64_t watchdog_needed_hold(const xmlNode *cib, uint32_t timeout_ms)
-{
-    int64_t longest = 0;
-    bool has_fencing = true;
-
-    hf_parse_bool(cib_property(cib, "stonith-enabled"), &has_fencing);
-    HF_XML_EACH (state, hf_xml_child(cib, "status"), "node_state") {
-        struct status_timing timing = status_timing_read(state);
-        int64_t ms = status_timing_watchdog_hold(&timing, timeout_ms);
-
-        if (!has_fencing && timing.lease > 0 && ms > longest)
-            longest = ms;
-    }
-    return longest;
-}
-
-/* The guard reports a short max-hold only while its node runs a resource, so the local setting stands in for
- * those of all lock servers. */
 static void watchdog_warn_of_max_hold(struct session *session, uint32_t timeout_ms)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
     HF_CLEANUP(hf_error_freep) struct hf_error *error = session_cib(session, &cib);
-    HF_CLEANUP(arbiter_config_free) struct arbiter_config config = {0};
-    const char *cluster;
-    int64_t needed_ms, allowed_ms;
 
-    if (error != NULL)
-        return;
-    arbiter_config_here(&config);
-    cluster = cib_property(xmlDocGetRootElement(cib), "cluster-name");
-    allowed_ms = arbiter_config_max_hold(&config, cluster != NULL ? cluster : "");
-    needed_ms = watchdog_needed_hold(xmlDocGetRootElement(cib), (timeout_ms + 999) / 1000 * 1000);
-    if (needed_ms > allowed_ms)
-        hf_print_message("holdfast: warning: the node lease cannot cover this timeout, because max-hold is "
-                         "%s on this machine\n"
-                         "hint: choose a shorter timeout, or set max-hold to at least %" PRId64
-                         "s in " ARBITER_CONFIG " on all lock servers and restart them one at a time\n",
-                         DELAY_TEXT(allowed_ms), needed_ms / 1000 + 1);
+    if (error == NULL)
+        max_hold_warn_of_watchdog(xmlDocGetRootElement(cib), timeout_ms);
+}
+
+static void watchdog_warn_of_storage(struct session *session)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
+    HF_CLEANUP(hf_error_freep) struct hf_error *error = session_cib(session, &cib), *refusal = NULL;
+
+    if (error == NULL)
+        refusal = gated_refuse_storage(NULL, hf_xml_child(xmlDocGetRootElement(cib), "configuration"));
+    if (refusal != NULL)
+        hf_print_message("holdfast: warning: %s\n", hf_error_text(refusal));
 }
 
 /* --- short timeouts --- */
@@ -353,6 +333,7 @@ static struct hf_error *run_on(struct session *session, int argc, char **argv)
 
 static struct hf_error *run_off(struct session *session, int argc, char **argv)
 {
+    watchdog_warn_of_storage(session);
     return watchdog_send(session, &(struct watchdog_order){.nodes = argv + 1, .count = (size_t)argc - 1});
 }
 

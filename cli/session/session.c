@@ -16,6 +16,7 @@
 #include "cli/session/outcome.h"
 #include "cli/session/summary.h"
 #include "cli/config/gated.h"
+#include "cli/config/max_hold.h"
 #include "cli/config/modes.h"
 #include "cli/config/old_nodes.h"
 #include "cli/config/review.h"
@@ -436,6 +437,19 @@ static struct hf_error *review_change(struct session *session, xmlDoc *before, x
     return HF_STEAL(refusal);
 }
 
+/* The status is fetched only if the change makes the stops longer. */
+static void warn_of_change(struct session *session, xmlDoc *before, xmlDoc *after)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
+    int64_t stop_ms = max_hold_longest_stop(configuration_of(after));
+
+    review_warn(configuration_of(before), configuration_of(after));
+    if (session->file == NULL && stop_ms > max_hold_longest_stop(configuration_of(before)))
+        hf_error_free(session_fresh(session, &cib));
+    if (cib != NULL)
+        max_hold_warn_of_stop(xmlDocGetRootElement(cib), stop_ms);
+}
+
 /* Puts back, empty, the sets that an object lost.  Returns whether there were any. */
 static bool restore_sets(const xmlNode *before, xmlNode *after)
 {
@@ -516,7 +530,7 @@ static struct hf_error *change_once(struct session *session, const struct sessio
     if (hf_error_kind(error) == HF_REFUSED && session->file == NULL && geteuid() != 0 && edit->editor != step_editor)
         error = retry_with_sets(session, before, after, error);
     if (error == NULL)
-        review_warn(configuration_of(before), configuration_of(after));
+        warn_of_change(session, before, after);
     if (error == NULL && (edit->anew || edit->restores))
         modes_warn_of_replacement(configuration_of(before), configuration_of(after), time(NULL));
     session->result.attempted = true;
@@ -541,7 +555,7 @@ struct hf_error *session_change_exactly(struct session *session, xmlDoc *before,
     if (error == NULL)
         error = change != NULL ? send_change(session, change) : change_nothing(session, before);
     if (error == NULL)
-        review_warn(configuration_of(before), configuration_of(after));
+        warn_of_change(session, before, after);
     return error;
 }
 

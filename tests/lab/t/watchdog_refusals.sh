@@ -44,6 +44,12 @@ check "one that a restart of the guard could exceed" says 'use at least 5s' hf n
 refute "unless it is forced" says 'use at least' hf n1 --force watchdog on --timeout 2s
 check "a timeout beyond max-hold" says 'set max-hold to at least 139s' hf n1 watchdog on --timeout 120s
 refute "a timeout within it" says max-hold hf n1 watchdog on --timeout 40s
+check "a stop timeout beyond max-hold" says 'cannot cover stops that may take 70 s' hf n1 configure set d.stop.timeout 70s
+refute "one within it" says max-hold hf n1 configure set d.stop.timeout 30s
+check "a group whose stops exceed it together" says 'may take 60 s' hf n1 configure load update - <<'CRM'
+primitive e ocf:heartbeat:Dummy op stop timeout=30s
+group g d e
+CRM
 check "a device that is not a path" exits 2 hf n1 watchdog on --device '/dev/a b'
 check "two devices" exits 2 hf n1 watchdog on --softdog --device=/dev/watchdog
 
