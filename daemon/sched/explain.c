@@ -247,6 +247,17 @@ struct sched_reason sc_main_reason(struct run *run, struct resource *rsc, const 
     return first;
 }
 
+struct sched_reason sc_own_reason(struct run *run, struct resource *rsc, const char *node)
+{
+    struct reasons list = collect(run, rsc, node);
+    HF_CLEANUP(hf_freep) struct sched_reason *all = list.at;
+
+    for (int i = 0; i < list.n; i++)
+        if (all[i].rank < SCHED_RANK_SCORE && all[i].on == NULL)
+            return all[i];
+    return sc_main_reason(run, rsc, node);
+}
+
 struct sched_reason *sched_explain(struct sched_output *output, const char *resource, const char *node,
                                    int *count)
 {

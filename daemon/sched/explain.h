@@ -63,5 +63,7 @@ void sc_explain_limits(struct run *run, const struct resource *rsc, const char *
 
 /* The main root cause why rsc is not on node (NULL: on any node).  Its cause is NULL if none is found. */
 struct sched_reason sc_main_reason(struct run *run, struct resource *rsc, const char *node);
+/* The same, but prefers a cause that would remain if the resources that rsc follows were on that node. */
+struct sched_reason sc_own_reason(struct run *run, struct resource *rsc, const char *node);
 
 #endif

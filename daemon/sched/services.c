@@ -393,7 +393,8 @@ static struct sched_reason missing_spare(struct run *run, struct resource *rsc, 
     }
     if (candidate == NULL)
         return reason;
-    reason = sc_main_reason(run, culprit, candidate->name);
+    reason = can_host(culprit, candidate, false) ? sc_main_reason(run, culprit, candidate->name)
+                                                 : sc_own_reason(run, culprit, candidate->name);
     reason.node = candidate->name;
     reason.on = culprit != rsc ? culprit->id : NULL;
     if (reason.cause == NULL)

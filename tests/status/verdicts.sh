@@ -264,6 +264,10 @@ situation "an anycast VIP has a fault on one node" 'degraded vip-fault no-failov
 same "its nodes" n1 "$(owner)"
 situation "no node announces an anycast VIP" 'down vip-not-served' \
     "$anycast && sed -i '/n[12]-score/s/100/-1000000/' cib.xml && guard n1 BACKUP none && guard n2 BACKUP none && settle"
+situation "the backup has rebooted, and has no node lease yet" 'degraded no-failover no-failover (not-on-preferred-node)' \
+    'holdfast configure colocation shop-with-vip inf: shop vip-clone:Promoted && holdfast resource move vip n2 && settle && settle &&
+     sed -i "s/<node_state id=\"1\"/& node-lease-token=\"0\"/" cib.xml'
+says "on n1, the node does not have its node lease"
 situation "the VIP is banned from the backup" 'degraded no-failover' 'holdfast resource ban vip-clone n2 && settle'
 situation "the backup's proxy fails" 'degraded instance-stopped no-failover (operation-failed)' 'fail_start n2 proxy'
 says "192.0.2.10 has no node to fail over to, because it needs proxies"
