@@ -19,6 +19,7 @@
  *   -DBROKEN_GIVEBACK  a lost bid is given back while the gate that an earlier process opened is open
  *   -DBROKEN_ANSWER    an answer to an earlier bid counts
  *   -DBROKEN_WRITING   a late renewal while another's grant is being written
+ *   -DBROKEN_SUCCESSOR an earlier process's hold is ended before a majority has granted a higher term (with -DSUCCESSOR)
  *
  * A grant is durable at once, but for WRITES of them: those take their time on the disk, in which anything may happen.
  * When the server restarts meanwhile it is on the disk, or not.  -DCLOCKS leaves the clocks as the only fault. */
@@ -185,6 +186,17 @@ inline give_up(n)
     owns[n] = false;
     bid[n] = 0;
     forget_grants(n)
+}
+
+/* The owner ends a hold that an earlier process of its node has left on one server. */
+inline end_earlier_hold(n, s)
+{
+#ifndef BROKEN_SUCCESSOR
+    !stopped[n] && !off[n] && holder[s] == n && term[s] < bid[n] && owns[n];
+#else
+    !stopped[n] && !off[n] && holder[s] == n && term[s] < bid[n];
+#endif
+    release[AT(n, s)] = term[s]
 }
 
 #define IS_WRITING(s) (write_term != 0 && write_server == s)
@@ -589,6 +601,9 @@ active proctype world()
         EACH_NODE(give_up)
         EACH_PAIR(serve_request)
         EACH_PAIR(serve_release)
+#ifdef SUCCESSOR
+        EACH_PAIR(end_earlier_hold)
+#endif
 #if WRITES > 0
         EACH_PAIR(start_write)
         :: d_step { end_write() }

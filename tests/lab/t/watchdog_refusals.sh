@@ -10,6 +10,7 @@ need jq setpriv
 as() { on n1 setpriv --reuid "$1" --regid haclient --clear-groups holdfast "${@:2}"; } # USER ARG...
 differs() { hf n1 --json check | jq -e '.. | objects | select(.code? == "file-differs")'; }
 agrees() { hf n1 --json check | jq -e '[.. | objects | .code?] | index("no-watchdog") and (index("file-differs") | not)'; }
+warning() { hf n1 configure "$@" 2>&1 | grep -o 'cannot cover stops that may take [0-9]* s' || echo none; } # ARG...
 add_setting() { on "$1" sh -c 'echo "$0" >>/etc/holdfast/guard.conf' "$2"; } # NODE LINE
 
 choose_released 0.3.0 || { skip "a node of a released version" "git's history has no version 0.3.0"; finish; }
@@ -44,12 +45,10 @@ check "one that a restart of the guard could exceed" says 'use at least 5s' hf n
 refute "unless it is forced" says 'use at least' hf n1 --force watchdog on --timeout 2s
 check "a timeout beyond max-hold" says 'set max-hold to at least 139s' hf n1 watchdog on --timeout 120s
 refute "a timeout within it" says max-hold hf n1 watchdog on --timeout 40s
-check "a stop timeout beyond max-hold" says 'cannot cover stops that may take 70 s' hf n1 configure set d.stop.timeout 70s
-refute "one within it" says max-hold hf n1 configure set d.stop.timeout 30s
-check "a group whose stops exceed it together" says 'may take 60 s' hf n1 configure load update - <<'CRM'
-primitive e ocf:heartbeat:Dummy op stop timeout=30s
-group g d e
-CRM
+equal "a stop timeout beyond max-hold" 'cannot cover stops that may take 70 s' "$(warning set d.stop.timeout 70s)"
+equal "one within it" none "$(warning set d.stop.timeout 30s)"
+equal "another one within it" none "$(warning primitive e ocf:heartbeat:Dummy op stop timeout=35s)"
+equal "a group of both" 'cannot cover stops that may take 65 s' "$(warning group g d e)"
 check "a device that is not a path" exits 2 hf n1 watchdog on --device '/dev/a b'
 check "two devices" exits 2 hf n1 watchdog on --softdog --device=/dev/watchdog
 
