@@ -9,6 +9,8 @@
 #include "lib/error.h"
 
 #define CGROUP_MOUNT "/sys/fs/cgroup"
+/* An empty cgroup in a slice whose gate is attached.  It disappears together with the gate. */
+#define CGROUP_BOUND_MARK "bound"
 
 /* Returns an error unless the machine uses cgroup v2 only. */
 struct hf_error *cgroup_check(void) HF_MUST_CHECK;

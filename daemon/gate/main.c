@@ -10,6 +10,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/prctl.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -168,6 +169,8 @@ static struct hf_error *install(struct launch *launch, uint64_t token)
         return error;
     cgroup = cgroup_open_locked(record->cgroup);
     error = programs_attach(launch->pins, cgroup, launch->resource, token);
+    if (error == NULL && launch->is_unit)
+        mkdirat(cgroup, CGROUP_BOUND_MARK, 0755); /* without it, the standing gate looks for itself */
     close(cgroup);
     return error;
 }

@@ -10,10 +10,12 @@
 
 #include "daemon/gate/cgroup.h"
 #include "daemon/gate/programs.h"
+#include "daemon/gate/record.h"
 #include "lib/durable.h"
 #include "lib/file.h"
 #include "lib/socket.h"
 #include "proto/conf/guard_conf.h"
+#include "proto/guard/gate_map.h"
 #include "proto/runner/gate.h"
 #include "proto/systemd/bus.h"
 #include "proto/systemd/reload.h"
@@ -33,18 +35,45 @@ enum { STOPS_AWAITED_MS = 5000 }; /* a new standing gate takes effect only with 
 
 /* --- the gate --- */
 
-/* The lock orders this process and a start by the cluster, which writes its record before it takes the lock.
- */
-static struct hf_error *standing_change(const char *resource, const char *path, bool close_it)
+/* A stop of the slice removes its cgroup, and with it the gate that the cluster has bound to the lease. */
+static struct hf_error *standing_restore(int cgroup, const char *resource, uint64_t token)
 {
-    HF_CLEANUP(hf_freep) char *record = gate_record_path(resource);
+    HF_CLEANUP(guard_config_free) struct guard_config guard;
+    struct hf_error *error;
+
+    if (programs_are_attached(cgroup))
+        return NULL;
+    guard_config_init(&guard);
+    hf_error_free(guard_config_read(GUARD_CONFIG, &guard)); /* the guard reports a broken file */
+    error = programs_attach(guard.pins != NULL ? guard.pins : GATE_PINS, cgroup, resource, token);
+    if (error == NULL)
+        return NULL;
+    hf_error_free(error);
+    return programs_attach_closed(cgroup);
+}
+
+static bool standing_is_run_by_cluster(const char *unit)
+{
+    HF_CLEANUP(hf_freep) char *path = hf_asprintf(UNIT_RUNTIME_DIRECTORY "/%s.d/" UNIT_DROP_IN, unit);
+
+    return access(path, F_OK) == 0;
+}
+
+/* The lock orders this process and a start by the cluster, which writes its record before it takes the lock.
+ * A unit that the cluster runs without a record was started before it became gated. */
+static struct hf_error *standing_shut(const char *resource, const char *unit, const char *path)
+{
     int cgroup = cgroup_open_locked(path);
+    HF_CLEANUP(record_clear) struct record record = {0};
     struct hf_error *error = NULL;
 
     if (cgroup < 0)
-        return close_it ? hf_error_errno(errno, "cannot open the cgroup %s", path) : NULL;
-    if (access(record, F_OK) != 0)
-        error = close_it ? programs_attach_closed(cgroup) : programs_detach(cgroup);
+        return hf_error_errno(errno, "cannot open the cgroup %s", path);
+    record = record_load(resource);
+    if (record.cgroup != NULL)
+        error = standing_restore(cgroup, resource, record.token);
+    else if (!standing_is_run_by_cluster(unit))
+        error = programs_attach_closed(cgroup);
     close(cgroup);
     return error;
 }
@@ -74,14 +103,21 @@ struct hf_error *standing_close(const char *resource, const char *unit)
         error = standing_check_slice(resource, unit);
     if (error == NULL)
         error = cgroup_create(path);
-    return error != NULL ? error : standing_change(resource, path, true);
+    return error != NULL ? error : standing_shut(resource, unit, path);
 }
 
 static struct hf_error *standing_open(const char *resource)
 {
-    HF_CLEANUP(hf_freep) char *path = cgroup_for_resource(resource, true);
+    HF_CLEANUP(hf_freep)
+    char *path = cgroup_for_resource(resource, true), *record = gate_record_path(resource);
+    int cgroup = cgroup_open_locked(path);
+    struct hf_error *error;
 
-    return standing_change(resource, path, false);
+    if (cgroup < 0)
+        return NULL;
+    error = access(record, F_OK) != 0 ? programs_detach(cgroup) : NULL;
+    close(cgroup);
+    return error;
 }
 
 /* --- the files --- */
@@ -106,10 +142,12 @@ static char *standing_drop_in_text(const struct listed_unit *unit)
                        service, service, slice);
 }
 
-/* The first two conditions disable the gate after a downgrade, and on a machine that has left the cluster. */
+/* The first two conditions disable the gate after a downgrade, and on a machine that has left the cluster.
+ * The other two save time in a start by the cluster, which has just bound the gate. */
 static char *standing_service_text(const struct listed_unit *unit)
 {
     HF_CLEANUP(hf_freep) char *slice = gate_slice(unit->resource);
+    HF_CLEANUP(hf_freep) char *cgroup = cgroup_for_resource(unit->resource, true);
 
     return hf_asprintf(HEADER "%s\n"
                               "[Unit]\n"
@@ -121,11 +159,13 @@ static char *standing_service_text(const struct listed_unit *unit)
                               "After=%s\n"
                               "ConditionFileIsExecutable=" UNITS_PROGRAM "\n"
                               "ConditionPathExists=" GUARD_CONFIG "\n"
-                              "ConditionPathExists=!" UNIT_RUNTIME_DIRECTORY "/%s.d/" UNIT_DROP_IN "\n\n"
+                              "ConditionPathExists=|!" UNIT_RUNTIME_DIRECTORY "/%s.d/" UNIT_DROP_IN "\n"
+                              "ConditionPathExists=|!" CGROUP_MOUNT "%s/" CGROUP_BOUND_MARK "\n\n"
                               "[Service]\n"
                               "Type=oneshot\n"
                               "ExecStart=" UNITS_PROGRAM " close %s %s\n",
-                       unit->resource, unit->name, slice, slice, unit->name, unit->resource, unit->name);
+                       unit->resource, unit->name, slice, slice, unit->name, cgroup, unit->resource,
+                       unit->name);
 }
 
 static void standing_mark(void)

@@ -11,8 +11,8 @@
 
 /* Installs and removes standing gates until they match the list, and reloads systemd after a change. */
 struct hf_error *standing_sync(const struct unit_list *units) HF_MUST_CHECK;
-/* Closes the gate of the resource's slice, unless the cluster has bound it to a lease.  Fails if the unit
- * is not in that slice. */
+/* Closes the gate of the resource's slice, unless the cluster has bound it to a lease.  Restores a bound
+ * gate that has been lost.  Fails if the unit is not in that slice. */
 struct hf_error *standing_close(const char *resource, const char *unit) HF_MUST_CHECK;
 
 #endif
