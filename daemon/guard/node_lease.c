@@ -14,6 +14,7 @@
 #include <inttypes.h>
 
 enum { RESET_MARGIN_MS = 500 }; /* from the watchdog's timeout until the machine has stopped */
+enum { FIRST_BEAT_MS = 1000 };  /* holdfastd sends a heartbeat as soon as it has reconnected */
 
 void node_lease_name_lock(uint32_t node, struct guard_want *want)
 {
@@ -43,6 +44,9 @@ void node_lease_inherit(struct guard *guard, const struct node_lease *saved)
         return;
     guard->own.state = *saved;
     guard->own.is_inherited = true;
+    if (saved->is_bound && guard->alive.limit_ms == 0) /* the file of orders is gone, as after --clear */
+        guard->alive = (struct guard_alive){
+            .needed = true, .limit_ms = FIRST_BEAT_MS, .late = guard->alive.late, .obeyed = UINT64_MAX};
     node_lease_order(guard, &saved->order);
 }
 

@@ -296,7 +296,8 @@ static void start_guard(struct guardd *guardd)
                             ? deadlines[count - 1]
                             : hf_boottime_ns() + guardd->config.lease_ms * (SECOND / 1000));
     }
-    if (watchdog_take_over(guardd->watchdog, record, orders.alive.needed, reset_deadline(&lease)))
+    if (watchdog_take_over(guardd->watchdog, record, orders.alive.needed || lease.is_bound,
+                           reset_deadline(&lease)))
         orders.alive.late = true; /* only a new heartbeat can call off the reset */
     /* See "Restarting with a shorter lease" in doc/internals/protocol.md. */
     service_gates_shorten(guardd->service_gates,

@@ -428,6 +428,15 @@ static struct guard *guard_make_core(const struct machine *machine)
     return guard_new(&settings);
 }
 
+/* Like watchdog_take_over(), a new guard keeps an armed device that the node lease forbids it to feed. */
+static bool guard_finds_reset_pending(const struct machine *machine)
+{
+    const struct node_lease *lease = &machine->node_lease;
+
+    return machine->watchdog.at != SIM_NEVER && lease->is_bound && lease->is_sufficient &&
+           machine_now(machine) + machine->cluster->options.watchdog_ms * SIM_MS > lease->held_until;
+}
+
 void sim_guard_start(struct machine *machine)
 {
     uint32_t watchdog_ms = machine->cluster->options.watchdog_ms;
@@ -441,6 +450,8 @@ void sim_guard_start(struct machine *machine)
     memcpy(guard->boot, &machine->boot, sizeof(machine->boot));
     guard->watchdog =
         (struct guard_device){.configured = watchdog_ms > 0, .can_stop = true, .timeout_ms = watchdog_ms};
+    if (guard_finds_reset_pending(machine))
+        guard->watchdog.running = true;
     guard->servers = sim_lock_servers(machine);
     for (struct server_link *link = guard->links; link < guard->links + guard->servers; link++) {
         *link = (struct server_link){.machine = machine, .pause = LINK_PAUSE_FIRST};

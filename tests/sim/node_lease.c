@@ -347,15 +347,21 @@ static void a_new_daemon_waits_until_a_new_guard_has_its_locks(struct report *re
 
 static void a_guard_that_has_lost_its_file_does_not_delay_the_reset(struct report *report)
 {
-    for (int is_cut = 0; is_cut < 2; is_cut++) {
+    for (int variant = 0; variant < 4; variant++) {
         struct cluster *cluster = make(report, WATCHDOG_MS);
         unsigned stops = cluster_count(cluster, "stop");
+        bool is_cut = variant & 1, loses_orders = variant & 2;
 
         cluster_slow(cluster, N2, "r", "stop", 19000);
         if (is_cut)
             one_resource_cut(cluster, N2);
+        if (loses_orders)
+            cluster_elapse(cluster, WATCHDOG_MS + 2000); /* a reset is pending by then */
         sim_guard_kill(&cluster->machines[N2]);
-        cluster->machines[N2].node_lease = (struct node_lease){0};
+        if (loses_orders)
+            hf_buf_reset(&cluster->machines[N2].guard_orders);
+        else
+            cluster->machines[N2].node_lease = (struct node_lease){0};
         cluster_elapse(cluster, 100);
         sim_guard_start(&cluster->machines[N2]);
         if (is_cut) {
