@@ -17,6 +17,7 @@
 #include "proto/facts/guard.h"
 #include "proto/guard/report.h"
 #include "proto/lock/config.h"
+#include "proto/lock/key.h"
 #include "setup/watchdog.h"
 #include "setup/watchdog_devices.h"
 
@@ -206,15 +207,32 @@ static void add_server_file(struct survey *survey)
         SURVEY_FACT(survey, FACT_ARBITER_CONF, hf_error_text(error));
 }
 
+/* Only root can read the key. */
+static struct hf_error *check_key(const struct guard_config *config)
+{
+    HF_CLEANUP(lock_keys_wipe) struct lock_keys keys = {0};
+    struct hf_error *error;
+
+    if (config->server_count == 0 || config->key == NULL)
+        return NULL;
+    if (access(config->key, R_OK) != 0)
+        return errno == ENOENT ? hf_error_new(HF_REFUSED, "its key %s does not exist", config->key) : NULL;
+    if (config->is_arranged || config->cluster == NULL)
+        return NULL;
+    error = lock_keys_read(config->key, &keys);
+    if (error != NULL || strcmp(keys.cluster, config->cluster) == 0)
+        return error;
+    return hf_error_new(HF_REFUSED, "its key %s is for cluster %s, not for %s", config->key, keys.cluster,
+                        config->cluster);
+}
+
 static struct hf_error *read_usable(struct guard_config *config)
 {
     struct hf_error *error = guard_config_read(GUARD_CONFIG, config);
 
-    if (error != NULL)
-        return error;
-    if (config->server_count > 0 && config->key != NULL && access(config->key, F_OK) != 0 && errno == ENOENT)
-        return hf_error_new(HF_REFUSED, "its key %s does not exist", config->key);
-    return guard_config_check_name(config, GUARD_CONFIG);
+    if (error == NULL)
+        error = check_key(config);
+    return error != NULL ? error : guard_config_check_name(config, GUARD_CONFIG);
 }
 
 void survey_guard(struct survey *survey)

@@ -72,8 +72,8 @@ static void set_copy_remedy(struct finding *finding, const char *from, const cha
     else if (strcmp(path, GUARD_CONFIG) == 0)
         finding_set_remedy(finding,
                            "scp -p root@%s:%s %s && sed -i 's/^ *node *=.*/node = %s/' %s && systemctl "
-                           "restart holdfast-guard holdfastd",
-                           from, path, path, finding->node, path);
+                           "restart holdfast-guard holdfastd  # on %s, if the copy on %s is the right one",
+                           from, path, path, finding->node, path, finding->node, from);
     else if (path[strlen(path) - 1] == '/')
         finding_set_remedy(finding, "list the differences with 'rsync -rLcni --delete root@%s:%s %s'", from,
                            path, path);

@@ -136,6 +136,8 @@ within 30 "it has ended" eval '! on n2 pgrep -x holdfastd'
 check "a machine without a cluster looks at itself" eval 'hf n2 check | grep "holdfastd does not answer here"'
 on n2 sh -c 'cp -p /etc/holdfast/guard.conf /root && echo "server = no-such-host.invalid" >>/etc/holdfast/guard.conf'
 check "a lock server whose name is not found" found guard n2 n2
+on n2 sh -c 'sed "s/^cluster *=.*/cluster = other/" /root/guard.conf >/etc/holdfast/guard.conf'
+check "a key of another cluster" eval 'hf n2 check | grep "is for cluster .*, not for other"'
 on n2 mv /root/guard.conf /etc/holdfast/guard.conf
 lab start n2 >/dev/null
 within 60 "the alarm ends with the cause" eval '! has_alarm n1 && online n1 n1 n2'
