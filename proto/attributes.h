@@ -15,6 +15,8 @@
 /* The name of the problem of a unit that runs although the cluster did not start it; the resource id follows.
  */
 #define NODE_STRAY_TROUBLE "stray-"
+/* The same for a unit that someone starts again each time the node has stopped it. */
+#define NODE_RETURNING_TROUBLE "returning-"
 /* The name of the problem of a unit that the cluster has started, but that is not active; the resource id
  * follows. */
 #define NODE_INACTIVE_TROUBLE "inactive-"

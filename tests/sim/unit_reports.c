@@ -84,6 +84,26 @@ static void only_a_new_report_shows_a_stray(struct report *report)
     cluster_free(cluster);
 }
 
+static void a_stray_that_keeps_returning_is_reported(struct report *report)
+{
+    struct cluster *cluster = make(report, UNIT "</change>");
+    struct machine *machine = &cluster->machines[N2];
+
+    expect_done(report, cluster, N1, ROLE("Stopped"));
+    cluster_elapse(cluster, A_WHILE_MS);
+    for (int round = 1; round <= 3; round++) {
+        say(cluster, false);
+        say(cluster, true);
+        cluster_elapse(cluster, A_WHILE_MS / 2);
+        expect(report, problems_any(daemon_node(machine), NODE_RETURNING_TROUBLE) == (round == 3),
+               "the node reports the third start");
+    }
+    say(cluster, false);
+    cluster_elapse(cluster, A_WHILE_MS * 2);
+    expect(report, !problems_any(daemon_node(machine), NODE_RETURNING_TROUBLE), "the report ends by itself");
+    cluster_free(cluster);
+}
+
 static void a_joining_node_that_stops_a_stray_leaves_the_owner_alone(struct report *report)
 {
     static const unsigned side[] = {0, 1};
@@ -125,6 +145,7 @@ int main(int argc, char **argv)
     static const struct story stories[] = {STORY(a_stop_by_hand_is_an_outage),
                                            STORY(a_stop_after_a_lost_lock_is_none),
                                            STORY(only_a_new_report_shows_a_stray),
+                                           STORY(a_stray_that_keeps_returning_is_reported),
                                            STORY(a_joining_node_that_stops_a_stray_leaves_the_owner_alone),
                                            STORY(a_unit_that_is_moved_by_hand_is_parked_at_once),
                                            {NULL, NULL}};

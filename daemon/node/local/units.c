@@ -20,7 +20,9 @@ enum {
     SOLE_GRACE_MS = 3000,
     SLOW_STOP_MS = 3000, /* a stray that takes longer to stop is reported */
     OUTAGE_MS = 5000,    /* a longer restart of the cluster's instance is reported */
-    CLAIM_MS = 10000,    /* for the coordinator to order the probe of an adopted unit */
+    RETURN_MS = 30000,   /* a stray that is started again within this time counts as returning */
+    RETURNS_REPORTED = 3,
+    CLAIM_MS = 10000, /* for the coordinator to order the probe of an adopted unit */
 };
 
 struct unit {
@@ -29,15 +31,17 @@ struct unit {
     bool gated;  /* it needs a standing gate */
     bool probed; /* the cluster controls it on this node */
     bool active;
-    bool handled;         /* something has been done since it became active */
-    bool is_new;          /* it has become active, and units_adopt() has not decided about it yet */
-    int64_t lock_until;   /* ms: its adoption waits for its lock until then, or 0 */
-    bool reported;        /* as a problem of this node */
-    bool is_left;         /* it is a stray that this node will not stop, so it must be parked at once */
-    int64_t stray_since;  /* ms, or 0 */
-    int64_t stop_since;   /* ms: when the stop of the stray began, or 0 */
-    bool is_down;         /* it is known to be inactive or starting */
-    int64_t missed_since; /* ms: since when the history has shown it running all the same, or 0 */
+    bool handled;          /* something has been done since it became active */
+    bool is_new;           /* it has become active, and units_adopt() has not decided about it yet */
+    int64_t lock_until;    /* ms: its adoption waits for its lock until then, or 0 */
+    bool reported;         /* as a problem of this node */
+    bool is_left;          /* it is a stray that this node will not stop, so it must be parked at once */
+    int64_t stray_since;   /* ms, or 0 */
+    int64_t stop_since;    /* ms: when the stop of the stray began, or 0 */
+    unsigned returns;      /* the stops of a stray in a row, each within RETURN_MS of the previous one */
+    int64_t returns_until; /* ms: when that row ends */
+    bool is_down;          /* it is known to be inactive or starting */
+    int64_t missed_since;  /* ms: since when the history has shown it running all the same, or 0 */
     bool is_outage_reported;
     bool was_stopped; /* the cluster has run a stop since the unit was last seen active */
     bool is_outdated; /* an operation has contradicted the last report, and no report has followed */
@@ -118,6 +122,25 @@ static void units_report_outage(struct node *node, struct unit *unit, bool is_do
     problems_take(node, name, text);
 }
 
+/* Each of the stops may be too short for a report of its own. */
+static void units_count_returns(struct node *node, struct unit *unit, unsigned count)
+{
+    HF_CLEANUP(hf_freep) char *name = NULL, *text = NULL;
+    bool was_reported = unit->returns >= RETURNS_REPORTED;
+
+    unit->returns = count;
+    unit->returns_until = node->now + RETURN_MS;
+    if (was_reported == (count >= RETURNS_REPORTED))
+        return;
+    name = hf_asprintf(NODE_RETURNING_TROUBLE "%s", unit->resource);
+    if (!was_reported)
+        text =
+            hf_asprintf("the unit %s keeps being started outside the cluster, so %s may be running twice\n"
+                        "hint: look for what starts it, such as OnFailure=, a timer or a configuration tool",
+                        unit->name, unit->resource);
+    problems_take(node, name, text);
+}
+
 /* --- the configuration --- */
 
 /* The resource inside a bundle runs in a container. */
@@ -183,6 +206,7 @@ static void units_configure(struct node *node, struct units *units)
         if (unit == NULL || unit->shared || strcmp(unit->name, was->name) != 0) {
             units_report(node, was, NULL);
             units_report_outage(node, was, false);
+            units_count_returns(node, was, 0);
             continue;
         }
         unit->active = was->active;
@@ -193,6 +217,8 @@ static void units_configure(struct node *node, struct units *units)
         unit->is_left = was->is_left;
         unit->stray_since = was->stray_since;
         unit->stop_since = was->stop_since;
+        unit->returns = was->returns;
+        unit->returns_until = was->returns_until;
         unit->is_down = was->is_down;
         unit->missed_since = was->missed_since;
         unit->is_outage_reported = was->is_outage_reported;
@@ -380,8 +406,9 @@ static void units_handle(struct node *node, struct unit *unit, const xmlNode *pr
         HF_CLEANUP(hf_freep)
         char *text =
             hf_asprintf("the unit %s runs, but the cluster did not start it here, and leaves it alone "
-                        "because %s is not managed\nhint: stop the unit before the maintenance ends",
-                        unit->name, unit->resource);
+                        "because %s is not managed\nhint: stop the unit before the maintenance ends, "
+                        "or run 'holdfast resource refresh %s' if it has stopped on all other nodes",
+                        unit->name, unit->resource, unit->resource);
 
         units_report(node, unit, text);
     } else if (verdict != STRAY_SECOND && node->local->executor.batching.n_running > 0) {
@@ -394,6 +421,7 @@ static void units_handle(struct node *node, struct unit *unit, const xmlNode *pr
         executor_forget(node, unit->resource);
     } else {
         unit->handled = true;
+        units_count_returns(node, unit, unit->returns + 1);
         stray_stop(node, primitive);
     }
 }
@@ -440,6 +468,14 @@ static void units_look_for_outage(struct node *node, struct unit *unit)
     if (is_missed && node->now < unit->missed_since + OUTAGE_MS)
         units_look_by(node->local->units, unit->missed_since + OUTAGE_MS);
     units_report_outage(node, unit, is_missed && node->now >= unit->missed_since + OUTAGE_MS);
+}
+
+static void units_forget_returns(struct node *node, struct unit *unit)
+{
+    if (unit->returns > 0 && node->now < unit->returns_until)
+        units_look_by(node->local->units, unit->returns_until);
+    else if (unit->returns > 0)
+        units_count_returns(node, unit, 0);
 }
 
 static void units_list_left_running(struct units *units)
@@ -509,6 +545,7 @@ void units_settle(struct node *node)
         units_ask_again(node, &units->at[i]);
         units_look(node, &units->at[i]);
         units_look_for_outage(node, &units->at[i]);
+        units_forget_returns(node, &units->at[i]);
     }
     units_list_left_running(units);
 }

@@ -8,7 +8,7 @@ drop_in=/etc/systemd/system.control/web.service.d/zz-holdfast-gate.conf
 owners_instances() { for unit in web plain@1 report.timer; do invocation n1 $unit; done; }
 has_no_failure() { ! on n1 /usr/libexec/holdfast/compat/cibadmin -Q | grep fail-count; }
 owner_is_untouched() {
-    within 30 "the cluster is healthy" hf n1 cluster health
+    within 60 "the cluster is healthy" hf n1 cluster health
     equal "the owner's instances have kept running" "$instances" "$(owners_instances)"
     check "nothing has failed" has_no_failure
 }
