@@ -33,12 +33,16 @@ check "the link is repaired" lab heal
 within 60 "they are one cluster" online n1 n1 n2 n3
 within 60 "the resource runs on n2" marked n2
 
-# Corosync excludes n1, which keeps trying to join. The majority then delivers little or nothing.
+# Corosync usually excludes n1, which keeps trying to join. The majority then delivers little or nothing.
 locks=$(times_with_lock n1)
 check "n2 no longer hears n1" lab cut n1 n2 --one-way
 sleep 30 # three times as long as a view takes to become stale
-check "the resource still runs on n2" marked n2
-equal "n1 has not taken the lock" "$locks" "$(times_with_lock n1)"
+if on n3 corosync-quorumtool -l | grep -qw n2; then
+    check "the resource still runs on n2" marked n2
+    equal "n1 has not taken the lock" "$locks" "$(times_with_lock n1)"
+else
+    skip "the owner keeps its resource in the majority" "corosync has excluded n2 this time"
+fi
 check "the link is repaired" lab heal
 within 60 "they are one cluster" online n1 n1 n2 n3
 check "never on two nodes" never_two
