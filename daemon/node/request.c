@@ -116,6 +116,8 @@ static void query_node(struct node *node, uint64_t client)
         hf_buf_puts(&text, " alone=\"true\"");
     if (alerts_group_is_stalled(node))
         hf_buf_puts(&text, " stalled=\"true\"");
+    if (silence_is_delayed(node)) /* an alert would only anticipate the one about the lost node */
+        hf_buf_puts(&text, " delayed=\"true\"");
     silence_describe(node, &text);
     hf_buf_puts(&text, " cluster=\"");
     hf_buf_xml(&text, node->cluster == NULL ? "" : node->cluster);

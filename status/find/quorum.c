@@ -3,6 +3,7 @@
 
 #include "lib/xml.h"
 #include "proto/attributes.h"
+#include "proto/guard/client.h"
 #include "status/find/evidence.h"
 #include "status/find/finders.h"
 
@@ -40,11 +41,43 @@ static void find_hung_corosync(const struct status_report *report, struct findin
                            REMEDY_HUNG_COROSYNC);
 }
 
+static bool has_changed_hands(const struct status_report *report, const struct guard_lock *lock,
+                              const char *owner)
+{
+    bool was_here = strcmp(owner, hf_xml_get_or(report->input.node, "name", "")) == 0;
+
+    if (was_here != (lock->state == LEASE_OWNING))
+        return true;
+    return !was_here && lock->holder[0] != '\0' && strcmp(lock->holder, owner) != 0;
+}
+
+/* The guards move a VIP before corosync has noticed a failure, but cannot publish that until it has. */
+static bool guard_contradicts_cib(const struct status_report *report)
+{
+    const struct guard_status *guard = report->input.guard;
+
+    for (size_t i = 0; guard != NULL && i < guard->vip_count; i++) {
+        const struct status_vip *vip = status_vips_find(&report->vips, guard->vips[i].id);
+
+        for (size_t k = 0; vip != NULL && vip->owner != NULL && k < guard->lock_count; k++)
+            if (strcmp(guard->locks[k].want.lock, guard->vips[i].lock) == 0 &&
+                has_changed_hands(report, &guard->locks[k], vip->owner->node))
+                return true;
+    }
+    return false;
+}
+
+static bool view_is_stale(const struct status_report *report)
+{
+    return hf_xml_get(report->input.node, "stale") != NULL ||
+           (hf_xml_get(report->input.node, "delayed") != NULL && guard_contradicts_cib(report));
+}
+
 static void find_stale_view(const struct status_report *report, struct findings *findings)
 {
     const char *self = hf_xml_get(report->input.node, "name");
 
-    if (self != NULL && hf_xml_get(report->input.node, "stale") != NULL)
+    if (self != NULL && view_is_stale(report))
         finding_set_remedy(findings_add(findings, FINDING_LINK_DOWN, SEVERITY_DEGRADED, "corosync", self,
                                         "corosync delivers nothing on %s, so this status may be out of date",
                                         self),

@@ -69,7 +69,7 @@ struct places {
     struct hf_buf promoted, promoting, other, ineligible, unseen;
     const char *pending;
     const char *absent_owner; /* a node that has the VIP, but no holdfastd that could record it */
-    bool failed, waiting, unmonitored, is_coming;
+    bool is_promotable, failed, waiting, unmonitored, is_coming;
 };
 
 static void add_place(struct hf_buf *list, const char *node)
@@ -87,6 +87,7 @@ static void add_place(struct hf_buf *list, const char *node)
 static struct hf_buf *list_for(const struct status_report *report, const struct status_resource *resource,
                                const char *node, struct places *places)
 {
+    const struct status_node *host = status_report_node(report, node);
     const struct status_vip_node *vip = status_vip_on(status_vips_find(&report->vips, resource->id), node);
 
     if (resource->unseen)
@@ -95,6 +96,8 @@ static struct hf_buf *list_for(const struct status_report *report, const struct 
         return &places->promoted;
     if (resource->promotion_unconfirmed)
         return &places->promoting;
+    if (places->is_promotable && host != NULL && !host->online)
+        return &places->ineligible;
     return vip != NULL && vip->ineligible ? &places->ineligible : &places->other;
 }
 
@@ -148,7 +151,7 @@ static void describe_places(const struct status_resource *resource, const struct
 static void add_resource(struct brief *brief, const struct status_report *report,
                          const struct status_resource *resource)
 {
-    struct places places = {0};
+    struct places places = {.is_promotable = resource->promotable};
     struct hf_buf says = {0};
     bool runs, settled;
 

@@ -156,6 +156,8 @@ void silence_broken(struct node *node);
 /* Corosync has reported a membership or its quorum. */
 void silence_ring(struct node *node);
 void silence_pinged(struct node *node);
+/* Whether a message has been waiting for longer than a ring that works needs. */
+bool silence_is_delayed(const struct node *node);
 /* Appends attributes of <node> with what this node knows of corosync, but may be unable to put in the CIB. */
 void silence_describe(const struct node *node, struct hf_buf *text);
 /* At the end of each step, after all other messages. */

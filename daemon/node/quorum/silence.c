@@ -25,6 +25,7 @@ enum {
     MARGIN_MIN_MS = 1000,                   /* for a busy machine */
     SECOND_LOOK_MS = 100,
     PING_AFTER_MS = 500,
+    DELAYED_MS = 250,
     PATIENCE_MS = 60000,                     /* for a corosync that answers, under the node lease */
     PING_IDLE_MS = CIB_RELAXED_MS / 2 + 100, /* once between two messages */
 };
@@ -73,6 +74,13 @@ static int64_t silence_stale_at(const struct node *node)
 bool silence_is_stale(const struct node *node)
 {
     return silence_is_waiting(&node->quorum->silence) && node->now > silence_stale_at(node);
+}
+
+bool silence_is_delayed(const struct node *node)
+{
+    const struct silence *silence = &node->quorum->silence;
+
+    return silence_is_waiting(silence) && node->now > silence->sent_at + DELAYED_MS;
 }
 
 /* Whether corosync's last ring cannot have quorum, whoever holds the lock. */

@@ -17,6 +17,7 @@ check "a VIP" hf n1 --wait=60 configure vip "$vip/24"
 check "a resource" hf n1 --wait=60 configure primitive d ocf:heartbeat:Dummy op monitor interval=1s op stop timeout=5s
 check "it follows the VIP" hf n1 --wait=60 configure colocation with inf: d vip-clone:Promoted
 check "they move to n2" hf n1 --wait=60 resource move vip n2
+check "the VIP has no preference" hf n1 --wait=60 resource clear vip
 
 story "the owner is frozen for a little longer than the token timeout"
 lab stop n2 && sleep 4 && lab cont n2
@@ -30,6 +31,9 @@ story "the owner is cut off"
 check "the resource moves to n2" hf n1 --wait=60 resource move vip n2
 joins=$(story_count n2 'n2 joined')
 lab cut n2 all
+within 60 "the guard of n1 has the VIP" eval 'on n1 holdfast-guard --status | grep MASTER'
+sleep 0.5
+for n in n1 n2; do equal "$n does not say that all is well" TROUBLE "$(hf $n status --brief | head -n 1 | cut -d: -f1)"; done
 within 60 "n1 takes over" runs_on n1
 within 60 "n2 has stopped its resources, and forms a group of its own" has_regrouped n2
 equal "its timeline does not call that a join" "$joins" "$(story_count n2 'n2 joined')"
@@ -58,4 +62,15 @@ check "it is unmanaged" hf n1 --wait=60 resource unmanage d
 on n1 rm /run/resource-agents/Dummy-d.state
 check "its state is read again" eval 'hf n1 --wait=60 resource refresh d; settled n1'
 check "a restart is refused" says "d stays stopped: .* not managed" hf n1 resource restart d
+
+story "the backup leaves during its maintenance, and is switched off"
+check "the VIP is on n1" hf n1 --wait=60 resource move vip n1
+check "a resource on both nodes" hf n1 --wait=60 configure load update - <<<$'primitive c ocf:heartbeat:Dummy\nclone cs c'
+check "maintenance" hf n1 --wait=60 node maintenance n2
+on n2 pkill -x holdfastd
+within 30 "its daemon has ended" eval '! on n2 pgrep -x holdfastd'
+lab off n2
+within 60 "status calls it offline" eval 'hf n1 status --brief | grep "n2 *OFFLINE"'
+check "and not ready" warns "promoted on n1, not ready on n2" eval 'hf n1 status --brief || true'
+
 finish
