@@ -117,7 +117,7 @@ static struct hf_error *clean(struct session *session, const char *id, const cha
         error = clean_one(session, id, node, refresh, id != NULL && session->force);
     error =
         result_add(session, error, "Cleared the %s of %s on %s.", refresh ? "operation history" : "failures",
-                   id != NULL ? id : "all resources", node != NULL ? node : "all nodes");
+                   id != NULL ? id : "all resources", node != NULL ? node : "all online nodes");
     if (error == NULL && session->wait_ms >= 0)
         error = session_settle(session, session->wait_ms);
     return error == NULL && session->wait_ms >= 0 ? outcome_check(session, NULL, id) : error;

@@ -85,6 +85,8 @@ static const char *longer_timeout(struct run *run, const struct resource *rsc,
 
     if (op != NULL && hf_xml_get(op, "timeout") != NULL)
         sc_interval(hf_xml_get(op, "timeout"), &own);
+    else
+        own = failure->exec_ms / 1000 * 1000; /* it has used all of its default timeout */
     seconds = TIMES_LONGER * sc_seconds(own);
     if (seconds < LEAST_TIMEOUT_S)
         seconds = LEAST_TIMEOUT_S;

@@ -2,6 +2,7 @@
  * maintenance, quorum, tickets and clone limits. */
 #include "proto/attributes.h"
 #include "daemon/sched/explain.h"
+#include "daemon/sched/services.h"
 #include "daemon/sched/history.h"
 
 #include "daemon/cib/query.h"
@@ -93,7 +94,7 @@ static struct sched_reason unmanaged(struct run *run, const struct resource *rsc
     } else if (sc_lacks_device(run, rsc)) {
         reason.kind = SCHED_CAUSE_NO_DEVICE;
         reason.cause = "fencing is enabled (stonith-enabled) but there is no fence device";
-        reason.remedy = "holdfast configure property stonith-enabled=false # Or configure a fence device.";
+        reason.remedy = sched_remedy_without_device(&run->model);
     } else if (on_maintenance_node(rsc, &node) && sc_left_words(run, node, &reason)) {
         reason.node = node->name;
     } else if (on_maintenance_node(rsc, &node)) {
@@ -106,6 +107,17 @@ static struct sched_reason unmanaged(struct run *run, const struct resource *rsc
         reason.remedy = hf_arena_printf(run->arena, "holdfast resource manage %s", rsc->xml_id);
     }
     return reason;
+}
+
+/* A node that was lost while fencing was enabled has no node lease, and its watchdog may not reset it. */
+const char *sched_remedy_without_device(const struct status_model *model)
+{
+    for (int i = 0; i < model->n_nodes; i++)
+        if (model->nodes[i].unclean)
+            return "configure a fence device, or power off each UNCLEAN node that may be running resources "
+                   "and then "
+                   "run 'holdfast configure property stonith-enabled=false'";
+    return "holdfast configure property stonith-enabled=false  # or configure a fence device";
 }
 
 /* Of rsc and its members, the one that may run longest on a lost node, or NULL. */

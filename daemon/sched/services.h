@@ -41,5 +41,7 @@ const struct sched_service *sched_services(struct sched_output *output, int *cou
 const char *sched_service_of(const struct sched_output *output, const char *resource);
 /* Whether fencing is enabled although nothing can fence. */
 bool sched_lacks_fence_device(const struct sched_output *output);
+/* The hint for that case.  The text is static. */
+const char *sched_remedy_without_device(const struct status_model *model);
 
 #endif

@@ -76,7 +76,7 @@ void find_fencing_problems(const struct status_report *report, struct findings *
         finding_set_remedy(
             findings_add(findings, FINDING_NO_FENCE_DEVICE, SEVERITY_DEGRADED, "", NULL,
                          "fencing is enabled without a fence device, so no resource is started or recovered"),
-            "holdfast configure property stonith-enabled=false  # or configure a fence device");
+            "%s", sched_remedy_without_device(report->model));
     for (size_t i = 0; i < report->protection.count; i++) {
         const char *name = report->model->nodes[i].name;
 

@@ -6,6 +6,7 @@
 #include "daemon/operation/operation.h"
 #include "daemon/sched/history.h"
 #include "lib/xml.h"
+#include "proto/attributes.h"
 #include "status/find/evidence.h"
 #include "status/find/finders.h"
 #include "status/protection.h"
@@ -47,8 +48,9 @@ static bool is_later(const xmlNode *element, const char *attribute, int64_t time
 }
 
 /* A stop, a demotion or the loss of a node long after a failure is not part of the recovery from that
- * failure. A restart in place, or a later promotion that succeeded, has ended the recovery. */
-static bool is_superseded(const struct status_report *report, const struct status_failure *failure)
+ * failure. A restart in place, or a later start or promotion that succeeded, has ended the recovery. */
+static bool is_superseded(const struct status_report *report, const struct sched_service *service,
+                          const struct status_failure *failure)
 {
     const xmlNode *history = history_resource(cib_node_state(report->root, failure->node), failure->resource);
 
@@ -63,7 +65,8 @@ static bool is_superseded(const struct status_report *report, const struct statu
         if (is_later(state, HISTORY_LOST_AT, failure->last_change + RECOVERY_S) ||
             ((strcmp(task, "stop") == 0 || strcmp(task, "demote") == 0) &&
              is_later(last, "last-rc-change", ended + RECOVERY_S)) ||
-            (history_shown_state(last) == OPERATION_PROMOTED && is_later(last, "last-rc-change", ended)))
+            (history_shown_state(last) == (service->is_clone ? OPERATION_PROMOTED : OPERATION_RUNNING) &&
+             is_later(last, "last-rc-change", ended)))
             return true;
     }
     return false;
@@ -76,7 +79,7 @@ static bool has_failed_recently(const struct status_report *report, const struct
         const char *id = sched_service_of(report->plan, failure->resource);
 
         if (id != NULL && strcmp(id, service->id) == 0 && evidence_is_recent(report, failure->last_change) &&
-            !is_superseded(report, failure))
+            !is_superseded(report, service, failure))
             return true;
     }
     return false;
@@ -132,6 +135,17 @@ static bool may_have_survived(const struct status_report *report, const struct s
     return false;
 }
 
+static bool has_stray(const struct status_report *report, const struct sched_service *service)
+{
+    HF_CLEANUP(hf_freep)
+    char *name = hf_asprintf(NODE_TROUBLE_ATTRIBUTE NODE_STRAY_TROUBLE "%s", service->primitive);
+
+    HF_XML_EACH (state, hf_xml_child(report->root, "status"), "node_state")
+        if (cib_transient(state, name) != NULL)
+            return true;
+    return false;
+}
+
 static const char *outage_words(const struct status_report *report, const struct sched_service *service)
 {
     const struct sched_trouble *trouble = trouble_of(report, service->id);
@@ -143,6 +157,8 @@ static const char *outage_words(const struct status_report *report, const struct
         (service->failed.node != NULL &&
          findings_find(&report->findings, FINDING_NODE_UNCLEAN, NULL, service->failed.node) != NULL))
         return "has failed, and may still be running";
+    if (has_stray(report, service))
+        return "is not running under the cluster's control";
     if (!report->model->have_quorum) /* the other nodes may be running it */
         return service->is_promotable ? "is not promoted in this partition"
                                       : "is not running in this partition";

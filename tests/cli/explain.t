@@ -6,7 +6,7 @@ a:
   now: stopped
   next: no change
           0  fencing is enabled (stonith-enabled) but there is no fence device
-             hint: holdfast configure property stonith-enabled=false # Or configure a fence device.
+             hint: holdfast configure property stonith-enabled=false  # or configure a fence device
   -INFINITY  this partition has no quorum (no-quorum-policy=stop)
              hint: if the missing machines are destroyed, run 'holdfast cluster serve-alone' (split-brain if they still run)
 $ holdfast explain a@nowhere
@@ -165,7 +165,7 @@ big on n1:
   now: stopped
   next: no change
           0  fencing is enabled (stonith-enabled) but there is no fence device
-             hint: holdfast configure property stonith-enabled=false # Or configure a fence device.
+             hint: holdfast configure property stonith-enabled=false  # or configure a fence device
 $ with 's/have-quorum="1"/have-quorum="0"/' explain big@n1
 big on n1:
   now: stopped

@@ -162,9 +162,9 @@ Pending or Failed Fencing Actions:
 
 Stopped or Displaced Resources:
   * why b is stopped: fencing is enabled (stonith-enabled) but there is no fence device
-    hint: holdfast configure property stonith-enabled=false # Or configure a fence device.
+    hint: configure a fence device, or power off each UNCLEAN node that may be running resources and then run 'holdfast configure property stonith-enabled=false'
   * why c is stopped: fencing is enabled (stonith-enabled) but there is no fence device
-    hint: holdfast configure property stonith-enabled=false # Or configure a fence device.
+    hint: configure a fence device, or power off each UNCLEAN node that may be running resources and then run 'holdfast configure property stonith-enabled=false'
 $ holdfast resource scores c; holdfast resource scores c --json | head -8
 c on n1: -INFINITY (pcmk__primitive_assign)
 c on n2: -INFINITY (pcmk__primitive_assign)

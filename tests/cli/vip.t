@@ -134,9 +134,9 @@ VIPs:
 
 Stopped or Displaced Resources:
   * why vip-clone is stopped: fencing is enabled (stonith-enabled) but there is no fence device
-    hint: holdfast configure property stonith-enabled=false # Or configure a fence device.
+    hint: holdfast configure property stonith-enabled=false  # or configure a fence device
   * why haproxy is stopped: fencing is enabled (stonith-enabled) but there is no fence device
-    hint: holdfast configure property stonith-enabled=false # Or configure a fence device.
+    hint: holdfast configure property stonith-enabled=false  # or configure a fence device
 $ sed 's/term=7/& lease=300 failover=262/' lock.xml >took.xml; holdfast --file took.xml status | grep -A1 MASTER
     * n1: MASTER on eth0, priority 250
       * took over 262 ms after the former master's last advert (lease 300 ms)
@@ -154,9 +154,9 @@ VIPs:
 
 Stopped or Displaced Resources:
   * why vip-clone is stopped: fencing is enabled (stonith-enabled) but there is no fence device
-    hint: holdfast configure property stonith-enabled=false # Or configure a fence device.
+    hint: holdfast configure property stonith-enabled=false  # or configure a fence device
   * why haproxy is stopped: fencing is enabled (stonith-enabled) but there is no fence device
-    hint: holdfast configure property stonith-enabled=false # Or configure a fence device.
+    hint: holdfast configure property stonith-enabled=false  # or configure a fence device
 $ holdfast --file none.xml --json status | sed -n '/"vips"/,$p'
   "vips": [
     {
@@ -216,7 +216,7 @@ $ holdfast --file none.xml --json status | sed -n '/"vips"/,$p'
       "subject": "haproxy",
       "node": null,
       "message": "haproxy is not running in this partition: fencing is enabled (stonith-enabled) but there is no fence device",
-      "remedy": "holdfast configure property stonith-enabled=false # Or configure a fence device.",
+      "remedy": "holdfast configure property stonith-enabled=false  # or configure a fence device",
       "caused-by": "no-fence-device",
       "effect": "haproxy is not running in this partition"
     },
@@ -245,14 +245,14 @@ $ holdfast --file none.xml --json status | sed -n '/"vips"/,$p'
       "is": "stopped",
       "node": null,
       "cause": "fencing is enabled (stonith-enabled) but there is no fence device",
-      "remedy": "holdfast configure property stonith-enabled=false # Or configure a fence device."
+      "remedy": "holdfast configure property stonith-enabled=false  # or configure a fence device"
     },
     {
       "resource": "haproxy",
       "is": "stopped",
       "node": null,
       "cause": "fencing is enabled (stonith-enabled) but there is no fence device",
-      "remedy": "holdfast configure property stonith-enabled=false # Or configure a fence device."
+      "remedy": "holdfast configure property stonith-enabled=false  # or configure a fence device"
     }
   ],
   "moves": [],

@@ -253,7 +253,7 @@ CRM
 
 # --- fencing ---
 
-trouble "fencing without a device" a 'no fence device' 'holdfast configure property stonith-enabled=false # Or .*' <<'CRM'
+trouble "fencing without a device" a 'no fence device' 'holdfast configure property stonith-enabled=false  # or .*' <<'CRM'
 property stonith-enabled=true
 primitive a Dummy
 CRM
@@ -347,6 +347,11 @@ EDIT=$late trouble "a start takes too long" a 'start failed: the operation did n
 primitive a Dummy op start interval=0 timeout=30s op monitor interval=10s timeout=5s
 CRM
 
+EDIT="$late;"'/rc-code="1"/s/exec-time="[0-9]*"/exec-time="60012"/' trouble "a start uses up its default timeout" a 'did not complete in time' \
+    'holdfast configure set a.start.timeout 180s && holdfast resource cleanup a' -F a_start_0@n1=1 -F a_start_0@n2=1 <<'CRM'
+op_defaults timeout=60s
+primitive a Dummy
+CRM
 EDIT=${late/'exit-reason="[^"]*"//'/'exit-reason="[^"]*"/exit-reason="it was interrupted; hint: see the lock servers"/'} \
     trouble "a start is interrupted" a 'start failed: it was interrupted' "see the lock servers, then run 'holdfast resource cleanup a'" \
     -F a_start_0@n1=1 -F a_start_0@n2=1 <<'CRM'

@@ -368,6 +368,15 @@ same "the failure is not its cause" "" "$(grep 'is not running.*failed' <<<"$bri
 old_crash() { crash && sed -i "/app_last_failure_0/s/last-rc-change=\"[0-9]*/last-rc-change=\"$(($(date +%s) - 300))/" cib.xml; }
 stopped() { holdfast resource stop app && settle && holdfast resource start app; }
 situation "a planned start after a recovered failure" 'healthy (resource-starting) (operation-failed)' 'old_crash && stopped'
+situation "a takeover by the node of a recovered failure" \
+    'down vip-not-served resource-stopped resource-stopped node-offline daemon-not-running (operation-failed)' \
+    'crash && holdfast resource move shop n1 && settle && settle && holdfast resource clear shop &&
+     sed -i "/app_last_failure_0/s/last-rc-change=\"[0-9]*/last-rc-change=\"$(($(date +%s) - 30))/" cib.xml &&
+     offline n1 && fact n2 daemons daemon holdfast-runner hung'
+same "the failure is not its cause" "" "$(grep 'is not running.*failed' <<<"$brief")"
+situation "a unit runs, but not as the cluster's instance" 'down resource-stopped node-problem' \
+    'forget n2 app && holdfast configure location never app rule -inf: defined "#uname" && settle && attribute n1 holdfast-trouble-stray-app text'
+says "app is not running under the cluster's control"
 situation "that start waits for a daemon" 'down resource-stopped daemon-not-running (operation-failed)' \
     'old_crash && stopped && fact n2 daemons daemon holdfast-runner hung'
 says "app is not running: its start waits for a daemon"
@@ -429,6 +438,9 @@ situation "fencing failed before the latest loss" 'down resource-waiting node-un
         s|</status>|<fence-history><fence-event target=\"n2\" state=\"failed\" time=\"1\" reason=\"old\"/></fence-history>&|" cib.xml'
 says "must be fenced first, because its state is unknown"
 
+situation "a node is lost while fencing has no device" 'down resource-waiting no-fence-device node-unclean' \
+    'holdfast configure property stonith-enabled=true && offline n2'
+says "power off each UNCLEAN node"
 situation "a fence device is unused" 'degraded fencing-disabled' 'device "n1 n2" && holdfast configure property stonith-enabled=false'
 
 situation "all backends are down in an opt-in cluster" 'down all-backends-down' \
