@@ -59,7 +59,8 @@ enum runner_history {
 #define RUNNER_BACKSTOP_PARAM "CRM_meta_backstop"
 enum { RUNNER_BACKSTOPS_FEW = 8 };
 
-/* The call id of the start that a change of role or a stop follows.  The agent does not get it. */
+/* The call id of the start that a change of role, a stop or the probe of a deleted resource follows.
+ * The agent does not get it. */
 #define RUNNER_START_CALL_PARAM "CRM_meta_start_call_id"
 
 /* The name is without OCF_RESKEY_: "ip", "CRM_meta_timeout". */

@@ -45,8 +45,8 @@ static void take_start(const struct history *history, struct removed *removed)
         if (op->interval_ms > 0 || sc_op_says(op, OP_DIGEST) == NULL)
             continue;
         removed->digest = sc_op_says(op, OP_DIGEST);
-        removed->call = op->call;
         removed->probed = op->task == TASK_MONITOR;
+        removed->call = removed->probed ? sc_xml_long(op->xml, HISTORY_START_CALL, op->call) : op->call;
         removed->stopping = op->task == TASK_STOP && sc_eq(sc_op_says(op, OP_STATUS), "-1");
         removed->begun = sc_xml_long(op->xml, "last-rc-change", 0);
         removed->started = removed->begun + sc_xml_long(op->xml, "exec-time", 0) / 1000;
@@ -114,7 +114,8 @@ static void await_stop(struct run *run, const struct removed_list *list, int ind
             sc_order_actions(run, list->at[index].stop, list->at[i].stop, AR_ORDERED);
 }
 
-/* Probes run concurrently, but they begin in the order of the configuration, which is that of a group. */
+/* Probes run concurrently, but they begin in the order of the configuration, which is that of a group.  A
+ * probe that followed the deletion names the start instead. */
 static void order_probed(struct run *run, const struct removed_list *list, int index)
 {
     for (int i = 0; list->n <= SERIAL_MAX && list->at[index].probed && i < index; i++)

@@ -98,6 +98,27 @@ static void the_stop_timeout_survives_a_restart_of_the_runner(struct report *rep
     cluster_free(cluster);
 }
 
+/* No daemon remembers the configured order, and the probe of the volume ends last. */
+static void the_order_survives_a_restart_of_all_daemons(struct report *report)
+{
+    struct cluster *cluster = make(report, 0);
+    bool is_in_order = true;
+
+    cluster_slow(cluster, N2, "volume", "monitor", 600);
+    cluster_kill(cluster, N2, WATCH_MS);
+    cluster_elapse(cluster, WATCH_MS / 2);
+    expect_done(report, cluster, N1, REPLACE("volume2", "fs2", "db2"));
+    cluster_kill(cluster, N1, 1000);
+    for (int ms = 0; ms < WATCH_MS; ms++) {
+        cluster_elapse(cluster, 1);
+        is_in_order =
+            is_in_order && (cluster_where(cluster, "volume") == N2 || cluster_where(cluster, "db") == -1);
+    }
+    expect(report, is_in_order, "the volume stays until the database has stopped");
+    expect(report, cluster_where(cluster, "db2") != -1, "the new group runs");
+    cluster_free(cluster);
+}
+
 int main(int argc, char **argv)
 {
     static const struct story stories[] = {
@@ -105,6 +126,7 @@ int main(int argc, char **argv)
         STORY(they_are_renamed_from_the_top),
         STORY(only_the_dependencies_are_renamed),
         STORY(the_stop_timeout_survives_a_restart_of_the_runner),
+        STORY(the_order_survives_a_restart_of_all_daemons),
         {NULL, NULL},
     };
 

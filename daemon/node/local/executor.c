@@ -194,14 +194,15 @@ void executor_record_term(struct node *node, const xmlNode *lrm_resource, const 
     node_status_update(node, &update, 0);
 }
 
-/* Without this, a failure from before the start would look current again once the role changes. */
+/* Without this, a failure from before the start would look current again once the role changes.  The probe of a
+ * deleted resource needs it too, because only the order of the starts says which resource must stop first. */
 static void add_start_call(const struct node *node, struct operation *op)
 {
     const struct operation *start = started_with(node, op->resource);
     HF_CLEANUP(hf_freep) char *call = NULL;
 
-    if (start == NULL ||
-        (strcmp(op->task, "promote") != 0 && strcmp(op->task, "demote") != 0 && strcmp(op->task, "stop") != 0))
+    if (start == NULL || (strcmp(op->task, "promote") != 0 && strcmp(op->task, "demote") != 0 &&
+                          strcmp(op->task, "stop") != 0 && !started_is_orphan_probe(node, op)))
         return;
     call = hf_asprintf("%" PRIu64, start->call_id);
     operation_add_param(op, RUNNER_START_CALL_PARAM, call);

@@ -150,6 +150,8 @@ int64_t standby_deadline(const struct node *node);
 
 /* Whether a probe for such a resource is outstanding. */
 bool started_searching(const struct node *node);
+/* Whether op probes a resource that is no longer configured. */
+bool started_is_orphan_probe(const struct node *node, const struct operation *op);
 /* Tells the scheduler when those searches have ended. */
 void forgotten_settle(struct node *node);
 /* Whether a resource still runs here that other nodes would start. */

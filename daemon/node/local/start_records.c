@@ -678,6 +678,11 @@ bool started_probes_in_bulk(const struct node *node, uint64_t call_id)
     return looking != NULL;
 }
 
+bool started_is_orphan_probe(const struct node *node, const struct operation *op)
+{
+    return strcmp(op->task, "monitor") == 0 && op->interval_ms == 0 && !is_configured(node, op->resource);
+}
+
 bool started_searching(const struct node *node)
 {
     for (const struct looking *looking = node->local->looking; looking != NULL; looking = looking->next)
