@@ -141,8 +141,8 @@ static bool location_words(struct run *run, struct sched_reason *reason, const s
         reason->kind = SCHED_CAUSE_NODE_JOINING;
         reason->root_resource = NULL;
         reason->cause =
-            "the node does not have its node lease, because it has just rebooted or cannot reach the lock "
-            "servers";
+            "the node does not have its node lease, because it has just rebooted, cannot reach the lock "
+            "servers, or has no working guard";
         return true;
     }
     if (sc_eq(reason->id, SC_NO_GUARD)) {

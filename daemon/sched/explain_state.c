@@ -166,16 +166,19 @@ static const char *lease_words(struct run *run, const struct resource *held)
 static const char *timed_words(struct run *run, const struct resource *held)
 {
     const struct node *node = held->held_by;
-    /* The node may still be renewing its lock, which can then outlast the timed wait. */
-    bool is_open = sc_attr(&node->attrs, HISTORY_LEASE_AWAITED) != NULL;
 
-    return hf_arena_printf(
-        run->arena,
-        "%s may run on %s for %sanother %lld s, because the node is unreachable and not fenced; %s",
-        sc_printable_id(held), node->name, is_open ? "at least " : "",
-        (long long)((held->held_ms + 999) / 1000),
-        is_open ? "the takeover also waits until its node lease expires"
-                : "a fence device or a shorter stop timeout would reduce the wait");
+    /* The lock may outlast the timed wait, or end it early if a claim is on the coordinator's disk. */
+    if (sc_attr(&node->attrs, HISTORY_LEASE_AWAITED) != NULL)
+        return hf_arena_printf(
+            run->arena,
+            "%s may run on %s, which is unreachable and not fenced; the takeover waits until its "
+            "node lease expires, and possibly for the remaining %lld s of the timed wait",
+            sc_printable_id(held), node->name, (long long)((held->held_ms + 999) / 1000));
+    return hf_arena_printf(run->arena,
+                           "%s may run on %s for another %lld s, because the node is unreachable and not "
+                           "fenced; a fence device or a "
+                           "shorter stop timeout would reduce the wait",
+                           sc_printable_id(held), node->name, (long long)((held->held_ms + 999) / 1000));
 }
 
 bool sc_held_words(struct run *run, const struct resource *rsc, struct sched_reason *reason)

@@ -98,7 +98,7 @@ static struct hf_buf *list_for(const struct status_report *report, const struct 
         return &places->promoting;
     if (places->is_promotable && host != NULL && !host->online)
         return &places->ineligible;
-    return vip != NULL && vip->ineligible ? &places->ineligible : &places->other;
+    return vip != NULL && (vip->ineligible || vip->guard_down) ? &places->ineligible : &places->other;
 }
 
 static void find_places(const struct status_report *report, const struct status_resource *resource,

@@ -112,13 +112,15 @@ static bool has_online_peer(const struct status_model *model, const struct statu
 }
 
 /* An estimate does not apply to a node that has already failed.  Nor does it apply to a node that is alone,
- * because an absent node cannot know its claim.  A VIP does not depend on holdfastd. */
+ * because an absent node cannot know its claim.  A VIP does not depend on holdfastd.  A deleted resource does
+ * not fail over. */
 static bool has_estimate(const struct status_report *report, const struct status_resource *resource,
                          const struct status_node *node)
 {
-    return node->online && (status_vips_find(&report->vips, resource->id) != NULL ||
-                            (has_online_peer(report->model, node) && !evidence_daemon_is_gone(report, node) &&
-                             !evidence_daemon_is_silent(report, node)));
+    return node->online && !resource->removed &&
+           (status_vips_find(&report->vips, resource->id) != NULL ||
+            (has_online_peer(report->model, node) && !evidence_daemon_is_gone(report, node) &&
+             !evidence_daemon_is_silent(report, node)));
 }
 
 static void write_failover(struct survey *survey, const struct status_resource *resource,

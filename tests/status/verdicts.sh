@@ -404,12 +404,12 @@ same "nothing is called failed, blocked or unmanaged" "" "$({ echo "$brief"; hol
     holdfast --json status; holdfast metrics; } | grep -E 'FAILED|unmanaged|\(blocked|"blocked": true|"managed": false|managed="false"')"
 situation "the node also has a lease of unknown length" 'down resource-waiting node-offline' \
     'offline n2 && attribute n2 machine-lost "$(date +%s) 3600000 0" && attribute n2 "holdfast-private-#lease-awaited" 0'
-says "for at least another"
+says "and possibly for the remaining"
 same "explain does not claim that it runs" "  now: may run on n2" "$(holdfast explain db | grep now:)"
 situation "the node may be renewing a short lease" 'down resource-waiting node-offline' \
     'offline n2 && attribute n2 machine-lost "$(date +%s) 3600000 0" &&
      attribute n2 "holdfast-private-#lease-awaited" $(($(date +%s) + 600))'
-says "for at least another"
+says "and possibly for the remaining"
 situation "a parked resource of a lost node is renamed" 'down resource-waiting node-offline resource-waiting' \
     'holdfast --force node attribute n2 set holdfast-parked "db app" && offline n2 && holdfast --force configure rename app store'
 same "it is still parked" 1 "$(holdfast status protection | grep -c 'parked.* store')"
