@@ -169,7 +169,9 @@ static struct guard_lock news_lock(const struct guard *guard, const struct lock 
         report.want.rank = 0;
     } else if (report.want.rank == LEASE_RANK_WATCH) {           /* watching a lock is not bidding for it */
         report.want.rank = lock->ordered ? LEASE_RANK_WATCH : 0; /* holdfastd compares it with its order */
-        status = (struct lease_lock_status){.state = LEASE_IDLE, .holder = status.holder};
+        /* A bid may have won before that order came.  Only holdfastd can then give the lock up. */
+        if (!lock->ordered || status.state != LEASE_OWNING)
+            status = (struct lease_lock_status){.state = LEASE_IDLE, .holder = status.holder};
     }
     report.state = status.state;
     report.token = status.token;
