@@ -68,7 +68,8 @@ static bool stuck_is_left_in_standby(const struct status_resource *resource, con
 {
     const struct side *sides = context;
 
-    return stuck_has_failed(resource, NULL) && !stuck_is_in_standby(&sides[0], resource->nodes[0]) &&
+    return (stuck_has_failed(resource, NULL) || resource->waiting) &&
+           !stuck_is_in_standby(&sides[0], resource->nodes[0]) &&
            stuck_is_in_standby(&sides[1], resource->nodes[0]);
 }
 
@@ -144,6 +145,12 @@ static bool stuck_describe_losses(const struct side *before, const struct side *
 
 static void stuck_describe_failure(const struct status_resource *resource, struct hf_buf *text)
 {
+    if (resource->waiting && !resource->failed) {
+        hf_buf_printf(
+            text, "'%s' may still be running on %s, which is out of reach\nhint: run 'holdfast explain %s'",
+            resource->id, resource->nodes[0], resource->id);
+        return;
+    }
     hf_buf_printf(text,
                   "%s'%s' has failed and may still be running on %s\n"
                   "hint: run 'holdfast status' to see the failure and how to fix it",

@@ -161,6 +161,8 @@ static void add_resource(struct brief *brief, const struct status_report *report
            0;
     if (runs)
         describe_places(resource, &places, &says);
+    else if (resource->removed && places.pending == NULL) /* it may be parked on a lost node */
+        hf_buf_puts(&says, "no longer configured");
     else if (places.is_coming && places.pending == NULL)
         hf_buf_puts(&says, "not known to run yet");
     else

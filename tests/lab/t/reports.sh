@@ -63,6 +63,17 @@ on n1 rm /run/resource-agents/Dummy-d.state
 check "its state is read again" eval 'hf n1 --wait=60 resource refresh d; settled n1'
 check "a restart is refused" says "d stays stopped: .* not managed" hf n1 resource restart d
 
+story "a node is lost with a parked resource, and is put in standby"
+check "a resource on n2" hf n1 --wait=60 configure load update - <<<$'primitive p ocf:heartbeat:Dummy\nlocation p-at p inf: n2'
+check "it is unmanaged" hf n1 --wait=60 resource unmanage p
+within 30 "and parked" eval 'hf n1 configure show | grep "holdfast-parked=.*p"'
+lab cut n2 all
+within 60 "it waits" eval 'hf n1 status --brief | grep "p is waiting"'
+check "--wait does not succeed" says "'p' may still be running on n2" hf n1 --wait=30 node standby n2
+lab heal
+within 60 "both nodes are members" online n1 n1 n2
+check "n2 is online again" hf n1 --wait=60 node online n2
+
 story "the backup leaves during its maintenance, and is switched off"
 check "the VIP is on n1" hf n1 --wait=60 resource move vip n1
 check "a resource on both nodes" hf n1 --wait=60 configure load update - <<<$'primitive c ocf:heartbeat:Dummy\nclone cs c'
