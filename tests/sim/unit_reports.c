@@ -4,6 +4,7 @@
 #include "daemon/cib/query.h"
 #include "daemon/node/base/base.h"
 #include "daemon/sched/history.h"
+#include "proto/attributes.h"
 #include "tests/sim/machine.h"
 #include "tests/sim/one_resource.h"
 
@@ -84,6 +85,22 @@ static void only_a_new_report_shows_a_stray(struct report *report)
     cluster_free(cluster);
 }
 
+static void a_problem_that_ends_before_its_delivery_is_withdrawn(struct report *report)
+{
+    struct cluster *cluster = make(report, UNIT "</change>");
+    struct node *node = (struct node *)daemon_node(&cluster->machines[N2]);
+
+    world_hold_deliveries(cluster->world, N2, 2000);
+    problems_set(node, "test", "brief");
+    say(cluster, true);
+    problems_set(node, "test", NULL);
+    say(cluster, true);
+    cluster_elapse(cluster, A_WHILE_MS);
+    expect(report, cib_transient(cib_node_state(node_cib(node), "n2"), NODE_TROUBLE_ATTRIBUTE "test") == NULL,
+           "the CIB does not keep it");
+    cluster_free(cluster);
+}
+
 static void a_stray_that_keeps_returning_is_reported(struct report *report)
 {
     struct cluster *cluster = make(report, UNIT "</change>");
@@ -145,6 +162,7 @@ int main(int argc, char **argv)
     static const struct story stories[] = {STORY(a_stop_by_hand_is_an_outage),
                                            STORY(a_stop_after_a_lost_lock_is_none),
                                            STORY(only_a_new_report_shows_a_stray),
+                                           STORY(a_problem_that_ends_before_its_delivery_is_withdrawn),
                                            STORY(a_stray_that_keeps_returning_is_reported),
                                            STORY(a_joining_node_that_stops_a_stray_leaves_the_owner_alone),
                                            STORY(a_unit_that_is_moved_by_hand_is_parked_at_once),

@@ -12,7 +12,8 @@
 struct problem {
     struct problem *next;
     char *name;
-    char *text; /* NULL: resolved */
+    char *text;      /* NULL: resolved */
+    bool is_changed; /* since it was last published; that update may not have reached the CIB yet */
 };
 
 struct problems {
@@ -65,12 +66,18 @@ void problems_take(struct node *node, const char *name, const char *text)
     problems_set(node, name, text);
 }
 
+static bool problem_differs(const struct problem *problem, const char *text)
+{
+    return problem->text == NULL ? text != NULL : text == NULL || strcmp(text, problem->text) != 0;
+}
+
 void problems_set(struct node *node, const char *name, const char *text)
 {
     struct problem *problem = problem_named(node, name);
+    HF_CLEANUP(hf_freep) char *old = problem->text;
 
-    free(problem->text);
     problem->text = text == NULL ? NULL : hf_hints_inline(text, '\n');
+    problem->is_changed = problem->is_changed || problem_differs(problem, old);
     node->problems->compare = true;
 }
 
@@ -116,12 +123,12 @@ void problems_publish(struct node *node)
 
     if (node->problems->inherit)
         problems_inherit(node, state);
-    for (const struct problem *problem = node->problems->list; problem != NULL; problem = problem->next) {
+    for (struct problem *problem = node->problems->list; problem != NULL; problem = problem->next) {
         HF_CLEANUP(hf_freep) char *name = hf_asprintf(NODE_TROUBLE_ATTRIBUTE "%s", problem->name);
-        const char *had = cib_transient(state, name);
 
-        if (problem->text == NULL ? had != NULL : had == NULL || strcmp(had, problem->text) != 0)
+        if (problem->is_changed || problem_differs(problem, cib_transient(state, name)))
             cib_status_set_attribute(&update, id, name, problem->text);
+        problem->is_changed = false;
     }
     node->problems->compare = false;
     node_status_update(node, &update, 0);
