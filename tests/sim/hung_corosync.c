@@ -322,6 +322,25 @@ static void the_holder_of_the_lock_ends_the_patience(struct report *report)
     }
 }
 
+/* After packet loss, corosync can keep retransmitting on both nodes without forming a new ring. */
+static void a_pair_that_delivers_nothing_keeps_serving(struct report *report)
+{
+    struct cluster *cluster = broken_link_cluster(report, 2, 1);
+    unsigned owner = cluster_decider(cluster), stops;
+
+    one_resource_place(report, cluster, owner);
+    stops = cluster_count(cluster, "stop");
+    for (unsigned i = 0; i < 2; i++)
+        world_hang_corosync(cluster->world, i, true);
+    cluster_elapse(cluster, 15 * (int64_t)RING_EVERY_MS);
+    expect(report, cluster_where(cluster, "r") == (int)owner, "the owner keeps its resource");
+    for (unsigned i = 0; i < 2; i++)
+        world_hang_corosync(cluster->world, i, false);
+    one_resource_expect(report, cluster, owner);
+    expect(report, cluster_count(cluster, "stop") == stops, "nothing was stopped");
+    cluster_free(cluster);
+}
+
 static void an_excluded_node_leaves_the_lock_to_the_majority(struct report *report)
 {
     for (uint64_t seed = 1; seed <= SEEDS; seed++) {
@@ -452,6 +471,7 @@ static const struct story stories[] = {
     STORY(rings_without_messages_do_not_keep_the_lease),
     STORY(rings_without_messages_do_not_keep_a_node_without_a_claim),
     STORY(the_holder_of_the_lock_ends_the_patience),
+    STORY(a_pair_that_delivers_nothing_keeps_serving),
     STORY(an_excluded_node_leaves_the_lock_to_the_majority),
     STORY(a_minority_does_not_take_the_lock_from_a_stale_majority),
     STORY(a_majority_that_delivers_nothing_keeps_its_resources),

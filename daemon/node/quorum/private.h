@@ -121,6 +121,8 @@ bool copies_are_stored(const struct node *node, uint32_t term);
 bool silence_is_hang(const struct node *node);
 /* Whether corosync has delivered nothing for longer than the loss of a node would explain. */
 bool silence_is_stale(const struct node *node);
+/* Whether it has lasted longer than packet loss on another node explains. */
+bool silence_is_long(const struct node *node);
 /* How long after a delivery this node sends a message, at the latest. */
 int64_t silence_idle_ms(const struct node *node);
 

@@ -76,6 +76,11 @@ bool silence_is_stale(const struct node *node)
     return silence_is_waiting(&node->quorum->silence) && node->now > silence_stale_at(node);
 }
 
+bool silence_is_long(const struct node *node)
+{
+    return silence_is_stale(node) && node->now >= node->quorum->silence.since + PATIENCE_MS;
+}
+
 bool silence_is_delayed(const struct node *node)
 {
     const struct silence *silence = &node->quorum->silence;
@@ -192,25 +197,26 @@ static bool silence_step_sends(const struct node *node)
     return false;
 }
 
-/* A node that corosync keeps reporting in a majority gains nothing by stopping: no other can take over. */
+/* A node gains nothing by stopping while no other can take over.  That is so if corosync keeps reporting it
+ * in a majority, or if the other node of a pair does not keep the lock that it is offered (yield.c). */
 static bool silence_is_tolerable(const struct node *node)
 {
     const struct silence *silence = &node->quorum->silence;
     int64_t since = silence->majority_at > silence->since ? silence->majority_at : silence->since;
+    bool is_patient = node->now < since + PATIENCE_MS || node->n_names == 2;
     uint32_t term;
 
-    return node->quorum->pause_ms != 0 && !silence_is_unanswered(node) && node->now < since + PATIENCE_MS &&
+    return node->quorum->pause_ms != 0 && !silence_is_unanswered(node) && is_patient &&
            (quorum_now(node, &term) == CIB_QUORUM_YES || quorum_grace(node) != INT64_MAX);
 }
 
-/* Whether the holder of the lock `cluster' must be in a ring that delivers.  Of more than two nodes, no other
- * keeps the lock (yield.c).  One of two nodes may, so only a holder that the view does not show counts. */
-static bool silence_has_rival(const struct node *node)
+/* Only a node in a ring that delivers keeps the lock `cluster' (yield.c).  The exception is the holder that
+ * the view shows in a pair, which may keep it until the silence is long. */
+static bool silence_is_view_holder(const struct node *node)
 {
     const struct lock_holder *known = quorum_holder(node, node->quorum->decider);
 
-    return node->quorum->decider != 0 && node->quorum->decider != node->self &&
-           (node->n_names > 2 || known == NULL || !known->owned);
+    return node->n_names <= 2 && known != NULL && known->owned;
 }
 
 /* When a node with a claim knows that the others continue without it, or INT64_MAX. */
@@ -223,8 +229,10 @@ static int64_t silence_excluded_at(const struct node *node)
         quorum->lock.alone != NODE_NOT_ALONE)
         return INT64_MAX;
     if (!silence_is_in_minority(node)) {
-        if (!silence_has_rival(node))
+        if (quorum->decider == 0 || quorum->decider == node->self)
             return INT64_MAX;
+        if (silence_is_view_holder(node))
+            at = quorum->silence.since + PATIENCE_MS;
         /* A holder in the same silence may notice it later than this node. */
         at = (quorum->decider_since > at ? quorum->decider_since : at) + silence_idle_ms(node) +
              silence_scaled(node, MARGIN_MIN_MS);

@@ -96,11 +96,13 @@ static void yield_in_standby(struct node *node, bool (*is_idle)(const struct nod
 }
 
 /* Of two nodes, either may form a partition with quorum.  One that serves therefore keeps the lock from a
- * peer that loses packets, unless a failed renewal shows that its own network is at fault. */
+ * peer that loses packets, unless a failed renewal shows that its own network is at fault, or the silence
+ * lasts. */
 static bool yield_serves_despite_silence(const struct node *node, bool (*is_idle)(const struct node *))
 {
     return serve_alone_member(node) != 0 || node->quorum->lock.alone != NODE_NOT_ALONE ||
-           (node->n_names <= 2 && !is_idle(node) && node->quorum->lock_lost_at < node->quorum->silence.since);
+           (node->n_names <= 2 && !is_idle(node) && !silence_is_long(node) &&
+            node->quorum->lock_lost_at < node->quorum->silence.since);
 }
 
 /* An older member would take the lock and keep it, even if it is the one that corosync excludes. */
