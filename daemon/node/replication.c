@@ -136,6 +136,7 @@ static void in_sync(struct node *node, struct cib_update *update)
     show_coordinator(node);
     if (update->replaced) {
         controller_replaced(node);
+        vip_placement_replaced(node);
         lost_forget_all(node); /* the source of this state may have reached the lost nodes until now */
     }
     discarded_replaced(node, update);

@@ -180,6 +180,8 @@ bool vip_is(const char *class, const char *provider, const char *type);
 bool vip_op_is_promoted(const xmlNode *op);
 /* Handles NODE_VIPS. */
 void vip_guard_news(struct node *node, const struct node_event *event);
+/* This node has taken over the state of the group, with any placements of an earlier daemon. */
+void vip_placement_replaced(struct node *node);
 void vip_hint(struct node *node, const char *name, bool fenced);
 /* Handles the priority that the coordinator assigned to a VIP. */
 void vip_priority(struct node *node, const struct node_message *message);

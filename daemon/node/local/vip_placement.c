@@ -76,6 +76,12 @@ void vip_placement_run(struct node *node)
     node_status_update(node, &update, 0);
 }
 
+/* The daemon may have been alone when it first looked. */
+void vip_placement_replaced(struct node *node)
+{
+    node->local->placements->looked = false;
+}
+
 int64_t vip_placement_deadline(const struct node *node)
 {
     int64_t deadline = INT64_MAX;
