@@ -229,16 +229,25 @@ static struct hf_error *restart_one(struct session *session, char **argv)
     net = safety_net_spread(session, restore_role, &(struct former_role){argv + 1, before});
     error = set_own_role(session, argv + 1, "Stopped");
     back = set_own_role(session, argv + 1, before);
-    if (hf_error_kind(back) == HF_FAILED || hf_error_kind(back) == HF_TIMED_OUT)
-        safety_net_use(net); /* holdfastd may have been restarting */
+    if (hf_error_kind(back) == HF_FAILED || hf_error_kind(back) == HF_TIMED_OUT || hf_error_kind(back) == HF_NO_QUORUM)
+        safety_net_use(net); /* holdfastd may have been restarting, or cut off for a moment */
     else
         safety_net_remove(net);
+    if (hf_error_kind(back) == HF_NO_QUORUM) {
+        hf_error_free(error);
+        hf_error_free(back);
+        return hf_error_new(HF_NO_QUORUM,
+                            "this node lost quorum during the restart of '%s', which may stay stopped\n"
+                            "hint: run 'holdfast resource start %s' on a node that has quorum",
+                            argv[1], argv[1]);
+    }
     if (error == NULL)
         return hf_error_wrap(back, "'%s' was stopped, but %s", argv[1],
                              hf_error_kind(back) == HF_TIMED_OUT ? "its start is not confirmed" : "did not start again");
     hf_error_free(back);
-    return hf_error_wrap(error, "'%s' %s, so the restart was cancelled", argv[1],
-                         hf_error_kind(error) == HF_TIMED_OUT ? "was not seen to stop" : "did not stop");
+    return hf_error_wrap(error, "'%s' %s", argv[1],
+                         hf_error_kind(error) == HF_TIMED_OUT ? "was not seen to stop, so it may not have been restarted"
+                                                              : "did not stop, so the restart was cancelled");
 }
 
 /* A misspelled name must be found before the first resource is restarted. */
