@@ -11,7 +11,8 @@
     (45000 * SIM_MS)              /* after a hindrance has ended, a node has this time to stop the resource  \
                                    */
 #define IN_FLIGHT (1000 * SIM_MS) /* news from just before a partition may not have arrived */
-#define NOTICEABLE (500 * SIM_MS) /* a shorter operation does not make a stop late */
+#define LONG_PARTITION (10000 * SIM_MS) /* no wait for a lost node ends sooner */
+#define NOTICEABLE (500 * SIM_MS)       /* a shorter operation does not make a stop late */
 
 #define EXCUSE_NAME(kind, name) name,
 const char *const excuse_names[] = {"none", EXCUSE_KINDS(EXCUSE_NAME) NULL};
@@ -42,6 +43,8 @@ static void excuses_look_at_daemon(struct machine *machine)
 
     if (machine->daemon == NULL || process->stopped || is_new)
         excuses_hinder_all(machine, EXCUSE_NO_DAEMON);
+    if (!process->stopped)
+        evidence->daemon_ran_at = excuses_now(machine);
     if (is_new) {
         evidence->daemon_life = process->life + 1;
         evidence->daemon_began_at = excuses_now(machine);
@@ -311,6 +314,16 @@ static bool excuses_is_admissible(const struct takeover *takeover, enum excuse e
            excuse == EXCUSE_NO_DAEMON || excuse == EXCUSE_NO_RUNNER || excuse == EXCUSE_FAILED_STOP;
 }
 
+/* A takeover that was decided during a partition may begin after it, while the daemon still hangs. */
+static bool excuses_hangs_since_partition(const struct machine *owner, const struct machine *starter)
+{
+    int64_t from = owner->evidence.daemon_ran_at, until = owner->evidence.partitions[starter->number].seen_at;
+
+    if (from < owner->evidence.partitions[starter->number].began_at)
+        from = owner->evidence.partitions[starter->number].began_at;
+    return owner->daemon != NULL && until - from > LONG_PARTITION;
+}
+
 bool excuses_apply(struct machine *owner, const struct service *service, const struct machine *starter,
                    bool promotes)
 {
@@ -322,7 +335,8 @@ bool excuses_apply(struct machine *owner, const struct service *service, const s
     /* A start that has waited in a hung runner may have been ordered at any time during the hang. */
     if (starter->evidence.runner_hang.seen_at > recently)
         recently = starter->evidence.runner_hang.began_at - IN_FLIGHT;
-    if (owner->evidence.partitions[starter->number].seen_at > recently)
+    if (owner->evidence.partitions[starter->number].seen_at > recently ||
+        excuses_hangs_since_partition(owner, starter))
         takeover.since = owner->evidence.partitions[starter->number].began_at - IN_FLIGHT;
     else if (service->evidence.excused_since != 0) /* it has run ever since an earlier takeover */
         takeover.since = service->evidence.excused_since;
