@@ -10,6 +10,7 @@
 #include "cli/simulate/outage.h"
 #include "cli/config/options.h"
 #include "daemon/cib/query.h"
+#include "daemon/sched/history.h"
 #include "status/render/status.h"
 #include "cli/config/until.h"
 #include "lib/xml.h"
@@ -356,9 +357,14 @@ static struct hf_error *run_delete(struct session *session, int argc, char **arg
     struct session_edit edit = {.editor = delete_editor, .context = &wanted};
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
     struct hf_error *error = session->file == NULL ? session_cib(session, &cib) : NULL;
+    const xmlNode *state = cib != NULL ? cib_node_state(xmlDocGetRootElement(cib), argv[1]) : NULL;
 
-    if (error == NULL && cib != NULL &&
-        strcmp(hf_xml_get_or(cib_node_state(xmlDocGetRootElement(cib), argv[1]), "in_ccm", ""), "true") == 0)
+    if (error == NULL && cib_transient(state, HISTORY_LEFT_ALONE) != NULL)
+        error = hf_error_new(HF_REFUSED,
+                             "node '%s' has no holdfastd, but may still be running resources\n"
+                             "hint: start holdfastd there, or power it off and run 'holdfast fence confirm %s'",
+                             argv[1], argv[1]);
+    else if (error == NULL && strcmp(hf_xml_get_or(state, "in_ccm", ""), "true") == 0)
         error = hf_error_new(HF_REFUSED,
                              "node '%s' is still a cluster member\n"
                              "hint: run 'holdfast leave' on that node, or 'holdfast leave %s' here if it is lost",

@@ -120,10 +120,11 @@ static void find_duplicates(const struct status_resource *list, int count, struc
         }
         finding_set_remedy(
             findings_add(findings, FINDING_RESOURCE_DUPLICATED, SEVERITY_DEGRADED, resource->id, NULL,
-                         "%s was found active on both %s and %s, and the cluster does not stop "
-                         "either instance because it is not managed",
+                         "%s was last seen active on both %s and %s, and the cluster stops neither instance "
+                         "because it is not managed, or a node is in maintenance",
                          resource->id, resource->nodes[0], resource->nodes[1]),
-            "stop one instance by hand, then run 'holdfast resource refresh %s'", resource->id);
+            "if it really runs twice, stop one instance by hand; then run 'holdfast resource refresh %s'",
+            resource->id);
     }
 }
 

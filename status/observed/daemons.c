@@ -63,7 +63,8 @@ static void find_guard_configuration(const struct observed *observed, const stru
         return;
     if (!fact_is(fact, 0, "absent"))
         findings_add(observed->findings, FINDING_GUARD_CONFIG_INVALID, SEVERITY_DEGRADED, GUARD_CONFIG,
-                     machine->name, "the guard cannot start on %s: %s", machine->name, fact->field[0]);
+                     machine->name, "the guard cannot use its settings on %s: %s", machine->name,
+                     fact->field[0]);
     else if (observed->cib == NULL)
         findings_add(
             observed->findings, FINDING_GUARD_CONFIG_INVALID, SEVERITY_INFO, GUARD_CONFIG, machine->name,

@@ -119,7 +119,7 @@ situation "its probe finds nothing" 'down resource-stopped cluster-maintenance' 
 second_instance() { sed -i '/<node_state id="1"/,/<\/node_state>/{/id="app_last_0"/s/rc-code="7"/rc-code="0"/}' cib.xml; }
 situation "a probe finds a second instance in maintenance" 'degraded cluster-maintenance resource-duplicated' \
     "$maintain && second_instance"
-says "app was found active on both n1 and n2"
+says "app was last seen active on both n1 and n2"
 failed_stop_on_n1() {
     sed -i '/<node_state id="1"/,/<\/node_state>/{/id="app_last_0"/{s/rc-code="7"/rc-code="1"/; s/ operation="monitor"/ operation="stop"/}}' cib.xml
 }

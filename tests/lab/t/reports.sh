@@ -82,6 +82,7 @@ on n2 pkill -x holdfastd
 within 30 "its daemon has ended" eval '! on n2 pgrep -x holdfastd'
 lab off n2
 within 60 "status calls it offline" eval 'hf n1 status --brief | grep "n2 *OFFLINE"'
-check "and not ready" warns "promoted on n1, not ready on n2" eval 'hf n1 status --brief || true'
+check "it cannot be deleted" says "may still be running resources" hf n1 node delete n2
+check "it is not called ready" warns "promoted on n1, not ready on n2" eval 'hf n1 status --brief || true'
 
 finish
