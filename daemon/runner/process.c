@@ -15,6 +15,7 @@
 #include "daemon/runner/leftover.h"
 #include "daemon/runner/reason.h"
 #include "daemon/runner/relay.h"
+#include "daemon/runner/stuck.h"
 #include "lib/child.h"
 #include "lib/clock.h"
 #include "lib/log.h"
@@ -33,6 +34,7 @@ struct runner_process {
     bool gated;     /* the child is holdfast-gate, and the agent is its first child */
     bool signalled; /* by us: what is left of its group must go with it */
     char *waited;   /* for which program, when it was signalled; NULL: none */
+    char *stuck;    /* a process of an earlier operation, for which the result has waited; NULL: none */
     runner_process_done *done;
     void *context;
 };
@@ -40,6 +42,7 @@ struct runner_process {
 enum {
     READS_AT_ONCE = 16, /* an agent that prints without end must not starve the others */
     PATIENCE = 20000,   /* ms, for an agent without a timeout */
+    STUCK_LOOK_MS = 250,
 };
 
 /* Reads what there is, at most a few times. False at the end of the stream. */
@@ -83,6 +86,7 @@ void runner_process_free(struct runner_process *process)
     operation_clear(&process->call);
     runner_agentlog_close(process->log);
     free(process->waited);
+    free(process->stuck);
     free(process);
 }
 
@@ -165,14 +169,59 @@ static void finish_stream(const struct runner_process *process, int fd, struct r
         runner_relay(&process->call, fd);
 }
 
+static int32_t ended(int32_t fd, int32_t revents, void *data);
+
+static void look_for_stuck(void *data)
+{
+    ended(-1, 0, data);
+}
+
+/* A stop or probe must not show that the resource has stopped while a killed operation still works on it.  Its
+ * result waits for that, until it times out itself. */
+static bool awaits_stuck(struct runner_process *process)
+{
+    const struct operation *call = &process->call;
+
+    if (process->signalled || call->interval_ms > 0 ||
+        (strcmp(call->task, "stop") != 0 && strcmp(call->task, "monitor") != 0))
+        return false;
+    free(process->stuck);
+    process->stuck = runner_stuck_find(call->resource);
+    if (process->stuck == NULL)
+        return false;
+    if (process->pidfd_open)
+        qb_loop_poll_del(process->loop, process->child.pidfd);
+    process->pidfd_open = false;
+    qb_loop_timer_del(process->loop, process->look);
+    qb_loop_timer_add(process->loop, QB_LOOP_MED, STUCK_LOOK_MS * QB_TIME_NS_IN_MSEC, process, look_for_stuck,
+                      &process->look);
+    return true;
+}
+
+static void blame_stuck(const struct runner_process *process, char **reason)
+{
+    if (process->stuck == NULL)
+        return;
+    free(*reason);
+    *reason = hf_asprintf("%s of an earlier operation is stuck in the kernel, and may still write; "
+                          "hint: repair the storage that it waits for, or reset the node",
+                          process->stuck);
+}
+
 static int32_t ended(int32_t fd, int32_t revents, void *data)
 {
     struct runner_process *process = data;
+    const char *task = process->call.task;
     int status;
 
+    if (awaits_stuck(process))
+        return 0;
     /* Before it is reaped its process group cannot be anybody else's. */
     if (process->signalled)
         hf_child_signal(&process->child, SIGKILL);
+    if (process->signalled &&
+        (strcmp(task, "start") == 0 || strcmp(task, "demote") == 0 || strcmp(task, "stop") == 0))
+        runner_stuck_note(process->call.resource, process->child.pid);
     if (!hf_child_reap(&process->child, &status))
         return 0;
     if (process->output_open)
@@ -187,6 +236,7 @@ static int32_t ended(int32_t fd, int32_t revents, void *data)
     struct operation_result end = end_of(process, status, &reason);
 
     complete_reason(process, &end, &reason);
+    blame_stuck(process, &reason);
     runner_erase_secrets(&process->call, reason);
     runner_erase_secrets(&process->call, output);
     end.reason = reason;
