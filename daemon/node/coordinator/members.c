@@ -335,6 +335,13 @@ static bool awaiting_takeover(const struct node *node)
     return drain_is_awaited(node) && quorum_now(node, &term) == CIB_QUORUM_YES;
 }
 
+/* Nor does it wait to learn who has taken over a VIP. */
+static bool awaiting_vip(const struct node *node)
+{
+    return vip_failover_until(node) > node->now &&
+           (cib_replica_quorate(node->replica) || node->cached.ignores_quorum);
+}
+
 /* A daemon may have started a resource and died before reporting it.  With fencing, the wait is short: the
  * daemon either returns and reports, or its node is fenced. */
 static bool awaiting_last_word(const struct node *node, const struct away *away)
@@ -363,7 +370,7 @@ bool members_awaited(const struct node *node)
     if (controller->n_joiners > 0 && controller->joiners_by > node->now)
         return true;
     if (!cib_replica_agreed(node->replica) || controller->marking || controller->recording_fence ||
-        controller->join_by > node->now || awaiting_takeover(node) || vip_failover_until(node) > node->now ||
+        controller->join_by > node->now || awaiting_takeover(node) || awaiting_vip(node) ||
         quorum_grace(node) != INT64_MAX || absent_are_awaited(node))
         return true;
     for (size_t i = 0; i < node->coordinator->absences.n_away; i++)
