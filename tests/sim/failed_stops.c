@@ -46,6 +46,26 @@ static void a_resource_that_ends_late_moves(struct report *report)
     cluster_free(cluster);
 }
 
+static void an_earlier_block_does_not_delay_the_probe(struct report *report)
+{
+    struct cluster *cluster = make(report, STORY_BEGIN("false") R("20s") "</change>");
+
+    expect_done(report, cluster, N1, "<cleanup/>");
+    cluster_elapse(cluster, 5000); /* the stop fails again, so the next probe is far off */
+    end_by_itself(cluster);
+    expect_done(report, cluster, N1, "<change><delete id='away'/></change>");
+    expect_done(report, cluster, N1, "<cleanup/>");
+    cluster_elapse(cluster, 5000);
+    expect(report, cluster_where(cluster, "r") == N2, "r runs there again");
+    cluster->machines[N2].ailments.stop_percent = ALWAYS;
+    expect_done(report, cluster, N1, AWAY);
+    cluster_elapse(cluster, 5000);
+    end_by_itself(cluster);
+    cluster_elapse(cluster, 10000);
+    expect(report, cluster_where(cluster, "r") == N1, "it moves soon after it has ended");
+    cluster_free(cluster);
+}
+
 static void so_does_a_gated_one(struct report *report)
 {
     struct cluster *cluster = make(report, STORY_BEGIN("false") R("20s") META("requires", "lease")
@@ -176,6 +196,7 @@ int main(int argc, char **argv)
 {
     static const struct story stories[] = {
         STORY(a_resource_that_ends_late_moves),
+        STORY(an_earlier_block_does_not_delay_the_probe),
         STORY(so_does_a_gated_one),
         STORY(a_restarted_daemon_keeps_probing),
         STORY(a_probe_alone_lifts_no_block),

@@ -54,12 +54,13 @@ static bool failed_stops_concerns(const struct operation_result *result)
 
 void failed_stops_note(struct node *node, const struct operation_result *result)
 {
+    bool is_start = strcmp(result->op.task, "start") == 0; /* a cleanup can end a block without a stop */
     struct failed_stop **link;
 
-    if (!failed_stops_concerns(result))
+    if (!is_start && !failed_stops_concerns(result))
         return;
     link = failed_stops_find(node, result->op.resource);
-    if (!operation_result_failed(result)) {
+    if (is_start || !operation_result_failed(result)) {
         if (*link != NULL)
             failed_stops_remove(link);
         return;
