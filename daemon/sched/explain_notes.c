@@ -231,7 +231,7 @@ static bool note_words(struct run *run, enum note_kind note, struct sched_reason
         reason->kind = SCHED_CAUSE_CONSTRAINT;
         if (follows_vip(run, reason))
             reason->remedy = hf_arena_printf(run->arena, "holdfast explain %s", reason->on);
-        else if (reason->id != NULL && *reason->id != '#')
+        else if (reason->remedy == NULL && reason->id != NULL && *reason->id != '#')
             reason->remedy = hf_arena_printf(run->arena, "holdfast configure delete %s", reason->id);
         follow(run, rsc, reason);
     }

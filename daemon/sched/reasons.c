@@ -91,6 +91,7 @@ void sc_note_drags(struct run *run, const struct resource *primary, const struct
     sc_last_note(run)->cause = hf_arena_printf(run->arena, "%s %s run with %s, and %s this node",
                                                dependent->id, score_words(colocation->score), primary->xml_id,
                                                (score > 0) == (colocation->score > 0) ? "prefers" : "avoids");
+    sc_last_note(run)->remedy = hf_arena_printf(run->arena, "holdfast explain %s", sc_top(dependent)->xml_id);
 }
 
 /* The scores that rsc, and all in it, give to the nodes just before one is chosen.  stage says which decision

@@ -51,7 +51,7 @@ db:
   -INFINITY  n2: the node is in standby
              hint: holdfast node online n2
   -INFINITY  n2: web must run with db, and avoids this node
-             hint: holdfast configure delete web-with-db
+             hint: holdfast explain web
         100  n1: the resource prefers its current node (resource-stickiness)
              hint: holdfast resource move db
          50  n1: location constraint loc prefers this node
@@ -107,7 +107,7 @@ db on n1:
          50  n1: location constraint loc prefers this node
              hint: holdfast configure delete loc
         -20  n1: web should run with db, and avoids this node
-             hint: holdfast configure delete web-with-db
+             hint: holdfast explain web
           0  n1: monitor failed: it went away (Not running); 2 failures, last at 2023-11-14 22:13:20Z; migration-threshold is 3
              hint: holdfast resource cleanup db
 $ holdfast explain big
