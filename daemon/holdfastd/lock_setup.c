@@ -128,12 +128,14 @@ static void done(void *context, struct hf_job *job)
     if (errand->kind == TRY) {
         arrange->trying = false;
         arrange->reaches = errand->why == NULL;
-        say_trouble(arrange, errand->why);
+        say_trouble(arrange, *arrange->kept == '\0' ? errand->why : NULL);
     } else if (errand->why != NULL) {
         hf_error_log("%s", errand->why);
     } else if (errand->kind == TAKE) {
         free(arrange->kept);
         arrange->kept = hf_strdup(errand->text);
+        say_trouble(arrange,
+                    NULL); /* a node that joins later takes the servers without having reached them */
         guard_side_take_servers(arrange->guard);
     } else {
         arrange->serves = true;

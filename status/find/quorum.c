@@ -141,8 +141,9 @@ void find_quorum_problems(const struct status_report *report, struct findings *f
         finding_set_remedy(
             findings_add(
                 findings, FINDING_NO_ARBITER, SEVERITY_DEGRADED, "", NULL,
-                "the two nodes have neither an arbiter nor fencing, so a partition causes split-brain"),
-            "add an arbiter; see setup.md in the manual");
+                "the two nodes use neither an arbiter nor fencing, so a partition causes split-brain"),
+            "add an arbiter, or let both nodes reach each other and the one that is configured; see setup.md "
+            "in the manual");
     } else if (members > 2 && online == members / 2 + 1) {
         struct finding *finding = findings_add(
             findings, FINDING_NO_SPARE_VOTE, SEVERITY_DEGRADED, "", NULL,

@@ -390,7 +390,7 @@ static char *obstacle(const struct node *node, const struct operation *action)
             size += strlen(action->params[i].name) + strlen(action->params[i].value) + 8;
     if (!quorum_own_lock(node)->configured)
         return hf_asprintf(
-            "requires=lease is set, but this node has no lock servers in /etc/holdfast/guard.conf; "
+            "requires=lease is set, but this node uses no lock servers; "
             "hint: see holdfast-guard(8)");
     if (action->everywhere)
         return hf_asprintf("requires=lease is not supported for a clone unless it is promotable or globally "
