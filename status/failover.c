@@ -7,6 +7,7 @@
 #include "daemon/cib/query.h"
 #include "daemon/sched/forecast.h"
 #include "daemon/sched/history.h"
+#include "proto/systemd/unit.h"
 #include "status/timing.h"
 
 enum { MISSED_ADVERTS = 4 }; /* VRRP waits for three intervals and a skew of up to one more */
@@ -61,6 +62,22 @@ static bool has_word(const char *list, const char *word)
     return false;
 }
 
+/* The node keeps its standby order for a while after it has become unable to carry it out. */
+static bool can_take_over(const struct findings *findings, const struct status_resource *resource,
+                          const char *node)
+{
+    static const char class[] = "systemd:";
+    HF_CLEANUP(hf_freep)
+    char *unit = strncmp(resource->agent, class, strlen(class)) == 0
+                     ? unit_name(resource->agent + strlen(class))
+                     : NULL;
+
+    return findings_find(findings, FINDING_AGENT_MISSING, resource->id, node) == NULL &&
+           findings_find(findings, FINDING_DAEMON_NOT_RUNNING, "holdfast-guard", node) == NULL &&
+           findings_find(findings, FINDING_DAEMON_NOT_RUNNING, "holdfast-runner", node) == NULL &&
+           (unit == NULL || findings_find(findings, FINDING_UNIT_NOT_ENABLED, unit, node) == NULL);
+}
+
 static const char *find_standby(const struct failover_context *context,
                                 const struct status_resource *resource, const struct status_node *owner)
 {
@@ -68,8 +85,7 @@ static const char *find_standby(const struct failover_context *context,
 
     for (int i = 0; resource->gate == STATUS_GATE_VERIFIED && i < model->n_nodes; i++)
         if (&model->nodes[i] != owner && has_word(context->nodes[i].stands_by_for, resource->id) &&
-            findings_find(&context->report->findings, FINDING_AGENT_MISSING, resource->id,
-                          model->nodes[i].name) == NULL)
+            can_take_over(&context->report->findings, resource, model->nodes[i].name))
             return model->nodes[i].name;
     return NULL;
 }

@@ -220,3 +220,7 @@ $ cp usual.xml cib.xml; attribute 1 holdfast-parked db parked; times | grep -w k
 $ sed '/node_state id="2"/s/in_ccm.*"member">/in_ccm="false" crmd="offline" join="down" expected="down">/' usual.xml >cib.xml; times | grep -cw 'db\|web'
 0
 [1]
+$ cp usual.xml cib.xml; times | grep -c ready; attribute 2 'holdfast-private-#facts-daemons' 'daemon\&#9;holdfast-guard\&#9;hung' hung; times | grep -c ready
+1
+0
+[1]
