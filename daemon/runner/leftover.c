@@ -10,11 +10,12 @@
 
 #include "daemon/runner/agentlog.h"
 #include "daemon/runner/queue.h"
+#include "daemon/runner/stuck.h"
 #include "lib/alloc.h"
 #include "lib/clock.h"
 #include "lib/log.h"
 
-enum { LOOK_MS = 20, LINE = 1024 };
+enum { LOOK_MS = 20, LINE = 1024, TASK_FIELD = 4 };
 
 /* The start time distinguishes a process from a later one with the same pid. */
 struct process {
@@ -57,7 +58,7 @@ static bool read_process(int pid, struct process *process)
     return true;
 }
 
-void runner_leftover_note(const char *log, pid_t agent)
+void runner_leftover_note(const char *log, pid_t agent, const struct operation *call)
 {
     HF_CLEANUP(hf_freep) char *path = runner_agentlog_note(log);
     struct process process;
@@ -68,7 +69,8 @@ void runner_leftover_note(const char *log, pid_t agent)
     file = fopen(path, "we");
     if (file == NULL)
         return;
-    fprintf(file, "%d %d %llu\n", process.pid, process.parent, process.began);
+    fprintf(file, "%d %d %llu %s %s\n", process.pid, process.parent, process.began, call->task,
+            call->resource);
     fclose(file);
 }
 
@@ -94,6 +96,20 @@ static void end(int group)
         kill(-group, SIGKILL);
 }
 
+/* A start that has ended by itself may have left its service in the group.  Up to version 0.3.0, a note names
+ * no operation. */
+static void note_stuck(const char *note, int group, bool was_killed)
+{
+    HF_CLEANUP(hf_freep) char *text = read_line(note);
+    char *rest = text;
+    const char *task = NULL;
+
+    for (int i = 0; i < TASK_FIELD && rest != NULL; i++)
+        task = strsep(&rest, " ");
+    if (rest != NULL && (was_killed || strcmp(task, "stop") == 0))
+        runner_stuck_note(strsep(&rest, "\n"), task, group);
+}
+
 /* Leaves the agents of a living runner alone, since another runner may be using a different socket. */
 static void look_at(const char *note)
 {
@@ -107,6 +123,7 @@ static void look_at(const char *note)
         return;
     if (lives)
         end(noted.pid);
+    note_stuck(note, noted.pid, lives);
     runner_agentlog_close(hf_asprintf("%.*s/log", (int)(strrchr(note, '/') - note), note));
 }
 

@@ -7,8 +7,10 @@
 
 #include <sys/types.h>
 
+#include "daemon/operation/operation.h"
+
 /* Records the agent and its runner in the log's directory (agentlog.h).  The note is removed with the log. */
-void runner_leftover_note(const char *log, pid_t agent);
+void runner_leftover_note(const char *log, pid_t agent, const struct operation *call);
 /* Terminates the agents whose runner is gone, with SIGTERM and then SIGKILL, as after a timeout. */
 void runner_leftover_end(void);
 

@@ -211,17 +211,15 @@ static void blame_stuck(const struct runner_process *process, char **reason)
 static int32_t ended(int32_t fd, int32_t revents, void *data)
 {
     struct runner_process *process = data;
-    const char *task = process->call.task;
     int status;
 
     if (awaits_stuck(process))
         return 0;
     /* Before it is reaped its process group cannot be anybody else's. */
-    if (process->signalled)
+    if (process->signalled) {
         hf_child_signal(&process->child, SIGKILL);
-    if (process->signalled &&
-        (strcmp(task, "start") == 0 || strcmp(task, "demote") == 0 || strcmp(task, "stop") == 0))
-        runner_stuck_note(process->call.resource, process->child.pid);
+        runner_stuck_note(process->call.resource, process->call.task, process->child.pid);
+    }
     if (!hf_child_reap(&process->child, &status))
         return 0;
     if (process->output_open)
@@ -358,7 +356,7 @@ struct runner_process *runner_process_start(qb_loop_t *loop, const struct runner
     process->child = child;
     process->gated = step != GATE_NONE;
     if (log != NULL)
-        runner_leftover_note(log, child.pid);
+        runner_leftover_note(log, child.pid, call);
     process->log = HF_STEAL(log);
     operation_copy(&process->call, call);
     runner_capture_init(&process->output, whole ? RUNNER_OUTPUT_LONG : RUNNER_OUTPUT_MAX);

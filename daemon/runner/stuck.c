@@ -23,10 +23,11 @@ static char *stuck_path(const char *resource)
     return hf_asprintf(HF_RUNDIR "/killed-%s", resource);
 }
 
-void runner_stuck_note(const char *resource, pid_t group)
+void runner_stuck_note(const char *resource, const char *task, pid_t group)
 {
+    bool matters = strcmp(task, "start") == 0 || strcmp(task, "demote") == 0 || strcmp(task, "stop") == 0;
     HF_CLEANUP(hf_freep) char *path = stuck_path(resource);
-    FILE *file = strchr(resource, '/') == NULL ? fopen(path, "ae") : NULL;
+    FILE *file = matters && strchr(resource, '/') == NULL ? fopen(path, "ae") : NULL;
 
     if (file == NULL)
         return;

@@ -8,6 +8,7 @@ need fsfreeze mkfs.ext4
 
 disk=$scratch/disk
 thaw() { fsfreeze --unfreeze "$disk" 2>/dev/null; }
+names_process() { hf n1 status | grep 'touch (process .*) of an earlier operation is stuck'; }
 runs_on() { on "$1" test -e /run/mounted; }
 
 truncate -s 8M "$scratch/image"
@@ -41,8 +42,21 @@ check "n1 mounts the file system too" on n1 mount --mkdir "$(findmnt -no SOURCE 
 fsfreeze --freeze "$disk"
 check "the stop times out" says "the resource is blocked" hf n1 --wait=60 node standby n1
 hf n1 --wait=60 resource cleanup fs >"$scratch/out" 2>&1
-within 60 "status names the process" eval 'hf n1 status | grep "touch (process .*) of an earlier operation is stuck"'
+within 60 "status names the process" names_process
 refute "n2 has not started the resource" runs_on n2
 thaw
 within 90 "it does once the process has exited" runs_on n2
+
+story "the runner dies during such a stop"
+check "n1 is online again" hf n1 --wait=60 node online n1
+hf n1 --wait=60 resource cleanup fs >"$scratch/out" 2>&1
+within 30 "the resource returns" runs_on n1
+fsfreeze --freeze "$disk"
+check "n1 enters standby" hf n1 node standby n1
+within 10 "the stop has begun" eval '! runs_on n1'
+on n1 pkill -KILL -x holdfast-runner
+check "a new runner starts" lab start n1
+within 60 "status names the process" names_process
+refute "n2 has not started the resource" runs_on n2
+thaw
 finish
