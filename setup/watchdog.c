@@ -358,7 +358,8 @@ static struct hf_error *watchdog_turn_off(const struct watchdog_state *state)
         return watchdog_write_files(NULL, 0);
     error = watchdog_check_restart(state);
     if (error == NULL)
-        error = watchdog_release_prepare(&release, watchdog_is_armed(state) ? state->device : NULL);
+        error = watchdog_release_prepare(&release, watchdog_is_armed(state) ? state->device : NULL,
+                                         state->guard.watchdog.timeout_ms);
     if (error == NULL)
         error = watchdog_write_files(NULL, 0);
     if (error != NULL)

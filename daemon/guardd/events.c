@@ -259,7 +259,10 @@ static char *reset_record(const struct guardd *guardd)
 
 static int64_t reset_deadline(const struct node_lease *lease)
 {
-    return lease->is_bound && lease->is_sufficient ? lease->held_until / (SECOND / 1000) : INT64_MAX;
+    enum { MARGIN_MS = 500 }; /* until the machine has stopped */
+
+    return lease->is_bound && lease->is_sufficient ? lease->held_until / (SECOND / 1000) - MARGIN_MS
+                                                   : INT64_MAX;
 }
 
 void guardd_keep_reset(const struct guardd *guardd)

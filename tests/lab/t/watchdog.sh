@@ -97,7 +97,7 @@ done
 check "check warns about the next boot" says 'guard.conf on n1 does not name the watchdog' hf n1 check
 check "on restores the setting" hf n1 watchdog on --timeout 7s n1
 on n1 rm /etc/holdfast/softdog
-check "check notices that softdog would not be loaded" says 'will not load that module' hf n1 check
+check "check notices that softdog would not be loaded" equal_text "$(hf n1 check)" 'will not load that module'
 check "on restores the file" hf n1 watchdog on --timeout 7s n1
 
 story "a reboot"
@@ -133,6 +133,18 @@ check "the resource is started" hf n1 --wait=120 resource start m
 on n1 systemctl kill --kill-who=main --signal=STOP holdfast-guard
 within 60 "a node whose guard hangs is reset" were_reset n1
 check "by softdog" grep 'Software Watchdog Timer expired' <(lab log n1 kernel)
+
+story "off does not postpone the reset of a node that has just been cut off"
+within 120 "both are members" both_there
+within 60 "the resource is on n1 again" eval 'marked n1 && claims'
+forget_resets
+on n1 touch /run/marker-hangs
+lab cut n1 all
+hf n1 watchdog off n1 >"$scratch/out" 2>&1 &
+within 60 "n2 takes over" marked n2
+check "n1 has been reset by then" were_reset n1
+lab heal
+wait $!
 
 story "the last node gives up the lock servers"
 within 120 "both are members" both_there
