@@ -175,12 +175,12 @@ static const char *role_of(const xmlNode *resource)
 }
 
 /* A restart must not start the members that were stopped on purpose. */
-static struct hf_error *set_own_role(struct session *session, char **id, const char *role)
+static struct hf_error *set_own_role(struct session *session, char **id, const char *role, bool *changed)
 {
     struct meta_edit wanted = {.ids = id, .count = 1, .name = "target-role", .value = role, .shallow = true};
     struct session_edit edit = {.editor = meta_editor, .context = &wanted};
 
-    return session_change(session, &edit, NULL);
+    return session_change(session, &edit, changed);
 }
 
 struct former_role {
@@ -192,7 +192,7 @@ static struct hf_error *restore_role(struct session *session, void *context)
 {
     const struct former_role *former = context;
 
-    return set_own_role(session, former->id, former->role);
+    return set_own_role(session, former->id, former->role, NULL);
 }
 
 /* Stops, waits, and puts back what was said before. */
@@ -205,6 +205,7 @@ static struct hf_error *restart_one(struct session *session, char **argv)
     struct safety_net net;
     struct crm_edit look;
     xmlNode *resource;
+    bool changed;
 
     if (error != NULL)
         return error;
@@ -227,8 +228,12 @@ static struct hf_error *restart_one(struct session *session, char **argv)
         return error;
     session->wait_ms = wait_ms;
     net = safety_net_spread(session, restore_role, &(struct former_role){argv + 1, before});
-    error = set_own_role(session, argv + 1, "Stopped");
-    back = set_own_role(session, argv + 1, before);
+    error = set_own_role(session, argv + 1, "Stopped", &changed);
+    if (!changed && hf_error_kind(error) == HF_NO_QUORUM) {
+        safety_net_remove(net);
+        return error;
+    }
+    back = set_own_role(session, argv + 1, before, NULL);
     if (hf_error_kind(back) == HF_FAILED || hf_error_kind(back) == HF_TIMED_OUT || hf_error_kind(back) == HF_NO_QUORUM)
         safety_net_use(net); /* holdfastd may have been restarting, or cut off for a moment */
     else

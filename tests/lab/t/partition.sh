@@ -30,6 +30,7 @@ within 20 "n1 stops the address" sh -c '! lab exec n1 ip -br address show dev et
 within 20 "the others start it" sh -c 'lab exec n2 ip -br a | grep -F 10.77.0.100/ || lab exec n3 ip -br a | grep -F 10.77.0.100/'
 check "the minority refuses a change, and says why" says quorum hf n1 configure location probe d1 1: n2
 check "with the exit status for that" exits 4 hf n1 configure location probe d1 1: n2
+check "a restart is refused before it stops anything" says '^holdfast: [^:]*no quorum' hf n1 resource restart d1
 check "nor is it sure that nothing is to be done" exits 4 hf n1 node online n1
 check "reading goes on working there" hf n1 configure show
 majority_before=$(acknowledged n2 | wc -l)
