@@ -134,8 +134,8 @@ static void done(void *context, struct hf_job *job)
     } else if (errand->kind == TAKE) {
         free(arrange->kept);
         arrange->kept = hf_strdup(errand->text);
-        say_trouble(arrange,
-                    NULL); /* a node that joins later takes the servers without having reached them */
+        /* A node that joins later takes the servers without having reached them. */
+        say_trouble(arrange, NULL);
         guard_side_take_servers(arrange->guard);
     } else {
         arrange->serves = true;
