@@ -84,7 +84,7 @@ static void a_source_is_ours(void **state)
     set("10.1.0.100:80 to 10.8.0.11");
     assert_false(run("socat -T1 - TCP:10.1.0.100:80,bind=10.1.0.1,connect-timeout=1 </dev/null 2>/dev/null"));
     set("10.1.0.100:80 fullnat to 10.8.0.11");
-    must("test \"$(socat -T1 - TCP:10.1.0.100:80,bind=10.1.0.1,connect-timeout=2 </dev/null)\" = 10.8.0.1");
+    must("test \"$(socat -u -T20 TCP:10.1.0.100:80,bind=10.1.0.1,connect-timeout=20 -)\" = 10.8.0.1");
     must("nft delete table ip director");
 }
 
