@@ -13,7 +13,7 @@ states() { hf n1 --json watchdog status | jq -r '.nodes[] | [.node, .armed, .dev
 states_are() { equal_text "$(states)" "^$*\$"; }
 token() { grep -o "$1@.*" "$scratch/setup"; }                                        # ROLE
 has_locks() { [ "$(on "$1" holdfast-guard --status | grep -c '^server .*: answers')" = 3 ]; } # NODE
-claims() { equal_text "$(hf n2 status protection)" "watchdog: \[ m \]"; }
+claims() { equal_text "$(hf n2 status protection | xargs)" "watchdog: \[ m \].* s \(watchdog"; }
 guard_pid() { on "$1" systemctl show --value -p MainPID holdfast-guard; }            # NODE
 boot() { power_on "$1" && await 120 on "$1" systemctl is-active multi-user.target; } # NODE
 
@@ -28,7 +28,7 @@ make_bare() { # NODE
 }
 
 story "a new cluster"
-check "the lab is up" unfenced_kernels_lab
+check "the lab is up" unfenced_kernels_lab --max-hold 30000 # enough for a timeout of 12 s
 for machine in n1 n2 arb; do make_bare $machine; done
 power_on n2
 check "n1 boots" boot n1
