@@ -232,6 +232,32 @@ static struct reasons collect(struct run *run, struct resource *rsc, const char 
     return list;
 }
 
+static bool is_administrators_choice(const struct sched_reason *reason)
+{
+    return reason->node != NULL && (reason->rank == SCHED_RANK_MOVED || reason->rank == SCHED_RANK_NODE);
+}
+
+static bool is_ruled_out(const struct reasons *list, const char *node)
+{
+    for (int i = 0; i < list->n; i++)
+        if (is_administrators_choice(&list->at[i]) && strcmp(list->at[i].node, node) == 0)
+            return true;
+    return false;
+}
+
+/* A ban or standby of one node does not explain an outage that ends when another node has joined. */
+static struct sched_reason first_reason(const struct reasons *list)
+{
+    for (int i = 1; is_administrators_choice(&list->at[0]) && i < list->n; i++) {
+        const struct sched_reason *reason = &list->at[i];
+
+        if (reason->kind == SCHED_CAUSE_NODE_JOINING && reason->node != NULL &&
+            reason->rank < SCHED_RANK_SCORE && !is_ruled_out(list, reason->node))
+            return *reason;
+    }
+    return list->at[0];
+}
+
 struct sched_reason sc_main_reason(struct run *run, struct resource *rsc, const char *node)
 {
     struct sched_reason first = {.rank = SCHED_RANK_SCORE};
@@ -242,7 +268,7 @@ struct sched_reason sc_main_reason(struct run *run, struct resource *rsc, const 
     struct reasons list = collect(run, rsc, node);
     run->followed--;
     if (list.n > 0 && list.at[0].rank < SCHED_RANK_SCORE)
-        first = list.at[0];
+        first = first_reason(&list);
     free(list.at);
     return first;
 }

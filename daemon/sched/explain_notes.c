@@ -179,12 +179,23 @@ static bool location_words(struct run *run, struct sched_reason *reason, const s
 
 /* --- one note --- */
 
-/* A resource that must be colocated with a stopped resource inherits that resource's reason. */
+static bool is_blocked_by_failure(const struct resource *rsc)
+{
+    for (int i = 0; rsc->kind == KIND_GROUP && i < rsc->children.n; i++)
+        if (is_blocked_by_failure(rsc->children.at[i]))
+            return true;
+    return rsc->kind == KIND_PRIMITIVE && (rsc->flags & RSC_BLOCKED) && (rsc->flags & RSC_FAILED);
+}
+
+/* A resource that must be colocated with a stopped or blocked resource inherits that resource's reason. */
 static void follow(struct run *run, const struct resource *rsc, struct sched_reason *reason)
 {
     struct resource *other = reason->on == NULL ? NULL : sc_names_get(&run->rsc_by_id, reason->on);
 
-    if (other != NULL && reason->score <= -SC_INFINITY && !sc_will_run(other, reason->on_promoted))
+    if (other == NULL || reason->score > -SC_INFINITY)
+        return;
+    if (!sc_will_run(other, reason->on_promoted) ||
+        (is_blocked_by_failure(other) && !sc_will_run(rsc, false)))
         sc_follow(run, rsc, other, reason->on_promoted, reason);
 }
 

@@ -268,6 +268,12 @@ situation "the backup has rebooted, and has no node lease yet" 'degraded no-fail
     'holdfast configure colocation shop-with-vip inf: shop vip-clone:Promoted && holdfast resource move vip n2 && settle && settle &&
      sed -i "s/<node_state id=\"1\"/& node-lease-token=\"0\"/" cib.xml'
 says "on n1, the node does not have its node lease"
+situation "it is the only node that is not in standby" 'down resource-stopped resource-stopped no-spare-node (node-standby)' \
+    'sed -i "s/<node_state id=\"1\"/& node-lease-token=\"0\"/" cib.xml && holdfast node standby n2 && settle'
+says "db is not running: on n1, the node does not have its node lease"
+situation "a stop fails during a standby" 'down resource-stopped resource-stopped no-spare-node (node-standby) (operation-failed)' \
+    'holdfast node standby n2 && settle --op-fail db_stop_0@n2=1'
+says "app is not running: db on n2: stop failed"
 situation "the VIP is banned from the backup" 'degraded no-failover' 'holdfast resource ban vip-clone n2 && settle'
 situation "the backup's proxy fails" 'degraded instance-stopped no-failover (operation-failed)' 'fail_start n2 proxy'
 says "192.0.2.10 has no node to fail over to, because it needs proxies"
