@@ -148,6 +148,17 @@ static void describe_places(const struct status_resource *resource, const struct
         hf_buf_printf(says, "%smay run on %s", says->length > 0 ? ", " : "", hf_buf_text(&places->unseen));
 }
 
+/* A node that left during a maintenance keeps its resources, even after that maintenance has ended. */
+static bool lacks_daemon(const struct status_report *report, const char *name)
+{
+    const struct status_model *model = report->model;
+
+    for (int i = 0; i < model->n_nodes && !model->maintenance_mode; i++)
+        if (strcmp(model->nodes[i].name, name) == 0 && !model->nodes[i].online)
+            return true;
+    return findings_find(&report->findings, FINDING_DAEMON_NOT_RUNNING, "holdfastd", name) != NULL;
+}
+
 static void add_resource(struct brief *brief, const struct status_report *report,
                          const struct status_resource *resource)
 {
@@ -173,9 +184,7 @@ static void add_resource(struct brief *brief, const struct status_report *report
     if (places.waiting)
         hf_buf_puts(&says, ", waiting");
     else if ((places.unmonitored && resource->kind != STATUS_CLONE) ||
-             (resource->maintenance && resource->node != NULL &&
-              findings_find(&report->findings, FINDING_DAEMON_NOT_RUNNING, "holdfastd", resource->node) !=
-                  NULL))
+             (resource->maintenance && resource->node != NULL && lacks_daemon(report, resource->node)))
         hf_buf_puts(&says, ", not monitored");
     else if (resource->maintenance)
         hf_buf_puts(&says, ", in maintenance");

@@ -8,6 +8,15 @@ printf '[Service]\nExecStart=/bin/sleep infinity\nExecStop=/bin/sleep 3\n' | put
 check "a service follows the VIP" hf n1 --wait=60 configure service worker with vip gated=false
 instance=$(invocation n1 worker)
 
+story "only the owner stops in maintenance"
+check "the maintenance begins" hf n1 --wait=60 maintenance on
+check "the owner leaves" hf n1 --wait=60 cluster stop
+check "the maintenance ends" hf n2 maintenance off
+hf n2 status --brief | tee "$scratch/brief"
+refute "the service is no longer said to be in maintenance" grep 'in maintenance' "$scratch/brief"
+check "the owner returns" hf n1 --wait=60 cluster start
+check "the cluster settles" settled n1 120
+
 story "the cluster stops in maintenance"
 check "the maintenance begins" hf n1 --wait=60 maintenance on
 check "the command announces no outage" eval 'hf n1 --wait=60 cluster stop --all 2>&1 | grep "keep running"'
