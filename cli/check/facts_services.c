@@ -115,7 +115,7 @@ static void look_at_agent(struct survey *survey, const xmlNode *primitive)
 
     watch_agent(survey, &name, path);
     if (error != NULL && !survey_unit_is_generated(name.type) && strcmp(name.type, "fence_watchdog") != 0)
-        SURVEY_FACT(survey, FACT_AGENT_MISSING, id, text);
+        SURVEY_FACT(survey, FACT_AGENT_MISSING, id, text, strcmp(name.class, "systemd") == 0 ? "unit" : "");
     for (size_t i = 0; i < HF_ARRAY_LENGTH(program_parameters); i++) {
         const char *program = cib_parameter(primitive, program_parameters[i]);
 

@@ -141,6 +141,16 @@ static void add_invalid_unit(const struct observed *observed, const struct machi
         "run 'systemctl status %s' on %s, and correct the unit", fact->field[1], machine->name);
 }
 
+static void add_missing_unit(const struct observed *observed, const struct machine *machine,
+                             const struct fact *fact)
+{
+    finding_set_remedy(findings_add(observed->findings, FINDING_AGENT_MISSING, SEVERITY_DEGRADED,
+                                    fact->field[0], machine->name,
+                                    "%s cannot start on %s: the unit of %s is not installed", fact->field[0],
+                                    machine->name, fact->field[1]),
+                       "install the unit file on %s, and run 'systemctl daemon-reload' there", machine->name);
+}
+
 static void find_missing(const struct observed *observed, const struct machine *machine, enum fact_kind kind,
                          enum finding_code code, const char *noun)
 {
@@ -155,6 +165,10 @@ static void find_missing(const struct observed *observed, const struct machine *
         }
         if (fact_is(fact, 2, "invalid-unit")) {
             add_invalid_unit(observed, machine, fact);
+            continue;
+        }
+        if (fact_is(fact, 2, "unit")) {
+            add_missing_unit(observed, machine, fact);
             continue;
         }
         finding = findings_add(observed->findings, code, SEVERITY_DEGRADED, fact->field[0], machine->name,

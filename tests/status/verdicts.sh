@@ -455,6 +455,8 @@ situation "a fence device is unused" 'degraded fencing-disabled' 'device "n1 n2"
 situation "all backends are down in an opt-in cluster" 'down all-backends-down' \
     'holdfast configure property symmetric-cluster=false &&
      holdfast configure location anywhere "/.*/" rule 0: defined "#uname" && fact n1 backends backend proxy web 0 2 0'
+situation "a unit is missing" 'degraded agent-missing' 'fact n1 machine agent-missing app systemd:app unit'
+says "the unit of systemd:app is not installed"
 situation "an agent is missing where only promotion is banned" 'degraded agent-missing no-failover' \
     'constraint "rsc_location rsc=\"vip-clone\" role=\"Promoted\" node=\"n2\" score=\"-INFINITY\"" && fact n2 machine agent-missing vip VIP'
 situation "a node reports faults of its machine" \
