@@ -15,6 +15,7 @@
 enum {
     WATCHDOG_LIMIT_MS = 5000, /* allows for a restart of the guard */
     LEASE_LIMIT_MS = 10000,   /* and for slow disks on the lock servers */
+    RETRY_GAP_MS = 2000,      /* a coordinator repeats a refused order sooner than this */
 };
 
 struct question_id {
@@ -36,6 +37,7 @@ struct witness {
     int64_t overdue_at; /* ms; 0: not counting */
     bool overdue;
     int64_t armed_by; /* ms: the held actions fail then; 0: they do not wait for the guard */
+    int64_t first_refusal, last_refusal; /* ms: of a series of orders that the node lease did not admit */
 
     struct question_id owed; /* the last question of another member; asker 0: it is answered */
     bool answering;
@@ -277,6 +279,21 @@ static enum admission witness_admission(const struct node *node)
     return worst;
 }
 
+/* An outdated order is followed by a valid one.  A coordinator that does not use the node lease, however,
+ * would repeat its order for ever. */
+static void witness_limit_refusals(struct node *node)
+{
+    struct witness *witness = node->local->witness;
+
+    if (witness->last_refusal == 0 || node->now - witness->last_refusal > RETRY_GAP_MS)
+        witness->first_refusal = node->now;
+    witness->last_refusal = node->now;
+    if (node->now - witness->first_refusal >= LEASE_LIMIT_MS)
+        witness_fail(node,
+                     "it was not run, because the coordinator keeps ordering it without a valid node lease; "
+                     "hint: run 'holdfast check' on the coordinator");
+}
+
 static void witness_advance(struct node *node)
 {
     struct witness *witness = node->local->witness;
@@ -286,6 +303,8 @@ static void witness_advance(struct node *node)
     while (witness->n_recorded < witness->n_held &&
            witness_is_recorded(node, &witness->held[witness->n_recorded]))
         witness->n_recorded++;
+    if (admission == ADMISSION_REFUSED)
+        witness_limit_refusals(node);
     if (!executor->attached || !executor->published || !executor->known ||
         (witness->n_recorded < witness->n_held && cib_replica_spoke(node->replica)) ||
         admission == ADMISSION_REFUSED)
