@@ -763,6 +763,8 @@ enum guard_side_right guard_side_right(const struct guard_side *side)
 
     if (!status->attached || side->own_right)
         return GUARD_SIDE_OTHER;
+    if (status->server_count > 0 && !side->locks) /* it outlived the file that named them */
+        return GUARD_SIDE_TAKES;
     if (status->server_count > 0)
         return side->arranged ? GUARD_SIDE_ARRANGED : GUARD_SIDE_OTHER;
     return status->right_known && !status->right.by_name ? GUARD_SIDE_TAKES : GUARD_SIDE_OTHER;
@@ -777,7 +779,9 @@ void guard_side_take_servers(struct guard_side *side)
 {
     const struct guard_status *status = guard_client_status(side->client);
 
-    if (status->attached && status->pid > 1)
+    if (status->attached && status->server_count > 0) /* it has them, so it will not start anew */
+        on_attached(side, true);
+    else if (status->attached && status->pid > 1)
         kill((pid_t)status->pid, SIGHUP);
 }
 

@@ -20,6 +20,15 @@ void lease_terms_forget(struct controller *controller)
     free(HF_STEAL(controller->terms));
 }
 
+void lease_terms_repeat(struct controller *controller, const char *id)
+{
+    char text[12];
+
+    for (size_t i = 0; i < controller->n_terms; i++)
+        if (strcmp(node_id_text(controller->terms[i].node, text), id) == 0)
+            hf_buf_free(&controller->terms[i].message);
+}
+
 static void lease_terms_tell(struct node *node, uint32_t member, const struct sched_lease_terms *terms)
 {
     const struct node_message message = {.kind = NODE_MESSAGE_TERMS,

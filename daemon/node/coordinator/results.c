@@ -173,6 +173,8 @@ static void status_seen(void *context, const struct cib_status_seen *seen)
             break; /* it matters only once the node is lost */
         if (seen->name == NULL)
             members_renewed(node, seen->node_id);
+        if (seen->name == NULL || strcmp(seen->name, NODE_LEASE_TOKEN) == 0)
+            lease_terms_repeat(node->controller, seen->node_id);
         controller_want(node, "the state of a node changed");
         node->controller->check = true;
         break;
