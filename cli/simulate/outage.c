@@ -12,6 +12,8 @@
 #include "lib/zone.h"
 #include "status/report.h"
 
+#define SETTLE_MS "2000"
+
 enum { NAMES_SHOWN = 5, QUERY_MS = 3000 };
 
 static char *join_names(const char *const *names, int count)
@@ -149,7 +151,28 @@ static bool warn(const struct status_report *report, enum node_absence absence, 
     return stopped != NULL;
 }
 
-bool outage_warn(struct session *session, enum node_absence absence, char *const *nodes, int count)
+/* Whether the cluster was busy, and has settled within a moment. */
+static bool has_just_settled(struct session *session, const xmlNode *node)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;
+    HF_CLEANUP(hf_error_freep) struct hf_error *error = NULL;
+
+    if (strcmp(hf_xml_get_or(node, "settled", ""), "true") == 0)
+        return false;
+    error = session_call(session, "<settle timeout=\"" SETTLE_MS "\"/>", QUERY_MS, &reply);
+    return error == NULL;
+}
+
+static bool stops_anything(const struct status_report *report, struct simulate_list nodes)
+{
+    HF_CLEANUP(hf_freep)
+    char *ids = outage_stopped_by(report, &(struct simulate_changes){.node_standby = nodes});
+
+    return ids != NULL;
+}
+
+static bool look_and_warn(struct session *session, enum node_absence absence, struct simulate_list nodes,
+                          bool may_wait)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL, *reply = NULL;
     HF_CLEANUP(status_report_freep) struct status_report *report = NULL;
@@ -169,9 +192,17 @@ bool outage_warn(struct session *session, enum node_absence absence, char *const
 
     const char *self = hf_xml_get_or(input.node, "name", "");
 
-    return warn(report, absence,
-                count > 0 ? (struct simulate_list){(const char **)nodes, count}
-                          : (struct simulate_list){&self, 1});
+    if (nodes.n == 0)
+        nodes = (struct simulate_list){&self, 1};
+    /* An instance that is still starting has no promotion score yet, so it does not count as a successor. */
+    if (may_wait && stops_anything(report, nodes) && has_just_settled(session, input.node))
+        return look_and_warn(session, absence, nodes, false);
+    return warn(report, absence, nodes);
+}
+
+bool outage_warn(struct session *session, enum node_absence absence, char *const *nodes, int count)
+{
+    return look_and_warn(session, absence, (struct simulate_list){(const char **)nodes, count}, true);
 }
 
 struct hf_error *outage_confirm(struct session *session, enum node_absence absence, char *const *nodes,
