@@ -222,6 +222,11 @@ static struct hf_error *run_attribute(struct session *session, int argc, char **
 
     if (argc == 2 || (argc <= 4 && strcmp(argv[2], "show") == 0))
         return show_attribute(session, argv[1], set, argc == 4 ? argv[3] : NULL);
+    if (argc > 3 && strcmp(argv[3], HISTORY_PARKED) == 0 && argv[0][0] == 'a')
+        return hf_error_new(HF_REFUSED,
+                            "only holdfastd can change the attribute " HISTORY_PARKED "\n"
+                            "hint: if %s is lost, power it off and run 'holdfast fence confirm %s'",
+                            argv[1], argv[1]);
     if (argc == 6 && strcmp(argv[2], "set") == 0 && strcmp(argv[5], "reboot") == 0 && argv[0][0] == 'a')
         return set_transient(session, argv[1], argv[3], argv[4]);
     if (argc == 5 && strcmp(argv[2], "set") == 0) {

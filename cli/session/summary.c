@@ -290,6 +290,19 @@ static void write_setting(const struct item *item, bool removed, struct hf_buf *
     hf_buf_puts(out, conditional ? ", subject to a rule.\n" : ".\n");
 }
 
+static bool is_parking_record(const struct item *item)
+{
+    return is_setting(item) && strcmp(hf_xml_get_or(item->element, "name", ""), HISTORY_PARKED) == 0;
+}
+
+static bool touches_parking_record(const struct inventory *inventory, const struct inventory *other)
+{
+    for (const struct item *item = inventory->first; item != NULL; item = item->next)
+        if (is_parking_record(item) && (is_absent(item, other) || is_changed(item, other)))
+            return true;
+    return false;
+}
+
 /* The settings of a created or deleted object are not listed.  Cluster options are always listed. */
 static void write_settings(const struct inventory *inventory, const struct inventory *other, bool removed,
                            struct hf_buf *out)
@@ -299,7 +312,7 @@ static void write_settings(const struct inventory *inventory, const struct inven
     for (const struct item *item = inventory->first; item != NULL; item = item->next) {
         if (!is_setting(item) || (item->owner != NULL && is_absent(item->owner, other)))
             continue;
-        if (strcmp(hf_xml_get_or(item->element, "name", ""), HISTORY_PARKED) == 0)
+        if (is_parking_record(item))
             continue; /* holdfastd keeps it as it is */
         if (!is_absent(item, other) && (removed || !is_changed(item, other)))
             continue;
@@ -322,6 +335,8 @@ void summary_write(const xmlNode *before, const xmlNode *after, struct hf_buf *o
     write_objects("Changed", &new, is_changed, &old, out);
     write_settings(&new, &old, false, out);
     write_settings(&old, &new, true, out);
+    if (touches_parking_record(&old, &new) || touches_parking_record(&new, &old))
+        hf_buf_puts(out, "The attribute " HISTORY_PARKED " stays as it is; only holdfastd can change it.\n");
     if (out->length == length)
         hf_buf_puts(out, "Changed the configuration.\n");
     inventory_clear(&old);

@@ -56,6 +56,13 @@ revision=$(hf n1 --json configure history | jq '[.revisions[].number | tonumber]
 check "n2 enters standby" hf n1 --wait=60 node standby n2
 check "a rollback says that it ends the standby" warns "n2 is no longer in standby" \
     hf n1 --wait=60 --force configure rollback "$revision"
+for _ in 1 2 3; do
+    check "n2 enters standby again" hf n1 --wait=60 node standby n2
+    refute "it counts as a successor as soon as its standby has ended" grep 'takes the service down' \
+        <(on n1 sh -c 'holdfast node online n2; holdfast node standby n1' 2>&1)
+    check "n1 returns" hf n1 --wait=60 node online n1
+done
+check "the resource returns to n1" hf n1 --wait=60 resource move vip n1
 
 story "a stopped resource that is unmanaged"
 check "it is unmanaged" hf n1 --wait=60 resource unmanage d
@@ -67,6 +74,8 @@ story "a node is lost with a parked resource, and is put in standby"
 check "a resource on n2" hf n1 --wait=60 configure load update - <<<$'primitive p ocf:heartbeat:Dummy\nlocation p-at p inf: n2'
 check "it is unmanaged" hf n1 --wait=60 resource unmanage p
 within 30 "and parked" eval 'hf n1 configure show | grep "holdfast-parked=.*p"'
+check "the record cannot be deleted" says 'only holdfastd can change' hf n1 node attribute n2 delete holdfast-parked
+check "an edit says that it stays" warns 'holdfast-parked stays as it is' hf n1 configure filter 'sed s/parked=p/parked=q/'
 lab cut n2 all
 within 60 "it waits" eval 'hf n1 status --brief | grep "p is waiting"'
 check "--wait does not succeed" says "'p' may still be running on n2" hf n1 --wait=30 node standby n2
