@@ -72,7 +72,8 @@ static void tell(struct lock_setup *arrange, bool always)
     const struct node_servers known = {.kept = arrange->kept,
                                        .offer = arrange->reaches ? arrange->offer : "",
                                        .flags = flags_now(arrange),
-                                       .notice_ms = arrange->notice_ms};
+                                       .notice_ms = arrange->notice_ms,
+                                       .has_arbiter = guard_side_arbiter(arrange->guard) != NULL};
     struct node_event event = {.type = NODE_SERVERS, .servers = &known};
 
     if (!always && known.flags == arrange->told)

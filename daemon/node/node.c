@@ -483,6 +483,7 @@ const struct node_effect *node_step(struct node *node, const struct node_event *
         silence_ring(node);
     servers_settle(node);
     serve_alone_settle(node);
+    blank_settle(node);
     copies_settle(node);
     discarded_settle(node);
     inquiries_settle(node);

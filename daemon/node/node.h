@@ -152,6 +152,7 @@ struct node_servers {
     const char *offer;  /* what this node would have all take, because it reaches all of them; "" */
     uint8_t flags;      /* enum node_servers_flag of message.h */
     uint32_t notice_ms; /* the longest time until a node notices that it lost quorum */
+    bool has_arbiter;   /* guard.conf names one */
 };
 
 /* What became of the copy of the configuration at a majority of the lock servers. */

@@ -7,11 +7,31 @@
 #include "status/find/evidence.h"
 #include "status/find/finders.h"
 
+static void add_blank_node(const struct status_report *report, struct findings *findings)
+{
+    const char *self = hf_xml_get_or(report->input.node, "name", ""), *other = "NODE";
+
+    for (int i = 0; i < report->model->n_nodes; i++)
+        if (strcmp(report->model->nodes[i].name, self) != 0)
+            other = report->model->nodes[i].name;
+    finding_set_remedy(findings_add(findings, FINDING_NO_QUORUM, SEVERITY_DOWN, "", NULL,
+                                    "no quorum: %s has no stored state, and cannot reach the other node, "
+                                    "which may be running the resources",
+                                    self),
+                       "start the other node or repair the network; if it is lost for good, power it off and "
+                       "run 'holdfast fence confirm %s'",
+                       other);
+}
+
 static void find_no_quorum(const struct status_report *report, struct findings *findings)
 {
     const char *holder = evidence_lock_holder(report, NODE_CLUSTER_LOCK);
     struct finding *finding;
 
+    if (hf_xml_get(report->input.node, "blank") != NULL) {
+        add_blank_node(report, findings);
+        return;
+    }
     if (holder != NULL) {
         finding =
             findings_add(findings, FINDING_QUORUM_ELSEWHERE, SEVERITY_DEGRADED, "", NULL,

@@ -29,6 +29,7 @@ struct servers {
     char *kept, *offer;
     uint8_t flags;
     uint32_t notice_ms;
+    bool has_arbiter;
     bool taking; /* the shell was told to adopt the servers */
     enum word said;
     int64_t again_at; /* ms: the earliest repeat of the announcement */
@@ -65,6 +66,11 @@ bool servers_are_taken(const struct node *node)
     return node->quorum->servers->taking || *node->quorum->servers->kept != '\0';
 }
 
+bool servers_are_expected(const struct node *node)
+{
+    return node->quorum->servers->has_arbiter && !servers_are_taken(node);
+}
+
 void servers_look(struct node *node, const struct node_servers *known)
 {
     struct servers *servers = node->quorum->servers;
@@ -76,6 +82,7 @@ void servers_look(struct node *node, const struct node_servers *known)
     servers->offer = hf_strdup(known->offer);
     servers->flags = known->flags;
     servers->notice_ms = known->notice_ms;
+    servers->has_arbiter = known->has_arbiter;
     if (*known->kept != '\0')
         servers->taking = false;
     vip_quorum(node);

@@ -69,6 +69,7 @@ struct quorum {
     bool was_quorate;       /* at the last quorum_note() */
     bool was_majority;      /* the members of the last view were */
     bool was_blind;         /* at the last quorum_look() */
+    bool was_blank;         /* at the last blank_settle() */
     bool accepts_loss;      /* an operator ran accept-loss for the present members */
     int64_t quorum_left;    /* ms: since when quorum is lost or not yet agreed; 0: present, or never gained */
     int64_t takeover_at;    /* ms: a lost machine may still run its resources until then */
@@ -103,6 +104,11 @@ const struct lock_holder *quorum_holder(const struct node *node, uint32_t id);
 bool quorum_needs_lock(const struct node *node);
 /* Resumes the bid after an offer.  A node in a minority does so too, to learn who holds the lock. */
 void quorum_bid_again(struct node *node);
+
+/* --- blank.c --- */
+
+/* Whether this node has no quorum because it knows nothing about the other one. */
+bool blank_is_waiting(const struct node *node);
 
 /* --- config_copy.c --- */
 
@@ -160,5 +166,7 @@ void servers_free(struct servers *servers);
 uint8_t servers_flags(const struct node *node);
 /* Whether VIP ownership on this node has switched from quorum to leases. */
 bool servers_are_taken(const struct node *node);
+/* Whether guard.conf names an arbiter that this node does not use yet. */
+bool servers_are_expected(const struct node *node);
 
 #endif

@@ -73,7 +73,7 @@ bool quorum_needs_lock(const struct node *node)
 
 static bool has_votes(const struct node *node)
 {
-    return node->corosync_quorate || serve_alone_member(node) != 0;
+    return (node->corosync_quorate && !blank_is_waiting(node)) || serve_alone_member(node) != 0;
 }
 
 enum cib_quorum quorum_now(const struct node *node, uint32_t *term)

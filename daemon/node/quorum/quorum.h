@@ -58,6 +58,10 @@ void quorum_revoke(struct node *node, const char *name, const struct node_boot *
 void quorum_init(struct node *node, const struct node_config *config);
 void quorum_free(struct node *node);
 
+/* --- blank.c --- */
+
+void blank_settle(struct node *node);
+
 /* --- config_copy.c --- */
 
 /* Handles the key that the coordinator sent. */

@@ -112,6 +112,9 @@ struct hf_error *serve_alone_check(struct node *node)
     if (quorum_now(node, &term) == CIB_QUORUM_YES)
         return hf_error_new(HF_REFUSED, "this node has quorum, so it need not serve alone\n"
                                         "hint: if a resource does not run, see 'holdfast status'");
+    if (blank_is_waiting(node))
+        return hf_error_new(HF_REFUSED, "this node has an empty disk, and is waiting for the other node\n"
+                                        "hint: if that node is off, run 'holdfast fence confirm NODE'");
     if (!node->quorum->lock.configured)
         return hf_error_new(HF_REFUSED,
                             "this node has no lock servers, so only corosync decides about quorum\n"

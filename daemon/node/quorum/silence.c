@@ -109,6 +109,8 @@ void silence_describe(const struct node *node, struct hf_buf *text)
         hf_buf_puts(text, " stale=\"true\"");
     if (silence_is_in_minority(node))
         hf_buf_puts(text, " minority=\"true\"");
+    if (blank_is_waiting(node))
+        hf_buf_puts(text, " blank=\"true\"");
     for (size_t i = 0; i < node->n_names; i++)
         if (node->names[i].id != node->self && !node_is_heard(node, node->names[i].id))
             hf_buf_printf(&ids, "%s%" PRIu32, ids.length > 0 ? " " : "", node->names[i].id);
