@@ -22,9 +22,7 @@
 #include "cli/files/backup.h"
 #include "lib/process/program.h"
 #include "lib/durable.h"
-#include "lib/print.h"
 #include "lib/xml.h"
-#include "proto/conf/guard_conf.h"
 #include "setup/machine.h"
 #include "setup/units.h"
 
@@ -374,45 +372,6 @@ static struct hf_error *restore_machine(struct session *session, const char *fol
     return error;
 }
 
-static bool uses_lock_servers(void)
-{
-    HF_CLEANUP(guard_config_free) struct guard_config guard;
-
-    guard_config_init(&guard);
-    hf_error_free(guard_config_read(GUARD_CONFIG, &guard));
-    return guard.server_count > 0;
-}
-
-static bool has_member(const xmlNode *group, const char *name)
-{
-    HF_XML_EACH (member, group, "member")
-        if (strcmp(hf_xml_get_or(member, "name", ""), name) == 0)
-            return true;
-    return false;
-}
-
-/* A rebuilt node has no record of the other nodes, and no lock servers that would hold it back. */
-static void warn_of_missing_nodes(struct session *session, const xmlNode *group)
-{
-    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
-    HF_CLEANUP(hf_error_freep) struct hf_error *error = session_cib(session, &cib);
-    const xmlNode *configuration = hf_xml_child(xmlDocGetRootElement(cib), "configuration");
-
-    if (error != NULL || uses_lock_servers() ||
-        xmlFirstElementChild(hf_xml_child(configuration, "resources")) != NULL)
-        return;
-    HF_XML_EACH (node, hf_xml_child(configuration, "nodes"), "node") {
-        const char *name = hf_xml_get_or(node, "uname", "");
-
-        if (!has_member(group, name))
-            hf_print_message("holdfast: warning: %s is unreachable; if it is still running, this restore "
-                             "starts every resource a second time\n"
-                             "hint: power %s off, or repair the network; a node that rejoins needs no "
-                             "second restore\n",
-                             name, name);
-    }
-}
-
 static struct hf_error *restore_cluster(struct session *session, const char *folder)
 {
     HF_CLEANUP(hf_freep) char *path = hf_asprintf("%s/configuration.xml", folder);
@@ -437,17 +396,15 @@ static struct hf_error *restore_cluster(struct session *session, const char *fol
     return error;
 }
 
-/* Returns the daemon's description of its group, or NULL if this machine is not in a running cluster. */
-static xmlDoc *ask_for_group(struct session *session)
+/* Whether this machine's daemon is in a cluster. */
+static bool is_member(struct session *session)
 {
-    xmlDoc *reply = NULL;
-    HF_CLEANUP(hf_error_freep)
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;
     struct hf_error *error = session_call(session, "<query what=\"node\"/>", SESSION_CALL_MS, &reply);
+    bool is = error == NULL;
 
-    if (error == NULL)
-        return reply;
-    xmlFreeDoc(reply);
-    return NULL;
+    hf_error_free(error);
+    return is;
 }
 
 static struct hf_error *open_backup(const char *source, const char *passphrase, const char *top)
@@ -463,7 +420,6 @@ struct hf_error *run_restore(struct session *session, int argc, char **argv)
     const char *file = take_value("--passphrase", &argc, argv), *node = take_value("--node", &argc, argv);
     HF_CLEANUP(hf_freep) char *passphrase = NULL, *source = NULL, *folder = NULL;
     HF_CLEANUP(remove_folder) char *top = NULL;
-    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *group = NULL;
     char host[256] = "";
     struct hf_error *error;
 
@@ -481,9 +437,6 @@ struct hf_error *run_restore(struct session *session, int argc, char **argv)
     if (error != NULL)
         return error;
     folder = hf_asprintf("%s/backup", top);
-    group = ask_for_group(session);
-    if (group == NULL)
-        return restore_machine(session, folder, node != NULL ? node : host);
-    warn_of_missing_nodes(session, hf_xml_child(xmlDocGetRootElement(group), "node"));
-    return restore_cluster(session, folder);
+    return is_member(session) ? restore_cluster(session, folder)
+                              : restore_machine(session, folder, node != NULL ? node : host);
 }

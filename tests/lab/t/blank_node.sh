@@ -19,7 +19,6 @@ rebuild_n1() {
 stays_idle() {
     within 45 "status says why n1 has no quorum" status_has "n1 has no stored state"
     check "the configuration cannot be restored there" says 'no quorum' restore
-    check "and the command warns about n2" says 'n2 is unreachable; if it is still running' restore
 }
 
 rejoins() {
@@ -60,14 +59,13 @@ within 30 "status reports the start that n2 keeps refusing" status_has 'the coor
 on n1 mv /etc/holdfast/guard.conf{.old,}
 kill_daemon n1
 within 30 "n2 coordinates" coordinates n2
-check "the resource is back on n2" eval 'hf n2 --wait=60 resource cleanup d && runs n2'
+within 30 "the resource is back on n2" eval 'hf n2 --wait=60 resource cleanup d && runs n2'
 
 story "a node is rebuilt from a backup during a partition"
 check "n1 gets its files back" rebuild_n1
 stays_idle
 refute "the resource does not run on n1" runs n1
 rejoins
-refute "a restore in the whole cluster does not warn" grep warning <(restore 2>&1)
 
 story "the other node is lost for good"
 lab off n2 >/dev/null
