@@ -211,7 +211,7 @@ static void establish(struct keeper *keeper)
         if (!server->opened || !is_another(keeper, server))
             continue;
         if (!open_parts(keeper, server, &copy)) {
-            keeper->why = hf_strdup("another node changed it last, with a key that this node does not have\n"
+            keeper->why = hf_strdup("it was last changed with a key that this node does not have\n"
                                     "hint: " HINT_ACCEPT_LOSS);
             tell_end(keeper, COPY_NEWS_LOST);
             return;

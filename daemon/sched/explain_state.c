@@ -155,7 +155,7 @@ static const char *lease_words(struct run *run, const struct resource *held)
         run->arena,
         "%s may run on %s, which is unreachable and still holds its node lease; the takeover waits until the "
         "node has stopped its resources and releases the lease, or until the lease expires%s; a fence "
-        "device%s would reduce the wait",
+        "device%s would shorten future takeovers",
         sc_printable_id(held), node->name,
         hold_ms > 0 ? hf_arena_printf(run->arena, ", about %lld s after its last renewal",
                                       (long long)((hold_ms + 999) / 1000))
@@ -177,7 +177,7 @@ static const char *timed_words(struct run *run, const struct resource *held)
     return hf_arena_printf(run->arena,
                            "%s may run on %s for another %lld s, because the node is unreachable and not "
                            "fenced; a fence device or a "
-                           "shorter stop timeout would reduce the wait",
+                           "shorter stop timeout would shorten future takeovers",
                            sc_printable_id(held), node->name, (long long)((held->held_ms + 999) / 1000));
 }
 
