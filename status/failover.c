@@ -7,7 +7,6 @@
 #include "daemon/cib/query.h"
 #include "daemon/sched/forecast.h"
 #include "daemon/sched/history.h"
-#include "proto/systemd/unit.h"
 #include "status/timing.h"
 
 enum { MISSED_ADVERTS = 4 }; /* VRRP waits for three intervals and a skew of up to one more */
@@ -67,10 +66,8 @@ static bool can_take_over(const struct findings *findings, const struct status_r
                           const char *node)
 {
     static const char class[] = "systemd:";
-    HF_CLEANUP(hf_freep)
-    char *unit = strncmp(resource->agent, class, strlen(class)) == 0
-                     ? unit_name(resource->agent + strlen(class))
-                     : NULL;
+    const char *unit =
+        strncmp(resource->agent, class, strlen(class)) == 0 ? resource->agent + strlen(class) : NULL;
 
     return findings_find(findings, FINDING_AGENT_MISSING, resource->id, node) == NULL &&
            findings_find(findings, FINDING_DAEMON_NOT_RUNNING, "holdfast-guard", node) == NULL &&
