@@ -370,6 +370,9 @@ primitive vip ocf:holdfast:VIP params ip=10.0.0.9 nic=eth1
 clone vip-clone vip meta promotable=true
 CRM
 }
+EDIT=$late trouble "the start of a VIP times out" vip-clone 'start failed: the operation did not complete in time' \
+    "make sure that holdfast-guard runs on n[12], then run 'holdfast resource cleanup vip-clone'" \
+    -F vip_start_0@n1=1 -F vip_start_0@n2=1 < <(address)
 EDIT=$(unfit 'there is no network interface eth1') trouble "the interface of an address is missing" vip-clone \
     'no network interface eth1' 'holdfast resource param vip set nic VALUE' < <(address)
 EDIT=$(unfit 'eth1 is down') trouble "the link of an address is down" vip-clone 'eth1 is down' 'ssh root@n1 ip link set eth1 up' < <(address)

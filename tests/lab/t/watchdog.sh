@@ -111,7 +111,15 @@ check "check reports it" says 'the watchdog of n2 does not reset it' hf n1 check
 on n2 sh -c 'rmmod softdog && modprobe softdog nowayout=0'
 
 story "off"
-equal "the command succeeds" $'n1: off\nn2: off' "$(hf n2 watchdog off)"
+check "a gated resource on shared storage relies on the watchdog" configure n1 <<'CRM'
+primitive disk ocf:heartbeat:Filesystem params device=/dev/ubda directory=/run/shared fstype=ext4
+primitive api ocf:heartbeat:Dummy meta requires=lease gated=true
+group stored disk api meta target-role=Stopped
+CRM
+hf n2 watchdog off >"$scratch/out" 2>&1
+equal "the command succeeds" $'n1: off\nn2: off' "$(grep '^n[12]' "$scratch/out")"
+check "and warns about that resource" grep 'warning: api has gated=true' "$scratch/out"
+check "which is deleted" hf n1 --force --wait=120 configure delete stored disk api
 refute "the cluster no longer relies on it" claims
 refute "softdog will not be loaded at boot" on n1 test -e /etc/holdfast/softdog
 is_undisturbed 10
