@@ -234,7 +234,8 @@ static void watchdog_remove_note(const struct watchdog_state *state)
     unlink(note);
 }
 
-/* A new guard does not feed the watchdog until it has renewed the node lease. */
+/* A new guard does not feed the watchdog until it has renewed the node lease.  One that has missed its device
+ * takes a moment to try it again. */
 static struct hf_error *watchdog_await_guard(const char *socket, bool has_watchdog)
 {
     int64_t end = hf_monotonic_ms() + RESTART_MS;
@@ -243,7 +244,7 @@ static struct hf_error *watchdog_await_guard(const char *socket, bool has_watchd
         struct guard_status status = {0};
         struct hf_error *error = guard_ask(socket, GUARD_MS, &status);
         bool is_waiting =
-            status.watchdog.mode == GUARD_WATCHDOG_OFF || status.watchdog.mode == GUARD_WATCHDOG_STARVED;
+            status.watchdog.mode != GUARD_WATCHDOG_IDLE && status.watchdog.mode != GUARD_WATCHDOG_FED;
         bool is_ready = error == NULL && !(has_watchdog && is_waiting);
 
         guard_status_clear(&status);
@@ -307,10 +308,11 @@ static struct hf_error *watchdog_turn_on(const struct watchdog_state *state, con
         error = watchdog_check_drain(&state->config, choice.timeout_ms);
     if (error == NULL)
         error = watchdog_write_files(device, choice.timeout_ms);
-    if (error != NULL ||
-        (state->config.watchdog != NULL && watchdog_is_same(state->config.watchdog, device) &&
-         !watchdog_guard_is_outdated(state) && state->guard.watchdog.timeout_ms == choice.timeout_ms))
+    if (error != NULL)
         return error;
+    if (state->config.watchdog != NULL && watchdog_is_same(state->config.watchdog, device) &&
+        !watchdog_guard_is_outdated(state) && state->guard.watchdog.timeout_ms == choice.timeout_ms)
+        return watchdog_await_guard(state->config.socket, true);
     if (state->guard.watchdog.mode == GUARD_WATCHDOG_MISSING)
         watchdog_remove_note(state);
     error = watchdog_restart_guard();

@@ -231,6 +231,13 @@ static bool watchdog_try(const char *path, bool can_stop, uint32_t *timeout_ms)
     return watchdog_disarm(fd) && resets;
 }
 
+/* A guard that has missed the device opens it as soon as it appears. */
+static bool watchdog_is_usable(const char *path, bool can_stop, pid_t guard, uint32_t *timeout_ms)
+{
+    return watchdog_try(path, can_stop, timeout_ms) ||
+           (guard != 0 && watchdog_find_holder("[0-9]*", path).pid == guard);
+}
+
 /* --- choosing --- */
 
 /* Looks at softdog or at the other devices.  It returns an error only if no device was chosen and one of them
@@ -250,7 +257,7 @@ static struct hf_error *watchdog_search(bool softdog, bool can_stop, pid_t guard
         if (!watchdog_has_class(path) || watchdog_is_softdog(path) != softdog)
             continue;
         error = watchdog_check_device(path, guard);
-        if (error == NULL && watchdog_try(path, can_stop, &choice->timeout_ms))
+        if (error == NULL && watchdog_is_usable(path, can_stop, guard, &choice->timeout_ms))
             choice->path = hf_strdup(path);
         else if (first == NULL)
             first = HF_STEAL(error);
@@ -290,7 +297,7 @@ static struct hf_error *watchdog_choose_path(const char *path, pid_t guard, stru
         return error;
     if (!watchdog_is_legacy(path) && !watchdog_has_class(path))
         return hf_error_new(HF_REFUSED, "%s is not a watchdog\nhint: see 'ls " DEVICE_PREFIX "*'", path);
-    if (!watchdog_try(path, false, &choice->timeout_ms))
+    if (!watchdog_is_usable(path, false, guard, &choice->timeout_ms))
         return hf_error_new(HF_REFUSED,
                             "%s cannot be opened, or would not reset the machine if the guard died\n"
                             "hint: use softdog on this node with --softdog",

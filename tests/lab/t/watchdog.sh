@@ -110,6 +110,16 @@ check "softdog is reloaded so that it only logs" on n2 sh -c 'rmmod softdog && m
 check "check reports it" says 'the watchdog of n2 does not reset it' hf n1 check
 on n2 sh -c 'rmmod softdog && modprobe softdog nowayout=0'
 
+story "softdog is unloaded before a resource needs it"
+on n2 rmmod softdog
+check "a second resource starts on n2" configure n1 <<'CRM'
+primitive d ocf:heartbeat:Dummy op stop timeout=2s
+location there d inf: n2
+CRM
+check "on reports success" equal_text "$(hf n1 watchdog on n2; echo "exit $?")" 'exit 0'
+check "n2 is armed" states_are n1 true /dev/watchdog1 softdog 7000 n2 true /dev/watchdog1 softdog 5000
+check "the resource is deleted" hf n1 --force --wait=120 configure delete d
+
 story "off"
 check "a gated resource on shared storage relies on the watchdog" configure n1 <<'CRM'
 primitive disk ocf:heartbeat:Filesystem params device=/dev/ubda directory=/run/shared fstype=ext4
