@@ -88,6 +88,7 @@ static void take_view(struct node *node, const struct node_event *event)
         .n_members = (size_t)event->view.n_members,
         .ring = view_name(event),
     };
+    bool has_grown = view.n_members > node->n_members;
 
     node->view = view.ring;
     for (int i = 0; i < event->view.n_members; i++)
@@ -101,6 +102,8 @@ static void take_view(struct node *node, const struct node_event *event)
     take_machines(node, event);
     fencing_reconfigure(node);
     vip_quorum(node);
+    if (has_grown)
+        vip_members_joined(node);
     controller_view(node, event);
     quorum_begin_view(node);
     quorum_note(node);

@@ -30,6 +30,7 @@
 #include "daemon/cib/query.h"
 #include "lib/duration.h"
 #include "proto/guard/vip_options.h"
+#include "proto/runner/protocol.h"
 #include "daemon/node/local/private.h"
 #include "daemon/sched/history.h"
 
@@ -345,6 +346,23 @@ void vip_not_promoted(struct node *node, const char *resource)
 
     if (entry != NULL)
         executor_record_move(node, entry, history_last(entry), "demote", NULL);
+}
+
+/* The promotion would otherwise wait for its timeout, and hold up the plans that involve the VIP. */
+void vip_members_joined(struct node *node)
+{
+    const struct vips *vips = node->local->vips;
+
+    for (size_t i = 0; node->local->executor.attached && i < vips->n; i++) {
+        const struct vip *vip = &vips->list[i];
+        const xmlNode *op = vip->there && vip->taken ? history_last(history_of(node, vip->resource)) : NULL;
+
+        if (strcmp(hf_xml_get_or(op, "operation", ""), "promote") != 0 ||
+            strcmp(hf_xml_get_or(op, "op-status", ""), "-1") != 0)
+            continue;
+        node_log(node, LOG_INFO, "%s: ending the promotion, because the owner may have rejoined", vip->resource);
+        executor_cancel(node, &(struct operation){.resource = vip->resource, .task = RUNNER_INTERRUPT});
+    }
 }
 
 static void compare(struct node *node)

@@ -28,6 +28,8 @@ check "the maintenance ends" hf n2 maintenance off
 within 30 "n2 bids for the VIP" eval 'hf n2 status | grep Promoting'
 check "the owner starts" hf n1 --wait=60 cluster start
 check "the cluster settles" settled n1 120
+check "n2 has not waited for its promotion to time out" on n2 grep 'ending the promotion' /var/lib/holdfast/chronicle
+refute "which is no failure" grep -i 'promote failed' <(hf n1 status)
 check "the VIP has stayed" has_vip n1
 equal "so has the service" "$instance" "$(invocation n1 worker)"
 
