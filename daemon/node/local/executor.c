@@ -392,8 +392,8 @@ static void lost_race(struct node *node, const struct operation_result *result)
 {
     node_log(node, LOG_NOTICE, "%s of %s did not take place: another node owns the VIP, or this node has a fault",
              result->op.task, result->op.resource);
-    vip_not_promoted(node, result->op.resource);
     end_unrecorded(node, result, result->rc, result->status);
+    executor_forget(node, result->op.resource); /* the runner's history would bring it back as a failure */
 }
 
 void executor_judged(struct node *node, const struct operation_result *result)

@@ -347,8 +347,6 @@ bool vip_is_backstop(const struct operation *call);
 bool vip_any_promoted(const struct node *node);
 /* Adds the guard's own moves to a status that is being rebuilt. */
 void vip_adopt_into(struct node *node, xmlDoc *scratch);
-/* Records that a promotion did not happen, without counting a failure. */
-void vip_not_promoted(struct node *node, const char *resource);
 /* Whether publishing this node's status should wait for the guard. */
 bool vip_guard_awaited(const struct node *node);
 /* An operation was recorded. */

@@ -340,14 +340,6 @@ void vip_adopt_into(struct node *node, xmlDoc *scratch)
     }
 }
 
-void vip_not_promoted(struct node *node, const char *resource)
-{
-    const xmlNode *entry = history_of(node, resource);
-
-    if (entry != NULL)
-        executor_record_move(node, entry, history_last(entry), "demote", NULL);
-}
-
 /* The promotion would otherwise wait for its timeout, and hold up the plans that involve the VIP. */
 void vip_members_joined(struct node *node)
 {

@@ -29,7 +29,10 @@ within 30 "n2 bids for the VIP" eval 'hf n2 status | grep Promoting'
 check "the owner starts" hf n1 --wait=60 cluster start
 check "the cluster settles" settled n1 120
 check "n2 has not waited for its promotion to time out" on n2 grep 'ending the promotion' /var/lib/holdfast/chronicle
-refute "which is no failure" grep -i 'promote failed' <(hf n1 status)
+on n2 systemctl kill --kill-who=main -s KILL holdfastd
+within 60 "n2 reports its history again" eval 'on n2 systemctl is-active holdfastd && online n2 n1 n2 && settled n2'
+refute "the promotion is no failure in it" grep -i 'promote failed' <(hf n1 status)
+refute "and the VIP was not restarted there" on n2 grep 'stop of vip' /var/lib/holdfast/chronicle
 check "the VIP has stayed" has_vip n1
 equal "so has the service" "$instance" "$(invocation n1 worker)"
 
