@@ -198,6 +198,25 @@ void sc_visit_probes(const struct visit *visit)
     }
 }
 
+static void visit_if_unprobed(const struct visit *visit, struct resource *rsc, bool promoted)
+{
+    const struct past_op *last = sc_last_change(sc_instance_history(visit->run, visit->node, rsc));
+    const struct visit *outer = visit->context;
+
+    if (sc_was_started_on(rsc, visit->node) && (last == NULL || sc_eq(sc_op_says(last, OP_STATUS), "-1")))
+        outer->each(outer, rsc, promoted);
+}
+
+void sc_visit_unprobed(const struct visit *visit)
+{
+    struct visit filter = *visit;
+
+    filter.each = visit_if_unprobed;
+    filter.context = (void *)visit;
+    if (sc_attr(&visit->node->attrs, HISTORY_STARTED_HERE) != NULL)
+        sc_visit_configured(&filter, &visit->run->resources);
+}
+
 /* --- holding --- */
 
 bool sc_is_listed(const char *list, const char *id)

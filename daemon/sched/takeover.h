@@ -22,6 +22,8 @@ bool sc_visit_is_about(const struct visit *visit, const struct resource *rsc, bo
 void sc_visit_history(const struct visit *visit);
 /* Visits the resources whose probes are pending on the node. */
 void sc_visit_probes(const struct visit *visit);
+/* Visits the resources that the node has started, and whose history was erased for a new probe. */
+void sc_visit_unprobed(const struct visit *visit);
 /* Visits all resources in the list, whatever the node's history says. */
 void sc_visit_configured(const struct visit *visit, const struct resources *list);
 

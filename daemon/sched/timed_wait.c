@@ -92,10 +92,12 @@ static void visit_lost(const struct visit *visit)
 {
     if (!visit->run->orders_known)
         sc_unpack_orders(visit->run);
-    if (visit->node->lost.unknown)
+    if (visit->node->lost.unknown) {
         sc_visit_configured(visit, &visit->run->resources);
-    else
+    } else {
         sc_visit_history(visit);
+        sc_visit_unprobed(visit);
+    }
 }
 
 /* --- recording a loss --- */

@@ -74,7 +74,8 @@ void lost_drop_attributes(struct node *node, const char *id, struct hf_buf *upda
     const xmlNode *state = cib_document_node_state(cib_replica_document(node->replica), id);
 
     CIB_EACH_TRANSIENT (pair, state, "")
-        cib_status_set_attribute(update, id, pair.name, NULL);
+        if (strcmp(pair.name, HISTORY_STARTED_HERE) != 0) /* it stands in for history, which stays too */
+            cib_status_set_attribute(update, id, pair.name, NULL);
 }
 
 /* The marks are removed by name, because an update that sets one may still be on its way. */
