@@ -113,7 +113,7 @@ static void close_all(struct keeper *keeper)
 }
 
 #define HINT_ACCEPT_LOSS                                                                                     \
-    "start that node, or discard its changes permanently with 'holdfast cluster accept-loss'"
+    "start the missing node, or discard its changes permanently with 'holdfast cluster accept-loss'"
 
 /* Lists what is wrong with each server, followed by a single hint.  A lost copy determines the hint. */
 static void describe_servers(const struct keeper *keeper, struct hf_buf *out)
