@@ -222,7 +222,7 @@ static struct hf_error *run_attribute(struct session *session, int argc, char **
 
     if (argc == 2 || (argc <= 4 && strcmp(argv[2], "show") == 0))
         return show_attribute(session, argv[1], set, argc == 4 ? argv[3] : NULL);
-    if (argc > 3 && strcmp(argv[3], HISTORY_PARKED) == 0 && argv[0][0] == 'a')
+    if (argc > 3 && strcmp(argv[3], HISTORY_PARKED) == 0 && argv[0][0] == 'a' && session->file == NULL)
         return hf_error_new(HF_REFUSED,
                             "only holdfastd can change the attribute " HISTORY_PARKED "\n"
                             "hint: if %s is lost, power it off and run 'holdfast fence confirm %s'",

@@ -336,7 +336,7 @@ void summary_write(const xmlNode *before, const xmlNode *after, struct hf_buf *o
     write_settings(&new, &old, false, out);
     write_settings(&old, &new, true, out);
     if (touches_parking_record(&old, &new) || touches_parking_record(&new, &old))
-        hf_buf_puts(out, "The attribute " HISTORY_PARKED " stays as it is; only holdfastd can change it.\n");
+        hf_buf_puts(out, "A running cluster ignores changes to the attribute " HISTORY_PARKED ".\n");
     if (out->length == length)
         hf_buf_puts(out, "Changed the configuration.\n");
     inventory_clear(&old);

@@ -75,7 +75,7 @@ check "a resource on n2" hf n1 --wait=60 configure load update - <<<$'primitive 
 check "it is unmanaged" hf n1 --wait=60 resource unmanage p
 within 30 "and parked" eval 'hf n1 configure show | grep "holdfast-parked=.*p"'
 check "the record cannot be deleted" says 'only holdfastd can change' hf n1 node attribute n2 delete holdfast-parked
-check "an edit says that it stays" warns 'holdfast-parked stays as it is' hf n1 configure filter 'sed s/parked=p/parked=q/'
+check "an edit says that it stays" warns 'ignores changes to the attribute holdfast-parked' hf n1 configure filter 'sed s/parked=p/parked=q/'
 lab cut n2 all
 within 60 "it waits" eval 'hf n1 status --brief | grep "p is waiting"'
 check "--wait does not succeed" says "'p' may still be running on n2" hf n1 --wait=30 node standby n2
