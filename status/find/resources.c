@@ -185,14 +185,29 @@ static struct finding *add_outage(const struct status_report *report, struct fin
     /* Without the ticket, another site is expected to serve. */
     enum finding_severity severity =
         reason->kind == SCHED_CAUSE_TICKET ? SEVERITY_DEGRADED : outage_severity(service);
+    struct finding *finding;
 
     if (vip != NULL && lacks_corosync(report))
         return findings_add(findings, FINDING_VIP_NOT_SERVED, severity, vip->id, NULL,
                             "%s is not served by this node", vip->name);
-    if (vip != NULL)
-        return add_vip_outage(findings, vip, severity);
-    return findings_add(findings, FINDING_RESOURCE_STOPPED, severity, service->id, NULL, "%s %s", service->id,
-                        outage_words(report, service));
+    if (vip == NULL)
+        return findings_add(findings, FINDING_RESOURCE_STOPPED, severity, service->id, NULL, "%s %s",
+                            service->id, outage_words(report, service));
+    finding = add_vip_outage(findings, vip, severity);
+    if (!report->model->have_quorum) /* the other nodes may be serving it */
+        finding_append(finding, " in this partition");
+    return finding;
+}
+
+/* The guards serve a VIP during a maintenance too, so the maintenance does not explain its outage. */
+static bool is_for_lack_of_quorum(const struct status_report *report, const struct status_vip *vip,
+                                  const struct sched_reason *reason)
+{
+    bool is_left_alone =
+        reason->kind == SCHED_CAUSE_UNMANAGED || reason->kind == SCHED_CAUSE_NODE_MAINTENANCE;
+
+    return !report->model->have_quorum &&
+           (reason->kind == SCHED_CAUSE_NO_QUORUM || (vip != NULL && is_left_alone));
 }
 
 /* A node that has only lost its holdfastd keeps running the resources that it has reported. */
@@ -635,10 +650,10 @@ static void find_outage(const struct status_report *report, const struct sched_s
             reason.cause = service->is_promotable || vip->is_anycast ? "no node's guard owns the address"
                                                                      : "the VIP is not in a promotable clone";
         finding = add_outage(report, findings, service, vip, &reason);
-        if (report->model->have_quorum || reason.kind != SCHED_CAUSE_NO_QUORUM)
-            evidence_explain(findings, finding, &reason);
-        else
+        if (is_for_lack_of_quorum(report, vip, &reason))
             finding->cause = FINDING_NO_QUORUM;
+        else
+            evidence_explain(findings, finding, &reason);
     }
 }
 

@@ -126,6 +126,9 @@ failed_stop_on_n1() {
 situation "a node returns with a failed stop" 'degraded resource-blocked resource-duplicated resource-barred (operation-failed)' \
     failed_stop_on_n1
 says "app may be running on both n1 and n2"
+situation "no quorum during a maintenance" 'down no-quorum vip-not-served node-offline cluster-maintenance' \
+    "$maintain && offline n1 && settle --quorum false"
+same "the VIP's outage is not blamed on the maintenance" "! 192.0.2.10 is not served in this partition" "$(grep served <<<"$brief")"
 situation "no quorum" 'down no-quorum vip-not-served resource-stopped resource-stopped resource-stopped node-offline' \
     'offline n1 && settle --quorum false'
 says "app is not running in this partition"
