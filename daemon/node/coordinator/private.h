@@ -321,8 +321,7 @@ void deletions_free(struct deletions *deletions);
 /* Sends the terms that have changed.  Call for each new plan, before its first action. */
 void lease_terms_distribute(struct node *node, const struct sched_output *plan);
 void lease_terms_forget(struct controller *controller);
-/* Sends the member its terms with the next plan, because it keeps none while it does not use the node lease.
- */
+/* Repeats the member's terms with the next plan.  It keeps none while it does not use the node lease. */
 void lease_terms_repeat(struct controller *controller, const char *id);
 
 /* --- lost_machines.c --- */
