@@ -5,8 +5,8 @@
  * has started (HISTORY_STARTED_HERE), and such actions wait for their probes.  A probe that finds its
  * resource running aborts the plan.
  *
- * A probe may hang, so the recovery of a failed resource and a requested stop wait only for the resources
- * that would have to stop first. */
+ * A probe may hang, so the recovery of a failed resource, a requested stop and a move after a VIP wait only
+ * for the resources that would have to stop first. */
 #include "daemon/sched/model.h"
 
 static bool provisional_awaits(const struct action *action)
@@ -22,10 +22,35 @@ static bool provisional_is_departure(const struct action *action)
            (action->task == TASK_STOP || action->task == TASK_DEMOTE || action->task == TASK_MIGRATE_TO);
 }
 
+/* Whether a VIP is promoted on another node than this one, and is to stay so. */
+static bool provisional_stays_elsewhere(const struct resource *rsc, const struct node *node)
+{
+    for (int i = 0; i < rsc->children.n; i++)
+        if (provisional_stays_elsewhere(rsc->children.at[i], node))
+            return true;
+    return rsc->children.n == 0 && sc_is_vip(rsc) && rsc->orig_role == ROLE_PROMOTED &&
+           rsc->next_role == ROLE_PROMOTED && rsc->active.n == 1 && rsc->active.at[0] != node;
+}
+
+/* The guards have moved the VIP, whatever the probes will find. */
+static bool provisional_has_lost_vip(const struct resource *rsc, const struct node *node)
+{
+    for (const struct resource *owner = rsc; owner != NULL; owner = owner->parent)
+        for (int i = 0; i < owner->this_with.n; i++) {
+            const struct colocation *with = owner->this_with.at[i];
+
+            if (with->score >= SC_INFINITY && with->primary_role == ROLE_PROMOTED &&
+                with->attribute == NULL && provisional_stays_elsewhere(with->primary, node))
+                return true;
+        }
+    return false;
+}
+
 static bool provisional_is_certain(const struct run *run, const struct action *departure)
 {
     return (departure->rsc->flags & (RSC_FAILED | RSC_REMOVED)) || sc_is_disabled(departure->rsc) ||
-           !sc_available(run, departure->node, NULL, false);
+           !sc_available(run, departure->node, NULL, false) ||
+           provisional_has_lost_vip(departure->rsc, departure->node);
 }
 
 static void provisional_exempt(struct run *run, struct action *action)

@@ -119,6 +119,28 @@ static void a_recovery_does_not_wait(struct report *report)
     cluster_free(cluster);
 }
 
+static void a_resource_follows_its_vip_without_waiting(struct report *report)
+{
+    static const char *const vips[] = {"vip", NULL};
+    struct cluster *cluster = one_resource_cluster(
+        report, (struct cluster_options){
+                    .lease_ms = 1000,
+                    .vips = vips,
+                    .configuration = UNFENCED(
+                        STORY_VIP R("20s") ALONE("s") "<create into='s'>" STICKY "</create>" CONSTRAINT(
+                            "<rsc_colocation id='with' rsc='r' with-rsc='vip-clone' with-rsc-role='Promoted' "
+                            "score='INFINITY'/>"))});
+
+    move_all_to_n2(report, cluster);
+    cluster_slow(cluster, N2, "s", "monitor", SETTLE_MS);
+    expect_done(report, cluster, N1, "<cleanup resource='s' refresh='true'/>");
+    cluster_link(cluster, N2, false);
+    cluster_elapse(cluster, SETTLE_MS / 2);
+    expect(report, cluster_where(cluster, "vip") == N1, "the guards have moved the VIP");
+    expect(report, cluster_where(cluster, "r") == N1, "r has followed it");
+    cluster_free(cluster);
+}
+
 static void a_move_follows_the_probes(struct report *report)
 {
     struct cluster *cluster = make_probing(report);
@@ -193,6 +215,7 @@ static const struct story stories[] = {
     STORY(a_sticky_dependent_still_holds_its_primary),
     STORY(a_vip_keeps_its_stickiness),
     STORY(a_recovery_does_not_wait),
+    STORY(a_resource_follows_its_vip_without_waiting),
     STORY(a_move_follows_the_probes),
     STORY(a_replacement_waits_while_its_predecessor_is_probed),
     STORY(a_replacement_waits_for_a_node_in_maintenance),
