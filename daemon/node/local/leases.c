@@ -16,6 +16,7 @@
 #include "daemon/node/local/userdata.h"
 
 #define LOCK_PREFIX "rsc/"
+#define TIMEOUT_PARAM "CRM_meta_timeout"
 
 enum {
     STOP_AT_LEAST_MS = 60000,     /* for a stop that no transition has given a timeout */
@@ -552,21 +553,40 @@ static void withdraw(struct node *node, const struct tenant *tenant)
             executor_cancel(node, &(struct operation){.resource = tenant->last.resource, .task = tasks[i]});
 }
 
+static bool is_kept_for_stop(const char *name)
+{
+    return learns(name) && strcmp(name, TIMEOUT_PARAM) != 0;
+}
+
 void leases_run_at_once(struct node *node, const struct operation *start, const char *task)
 {
     HF_CLEANUP(hf_freep) char *key = node_key_make(0, 0, RUNNER_OCF_OK, node->config.uuid);
     HF_CLEANUP(operation_clear) struct operation action;
+    uint32_t allowed_ms = own_lease_timeout_ms(node, start->resource, task);
+    char text[12];
 
-    operation_copy_with(&action, start, learns);
+    operation_copy_with(&action, start, allowed_ms != 0 ? is_kept_for_stop : learns);
     operation_set(&action.task, task);
     operation_set(&action.transition_key, key);
     action.interval_ms = 0;
     action.target_rc = RUNNER_OCF_OK;
     action.start_delay_ms = 0;
     action.no_record = false;
-    if (action.timeout_ms < STOP_AT_LEAST_MS)
+    if (allowed_ms != 0) {
+        action.timeout_ms = allowed_ms;
+        snprintf(text, sizeof(text), "%" PRIu32, allowed_ms);
+        operation_add_param(&action, TIMEOUT_PARAM, text);
+    } else if (action.timeout_ms < STOP_AT_LEAST_MS) {
         action.timeout_ms = STOP_AT_LEAST_MS;
+    }
     executor_run(node, &action);
+}
+
+bool leases_is_yielding(const struct node *node, const char *resource)
+{
+    const struct tenant *tenant = find(node, resource);
+
+    return tenant != NULL && tenant->yielding;
 }
 
 void leases_stop_again(struct node *node, const char *resource)

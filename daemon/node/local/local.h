@@ -109,6 +109,8 @@ bool own_lease_is_stopping(const struct node *node);
 bool own_lease_is_unused(const struct node *node);
 /* After a lapse, lets the stop of a systemd unit kill it before another node can start it. */
 void own_lease_limit_stop(const struct node *node, struct operation *call);
+/* The time that the node lease allows for a stop or demotion that no transition has ordered, or 0 for any. */
+uint32_t own_lease_timeout_ms(const struct node *node, const char *resource, const char *task);
 /* In each step, before starts are admitted. */
 void own_lease_settle(struct node *node);
 /* At the end of each step.  is_idle: the node is stopping, and as its own coordinator it has nothing left to

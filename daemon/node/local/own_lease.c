@@ -13,6 +13,7 @@
 #include <stdio.h>
 
 #include "daemon/cib/release.h"
+#include "lib/duration.h"
 #include "proto/systemd/unit.h"
 
 enum {
@@ -457,19 +458,39 @@ static int64_t own_lease_kill_time(const struct own_lease *lease)
     return lease->lapse_due - PLANNING_MS - KILL_MS;
 }
 
+/* A timeout that comes from a template or the defaults is known only to the scheduler, but the longest chain
+ * includes it. */
+uint32_t own_lease_timeout_ms(const struct node *node, const char *resource, const char *task)
+{
+    HF_CLEANUP(hf_freep) char *id = hf_strndup(resource, strcspn(resource, ":"));
+    const xmlNode *primitive = cib_document_find(cib_replica_document(node->replica), id);
+    int64_t ms = node->local->lease->stop_ms, own_ms;
+
+    if (!own_lease_governs(node) || ms == 0 || id_set_has(&node->local->lease->shared, resource))
+        return 0;
+    HF_XML_EACH (op, hf_xml_child(primitive, "operations"), "op")
+        if (strcmp(hf_xml_get_or(op, "name", ""), task) == 0 &&
+            hf_duration_ms(hf_xml_get_or(op, "timeout", ""), HF_BARE_SECONDS, &own_ms) && own_ms > 0)
+            ms = own_ms;
+    return ms < INT32_MAX ? (uint32_t)ms : INT32_MAX;
+}
+
 /* systemd waits for 90 s by default, whereas the hold time allows only for the operation's timeout.  A stop
- * that is repeated after a crash of the runner has even less time. */
+ * that is repeated after a crash of the runner has even less time.  A stop after the loss of the resource's
+ * own lock begins before the node lease lapses. */
 void own_lease_limit_stop(const struct node *node, struct operation *call)
 {
     enum lapse lapse = node->local->lease->lapse;
+    bool has_lapsed = lapse == LAPSE_STOPPING || lapse == LAPSE_STUCK;
     int64_t left_ms = own_lease_kill_time(node->local->lease) - node->now;
     uint32_t after_ms = call->timeout_ms > 2 * KILL_MS ? call->timeout_ms - KILL_MS : call->timeout_ms / 2;
     char text[12];
 
-    if ((lapse != LAPSE_STOPPING && lapse != LAPSE_STUCK) || strcmp(call->task, "stop") != 0 ||
-        !own_lease_is_unit(call) || !own_lease_is_exclusive(node, call))
+    if (strcmp(call->task, "stop") != 0 || !own_lease_is_unit(call) || !own_lease_is_exclusive(node, call))
         return;
-    if (left_ms < after_ms)
+    if (!has_lapsed && !(own_lease_governs(node) && leases_is_yielding(node, call->resource)))
+        return;
+    if (has_lapsed && left_ms < after_ms)
         after_ms = left_ms > 0 ? (uint32_t)left_ms : 0;
     snprintf(text, sizeof(text), "%" PRIu32, lapse == LAPSE_STUCK ? KILL_MS : after_ms);
     operation_add_param(call, UNIT_KILL_PARAM, text);

@@ -180,6 +180,8 @@ bool leases_any_active(const struct node *node, bool with_clones);
 void leases_refuse_waiting(struct node *node);
 /* Stops or demotes the resource that this operation has started, without an order from the coordinator. */
 void leases_run_at_once(struct node *node, const struct operation *start, const char *task);
+/* Whether the resource is being stopped or demoted because it has lost its lock. */
+bool leases_is_yielding(const struct node *node, const char *resource);
 /* Repeats the last stop of the resource in the same way. */
 void leases_stop_again(struct node *node, const char *resource);
 /* Whether a start or promotion waits for its lock. */
