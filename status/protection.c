@@ -156,23 +156,24 @@ char *status_parked_but_deleted(const xmlNode *cib, const struct status_model *m
 {
     HF_CLEANUP(hf_freep)
     char *record = hf_strdup(cib_node_attribute(cib_node(cib, node->name), HISTORY_PARKED));
+    struct hf_buf ids = {0};
 
     for (char *rest = record; rest != NULL && *rest != '\0';) {
         const char *id = strsep(&rest, " ");
 
         if (strcmp(id, HISTORY_PARKED_ALL) != 0 && !is_configured(model->resources, model->n_resources, id))
-            return hf_strdup(id);
+            hf_buf_printf(&ids, "%s%s", ids.length > 0 ? " " : "", id);
     }
-    return NULL;
+    return ids.length > 0 ? hf_buf_take(&ids) : NULL;
 }
 
 /* A parked resource that was renamed may now have any id (daemon/sched/lease_holds.c). */
 static bool record_is_outdated(const xmlNode *cib, const struct status_model *model,
                                const struct status_node *node)
 {
-    HF_CLEANUP(hf_freep) char *id = status_parked_but_deleted(cib, model, node);
+    HF_CLEANUP(hf_freep) char *ids = status_parked_but_deleted(cib, model, node);
 
-    return id != NULL;
+    return ids != NULL;
 }
 
 bool status_is_parked(const xmlNode *cib, const struct status_model *model,

@@ -39,8 +39,8 @@ bool status_ignores_failed_stop(const xmlNode *primitive);
 /* Whether the node would keep the resource running if it were cut off, so that no watchdog would end it. */
 bool status_is_parked(const xmlNode *cib, const struct status_model *model,
                       const struct status_resource *resource, const struct status_node *node);
-/* Returns the id of a resource that the node has parked and that is no longer configured, or NULL.  The
- * caller frees it. */
+/* Returns the ids of the resources that the node has parked and that are no longer configured, separated by
+ * spaces; or NULL.  The caller frees them. */
 char *status_parked_but_deleted(const xmlNode *cib, const struct status_model *model,
                                 const struct status_node *node);
 

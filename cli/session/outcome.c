@@ -17,6 +17,7 @@
 #include "lib/zone.h"
 #include "proto/facts/facts.h"
 #include "status/observed/observed.h"
+#include "status/protection.h"
 
 enum {
     TOLD = 3, /* how many failed resources are named */
@@ -301,6 +302,27 @@ static int tell_missing_stops(const struct session *session, const struct view *
     return bad;
 }
 
+/* Returns the number of lost nodes that have parked a resource which this change has deleted. */
+static int tell_left_behind(const struct view *before, const struct view *now, struct hf_buf *text)
+{
+    const struct status_model *model = sched_status(now->output);
+    int bad = 0;
+
+    for (const struct status_node *node = model->nodes; node < model->nodes + model->n_nodes; node++) {
+        HF_CLEANUP(hf_freep)
+        char *ids = status_parked_but_deleted(xmlDocGetRootElement(now->cib), model, node);
+        HF_CLEANUP(hf_freep)
+        char *earlier =
+            status_parked_but_deleted(xmlDocGetRootElement(now->cib), sched_status(before->output), node);
+
+        if (!node->online && ids != NULL && (earlier == NULL || strcmp(ids, earlier) != 0) && ++bad <= TOLD)
+            hf_buf_printf(
+                text, "%s'%s' may still be running on %s, which is out of reach\nhint: see 'holdfast status'",
+                bad > 1 ? "\n" : "", ids, node->name);
+    }
+    return bad;
+}
+
 struct hf_error *outcome_check(struct session *session, const xmlDoc *before, const char *named)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
@@ -320,6 +342,8 @@ struct hf_error *outcome_check(struct session *session, const xmlDoc *before, co
         bad = tell_missing_stops(session, &then, &now, &text);
     if (error == NULL && now.output != NULL && then.output != NULL && bad == 0)
         bad = stuck_describe(then.output, now.output, &text);
+    if (error == NULL && now.output != NULL && then.output != NULL && bad == 0)
+        bad = tell_left_behind(&then, &now, &text);
     view_clear(&then);
     view_clear(&now);
     if (error != NULL || bad == 0)

@@ -710,10 +710,10 @@ static void find_parked_orphans(const struct status_report *report, struct findi
 
     for (const struct status_node *node = model->nodes; node < model->nodes + model->n_nodes; node++) {
         HF_CLEANUP(hf_freep)
-        char *id = node->online ? NULL : status_parked_but_deleted(report->root, model, node);
+        char *ids = node->online ? NULL : status_parked_but_deleted(report->root, model, node);
 
-        if (id != NULL)
-            find_left_behind(id, "is no longer configured", node->name, findings);
+        for (char *rest = ids; rest != NULL;)
+            find_left_behind(strsep(&rest, " "), "is no longer configured", node->name, findings);
     }
 }
 

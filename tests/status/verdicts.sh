@@ -423,13 +423,13 @@ situation "a parked resource of a lost node is renamed" 'down resource-waiting n
     'holdfast --force node attribute n2 set holdfast-parked "db app" && offline n2 && holdfast --force configure rename app store'
 same "it is still parked" 1 "$(holdfast status protection | grep -c 'parked.* store')"
 parked_and_lost='holdfast --force node attribute n2 set holdfast-parked "db app" && offline n2'
-situation "parked resources of a lost node are deleted" 'degraded node-offline resource-waiting' \
+situation "parked resources of a lost node are deleted" 'degraded node-offline resource-waiting resource-waiting' \
     "$parked_and_lost && holdfast --force configure delete shop db app"
 same "they are not called stopped" "" "$(grep -w stopped <<<"$brief")"
 situation "parked resources of a lost node are disabled" 'degraded node-offline resource-waiting resource-waiting' \
     "$parked_and_lost && holdfast resource stop shop"
 says "app is meant to stop but may still be running on n2"
-situation "they are deleted" 'degraded node-offline resource-waiting' \
+situation "they are deleted" 'degraded node-offline resource-waiting resource-waiting' \
     "$parked_and_lost && holdfast --force configure delete shop db app"
 says "db is no longer configured but may still be running on n2"
 situation "only the last member of a group is parked" 'down resource-waiting node-offline' \

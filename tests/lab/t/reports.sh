@@ -79,6 +79,7 @@ check "an edit says that it stays" warns 'ignores changes to the attribute holdf
 lab cut n2 all
 within 60 "it waits" eval 'hf n1 status --brief | grep "p is waiting"'
 check "--wait does not succeed" says "'p' may still be running on n2" hf n1 --wait=30 node standby n2
+check "nor does it for a deletion" says "'p' may still be running on n2" hf n1 --force --wait=30 configure delete p
 lab heal
 within 60 "both nodes are members" online n1 n1 n2
 check "n2 is online again" hf n1 --wait=60 node online n2
