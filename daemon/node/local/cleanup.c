@@ -67,6 +67,18 @@ static bool cleanup_has_failed(const xmlNode *entry)
     return false;
 }
 
+/* The coordinator may have erased the failure from the CIB for a new probe, but the runner still has it. */
+static bool cleanup_has_fail_count(const struct cib_document *document, const xmlNode *state,
+                                   const char *resource)
+{
+    HF_CLEANUP(hf_freep) char *id = hf_strndup(resource, strcspn(resource, ":"));
+
+    CIB_EACH_TRANSIENT (pair, state, "fail-count-")
+        if (cleanup_counts(&(struct wanted){.document = document, .id = id}, pair.name))
+            return true;
+    return false;
+}
+
 /* No probe can show that a running migrate_to is about to make the resource active on another node. */
 static bool cleanup_is_migrating(const xmlNode *entry)
 {
@@ -161,8 +173,9 @@ void node_cleanup(struct node *node, const char *resource, bool refresh, bool co
     HF_XML_EACH (entry, lrm, "lrm_resource") {
         const char *name = hf_xml_get_or(entry, "id", "");
 
-        if (!cleanup_covers(&wanted, name, strlen(name)) || (!refresh && !cleanup_has_failed(entry)) ||
-            cleanup_is_migrating(entry))
+        if (!cleanup_covers(&wanted, name, strlen(name)) || cleanup_is_migrating(entry))
+            continue;
+        if (!refresh && !cleanup_has_failed(entry) && !cleanup_has_fail_count(wanted.document, state, name))
             continue;
         if (cleanup_has_failed(entry))
             cleanup_mark(node, name, &update);

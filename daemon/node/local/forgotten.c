@@ -75,11 +75,14 @@ static bool forgotten_is_doubtful(const struct node *node, const struct operatio
     return operation_shown_state(op->task, entry->rc) == OPERATION_STOPPED;
 }
 
-/* A probe that has found the resource running stays in the history as if it had failed. */
+/* A probe that has found the resource running stays in the history as if it had failed.  A failed stop
+ * matters only while it is also the last stop. */
 static bool forgotten_must_keep(const struct operation_result *entry)
 {
     const struct operation *op = &entry->op;
 
+    if (entry->history == RUNNER_FAILURE && strcmp(op->task, "stop") == 0)
+        return false;
     if (op->interval_ms > 0 || entry->status != RUNNER_DONE ||
         strncmp(op->task, "migrate_", strlen("migrate_")) == 0)
         return true;
