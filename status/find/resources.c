@@ -146,6 +146,28 @@ static bool has_stray(const struct status_report *report, const struct sched_ser
     return false;
 }
 
+/* The service's operation that has not finished on the node, or NULL. */
+static const xmlNode *pending_operation(const struct status_report *report,
+                                        const struct sched_service *service, const char *node)
+{
+    const xmlNode *last =
+        history_last(history_resource(cib_node_state(report->root, node), service->primitive));
+
+    return strcmp(hf_xml_get_or(last, "op-status", ""), "-1") == 0 ? last : NULL;
+}
+
+static bool is_stopping(const struct status_report *report, const struct sched_service *service)
+{
+    for (int i = 0; i < report->model->n_nodes; i++) {
+        const struct status_node *node = &report->model->nodes[i];
+        const xmlNode *op = node->online ? pending_operation(report, service, node->name) : NULL;
+
+        if (strcmp(hf_xml_get_or(op, "operation", ""), "stop") == 0)
+            return true;
+    }
+    return false;
+}
+
 static const char *outage_words(const struct status_report *report, const struct sched_service *service)
 {
     const struct sched_trouble *trouble = trouble_of(report, service->id);
@@ -159,6 +181,8 @@ static const char *outage_words(const struct status_report *report, const struct
         return "has failed, and may still be running";
     if (has_stray(report, service))
         return "is not running under the cluster's control";
+    if (!report->model->have_quorum && is_stopping(report, service))
+        return "is being stopped in this partition";
     if (!report->model->have_quorum) /* the other nodes may be running it */
         return service->is_promotable ? "is not promoted in this partition"
                                       : "is not running in this partition";
@@ -306,16 +330,6 @@ static bool may_lack_lock_majority(const struct status_report *report)
     for (size_t i = 0; i < report->findings.count; i++)
         unreachable += report->findings.item[i].code == FINDING_LOCK_SERVER_UNREACHABLE;
     return unreachable > 1;
-}
-
-/* The service's operation that has not finished on the node, or NULL. */
-static const xmlNode *pending_operation(const struct status_report *report,
-                                        const struct sched_service *service, const char *node)
-{
-    const xmlNode *last =
-        history_last(history_resource(cib_node_state(report->root, node), service->primitive));
-
-    return strcmp(hf_xml_get_or(last, "op-status", ""), "-1") == 0 ? last : NULL;
 }
 
 static bool is_service(const struct status_report *report, const char *id)

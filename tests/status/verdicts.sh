@@ -129,6 +129,9 @@ says "app may be running on both n1 and n2"
 situation "no quorum during a maintenance" 'down no-quorum vip-not-served node-offline cluster-maintenance' \
     "$maintain && offline n1 && settle --quorum false"
 same "the VIP's outage is not blamed on the maintenance" "! 192.0.2.10 is not served in this partition" "$(grep served <<<"$brief")"
+situation "a stop is under way without quorum" 'down no-quorum vip-not-served resource-stopped node-offline' \
+    'offline n1 && sed -i "s/have-quorum=\"[a-z0-9]*\"/have-quorum=\"0\"/" cib.xml && pend n2 app stop'
+says "app is being stopped in this partition"
 situation "no quorum" 'down no-quorum vip-not-served resource-stopped resource-stopped resource-stopped node-offline' \
     'offline n1 && settle --quorum false'
 says "app is not running in this partition"
