@@ -12,6 +12,7 @@
 
 #include <stdio.h>
 
+#include "daemon/cib/query.h"
 #include "daemon/cib/release.h"
 #include "lib/duration.h"
 #include "proto/systemd/unit.h"
@@ -458,20 +459,19 @@ static int64_t own_lease_kill_time(const struct own_lease *lease)
     return lease->lapse_due - PLANNING_MS - KILL_MS;
 }
 
-/* A timeout that comes from a template or the defaults is known only to the scheduler, but the longest chain
- * includes it. */
+/* Without a configured timeout, the longest chain of stops is the limit. */
 uint32_t own_lease_timeout_ms(const struct node *node, const char *resource, const char *task)
 {
     HF_CLEANUP(hf_freep) char *id = hf_strndup(resource, strcspn(resource, ":"));
     const xmlNode *primitive = cib_document_find(cib_replica_document(node->replica), id);
+    const char *timeout =
+        hf_xml_is(primitive, "primitive") ? cib_operation_meta(primitive, task, "timeout") : NULL;
     int64_t ms = node->local->lease->stop_ms, own_ms;
 
     if (!own_lease_governs(node) || ms == 0 || id_set_has(&node->local->lease->shared, resource))
         return 0;
-    HF_XML_EACH (op, hf_xml_child(primitive, "operations"), "op")
-        if (strcmp(hf_xml_get_or(op, "name", ""), task) == 0 &&
-            hf_duration_ms(hf_xml_get_or(op, "timeout", ""), HF_BARE_SECONDS, &own_ms) && own_ms > 0)
-            ms = own_ms;
+    if (timeout != NULL && hf_duration_ms(timeout, HF_BARE_SECONDS, &own_ms) && own_ms > 0)
+        ms = own_ms;
     return ms < INT32_MAX ? (uint32_t)ms : INT32_MAX;
 }
 
