@@ -779,7 +779,7 @@ void guard_side_take_servers(struct guard_side *side)
 {
     const struct guard_status *status = guard_client_status(side->client);
 
-    if (status->attached && status->server_count > 0) /* it has them, so it will not start anew */
+    if (status->attached && status->server_count > 0) /* it already has them, so it will not restart */
         on_attached(side, true);
     else if (status->attached && status->pid > 1)
         kill((pid_t)status->pid, SIGHUP);
