@@ -1,6 +1,8 @@
 /* record.c - see record.h.  doc/internals/runner.md describes the format. */
 #include "daemon/gate/record.h"
 
+#include <errno.h>
+#include <fcntl.h>
 #include <unistd.h>
 
 #include "lib/durable.h"
@@ -50,6 +52,18 @@ struct record record_load(const char *resource)
     return record_decode(bytes.data, bytes.length);
 }
 
+/* For a full /run: the memory page of the old record has room for the new one. */
+static bool overwrite(const char *path, const struct hf_buf *bytes)
+{
+    int fd = open(path, O_WRONLY | O_CLOEXEC);
+    bool done = fd >= 0 && hf_write_all(fd, bytes->data, bytes->length) == 0 &&
+                ftruncate(fd, (off_t)bytes->length) == 0;
+
+    if (fd >= 0)
+        close(fd);
+    return done;
+}
+
 struct hf_error *record_save(const char *resource, const struct record *record)
 {
     HF_CLEANUP(hf_freep) char *path = gate_record_path(resource);
@@ -59,6 +73,8 @@ struct hf_error *record_save(const char *resource, const struct record *record)
     record_encode(record, &bytes);
     hf_make_folder_of(path);
     failure = hf_replace_file(path, bytes.data, bytes.length, 0600, (gid_t)-1);
+    if (failure == ENOSPC && overwrite(path, &bytes))
+        return NULL;
     return failure == 0 ? NULL : hf_error_errno(failure, "cannot write %s", path);
 }
 
