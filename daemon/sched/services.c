@@ -152,6 +152,9 @@ static void inspect_instances(struct run *run, struct resource *rsc, struct sche
     if (node == NULL || !node->online)
         return;
     if (rsc->flags & RSC_FAILED) {
+        for (int i = 1; i < rsc->active.n && !has_failed_on(rsc, node); i++)
+            if (rsc->active.at[i]->online && has_failed_on(rsc, rsc->active.at[i]))
+                node = rsc->active.at[i];
         service->failed = failure_reason(run, rsc, node);
         service->may_be_promoted |=
             (sc_top(rsc)->flags & RSC_PROMOTABLE) && sc_may_be_promoted_still(run, rsc);

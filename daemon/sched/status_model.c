@@ -181,7 +181,9 @@ static void fill_primitive(struct run *run, struct status_resource *out, const s
     out->agent = agent_text(run, rsc);
     out->role = status_role(role);
     out->state = sc_role_text(role);
-    out->pending = rsc->pending_task;
+    /* A gated resource may already run on one node while its old instance is being stopped on another. */
+    if (!run->input->probes_first || rsc->active.n == 0 || sc_nodes_have(&rsc->active, rsc->pending_node))
+        out->pending = rsc->pending_task;
     out->promotion_unconfirmed = role == ROLE_PROMOTED && is_promotion_unconfirmed(run, rsc);
     if (node == NULL)
         node = rsc->lock_node;

@@ -116,8 +116,8 @@ static void units_report_outage(struct node *node, struct unit *unit, bool is_do
     name = hf_asprintf(NODE_INACTIVE_TROUBLE "%s", unit->resource);
     if (is_down)
         text = hf_asprintf(
-            "%s is not running, because the unit %s was stopped or restarted outside the cluster and is not "
-            "active yet\nhint: run 'systemctl status %s' on that node",
+            "%s is not running, because the unit %s has failed, or someone else has stopped or restarted it"
+            "\nhint: run 'systemctl status %s' on that node",
             unit->resource, unit->name, unit->name);
     problems_take(node, name, text);
 }
