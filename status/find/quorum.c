@@ -23,9 +23,24 @@ static void add_blank_node(const struct status_report *report, struct findings *
                        other);
 }
 
+/* Returns a lock server that grants no locks, provided that all of them are reachable. */
+static const struct guard_server *refusing_server(const struct guard_status *guard)
+{
+    const struct guard_server *found = NULL;
+
+    for (size_t i = 0; guard != NULL && i < guard->server_count; i++) {
+        if (!guard->servers[i].up)
+            return NULL;
+        if (guard->servers[i].reason[0] != '\0')
+            found = &guard->servers[i];
+    }
+    return found;
+}
+
 static void find_no_quorum(const struct status_report *report, struct findings *findings)
 {
     const char *holder = evidence_lock_holder(report, NODE_CLUSTER_LOCK);
+    const struct guard_server *refusing = refusing_server(report->input.guard);
     struct finding *finding;
 
     if (hf_xml_get(report->input.node, "blank") != NULL) {
@@ -45,9 +60,13 @@ static void find_no_quorum(const struct status_report *report, struct findings *
                            strcmp(report->model->no_quorum_policy, "ignore") == 0 ? SEVERITY_DEGRADED
                                                                                   : SEVERITY_DOWN,
                            "", NULL, "no quorum");
-    finding_set_remedy(
-        finding,
-        "start the missing nodes or lock servers, or repair the network to them; " REMEDY_SERVE_ALONE);
+    if (refusing != NULL)
+        finding_set_remedy(finding, "see 'holdfast status locks'; all lock servers answer, but %s says: %s",
+                           refusing->name, refusing->reason);
+    else
+        finding_set_remedy(
+            finding,
+            "start the missing nodes or lock servers, or repair the network to them; " REMEDY_SERVE_ALONE);
 }
 
 /* The node cannot publish this while its corosync hangs, so only its own reply says it. */
