@@ -530,14 +530,22 @@ void conn_handshake(struct server *server, uint32_t number)
 
 /* --- frames --- */
 
-/* The notice travels with an answer, so it costs no packet. */
-static void tell_overload(struct server *server, struct conn *conn, const uint8_t *request)
+/* A notice travels with an answer, so it costs no packet. */
+static void tell_notices(struct server *server, uint32_t number, const uint8_t *request)
 {
-    struct frame_writer notice;
+    const bool applies[LOCK_NOTICES] = {[LOCK_NOTICE_OVERLOAD] = server->overload != LOCK_OVERLOAD_NONE,
+                                        [LOCK_NOTICE_DISK] = server_disk_trouble(server) != NULL};
 
-    conn->told_overload = server->overload != LOCK_OVERLOAD_NONE;
-    overload_write_notice(&notice, request, conn->told_overload);
-    conn_send(server, conn->number, notice.bytes, notice.length);
+    for (enum lock_notice notice = 0; notice < LOCK_NOTICES; notice++) {
+        struct conn *conn = find(server, number);
+        struct frame_writer frame;
+
+        if (conn == NULL || conn->told[notice] == applies[notice])
+            continue;
+        conn->told[notice] = applies[notice];
+        notice_write(&frame, request, notice, applies[notice]);
+        conn_send(server, number, frame.bytes, frame.length);
+    }
 }
 
 /* Hands a whole frame to the table; false if the connection did not survive it. */
@@ -557,8 +565,7 @@ static bool give(struct server *server, struct conn *conn, const uint8_t *bytes,
                                                   arbiter_config_max_hold(server->config, conn->peer.cluster),
                                               .bytes = bytes,
                                               .length = length});
-    if (find(server, number) == conn && conn->told_overload != (server->overload != LOCK_OVERLOAD_NONE))
-        tell_overload(server, conn, bytes);
+    tell_notices(server, number, bytes);
     return find(server, number) == conn;
 }
 

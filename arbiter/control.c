@@ -161,6 +161,9 @@ static void print_head_text(const struct server *server, struct hf_buf *out)
         hf_buf_printf(out,
                       "DISK: no lock is granted, because the record cannot be written (for %.0f s): %s\n",
                       (double)(hf_boottime_ns() - server->disk_failed_at) / 1e9, server->disk_error);
+    else if (server_disk_trouble(server) != NULL)
+        hf_buf_printf(out, "DISK: cannot write to %s: %s\n", server->config->state_dir,
+                      server_disk_trouble(server));
     else
         hf_buf_printf(out, "disk: good, %" PRIu64 " records in %" PRIu64 " syncs\n", server->grants_synced,
                       server->syncs);
@@ -182,7 +185,7 @@ static void print_head_json(const struct server *server, struct hf_buf *out)
                   (hf_boottime_ns() - server->started) / NS_PER_MS, keyring_count(server->keys),
                   server->config->ca != NULL ? "true" : "false", server->conn_count,
                   server->lists[LIMIT_HANDSHAKE].count, server->frames, server->grants_synced, server->syncs);
-    hf_buf_json(out, server->disk_failed ? server->disk_error : "good");
+    hf_buf_json(out, server_disk_trouble(server) != NULL ? server_disk_trouble(server) : "good");
     hf_buf_printf(out, ",\"load_percent\":%.0f,\"overloaded\":\"%s\"", server->load.percent,
                   overload_name(server->overload));
     hf_buf_puts(out, ",\"refused\":{");

@@ -8,6 +8,7 @@
 #include <openssl/err.h>
 #include <pthread.h>
 #include <signal.h>
+#include <stdatomic.h>
 #include <string.h>
 #include <sys/epoll.h>
 #include <sys/eventfd.h>
@@ -18,12 +19,14 @@
 #include "lib/clock.h"
 #include "proto/lock/copy_frame.h"
 #include "lib/log.h"
+#include "lib/writable.h"
 
 enum {
     SILENCE_MS = 10 * 60 * 1000,
     MESSAGE_MS = 10 * 1000,
     AT_ONCE = 64,
     TURN_MS = 1000,
+    DISK_CHECK_MS = 2000,
     RECORD = 16 * 1024,
     READS_PER_TURN = 16,
     PREFIX = COPY_HEAD + COPY_PUT_FIELDS,
@@ -56,6 +59,8 @@ struct copies {
     pthread_t thread;
     int epoll, event;
     struct node *nodes; /* used only by the thread */
+    int64_t checked_at; /* ms; used only by the thread */
+    atomic_int disk_failure;
     pthread_mutex_t mutex;
     struct node *arrived; /* under the mutex */
     bool drop, stop;
@@ -296,6 +301,20 @@ static bool hear_the_server(struct copies *copies)
     return !stop;
 }
 
+/* A healthy cluster writes nothing here for minutes, but needs the disk as soon as it loses a node. */
+static void check_disk(struct copies *copies, int64_t now)
+{
+    HF_CLEANUP(hf_freep) char *parent = NULL;
+    int failure;
+
+    if (now < copies->checked_at + DISK_CHECK_MS)
+        return;
+    copies->checked_at = now;
+    parent = hf_asprintf("%s/..", copies->folder);
+    failure = hf_check_writable(copies->folder);
+    copies->disk_failure = failure != 0 ? failure : hf_check_writable(parent);
+}
+
 static void *run(void *context)
 {
     struct copies *copies = context;
@@ -305,7 +324,8 @@ static void *run(void *context)
     (void)!nice(NICENESS);
     while (goes_on) {
         struct epoll_event events[AT_ONCE];
-        int count = epoll_wait(copies->epoll, events, AT_ONCE, copies->nodes == NULL ? -1 : TURN_MS);
+        int count =
+            epoll_wait(copies->epoll, events, AT_ONCE, copies->nodes == NULL ? DISK_CHECK_MS : TURN_MS);
         bool called = false;
 
         for (int i = 0; i < count; i++) {
@@ -317,6 +337,7 @@ static void *run(void *context)
         if (called)
             goes_on = hear_the_server(copies);
         sweep(copies, hf_monotonic_ms(), false);
+        check_disk(copies, hf_monotonic_ms());
     }
     sweep(copies, 0, true);
     return NULL;
@@ -418,6 +439,11 @@ bool copies_next_closed(struct copies *copies, uint32_t *number)
         *number = copies->closed[--copies->closed_count];
     pthread_mutex_unlock(&copies->mutex);
     return found;
+}
+
+int copies_disk_failure(const struct copies *copies)
+{
+    return copies->disk_failure;
 }
 
 void copies_drop(struct copies *copies)

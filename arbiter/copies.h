@@ -23,6 +23,8 @@ void copies_begin(struct copies *copies, const char *cluster);
 void copies_take(struct copies *copies, uint32_t number, int fd, SSL *ssl, const struct tls_peer *peer);
 /* Returns the number of each connection once after it was closed; false if there is none. */
 bool copies_next_closed(struct copies *copies, uint32_t *number);
+/* Returns 0, or the errno value that a write to the directory or its parent would have met a moment ago. */
+int copies_disk_failure(const struct copies *copies);
 /* Closes all connections because keys or certificates have changed. */
 void copies_drop(struct copies *copies);
 

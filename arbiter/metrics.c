@@ -29,7 +29,8 @@ void metrics_print(const struct server *server, struct hf_buf *out)
     hf_buf_printf(out, PREFIX "load_ratio %.2f\n", server->load.percent / 100);
     metrics_number(out, "connections", "gauge", "Open connections", server->conn_count);
     metrics_number(out, "connections_limit", "gauge", "Maximum number of connections", server->room);
-    metrics_number(out, "disk_failed", "gauge", "Whether the record cannot be written", server->disk_failed);
+    metrics_number(out, "disk_failed", "gauge", "Whether the disk cannot be written",
+                   server_disk_trouble(server) != NULL);
     metrics_number(out, "requests_total", "counter", "Frames received from nodes", server->frames);
     metrics_number(out, "renewals_total", "counter", "Renewals of locks", renewals.all);
     metrics_number(out, "late_renewals_total", "counter", "Renewals that came after 0.4 of the lease",

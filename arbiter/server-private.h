@@ -11,6 +11,7 @@
 #include "arbiter/server.h"
 #include "arbiter/store.h"
 #include "arbiter/table.h"
+#include "proto/lock/notice.h"
 #include "proto/lock/overload.h"
 #include "proto/lock/tls.h"
 
@@ -57,7 +58,7 @@ struct conn {
     bool established; /* the handshake is done */
     bool greeted;     /* and a HELLO came */
     bool closing;
-    bool told_overload; /* the last notice said that the server is overloaded */
+    bool told[LOCK_NOTICES]; /* what the last notices said */
     bool unread;  /* TLS holds input that has to wait for the next turn */
     uint8_t kind; /* enum conn_kind */
     struct tls_peer peer;
@@ -140,6 +141,8 @@ struct server {
 };
 
 /* Gives the table an event and does what it says. */
+/* Why the records or the copies cannot be written; NULL if they can. */
+const char *server_disk_trouble(const struct server *server);
 void server_step(struct server *server, const struct table_event *event);
 /* Watches fd in an epoll set. */
 void server_watch(int epoll_fd, int fd, uint32_t events, enum watch kind, uint32_t number);

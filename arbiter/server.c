@@ -77,6 +77,13 @@ static void say_disk(struct server *server, bool durable, char *why)
     server->disk_error = why;
 }
 
+const char *server_disk_trouble(const struct server *server)
+{
+    int failure = copies_disk_failure(server->copies);
+
+    return server->disk_failed ? server->disk_error : failure != 0 ? strerror(failure) : NULL;
+}
+
 static void disk_done(struct server *server)
 {
     bool durable;

@@ -28,7 +28,7 @@ static void find_in_server(struct findings *list, const struct lock_summary *ser
 
     if (server->disk_failed)
         finding_set_remedy(findings_add(list, FINDING_DISK_ERROR, SEVERITY_DOWN, ARBITER_UNIT, NULL,
-                                        "the lock server cannot write its records, and grants no locks"),
+                                        "the lock server cannot write to its disk, which a failover needs"),
                            "holdfast arbiter status");
     if (server->overload != LOCK_OVERLOAD_NONE)
         finding_set_remedy(findings_add(list, FINDING_LOCK_SERVER_OVERLOADED, SEVERITY_DEGRADED, ARBITER_UNIT,

@@ -97,6 +97,7 @@
     X(INSTANCE_STOPPED, "instance-stopped")                                                                  \
     X(VIP_WITHOUT_SERVICE, "vip-without-service")                                                            \
     X(RESOURCE_BARRED, "resource-barred")                                                                    \
+    X(GATE_UNAVAILABLE, "gate-unavailable")                                                                  \
     X(NOT_GATED, "not-gated")                                                                                \
     X(TABLE_NOT_RECEIVED, "table-not-received")                                                              \
     X(RESOURCE_FLAPPING, "resource-flapping")                                                                \

@@ -439,7 +439,7 @@ void guardd_run(struct guardd *guardd)
         carriers_tick(guardd->carriers, now);
         look_at_clock(guardd, now);
         links_tick(guardd->links, now);
-        links_tell_overload(guardd->links, guardd->control);
+        links_tell_notices(guardd->links, guardd->control);
         if (delay_meter_is_due(&guardd->delays, now))
             report_delays(guardd, now);
         control_end_round(guardd->control, now);

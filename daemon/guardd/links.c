@@ -31,8 +31,8 @@ struct server {
     struct paths choice;
     struct path paths[PATHS_MAX];
     bool reconnect;
-    bool overloaded; /* as the clients were told */
-    unsigned sends;  /* in this turn */
+    enum lock_fault notice; /* as the clients were told */
+    unsigned sends;         /* in this turn */
 };
 
 struct links {
@@ -335,26 +335,42 @@ static void links_describe_fault(const struct server *server, struct control *co
 {
     struct guard_frame frame = links_fault(server);
 
-    if (server->choice.active == PATHS_NONE || server->overloaded)
+    if (server->choice.active == PATHS_NONE || server->notice != LOCK_FAULT_UNREPORTED)
         control_reply(control, client, &frame);
 }
 
-void links_tell_overload(struct links *links, struct control *control)
+/* Leaves out the faults of the connection, which the server's state covers. */
+static enum lock_fault links_notice(enum lock_fault fault)
+{
+    return fault == LOCK_FAULT_OVERLOADED || fault == LOCK_FAULT_DISK ? fault : LOCK_FAULT_UNREPORTED;
+}
+
+static void links_log_notice(const struct server *server, enum lock_fault notice)
+{
+    bool is_over = notice == LOCK_FAULT_UNREPORTED;
+
+    if ((is_over ? server->notice : notice) == LOCK_FAULT_DISK)
+        hf_notice("lock server %s %s", links_name(server),
+                  is_over ? "can write to its disk again" : "cannot write to its disk");
+    else
+        hf_notice("lock server %s is %soverloaded", links_name(server), is_over ? "no longer " : "");
+}
+
+void links_tell_notices(struct links *links, struct control *control)
 {
     for (unsigned i = 0; i < links->config->server_count; i++) {
         struct server *server = &links->servers[i];
         const struct path *path = links_active(server);
         struct guard_frame frame;
 
-        if (path != NULL && server->overloaded == (link_fault(path->link) == LOCK_FAULT_OVERLOADED))
+        if (path != NULL && server->notice == links_notice(link_fault(path->link)))
             continue;
         frame = links_fault(server);
-        if (server->overloaded == (frame.link_fault.fault == LOCK_FAULT_OVERLOADED))
+        if (server->notice == links_notice(frame.link_fault.fault))
             continue;
-        server->overloaded = !server->overloaded;
         if (path != NULL)
-            hf_notice("lock server %s is %soverloaded", links_name(server),
-                      server->overloaded ? "" : "no longer ");
+            links_log_notice(server, links_notice(frame.link_fault.fault));
+        server->notice = links_notice(frame.link_fault.fault);
         control_tell(control, &frame);
     }
 }

@@ -34,10 +34,10 @@ struct hf_error *links_check_keys(const struct guard_config *config) HF_MUST_CHE
 void links_reload_keys(struct links *links);
 
 /* Sends a client one GUARD_PATH for each path of the servers that have several, and a
- * GUARD_LINK_FAULT for each server that is overloaded or has no connection. */
+ * GUARD_LINK_FAULT for each server that has sent a notice or has no connection. */
 void links_describe(const struct links *links, struct control *control, uint64_t client);
-/* Sends all clients a GUARD_LINK_FAULT for each server whose overload has begun or ended. */
-void links_tell_overload(struct links *links, struct control *control);
+/* Sends all clients a GUARD_LINK_FAULT for each server whose overload or disk fault has begun or ended. */
+void links_tell_notices(struct links *links, struct control *control);
 
 /* CLOCK_BOOTTIME, ns */
 int64_t links_deadline(const struct links *links);

@@ -51,16 +51,19 @@ enum fact_source {
     X(FILE_MODIFIED, "file-modified", 1)                                                                     \
     X(FILES_LISTED, "files-listed", 0)                                                                       \
     X(FIREWALL, "firewall", 0)                                                                               \
+    X(FULL, "full", 1)                                                                                       \
     X(GUARD, "guard", 0)                                                                                     \
     X(HOOK, "hook", 0)                                                                                       \
     X(LEFTOVERS, "leftovers", 0)                                                                             \
     X(LINK, "link", 0)                                                                                       \
     X(LINK_DOWN, "link-down", 2)                                                                             \
+    X(LOCK_DISK, "lock-disk", 1)                                                                             \
     X(LOCK_HOST, "lock-host", 0)                                                                             \
     X(LOCK_OVERLOAD, "lock-overload", 1)                                                                     \
     X(LOCK_PATH, "lock-path", 2)                                                                             \
     X(LOCK_SERVER, "lock-server", 1)                                                                         \
     X(PACKAGE_MANAGER, "package-manager", 0)                                                                 \
+    X(PINS_MISSING, "pins-missing", 1)                                                                       \
     X(PROGRAM_MISSING, "program-missing", 0)                                                                 \
     X(PROXY_REFUSED, "haproxy", 0)                                                                           \
     X(PULLS_IN, "pulls-in", 0)                                                                               \

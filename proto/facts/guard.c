@@ -16,6 +16,8 @@ void facts_of_lock_servers(const struct guard_status *status, struct hf_buf *tex
                        server->up ? "refusing" : "unreachable");
         if (status->link_faults[i] == LOCK_FAULT_OVERLOADED)
             FACT_WRITE(text, FACT_LOCK_OVERLOAD, server->name);
+        if (status->link_faults[i] == LOCK_FAULT_DISK)
+            FACT_WRITE(text, FACT_LOCK_DISK, server->name);
     }
 }
 

@@ -34,7 +34,7 @@ struct guard_status {
     size_t server_count;
     struct guard_path *paths; /* of servers that have several, as they were when the client attached */
     size_t path_count;
-    uint8_t link_faults[GUARD_SERVERS_MAX]; /* enum lock_fault for each server; only an overload is current */
+    uint8_t link_faults[GUARD_SERVERS_MAX]; /* enum lock_fault for each server; only notices are current */
     struct guard_gate gate;
     struct guard_watchdog watchdog;
     struct guard_clock clock;

@@ -76,7 +76,7 @@ enum guard_frame_type {
     GUARD_FAILOVER = 78,  /* failover: before each VIP_STATE that it changes with; to who hears it */
     GUARD_BOOT = 79,      /* boot: by which the lock servers know this machine; to who hears it */
     GUARD_PATH = 96,      /* path: only before SYNCED, and only with GUARD_HEARS_PATHS */
-    GUARD_LINK_FAULT = 97, /* link_fault: only with GUARD_HEARS_LINK_FAULTS; after SYNCED, about overload */
+    GUARD_LINK_FAULT = 97, /* link_fault: only with GUARD_HEARS_LINK_FAULTS; after SYNCED, about notices */
     GUARD_ALONE = 98,      /* alone: only with GUARD_HEARS_ALONE */
     GUARD_SET_LEASE = 110, /* lease_order: from an agent, to a guard that has said LEASE */
     GUARD_DRILL = 111,     /* drill: likewise */

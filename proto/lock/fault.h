@@ -9,6 +9,7 @@ enum lock_fault {
     LOCK_FAULT_NOT_LISTENING = 2, /* the machine is reachable, but runs no lock server */
     LOCK_FAULT_KEY_REFUSED = 3,   /* the server has a different key for this cluster, or none */
     LOCK_FAULT_OVERLOADED = 4,    /* the server admits no more clusters; this node may still be connected */
+    LOCK_FAULT_DISK = 5,          /* the server is connected, but cannot write to its disk */
 };
 
 #endif

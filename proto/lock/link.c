@@ -13,7 +13,7 @@
 #include <unistd.h>
 
 #include "proto/lock/config.h"
-#include "proto/lock/overload.h"
+#include "proto/lock/notice.h"
 
 #define NS_PER_MS INT64_C(1000000)
 
@@ -43,7 +43,7 @@ struct link {
     uint64_t random;
     bool want_write;
     bool heard;     /* a frame came: a server that refuses us says so only after our end of the handshake */
-    bool overloaded; /* the server has said so on this connection, or by turning the last attempt away */
+    bool notices[LOCK_NOTICES]; /* from this connection; an overload also if the last attempt was turned away */
     uint8_t *input; /* while connected */
     size_t input_length;
     uint8_t *output;
@@ -124,8 +124,8 @@ void link_free(struct link *link)
  * a server that has turned the node away gets a long one: any other may be back at any moment. */
 static void back_off(struct link *link, int64_t now)
 {
-    int64_t least = (link->overloaded ? PAUSE_LAST_MS : PAUSE_FIRST_MS) * NS_PER_MS;
-    int64_t most = (link->overloaded ? PAUSE_OVERLOADED_MS : PAUSE_LAST_MS) * NS_PER_MS;
+    int64_t least = (link->notices[LOCK_NOTICE_OVERLOAD] ? PAUSE_LAST_MS : PAUSE_FIRST_MS) * NS_PER_MS;
+    int64_t most = (link->notices[LOCK_NOTICE_OVERLOAD] ? PAUSE_OVERLOADED_MS : PAUSE_LAST_MS) * NS_PER_MS;
     int64_t pause = 2 * link->pause;
 
     link->pause = pause < least ? least : pause > most ? most : pause;
@@ -141,7 +141,8 @@ static void fail_with(struct link *link, int64_t now, enum lock_fault fault, cha
     free(link->why);
     link->why = why;
     link->fault = fault;
-    link->overloaded = fault == LOCK_FAULT_OVERLOADED;
+    memset(link->notices, 0, sizeof(link->notices));
+    link->notices[LOCK_NOTICE_OVERLOAD] = fault == LOCK_FAULT_OVERLOADED;
     back_off(link, now);
     if (was_up)
         link->handler.down(link->context, link->why);
@@ -184,7 +185,8 @@ static void handshake(struct link *link, int64_t now)
         link->state = UP;
         link->input = hf_calloc(1, INPUT_MAX);
         link->want_write = false;
-        link->heard = link->overloaded = false;
+        link->heard = false;
+        memset(link->notices, 0, sizeof(link->notices));
         link->fault = LOCK_FAULT_OTHER;
         link->handler.up(link->context);
         return;
@@ -319,7 +321,7 @@ static bool take_frames(struct link *link, int64_t now)
             free(link->why);
             link->why = hf_strdup("");
         }
-        if (!overload_read_notice(link->input + at, (size_t)size, &link->overloaded))
+        if (!notice_read(link->input + at, (size_t)size, link->notices))
             link->handler.frame(link->context, link->input + at, (size_t)size);
         if (link->generation != generation)
             return false;
@@ -378,7 +380,9 @@ bool link_is_up(const struct link *link)
 
 enum lock_fault link_fault(const struct link *link)
 {
-    return link->overloaded ? LOCK_FAULT_OVERLOADED : link->fault;
+    if (link->notices[LOCK_NOTICE_DISK])
+        return LOCK_FAULT_DISK;
+    return link->notices[LOCK_NOTICE_OVERLOAD] ? LOCK_FAULT_OVERLOADED : link->fault;
 }
 
 const char *link_why(const struct link *link)
@@ -436,7 +440,7 @@ void link_reconnect(struct link *link, int64_t now)
     if (link->state == DOWN)
         return;
     close_socket(link);
-    link->overloaded = false;
+    memset(link->notices, 0, sizeof(link->notices));
     free(link->why);
     link->why = hf_asprintf("reconnecting to lock server %s", link->server);
     if (was_served)

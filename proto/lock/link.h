@@ -64,7 +64,7 @@ bool link_is_up(const struct link *link);
 /* Why nothing comes from the server, in words that say what to do; "" once it has spoken.  Borrowed until the
  * next step. */
 const char *link_why(const struct link *link);
-/* The kind of the last failure.  It is also LOCK_FAULT_OVERLOADED while a connected server says so. */
+/* The kind of the last failure.  For a connected server, it is the fault in its notices, if any. */
 enum lock_fault link_fault(const struct link *link);
 
 /* New keys or certificates for the connections that are made from now on. */

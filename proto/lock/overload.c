@@ -3,10 +3,7 @@
 
 #include <string.h>
 
-#include "lib/wire.h"
 #include "proto/lock/tls.h"
-
-enum { TYPE_AT = 3, SEQ_AT = 4, SESSION_AT = 8 };
 
 static const struct {
     const char *name, *cause, *remedy;
@@ -47,31 +44,4 @@ bool overload_read_identity(const uint8_t *hello, size_t length, struct tls_peer
 
     return at != NULL && size <= length - (size_t)(at - hello) &&
            lock_identity_read((const char *)at, size, peer->cluster, peer->node, peer->key_id);
-}
-
-/* Nodes of every version ignore an unsolicited answer about a lock that they do not use. */
-void overload_write_notice(struct frame_writer *writer, const uint8_t header[FRAME_HEADER], bool overloaded)
-{
-    struct hf_reader session = hf_reader(header + SESSION_AT, sizeof(uint64_t));
-
-    frame_begin(writer, FRAME_REPLY, hf_get_u64(&session), 0);
-    frame_add(writer, &(struct frame_item){.op = FRAME_LIMIT, .lock = "server:load", .term = overloaded});
-}
-
-bool overload_read_notice(const uint8_t *bytes, size_t length, bool *overloaded)
-{
-    static const uint8_t unsolicited[sizeof(uint32_t)];
-    struct frame_writer notice;
-
-    if (length < FRAME_HEADER || bytes[TYPE_AT] != FRAME_REPLY ||
-        memcmp(bytes + SEQ_AT, unsolicited, sizeof(unsolicited)) != 0)
-        return false;
-    for (int value = 0; value <= 1; value++) {
-        overload_write_notice(&notice, bytes, value);
-        if (notice.length == length && memcmp(notice.bytes, bytes, length) == 0) {
-            *overloaded = value;
-            return true;
-        }
-    }
-    return false;
 }

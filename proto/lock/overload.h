@@ -26,10 +26,4 @@ extern const uint8_t overload_alert[7];
 /* Finds the cluster, node and key id that a TLS ClientHello claims.  Returns false if it claims none. */
 bool overload_read_identity(const uint8_t *hello, size_t length, struct tls_peer *peer);
 
-/* Writes the frame that tells a connected node whether the server is overloaded.  header is any frame of that
- * node's session. */
-void overload_write_notice(struct frame_writer *writer, const uint8_t header[FRAME_HEADER], bool overloaded);
-/* Returns false if the frame is not such a notice. */
-bool overload_read_notice(const uint8_t *bytes, size_t length, bool *overloaded);
-
 #endif

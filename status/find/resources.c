@@ -332,6 +332,14 @@ static bool may_lack_lock_majority(const struct status_report *report)
     return unreachable > 1;
 }
 
+static bool cannot_store_copy(const struct status_report *report)
+{
+    for (size_t i = 0; i < report->problems.count; i++)
+        if (report->problems.item[i].code == FINDING_CONFIGURATION_NOT_COPIED)
+            return true;
+    return false;
+}
+
 static bool is_service(const struct status_report *report, const char *id)
 {
     for (int i = 0; id != NULL && i < report->n_services; i++)
@@ -454,6 +462,8 @@ static const char *start_obstacle(const struct status_report *report, const stru
 {
     if (findings_find(&report->findings, FINDING_TOO_FEW_DAEMONS, NULL, NULL) != NULL)
         return "too few nodes run holdfastd";
+    if (cannot_store_copy(report))
+        return "nothing starts until the lock servers have stored the configuration";
     if (awaits_lost_node(report))
         return "it cannot start until a lost node has had time to stop it";
     if (awaits_daemon(report, service))

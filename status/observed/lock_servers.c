@@ -90,6 +90,19 @@ static void add_overload(const struct observed *observed, const char *server)
         host.name != NULL ? host.name : "that machine");
 }
 
+static void add_disk_fault(const struct observed *observed, const char *server)
+{
+    struct lock_host host = lock_host_of(observed, server);
+    HF_CLEANUP(hf_freep) char *title = lock_host_title(host, server);
+
+    if (findings_find(observed->findings, FINDING_DISK_ERROR, server, NULL) != NULL)
+        return;
+    finding_set_remedy(findings_add(observed->findings, FINDING_DISK_ERROR, SEVERITY_DEGRADED, server, NULL,
+                                    "%s cannot write to its disk, so a failover may fail", title),
+                       "free some space or repair the disk; for details, run 'holdfast arbiter status' on %s",
+                       host.name != NULL ? host.name : "that machine");
+}
+
 static void add_path(const struct observed *observed, const struct fact *fact)
 {
     const char *server = fact->field[0], *address = fact->field[1];
@@ -128,6 +141,8 @@ void observed_find_lock_servers(const struct observed *observed)
             add_overload(observed, fact->field[0]);
     EACH_MACHINE (machine, observed) {
         find_single_server(observed, machine);
+        FACTS_EACH (fact, &machine->facts, FACT_LOCK_DISK)
+            add_disk_fault(observed, fact->field[0]);
         FACTS_EACH (fact, &machine->facts, FACT_LOCK_SERVER)
             if (findings_find(observed->findings, FINDING_LOCK_SERVER_UNREACHABLE, fact->field[0], NULL) ==
                 NULL)

@@ -112,6 +112,7 @@ static void observed_clear(struct observed *observed)
 static void observed_judge(struct observed *observed)
 {
     observed_find_daemons(observed);
+    observed_find_mounts(observed);
     observed_find_network(observed);
     observed_find_lock_servers(observed);
     observed_find_watchdogs(observed);

@@ -56,6 +56,7 @@ void observed_find_delays(const struct observed *observed);
 void observed_find_files(const struct observed *observed);
 void observed_find_lock_servers(const struct observed *observed);
 void observed_find_managed_files(const struct observed *observed);
+void observed_find_mounts(const struct observed *observed);
 void observed_find_network(const struct observed *observed);
 void observed_find_services(const struct observed *observed);
 void observed_find_software(const struct observed *observed);

@@ -6,6 +6,7 @@
 
 #include "proto/lock/config.h"
 #include "proto/lock/key.h"
+#include "proto/lock/notice.h"
 #include "proto/lock/overload.h"
 #include "proto/lock/tls.h"
 #include "arbiter/record.h"
@@ -108,11 +109,11 @@ static void fuzz_text(const uint8_t *data, size_t size)
     char cluster[FRAME_NAME_MAX + 1], node[FRAME_NAME_MAX + 1], id[LOCK_KEY_ID + 1], host[256], port[8];
     struct arbiter_config config;
     struct tls_peer peer;
-    bool overloaded;
+    bool notices[LOCK_NOTICES];
 
     if (overload_read_identity(data, size, &peer) && !frame_name_ok(peer.cluster))
         abort();
-    if (overload_read_notice(data, size, &overloaded) && frame_size(data, size) != (int)size)
+    if (notice_read(data, size, notices) && frame_size(data, size) != (int)size)
         abort();
     if (lock_identity_read((const char *)data, size, cluster, node, id) && !frame_name_ok(cluster))
         abort();

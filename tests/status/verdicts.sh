@@ -478,6 +478,13 @@ situation "multicast is disabled, and no VIP uses it" healthy "$unicast && settl
 situation "multicast is disabled, and one of two VIPs uses it" 'degraded multicast-disabled' \
     "$unicast && holdfast --force configure vip 192.0.2.11/24 && attribute n1 master-vip2 100 && attribute n2 master-vip2 100 && settle && settle"
 situation "the arbiter is overloaded" 'degraded lock-server-overloaded' 'fact n1 guard lock-overload arb; fact n2 guard lock-overload arb'
+situation "the arbiter's disk is full" 'degraded disk-error' 'fact n1 guard lock-disk arb; fact n2 guard lock-disk arb'
+situation "/run is full" 'degraded disk-error' 'fact n2 daemons full /run/holdfast'
+situation "no service needs the missing BPF filesystem" healthy \
+    'fact n2 daemons pins-missing /sys/fs/bpf/holdfast && fact n2 guard service-gate yes'
+situation "a start waits for the lock servers' copy" 'down resource-stopped configuration-not-copied' \
+    'forget n2 app && attribute n1 holdfast-trouble-copy text'
+says "nothing starts until the lock servers have stored the configuration"
 situation "holdfastd reports problems" \
     'degraded guard-not-configured too-few-daemons lock-servers-not-ready configuration-not-copied changes-discarded' \
     'for problem in guard daemons lock-servers copy given-up; do attribute n1 holdfast-trouble-$problem text; done'

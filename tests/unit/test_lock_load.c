@@ -8,6 +8,7 @@
 #include <cmocka.h>
 
 #include "arbiter/load.h"
+#include "proto/lock/notice.h"
 #include "proto/lock/overload.h"
 #include "proto/lock/summary.h"
 #include "proto/lock/tls.h"
@@ -144,17 +145,24 @@ static void the_notice_has_a_fixed_format(void **state)
                                                   0, 1,  2};
     static const char fixture[] = "\0\57\1\202\0\0\0\0\0\0\0\0\0\0\1\2"
                                   "\1\7\13server:load\0\0\0\0\0\0\0\1\0\0\0\0\0\0\0\0\0";
+    static const char disk_fixture[] = "\0\57\1\202\0\0\0\0\0\0\0\0\0\0\1\2"
+                                       "\1\7\13server:disk\0\0\0\0\0\0\0\1\0\0\0\0\0\0\0\0\0";
     struct frame_writer writer;
-    bool overloaded = false;
+    bool applies[LOCK_NOTICES] = {0};
 
-    overload_write_notice(&writer, request, true);
+    notice_write(&writer, request, LOCK_NOTICE_OVERLOAD, true);
     assert_int_equal(writer.length, sizeof(fixture) - 1);
     assert_memory_equal(writer.bytes, fixture, writer.length);
-    assert_true(overload_read_notice(writer.bytes, writer.length, &overloaded) && overloaded);
-    overload_write_notice(&writer, request, false);
-    assert_true(overload_read_notice(writer.bytes, writer.length, &overloaded) && !overloaded);
+    assert_true(notice_read(writer.bytes, writer.length, applies) && applies[LOCK_NOTICE_OVERLOAD]);
+    notice_write(&writer, request, LOCK_NOTICE_DISK, true);
+    assert_int_equal(writer.length, sizeof(disk_fixture) - 1);
+    assert_memory_equal(writer.bytes, disk_fixture, writer.length);
+    assert_true(notice_read(writer.bytes, writer.length, applies) && applies[LOCK_NOTICE_DISK]);
+    notice_write(&writer, request, LOCK_NOTICE_OVERLOAD, false);
+    assert_true(notice_read(writer.bytes, writer.length, applies));
+    assert_true(!applies[LOCK_NOTICE_OVERLOAD] && applies[LOCK_NOTICE_DISK]);
     writer.bytes[FRAME_HEADER + 1] = FRAME_FREE;
-    assert_false(overload_read_notice(writer.bytes, writer.length, &overloaded));
+    assert_false(notice_read(writer.bytes, writer.length, applies));
 }
 
 static void an_identity_must_be_complete(void **state)

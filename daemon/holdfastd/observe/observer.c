@@ -12,6 +12,7 @@
 #include "daemon/holdfastd/observe/collector.h"
 #include "daemon/holdfastd/observe/daemons.h"
 #include "daemon/holdfastd/observe/links.h"
+#include "daemon/holdfastd/observe/mounts.h"
 #include "daemon/holdfastd/observe/vip_probe.h"
 #include "daemon/holdfastd/timer.h"
 #include "lib/clock.h"
@@ -276,6 +277,7 @@ static void observer_probe_daemons(struct observer *observer)
     const char *awaited = observer->awaited;
 
     daemon_probes_run(&observer->probes, &text);
+    mounts_probe(&text);
     if (corosync_is_silent(observer->corosync))
         FACT_WRITE(&text, FACT_DAEMON, "corosync", "silent");
     else if (corosync_is_hung(observer->corosync))

@@ -18,4 +18,13 @@ check "gated=true is accepted" hf n1 --wait=60 configure service shop with vip g
 check "the service moves to n2" hf n1 --wait=60 resource move vip n2
 check "it runs there" unit_is n2 shop active
 within 20 "behind the gate" status_has 'service gate: \[ shop'
+
+story "the filesystem is replaced under the standby's guard"
+within 30 "n1 is ready" status_has 'n1 is ready to take over'
+check "another one is mounted over it" on n1 mount -t bpf bpf /sys/fs/bpf
+within 20 "status says so" status_has 'gated services cannot run on n1'
+refute "n1 is no longer called ready" status_has 'n1 is ready to take over'
+check "the guard restarts" on n1 systemctl restart holdfast-guard
+within 30 "n1 is ready again" status_has 'n1 is ready to take over'
+check "the service moves there" hf n1 --wait=60 resource move vip n1
 finish
