@@ -151,16 +151,35 @@ static void another_resource_waits_for_the_node_lease(struct report *report)
     expect_wait(report, STORY_BEGIN("false") R("20s") "</change>", " s after its last renewal");
 }
 
+static void the_new_owner_is_not_said_to_be_stopping(struct report *report)
+{
+    const char *gated =
+        STORY_BEGIN("false") R("50s") META("requires", "lease") META("gated", "true") "</change>";
+    struct cluster *cluster = one_resource_cluster(report, (struct cluster_options){.configuration = gated});
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;
+    struct status_report *status;
+
+    one_resource_place(report, cluster, N2);
+    cluster_slow(cluster, N2, "r", "stop", 45000);
+    one_resource_cut(cluster, N2);
+    cluster_elapse(cluster, 10000);
+    cluster_heal(cluster);
+    cluster_elapse(cluster, 10000);
+    status = daemon_status(&cluster->machines[N1], &reply);
+    expect(report, cluster_runs_with(cluster, N2, "r") != NULL, "n2 is still stopping r");
+    expect(report, strcmp(status->model->resources[0].node, "n1") == 0, "status shows r on n1");
+    expect(report, status->model->resources[0].pending == NULL, "without a pending stop");
+    status_report_freep(&status);
+    cluster_free(cluster);
+}
+
 int main(int argc, char **argv)
 {
     static const struct story stories[] = {
-        STORY(a_cleanup_does_not_end_an_outage),
-        STORY(a_cleanup_after_a_recovery_is_no_outage),
-        STORY(a_move_after_a_recovery_is_no_outage),
-        STORY(a_node_that_returns_has_forgotten_the_cleanup),
-        STORY(a_gated_resource_waits_for_its_lock),
-        STORY(another_resource_waits_for_the_node_lease),
-        {NULL, NULL},
+        STORY(a_cleanup_does_not_end_an_outage),         STORY(a_cleanup_after_a_recovery_is_no_outage),
+        STORY(a_move_after_a_recovery_is_no_outage),     STORY(a_node_that_returns_has_forgotten_the_cleanup),
+        STORY(a_gated_resource_waits_for_its_lock),      STORY(another_resource_waits_for_the_node_lease),
+        STORY(the_new_owner_is_not_said_to_be_stopping), {NULL, NULL},
     };
 
     return story_main(stories, argc, argv);
