@@ -25,7 +25,7 @@ struct status_timing status_timing_read(const xmlNode *state)
     struct status_timing timing = {.detection = DEFAULT_DETECTION_MS, .lease = DEFAULT_LEASE_MS};
     const struct fact *fact;
 
-    hf_parse_int64(hf_xml_get(state, NODE_WATCHDOG), &timing.watchdog);
+    timing.has_watchdog = hf_parse_int64(hf_xml_get(state, NODE_WATCHDOG), &timing.watchdog);
     hf_parse_int64(hf_xml_get(state, NODE_LEASE_HOLD), &timing.hold);
     facts_parse(&facts, cib_transient(state, facts_attribute(FACTS_GUARD)));
     fact = facts_next(&facts, FACT_TIMING, NULL);
@@ -62,7 +62,7 @@ int64_t status_timing_watchdog_hold(const struct status_timing *timing, int64_t 
 
 int64_t status_timing_stop_hold(const struct status_timing *timing, int64_t stop_ms)
 {
-    return timing->watchdog > 0 || timing->drains ? 0 : status_timing_needed_hold(timing, stop_ms);
+    return timing->has_watchdog || timing->drains ? 0 : status_timing_needed_hold(timing, stop_ms);
 }
 
 /* The pause may begin a quarter of the timeout after the last feeding. */

@@ -14,6 +14,7 @@
 #include "lib/xml.h"
 #include "proto/guard/client.h"
 #include "status/report.h"
+#include "status/timing.h"
 
 #define ONLINE "in_ccm='true' crmd='online' join='member' expected='member'"
 #define OFFLINE "in_ccm='false' crmd='offline' join='down' expected='down'"
@@ -104,6 +105,29 @@ static void test_only_a_majority_proves_that_another_node_has_quorum(void **stat
     assert_report("down no-quorum node-offline", false, OFFLINE, "", NULL);
 }
 
+static void test_the_hint_quotes_a_server_that_grants_nothing(void **state)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = parse("<cib have-quorum='0'><configuration/><status/></cib>");
+    HF_CLEANUP(status_report_freep) struct status_report *report = NULL;
+    struct guard_status guard = {.server_count = 1, .servers = {{.up = true, .reason = "it is new"}}};
+    struct status_input input = {.cib = cib, .now = 1, .guard = &guard};
+
+    assert_null(status_report_build(&input, &report));
+    assert_int_equal(report->findings.item[0].code, FINDING_NO_QUORUM);
+    assert_non_null(strstr(report->findings.item[0].remedy, "it is new"));
+}
+
+/* The node publishes 0 until it has seen the change that disables fencing. */
+static void test_an_unused_watchdog_will_cover_long_stops(void **state)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *with = parse("<node_state watchdog-ms='0'/>");
+    struct status_timing unused = status_timing_read(xmlDocGetRootElement(with));
+    struct status_timing none = status_timing_read(NULL);
+
+    assert_int_equal(status_timing_stop_hold(&unused, 70000), 0);
+    assert_true(status_timing_stop_hold(&none, 70000) > 70000);
+}
+
 static void test_standby_stops_a_resource_without_history(void **state)
 {
     HF_CLEANUP(hf_xml_doc_freep)
@@ -159,6 +183,8 @@ int main(void)
         cmocka_unit_test(test_a_node_that_left_with_its_resources),
         cmocka_unit_test(test_a_member_that_does_not_answer_a_check),
         cmocka_unit_test(test_only_a_majority_proves_that_another_node_has_quorum),
+        cmocka_unit_test(test_the_hint_quotes_a_server_that_grants_nothing),
+        cmocka_unit_test(test_an_unused_watchdog_will_cover_long_stops),
         cmocka_unit_test(test_standby_stops_a_resource_without_history),
         cmocka_unit_test(test_order_and_duplicates),
         cmocka_unit_test(test_a_message_is_one_line_without_secrets),
