@@ -127,6 +127,7 @@ def power_off():
     within(30, "a dead server has its reason", text("#servers"), "Connection refused.*HAProxy · 1 of 2")
     within(30, "the story has it", text("#story"), f"{VIP} moved from {owner} to {other}")
     check("without a reload", script("return window.sameDocument"))
+    within(60, "after the takeover, the cluster is only degraded", text("h1"), "^Cluster lab is degraded")
     screen(1600, 1220)
     script("document.activeElement.blur()")
     picture("trouble")
