@@ -12,6 +12,7 @@
 #include "daemon/runner/agentlog.h"
 #include "daemon/runner/capture.h"
 #include "daemon/runner/held_pipe.h"
+#include "daemon/runner/hidden_mount.h"
 #include "daemon/runner/leftover.h"
 #include "daemon/runner/reason.h"
 #include "daemon/runner/relay.h"
@@ -34,7 +35,7 @@ struct runner_process {
     bool gated;     /* the child is holdfast-gate, and the agent is its first child */
     bool signalled; /* by us: what is left of its group must go with it */
     char *waited;   /* for which program, when it was signalled; NULL: none */
-    char *stuck;    /* a process of an earlier operation, for which the result has waited; NULL: none */
+    char *stuck;    /* why the result has waited after the agent exited; NULL: it has not */
     runner_process_done *done;
     void *context;
 };
@@ -176,8 +177,8 @@ static void look_for_stuck(void *data)
     ended(-1, 0, data);
 }
 
-/* A stop or probe must not show that the resource has stopped while a killed operation still works on it.  Its
- * result waits for that, until it times out itself. */
+/* A stop or probe must not show that the resource has stopped while a killed operation still works on it, or
+ * while its disk is in use.  Its result waits for that, until it times out itself. */
 static bool awaits_stuck(struct runner_process *process)
 {
     const struct operation *call = &process->call;
@@ -187,6 +188,8 @@ static bool awaits_stuck(struct runner_process *process)
         return false;
     free(process->stuck);
     process->stuck = runner_stuck_find(call->resource);
+    if (process->stuck == NULL)
+        process->stuck = runner_hidden_mount_find(call->resource);
     if (process->stuck == NULL)
         return false;
     if (process->pidfd_open)
@@ -203,9 +206,7 @@ static void blame_stuck(const struct runner_process *process, char **reason)
     if (process->stuck == NULL)
         return;
     free(*reason);
-    *reason = hf_asprintf("%s of an earlier operation is stuck in the kernel, and may still write; "
-                          "hint: repair the storage that it waits for, or reset the node",
-                          process->stuck);
+    *reason = hf_strdup(process->stuck);
 }
 
 static int32_t ended(int32_t fd, int32_t revents, void *data)
@@ -222,6 +223,7 @@ static int32_t ended(int32_t fd, int32_t revents, void *data)
     }
     if (!hf_child_reap(&process->child, &status))
         return 0;
+    runner_hidden_mount_note(&process->call);
     if (process->output_open)
         finish_stream(process, process->child.output, &process->output);
     if (process->errors_open)

@@ -68,7 +68,10 @@ static char *stuck_describe(const char *stat_path, const char *note)
     if (name == NULL || end == NULL || end[1] != ' ' || end[2] == 'Z' ||
         !stuck_is_noted(note, stuck_field(end + 2, GROUP_FIELD), stuck_field(end + 2, BEGAN_FIELD)))
         return NULL;
-    return hf_asprintf("%.*s (process %ld)", (int)(end - name - 1), name + 1, strtol(stat.data, NULL, 10));
+    return hf_asprintf(
+        "%.*s (process %ld) of an earlier operation is stuck in the kernel, and may still write; "
+        "hint: repair the storage that it waits for, or reset the node",
+        (int)(end - name - 1), name + 1, strtol(stat.data, NULL, 10));
 }
 
 char *runner_stuck_find(const char *resource)

@@ -10,8 +10,8 @@
 
 /* Records a process group that has just been sent SIGKILL, if its task changes the resource's state. */
 void runner_stuck_note(const char *resource, const char *task, pid_t group);
-/* Describes a process of the resource's recorded groups that has not exited, as in "umount (process 12)", or
- * returns NULL.  The caller frees the result. */
+/* Returns a reason with a hint if a process of the resource's recorded groups has not exited, or NULL.
+ * The caller frees the result. */
 char *runner_stuck_find(const char *resource);
 
 #endif

@@ -1,0 +1,116 @@
+/* hidden_mount.c - see hidden_mount.h.
+ *
+ * A note is a symbolic link to the kernel's name for the disk, such as "dm-3".  A short link needs no data
+ * block, so it can be created even if /run is full. */
+#include "daemon/runner/hidden_mount.h"
+
+#include <errno.h>
+#include <glob.h>
+#include <limits.h>
+#include <mntent.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <sys/sysmacros.h>
+#include <unistd.h>
+
+#include "lib/alloc.h"
+#include "lib/log.h"
+
+static char *hidden_mount_path(const char *resource)
+{
+    return hf_asprintf(HF_RUNDIR "/mounted-%s", resource);
+}
+
+/* Returns the last component of the link's target, or NULL. */
+static char *hidden_mount_read_link(const char *link)
+{
+    char target[PATH_MAX] = "";
+
+    return readlink(link, target, sizeof(target) - 1) > 0 ? hf_strdup(basename(target)) : NULL;
+}
+
+/* Returns the kernel's name for a block device, or NULL.  A path outside /dev could be on a hung file system.
+ */
+static char *hidden_mount_disk_name(const char *device)
+{
+    HF_CLEANUP(hf_freep) char *link = NULL;
+    struct stat status;
+
+    if (device == NULL || strncmp(device, "/dev/", strlen("/dev/")) != 0 || stat(device, &status) != 0 ||
+        !S_ISBLK(status.st_mode))
+        return NULL;
+    link = hf_asprintf("/sys/dev/block/%u:%u", major(status.st_rdev), minor(status.st_rdev));
+    return hidden_mount_read_link(link);
+}
+
+static bool hidden_mount_is_at(const struct mntent *mount, const char *directory)
+{
+    size_t length = strlen(mount->mnt_dir);
+
+    return directory != NULL && strncmp(directory, mount->mnt_dir, length) == 0 &&
+           directory[length + strspn(directory + length, "/")] == '\0';
+}
+
+/* Returns the disk of a visible mount, or NULL.  The directory selects the mount if disk is NULL. */
+static char *hidden_mount_search_table(const char *disk, const char *directory)
+{
+    FILE *table = setmntent("/proc/self/mounts", "re");
+    char *found = NULL;
+
+    if (table == NULL)
+        return NULL;
+    for (const struct mntent *mount; (mount = getmntent(table)) != NULL;) {
+        HF_CLEANUP(hf_freep) char *name = hidden_mount_disk_name(mount->mnt_fsname);
+
+        if (name != NULL && (disk != NULL ? strcmp(name, disk) == 0 : hidden_mount_is_at(mount, directory))) {
+            free(found);
+            found = HF_STEAL(name);
+        }
+    }
+    endmntent(table);
+    return found;
+}
+
+/* The directory identifies a disk that is configured by its label or UUID. */
+void runner_hidden_mount_note(const struct operation *call)
+{
+    HF_CLEANUP(hf_freep) char *configured = NULL, *mounted = NULL, *path = NULL;
+
+    if (strcmp(call->type, "Filesystem") != 0 || strchr(call->resource, '/') != NULL)
+        return;
+    configured = hidden_mount_disk_name(operation_param(call, "device"));
+    mounted = hidden_mount_search_table(configured, operation_param(call, "directory"));
+    path = hidden_mount_path(call->resource);
+    if (mounted != NULL && symlink(mounted, path) != 0 && errno != EEXIST)
+        hf_warn("%s: cannot create %s: %s", call->resource, path, strerror(errno));
+}
+
+/* Cluster file systems are not listed, because several nodes may use them. */
+static bool hidden_mount_is_in_use(const char *disk)
+{
+    HF_CLEANUP(hf_freep) char *pattern = hf_asprintf("/sys/fs/{ext4,xfs,btrfs/*/devices}/%s", disk);
+    glob_t found = {0};
+    bool is_in_use = glob(pattern, GLOB_BRACE | GLOB_NOSORT, NULL, &found) == 0;
+
+    globfree(&found);
+    return is_in_use;
+}
+
+/* A visible mount belongs to this resource, which is then running, or to another one on the same disk. */
+char *runner_hidden_mount_find(const char *resource)
+{
+    HF_CLEANUP(hf_freep) char *path = hidden_mount_path(resource);
+    HF_CLEANUP(hf_freep) char *disk = hidden_mount_read_link(path), *visible = NULL;
+
+    if (disk == NULL)
+        return NULL;
+    visible = hidden_mount_search_table(disk, NULL);
+    if (visible != NULL || !hidden_mount_is_in_use(disk)) {
+        unlink(path);
+        return NULL;
+    }
+    return hf_asprintf("/dev/%s is still in use, after 'umount -l' or in another mount namespace; "
+                       "hint: end the processes or containers that use it, or reset the node",
+                       disk);
+}

@@ -1,0 +1,47 @@
+#!/bin/bash
+# hidden_mount.sh - a file system is still in use although its agent no longer sees it.  No other node may mount it.
+# shellcheck disable=SC2317 # the functions are called by check and within
+. "$(dirname "$0")/../stories.sh"
+need losetup mkfs.ext4
+
+is_mounted() { on "$1" mountpoint /run/data; } # NODE
+names_disk() { hf n1 status | tr -s ' \n' ' ' | grep "$disk is still in use"; }
+in_background() { on "$1" sh -c "$2 sleep 600 >/dev/null 2>&1 & echo \$! >/run/user.pid"; } # NODE PREFIX
+end_user() { on "$1" pkill -F /run/user.pid; }                                            # NODE
+
+truncate -s 8M "$scratch/image"
+mkfs.ext4 -q -L "hidden$$" "$scratch/image"
+disk=$(losetup --find --show "$scratch/image") || { skip "a hidden mount" "there is no loop device"; finish; }
+trap 'losetup --detach "$disk"; ended' EXIT
+check "the lab is up" lab up --nodes 2 --arbiter --lease 2000 --token 2000
+check "a file system on n1" hf n1 --wait=60 configure load update - <<CRM
+property stonith-enabled=false
+op_defaults timeout=6s
+primitive fs ocf:heartbeat:Filesystem params device=$disk directory=/run/data/ fstype=ext4 force_unmount=false
+location here fs 1000: n1
+CRM
+within 20 "it is mounted there" is_mounted n1
+[ "$failed" = 0 ] || finish
+
+story "a lazy unmount"
+in_background n1 'cd /run/data;'
+check "the mount point is gone" on n1 umount --lazy /run/data
+check "the stop fails" says "the resource is blocked" hf n1 --wait=60 node standby n1
+check "status names the disk" names_disk
+hf n1 --wait=60 resource cleanup fs >"$scratch/out" 2>&1
+within 60 "it still does after a cleanup" names_disk
+refute "n2 has not mounted the disk" is_mounted n2
+end_user n1
+within 90 "it does once the process has exited" is_mounted n2
+
+story "a container inherits a disk that is configured by its label"
+check "the parameter changes" hf n1 --wait=60 resource param fs set device "-L hidden$$"
+check "the failure is cleared" hf n1 --wait=60 resource cleanup fs
+in_background n2 'unshare --mount'
+within 10 "the container runs" on n2 pgrep -x -F /run/user.pid sleep
+check "the stop fails" says "the resource is blocked" hf n1 --wait=60 node online n1
+check "status names the disk" names_disk
+refute "n1 has not mounted the disk" is_mounted n1
+end_user n2
+within 90 "it does once the container has exited" is_mounted n1
+finish
