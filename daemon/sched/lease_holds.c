@@ -6,17 +6,11 @@
 #include "daemon/sched/history.h"
 #include "daemon/sched/takeover.h"
 
-/* Someone may have moved a parked resource by hand, so a failed instance on a member does not replace it. */
-static bool is_replaced(const struct visit *visit, const struct resource *rsc, bool promoted)
-{
-    return !(visit->is_for_parking && !promoted && (rsc->flags & RSC_FAILED)) &&
-           sc_is_taken_over(visit->run, visit->node, rsc, promoted);
-}
-
 /* A node without its daemon still counts as online, so what its history shows is already left alone. */
 static bool needs_hold(const struct visit *visit, const struct resource *rsc, bool promoted)
 {
-    return sc_visit_is_about(visit, rsc, promoted) && !is_replaced(visit, rsc, promoted) &&
+    return sc_visit_is_about(visit, rsc, promoted) &&
+           !sc_is_replaced(visit, rsc, promoted, visit->is_for_parking) &&
            !(visit->node->online && sc_nodes_have(&rsc->active, visit->node)) &&
            !sc_is_silenced(visit->run, visit->node, rsc);
 }

@@ -106,6 +106,12 @@ bool sc_is_taken_over(struct run *run, const struct node *node, const struct res
     return runs_elsewhere(run, node, rsc) || (rival != NULL && rival->held_by == NULL);
 }
 
+bool sc_is_replaced(const struct visit *visit, const struct resource *rsc, bool promoted, bool is_kept)
+{
+    return !(is_kept && !promoted && (rsc->flags & RSC_FAILED)) &&
+           sc_is_taken_over(visit->run, visit->node, rsc, promoted);
+}
+
 bool sc_is_silenced(struct run *run, const struct node *node, const struct resource *rsc)
 {
     return !node->lost.unknown && sc_gate_on(run, node, rsc) == STATUS_GATE_VERIFIED;

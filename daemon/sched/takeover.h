@@ -32,6 +32,9 @@ void sc_visit_configured(const struct visit *visit, const struct resources *list
 bool sc_must_stop(const struct run *run, const struct resource *rsc, bool promoted);
 /* Whether an online node has what the lost one may have had, so that there is no takeover to delay. */
 bool sc_is_taken_over(struct run *run, const struct node *node, const struct resource *rsc, bool promoted);
+/* The same, except that a failed instance on a member does not replace one that the visited node keeps
+ * running. Its recovery would start the resource a second time. */
+bool sc_is_replaced(const struct visit *visit, const struct resource *rsc, bool promoted, bool is_kept);
 /* Whether the resource is behind a verified gate there.  Its successor waits for the lock instead. */
 bool sc_is_silenced(struct run *run, const struct node *node, const struct resource *rsc);
 /* Whether a list in the format of HISTORY_PARKED, or NULL, includes the id. */

@@ -169,11 +169,12 @@ static void hold(const struct visit *visit, struct resource *rsc, bool promoted)
 {
     struct run *run = visit->run;
     struct node *node = visit->node;
+    bool is_kept = sc_is_listed(node->lost.kept, rsc->xml_id);
     int64_t left = 0;
 
-    if (!sc_is_exclusive(run, rsc, promoted) || sc_is_taken_over(run, node, rsc, promoted))
+    if (!sc_is_exclusive(run, rsc, promoted) || sc_is_replaced(visit, rsc, promoted, is_kept))
         return;
-    if (node->maintenance || node->lost.heard || sc_is_listed(node->lost.kept, rsc->xml_id))
+    if (node->maintenance || node->lost.heard || is_kept)
         left = SCHED_NO_END; /* the node does not stop it */
     else if (!sc_is_silenced(run, node, rsc))
         left = time_left(run, node,
@@ -192,9 +193,11 @@ void sc_hold_for_time(struct run *run, struct node *node)
 {
     const struct visit visit = {.run = run, .node = node, .each = hold};
 
-    /* A node that is left alone also keeps the resources whose probes are pending there. */
-    if (node->maintenance && sc_attr(&node->attrs, HISTORY_LEFT_ALONE) != NULL)
+    /* A node that is left alone also keeps the resources whose probes are pending or due there. */
+    if (node->maintenance && sc_attr(&node->attrs, HISTORY_LEFT_ALONE) != NULL) {
         sc_visit_probes(&visit);
+        sc_visit_unprobed(&visit);
+    }
     if (!node->lost.is_timed)
         return;
     visit_lost(&visit);
