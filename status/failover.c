@@ -70,6 +70,7 @@ static bool can_take_over(const struct findings *findings, const struct status_r
         strncmp(resource->agent, class, strlen(class)) == 0 ? resource->agent + strlen(class) : NULL;
 
     return findings_find(findings, FINDING_AGENT_MISSING, resource->id, node) == NULL &&
+           findings_find(findings, FINDING_PROGRAM_MISSING, resource->id, node) == NULL &&
            findings_find(findings, FINDING_GATE_UNAVAILABLE, NULL, node) == NULL &&
            findings_find(findings, FINDING_DISK_ERROR, NULL, node) == NULL &&
            findings_find(findings, FINDING_DAEMON_NOT_RUNNING, "holdfast-guard", node) == NULL &&

@@ -204,7 +204,11 @@ static void look_at_settings(struct survey *survey, const char *name, const char
     HF_CLEANUP(hf_freep) char *state = unit_properties_get(properties, "LoadState");
     HF_CLEANUP(hf_freep) char *mode = unit_properties_get(properties, "KillMode");
 
-    if (!is_masked(name))
+    if (is_masked(name))
+        SURVEY_FACT(survey, FACT_BOOT, name, "masked", resource);
+    else if (strcmp(state, "masked") == 0)
+        SURVEY_FACT(survey, FACT_BOOT, name, "masked", resource, "runtime");
+    else
         program = strcmp(state, "loaded") == 0 ? program_in_properties(properties) : program_in_file(unit);
     look_at_unit_program(survey, program, resource);
     if (strcmp(state, "bad-setting") == 0 || strcmp(state, "error") == 0)
@@ -254,8 +258,6 @@ static void look_at_resource(struct survey *survey, const xmlNode *primitive)
 
     if (is_unit || strcmp(class_, "lsb") == 0)
         look_at_unit(survey, type, id, "systemd");
-    if (is_unit && is_masked(type))
-        SURVEY_FACT(survey, FACT_BOOT, type, "masked", id);
     if (is_unit)
         look_at_settings(survey, type, id);
     if (strcmp(class_, "ocf") == 0 && strcmp(type, "Filesystem") == 0)

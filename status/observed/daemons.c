@@ -48,8 +48,8 @@ static void find_not_enabled(const struct observed *observed, const struct machi
         finding = findings_add(observed->findings, FINDING_UNIT_NOT_ENABLED, SEVERITY_DEGRADED, unit,
                                machine->name, "%s is %s on %s and would not start %s%s", unit, fact->field[1],
                                machine->name, *resource != '\0' ? "for the resource " : "at boot", resource);
-        finding_set_remedy(finding, "systemctl %s %s", fact_is(fact, 1, "masked") ? "unmask" : "enable",
-                           unit);
+        finding_set_remedy(finding, "systemctl %s %s%s", fact_is(fact, 1, "masked") ? "unmask" : "enable",
+                           fact_is(fact, 3, "runtime") ? "--runtime " : "", unit);
     }
 }
 

@@ -19,6 +19,12 @@ check "the service moves to n2" hf n1 --wait=60 resource move vip n2
 check "it runs there" unit_is n2 shop active
 within 20 "behind the gate" status_has 'service gate: \[ shop'
 
+story "the standby's unit is masked until the next boot"
+check "it is masked" on n1 sh -c 'mv /etc/systemd/system/shop.service /usr/lib/systemd/system && systemctl mask --runtime shop'
+within 20 "status names the remedy" status_has 'systemctl unmask --runtime shop'
+check "which works" on n1 systemctl unmask --runtime shop
+within 20 "and ends the finding" status_lacks masked
+
 story "the filesystem is replaced under the standby's guard"
 within 30 "n1 is ready" status_has 'n1 is ready to take over'
 check "another one is mounted over it" on n1 mount -t bpf bpf /sys/fs/bpf
