@@ -211,6 +211,19 @@ static struct node *preferred_node(struct run *run, const struct resource *insta
     return placement != NULL && placement->count >= optimal ? NULL : node;
 }
 
+/* An instance whose stop has failed is placed last, although it cannot leave its node.  The start of another
+ * instance there would replace that failure in the history, which they share. */
+static void reserve_for_blocked(struct run *run, const struct resources *instances, const struct resource *blocked)
+{
+    struct node *node = sc_current(blocked);
+
+    if (node == NULL || !failed_below(blocked) || !sc_flag_below(blocked, RSC_BLOCKED, true))
+        return;
+    for (int i = 0; i < instances->n; i++)
+        if (!sc_nodes_have(&instances->at[i]->active, node))
+            sc_score_node(run, instances->at[i], node, -SC_INFINITY, SC_NOTE_STATE);
+}
+
 /* Gives max_total of the instances a node, at most max_per_node on each. */
 void sc_assign_instances(struct run *run, struct resource *collective, struct resources *instances,
                          int max_total, int max_per_node)
@@ -226,6 +239,8 @@ void sc_assign_instances(struct run *run, struct resource *collective, struct re
     int optimal = available > 0 ? max_total / available : 0;
     if (optimal < 1)
         optimal = 1;
+    for (int i = 0; run->input->probes_first && sc_is_anonymous_clone(collective) && i < instances->n; i++)
+        reserve_for_blocked(run, instances, instances->at[i]);
     for (int i = 0; i < instances->n && assigned < max_total; i++) {
         struct resource *instance = instances->at[i];
         if (!(instance->flags & RSC_UNASSIGNED))
