@@ -107,7 +107,7 @@ struct hf_error *arbiter_paths_take(void)
 {
     HF_CLEANUP(hf_freep) char *question = members_question(), *text = files_read(GUARD_CONF);
     HF_CLEANUP(hf_freep) char *list = NULL, *changed = NULL;
-    HF_CLEANUP(guard_config_free) struct guard_config guard;
+    HF_CLEANUP(guard_config_free) struct guard_config guard = {0};
     struct hf_error *error = machine_guard(&guard);
     char *rest = question;
     const char *node = strsep(&rest, " ");

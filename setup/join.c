@@ -79,9 +79,9 @@ static struct hf_error *check_free(const struct channel_word *plan)
 /* A cluster that was set up by hand may keep its nodes' key in the lock server's directory. */
 static struct hf_error *check_key_file(const struct channel_word *plan, const char *key_file)
 {
-    HF_CLEANUP(arbiter_config_free) struct arbiter_config config;
+    HF_CLEANUP(arbiter_config_free) struct arbiter_config config = {0};
     HF_CLEANUP(keydir_release) struct keydir_entry entry = {0};
-    HF_CLEANUP(lock_keys_wipe) struct lock_keys keys;
+    HF_CLEANUP(lock_keys_wipe) struct lock_keys keys = {0};
     HF_CLEANUP(hf_freep)
     char *parent = hf_strdup(key_file), *directory = realpath(dirname(parent), NULL), *served = NULL;
     struct hf_error *error;
@@ -212,9 +212,9 @@ struct arbiter_result {
 
 static struct hf_error *become_arbiter(const struct channel_word *plan, struct arbiter_result *result)
 {
-    HF_CLEANUP(arbiter_config_free) struct arbiter_config config;
+    HF_CLEANUP(arbiter_config_free) struct arbiter_config config = {0};
     HF_CLEANUP(keydir_release) struct keydir_entry entry = {0};
-    HF_CLEANUP(lock_keys_wipe) struct lock_keys keys;
+    HF_CLEANUP(lock_keys_wipe) struct lock_keys keys = {0};
     struct hf_error *error = read_keys(plan, channel_get(plan, "arbiter-key"), &keys);
     bool is_new;
 
@@ -241,9 +241,9 @@ static struct hf_error *become_arbiter(const struct channel_word *plan, struct a
 
 static struct hf_error *keep_only(const struct channel_word *plan, const char *key)
 {
-    HF_CLEANUP(arbiter_config_free) struct arbiter_config config;
+    HF_CLEANUP(arbiter_config_free) struct arbiter_config config = {0};
     HF_CLEANUP(keydir_release) struct keydir_entry entry = {0};
-    HF_CLEANUP(lock_keys_wipe) struct lock_keys keys;
+    HF_CLEANUP(lock_keys_wipe) struct lock_keys keys = {0};
     struct hf_error *error = read_keys(plan, key, &keys);
 
     arbiter_config_here(&config);

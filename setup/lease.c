@@ -132,7 +132,7 @@ static struct hf_error *lease_write(uint32_t lease_ms)
 {
     HF_CLEANUP(hf_freep) char *value = hf_asprintf("%" PRIu32 "ms", lease_ms);
     HF_CLEANUP(hf_freep) char *text = files_read(GUARD_CONF), *changed = NULL;
-    HF_CLEANUP(guard_config_free) struct guard_config config;
+    HF_CLEANUP(guard_config_free) struct guard_config config = {0};
     struct hf_error *error;
     struct stat status;
 
@@ -149,7 +149,7 @@ static struct hf_error *lease_write(uint32_t lease_ms)
 /* The file comes first, so that a guard that restarts at any moment does not return to the old lease. */
 static struct hf_error *lease_follow_in_file(const struct guard_lease_order *order)
 {
-    HF_CLEANUP(guard_config_free) struct guard_config config;
+    HF_CLEANUP(guard_config_free) struct guard_config config = {0};
     struct hf_error *error = machine_guard(&config);
 
     if (error == NULL && order->step == GUARD_LEASE_CHECK)

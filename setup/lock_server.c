@@ -166,7 +166,7 @@ static struct hf_error *lock_server_start_unit(const struct arbiter_config *conf
 
 struct hf_error *lock_server_start(bool *unsupervised)
 {
-    HF_CLEANUP(arbiter_config_free) struct arbiter_config config;
+    HF_CLEANUP(arbiter_config_free) struct arbiter_config config = {0};
 
     arbiter_config_here(&config);
     return machine_has_systemd() ? lock_server_start_unit(&config)
@@ -175,8 +175,8 @@ struct hf_error *lock_server_start(bool *unsupervised)
 
 struct hf_error *lock_server_claim(const char *key_file, struct keydir_entry *entry)
 {
-    HF_CLEANUP(arbiter_config_free) struct arbiter_config config;
-    HF_CLEANUP(lock_keys_wipe) struct lock_keys keys;
+    HF_CLEANUP(arbiter_config_free) struct arbiter_config config = {0};
+    HF_CLEANUP(lock_keys_wipe) struct lock_keys keys = {0};
     struct hf_error *error = key_file != NULL ? lock_keys_read(key_file, &keys)
                                               : hf_error_new(HF_REFUSED, "this node has no lock key");
 
@@ -190,7 +190,7 @@ struct records {
 
 static struct records lock_server_records(const struct keydir_entry *entry)
 {
-    HF_CLEANUP(arbiter_config_free) struct arbiter_config config;
+    HF_CLEANUP(arbiter_config_free) struct arbiter_config config = {0};
     HF_CLEANUP(hf_buf_free) struct hf_buf list = {0};
     HF_CLEANUP(hf_error_freep) struct hf_error *error = NULL;
     struct records found = {0};
@@ -215,7 +215,7 @@ bool lock_server_has_record(const struct keydir_entry *entry)
 
 struct hf_error *lock_server_reset(const struct keydir_entry *entry)
 {
-    HF_CLEANUP(arbiter_config_free) struct arbiter_config config;
+    HF_CLEANUP(arbiter_config_free) struct arbiter_config config = {0};
     struct hf_error *error;
 
     arbiter_config_here(&config);

@@ -63,7 +63,7 @@ static struct hf_error *majority_await(size_t index, uint32_t lease_ms)
 struct hf_error *majority_answer(void)
 {
     HF_CLEANUP(hf_freep) char *address = members_question();
-    HF_CLEANUP(guard_config_free) struct guard_config guard;
+    HF_CLEANUP(guard_config_free) struct guard_config guard = {0};
     struct hf_error *error = machine_guard(&guard);
 
     for (unsigned i = 0; error == NULL && i < guard.server_count; i++)

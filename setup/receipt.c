@@ -10,7 +10,7 @@
 /* A node's receipts are part of its state, which `holdfast leave' sets aside. */
 static char *receipt_path(enum setup_role role)
 {
-    HF_CLEANUP(arbiter_config_free) struct arbiter_config config;
+    HF_CLEANUP(arbiter_config_free) struct arbiter_config config = {0};
 
     arbiter_config_here(&config);
     return hf_asprintf("%s/.joined", role == SETUP_NODE ? HF_STATEDIR : config.key_dir);

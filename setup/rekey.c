@@ -147,7 +147,7 @@ static struct hf_error *accept_key(const char *key_file, const char *new, bool o
     HF_CLEANUP(hf_freep) char *used = key_file == NULL ? NULL : files_read(key_file);
     /* The key in use identifies the cluster's file, so it must stay however often a change is interrupted. */
     HF_CLEANUP(hf_freep) char *text = only || used == NULL ? hf_strdup(new) : rekey_add(used, new);
-    HF_CLEANUP(lock_keys_wipe) struct lock_keys keys;
+    HF_CLEANUP(lock_keys_wipe) struct lock_keys keys = {0};
     struct hf_error *error = lock_keys_parse(text, "the new lock key", &keys);
 
     explicit_bzero(text, strlen(text));

@@ -62,7 +62,7 @@ static struct hf_error *restart(struct hf_buf *names)
 /* systemd reports success even if the guard then refuses its configuration. */
 static struct hf_error *check_guard_config(void)
 {
-    HF_CLEANUP(guard_config_free) struct guard_config config;
+    HF_CLEANUP(guard_config_free) struct guard_config config = {0};
     HF_CLEANUP(hf_error_freep) struct hf_error *error = machine_guard(&config);
 
     if (error == NULL)

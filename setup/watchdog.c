@@ -155,7 +155,7 @@ static struct hf_error *watchdog_write_files(const char *device, uint32_t timeou
 {
     HF_CLEANUP(hf_freep) char *text = files_read(GUARD_CONF), *timed = NULL, *changed = NULL;
     HF_CLEANUP(hf_freep) char *timeout = hf_asprintf("%" PRIu32 "s", timeout_ms / 1000);
-    HF_CLEANUP(guard_config_free) struct guard_config config;
+    HF_CLEANUP(guard_config_free) struct guard_config config = {0};
     struct hf_error *error;
     struct stat status;
 
@@ -193,7 +193,7 @@ static struct hf_error *watchdog_check_drain(const struct guard_config *config, 
 
 char *watchdog_adapt(void)
 {
-    HF_CLEANUP(guard_config_free) struct guard_config config;
+    HF_CLEANUP(guard_config_free) struct guard_config config = {0};
     HF_CLEANUP(hf_error_freep) struct hf_error *error = machine_guard(&config);
     HF_CLEANUP(hf_freep) char *device = NULL;
     struct watchdog_choice choice = {.timeout_ms = watchdog_whole_seconds(config.watchdog_ms)};

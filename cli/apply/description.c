@@ -185,7 +185,7 @@ static struct hf_error *add_entry(const struct description *description, struct 
 
 static struct hf_error *add_entries(const struct description *description, xmlNode *target)
 {
-    HF_CLEANUP(crm_edit_end) struct crm_edit edit;
+    HF_CLEANUP(crm_edit_end) struct crm_edit edit = {0};
     struct hf_error *error = NULL;
 
     crm_edit_begin_anew(&edit, target);

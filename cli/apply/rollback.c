@@ -86,7 +86,7 @@ static void detach(int report)
 /* The error's text goes to the pipe, and its kind is the exit status. */
 static int run_timer(const char *socket, const xmlNode *before, const xmlNode *after, int64_t delay_ms)
 {
-    HF_CLEANUP(session_free) struct session session;
+    HF_CLEANUP(session_free) struct session session = {0};
     HF_CLEANUP(hf_error_freep) struct hf_error *error = NULL;
     int64_t deadline = hf_monotonic_ms() + delay_ms;
 

@@ -62,7 +62,7 @@ static void look_at_own(struct survey *survey, const char *path)
 
 void survey_own_certificates(struct survey *survey)
 {
-    HF_CLEANUP(guard_config_free) struct guard_config guard;
+    HF_CLEANUP(guard_config_free) struct guard_config guard = {0};
     HF_CLEANUP(web_config_free) struct web_config web = {0};
     HF_CLEANUP(hf_freep) char *text = NULL;
 

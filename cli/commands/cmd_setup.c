@@ -146,7 +146,7 @@ static struct hf_error *grant(struct session *session, const struct setup_wish *
 
 static void suggest_watchdog(struct hf_writer *writer)
 {
-    HF_CLEANUP(guard_config_free) struct guard_config guard;
+    HF_CLEANUP(guard_config_free) struct guard_config guard = {0};
     HF_CLEANUP(hf_error_freep) struct hf_error *error = machine_guard(&guard);
 
     if (error == NULL && guard.watchdog == NULL)

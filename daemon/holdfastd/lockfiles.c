@@ -194,8 +194,8 @@ static struct hf_error *claim_key(const struct arbiter_config *config, const cha
 
 bool lockfiles_served(const char *text)
 {
-    HF_CLEANUP(arbiter_config_free) struct arbiter_config config;
-    HF_CLEANUP(lock_keys_wipe) struct lock_keys keys;
+    HF_CLEANUP(arbiter_config_free) struct arbiter_config config = {0};
+    HF_CLEANUP(lock_keys_wipe) struct lock_keys keys = {0};
     HF_CLEANUP(keydir_release) struct keydir_entry entry = {0};
 
     arbiter_config_here(&config);
@@ -213,9 +213,9 @@ static struct hf_error *introduce(const char *socket, const char *cluster, uint6
 
 struct hf_error *lockfiles_serve(const char *text, bool is_new, uint64_t term)
 {
-    HF_CLEANUP(lock_keys_wipe) struct lock_keys keys;
+    HF_CLEANUP(lock_keys_wipe) struct lock_keys keys = {0};
     HF_CLEANUP(keydir_release) struct keydir_entry entry = {0};
-    HF_CLEANUP(arbiter_config_free) struct arbiter_config config;
+    HF_CLEANUP(arbiter_config_free) struct arbiter_config config = {0};
     struct hf_error *error;
 
     arbiter_config_here(&config);

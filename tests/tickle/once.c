@@ -30,7 +30,7 @@ static struct hf_error *send_round(struct lists *lists, const char *nic)
 {
     const struct tickle_interface interface = sender_find_interface(nic);
     HF_CLEANUP(hf_buf_free) struct hf_buf message = {0};
-    HF_CLEANUP(sender_close) struct sender sender;
+    HF_CLEANUP(sender_close) struct sender sender = {0};
     struct hf_error *error = sender_open(&sender);
     struct tickle_connection connection;
     unsigned round, count = 0;

@@ -90,12 +90,12 @@ static void a_result_brings_its_operation_back(void **state)
 
 static void userdata_that_is_cut_short_says_nothing(void **state)
 {
-    HF_CLEANUP(operation_clear) struct operation packed;
+    HF_CLEANUP(operation_clear) struct operation packed = {0};
 
     operation_copy(&packed, &start);
     userdata_pack(&packed);
     while (packed.userdata_length > 0) {
-        HF_CLEANUP(operation_clear) struct operation op;
+        HF_CLEANUP(operation_clear) struct operation op = {0};
 
         packed.userdata_length--;
         operation_copy(&op, &packed);

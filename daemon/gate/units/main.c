@@ -58,7 +58,7 @@ static int watch(char *input)
 /* The guard's own gate may work even if the service gate does not. */
 static char *find_gate_obstacle(void)
 {
-    HF_CLEANUP(guard_config_free) struct guard_config guard;
+    HF_CLEANUP(guard_config_free) struct guard_config guard = {0};
     HF_CLEANUP(hf_error_freep) struct hf_error *error = cgroup_check();
 
     guard_config_init(&guard);

@@ -38,7 +38,7 @@ enum { STOPS_AWAITED_MS = 5000 }; /* a new standing gate takes effect only with 
 /* A stop of the slice removes its cgroup, and with it the gate that the cluster has bound to the lease. */
 static struct hf_error *standing_restore(int cgroup, const char *resource, uint64_t token)
 {
-    HF_CLEANUP(guard_config_free) struct guard_config guard;
+    HF_CLEANUP(guard_config_free) struct guard_config guard = {0};
     struct hf_error *error;
 
     if (programs_are_attached(cgroup))

@@ -223,7 +223,7 @@ void stray_stop(struct node *node, const xmlNode *primitive)
 {
     HF_CLEANUP(hf_freep)
     char *key = node_key_make(KEY_ACTION, KEY_TRANSITION, RUNNER_OCF_OK, node->config.uuid);
-    HF_CLEANUP(operation_clear) struct operation stop;
+    HF_CLEANUP(operation_clear) struct operation stop = {0};
 
     operation_copy(&stop, &(struct operation){.resource = hf_xml_get_or(primitive, "id", ""),
                                               .task = "stop",
