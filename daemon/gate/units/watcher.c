@@ -13,7 +13,7 @@
 #include "proto/systemd/bus.h"
 #include "proto/systemd/watch.h"
 
-enum { RECONNECT_MS = 500 };
+enum { RECONNECT_MS = 200 };
 
 struct watched {
     char *path; /* of systemd's object, or NULL if it is unknown; an alias has the path of its unit */
@@ -124,14 +124,18 @@ static int watcher_on_change(sd_bus_message *signal, void *data, sd_bus_error *e
     return 0;
 }
 
+static void watcher_note_reload(struct watcher *watcher)
+{
+    if (watcher->reloaded != NULL && !watcher->reloaded(watcher->units))
+        watcher->reloaded = NULL;
+}
+
 static int watcher_on_reload(sd_bus_message *signal, void *data, sd_bus_error *error)
 {
-    struct watcher *watcher = data;
     int begins;
 
-    if (sd_bus_message_read(signal, "b", &begins) >= 0 && !begins && watcher->reloaded != NULL &&
-        !watcher->reloaded(watcher->units))
-        watcher->reloaded = NULL;
+    if (sd_bus_message_read(signal, "b", &begins) >= 0 && !begins)
+        watcher_note_reload(data);
     return 0;
 }
 
@@ -150,6 +154,7 @@ static bool watcher_connect(struct watcher *watcher)
         !watcher_match(watcher, SYSTEMD ".Manager", "Reloading", watcher_on_reload) ||
         sd_bus_call_method(watcher->bus, MANAGER, "Subscribe", NULL, NULL, "") < 0)
         return false;
+    watcher_note_reload(watcher); /* one may have passed while there was no connection */
     for (size_t i = 0; i < watcher->units->count; i++)
         if (!watcher_ask(watcher, i))
             return false;

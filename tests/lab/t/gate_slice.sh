@@ -1,5 +1,6 @@
 #!/bin/bash
 # gate_slice.sh - a stop of a gated unit's slice removes its cgroup, but the unit returns behind the same gate.
+# shellcheck disable=SC2317 # the functions are called by within
 . "$(dirname "$0")/../stories.sh"
 . "$top/tests/lab/responder.sh"
 . "$top/tests/lab/units.sh"
@@ -14,6 +15,18 @@ within 30 "behind the gate" status_has 'service gate: \[ web'
 check "the cluster's start has not needed the standing gate" eval '! on n1 systemctl show -p ConditionResult holdfast-gate-web | grep yes'
 check "the restart" on n1 systemctl restart holdfast-web.slice
 within 30 "n1 answers again" answers n1
+
+story "the drop-ins are reverted"
+has_standing_gate() { on "$1" systemctl show -p DropInPaths web | grep zz-holdfast-gate; } # NODE
+check "while systemd is re-executed" on n2 sh -c \
+    'pkill -STOP -x holdfast-units; systemctl daemon-reexec; systemctl revert web; pkill -CONT -x holdfast-units'
+within 10 "the gate is restored" has_standing_gate n2
+check "on the owner" on n1 systemctl revert web
+within 10 "the gate is restored" has_standing_gate n1
+check "the unit can be restarted there" on n1 systemctl restart web
+within 30 "n1 answers again" answers n1
+check "closing a bound gate changes nothing" on n1 /usr/libexec/holdfast/holdfast-units close web web.service
+within 30 "behind the gate" status_has 'service gate: \[ web'
 
 story "the owner's holdfastd hangs, and the node is cut off"
 on n1 systemctl service-watchdogs no
