@@ -89,6 +89,8 @@ static void take_view(struct node *node, const struct node_event *event)
         .ring = view_name(event),
     };
     bool has_grown = view.n_members > node->n_members;
+    /* A node that leaves the group gets a view without departures. */
+    bool has_shrunk = event->view.n_left > 0 || view.n_members < node->n_members;
 
     node->view = view.ring;
     for (int i = 0; i < event->view.n_members; i++)
@@ -111,7 +113,7 @@ static void take_view(struct node *node, const struct node_event *event)
     node_replica_step(node, &view);
     quorum_view(node);
     servers_view(node);
-    witness_view(node, event->view.n_left > 0);
+    witness_view(node, has_shrunk);
     standby_cancel(node);
     request_ask_again(node);
 }
