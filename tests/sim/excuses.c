@@ -324,6 +324,20 @@ static bool excuses_hangs_since_partition(const struct machine *owner, const str
     return owner->daemon != NULL && until - from > LONG_PARTITION;
 }
 
+/* The starter may have come from the owner's side, and joined nodes that have waited for the owner all along.
+ */
+static int64_t excuses_partition_began(const struct machine *owner, const struct machine *starter)
+{
+    int64_t began_at = owner->evidence.partitions[starter->number].began_at;
+
+    EACH_MACHINE (other, owner->cluster)
+        if (other->daemon != NULL && !other->evidence.partitions[starter->number].lasts &&
+            owner->evidence.partitions[other->number].lasts &&
+            owner->evidence.partitions[other->number].began_at < began_at)
+            began_at = owner->evidence.partitions[other->number].began_at;
+    return began_at;
+}
+
 bool excuses_apply(struct machine *owner, const struct service *service, const struct machine *starter,
                    bool promotes)
 {
@@ -337,7 +351,7 @@ bool excuses_apply(struct machine *owner, const struct service *service, const s
         recently = starter->evidence.runner_hang.began_at - IN_FLIGHT;
     if (owner->evidence.partitions[starter->number].seen_at > recently ||
         excuses_hangs_since_partition(owner, starter))
-        takeover.since = owner->evidence.partitions[starter->number].began_at - IN_FLIGHT;
+        takeover.since = excuses_partition_began(owner, starter) - IN_FLIGHT;
     else if (service->evidence.excused_since != 0) /* it has run ever since an earlier takeover */
         takeover.since = service->evidence.excused_since;
     if (!cluster->options.unfenced ||
