@@ -176,9 +176,9 @@ struct failover failover_estimate(const struct failover_context *context,
 
     if (strcmp(resource->agent, "ocf:holdfast:VIP") == 0 && is_moved_by_guards(report, resource, vip))
         return of_vip(vip, node, timing);
+    if (report->model->fencing_enabled && !resource->outlasts_fencing)
+        return with_fencing(report, resource, node, timing);
     if (!resource->managed || resource->blocked || node->maintenance)
         return (struct failover){.wait = FAILOVER_OPERATOR};
-    if (report->model->fencing_enabled)
-        return with_fencing(report, resource, node, timing);
     return without_fencing(context, resource, node, timing);
 }

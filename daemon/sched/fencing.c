@@ -292,10 +292,10 @@ static void fence_guest(struct run *run, struct node *node)
     order_vs_fencing(run, fencing);
 }
 
-static bool any_managed(const struct resources *list)
+bool sc_any_managed(const struct resources *list)
 {
     for (int i = 0; i < list->n; i++)
-        if ((list->at[i]->flags & RSC_MANAGED) || any_managed(&list->at[i]->children))
+        if ((list->at[i]->flags & RSC_MANAGED) || sc_any_managed(&list->at[i]->children))
             return true;
     return false;
 }
@@ -326,7 +326,7 @@ static struct action *shutdown_action(struct run *run, struct node *node)
 /* Fences what must be fenced and shuts down what asked for it; the coordinator last of all. */
 void sc_schedule_fencing(struct run *run)
 {
-    bool managed = any_managed(&run->resources);
+    bool managed = sc_any_managed(&run->resources);
     struct actions fencings = {0}, shutdowns = {0};
     struct action *dc_down = NULL;
 

@@ -180,6 +180,7 @@ bool sc_threshold_reached(struct run *run, struct resource *rsc, struct node *no
 bool sc_needs_cleanup(struct run *run, struct resource *rsc, const struct node *node);
 
 /* --- fencing.c --- */
+bool sc_any_managed(const struct resources *list);
 bool sc_can_fence(const struct run *run, const struct node *node);
 void sc_fence_node(struct run *run, struct node *node, const char *reason, bool priority_delay);
 struct action *sc_fence_op(struct run *run, struct node *node, const char *op, bool optional,

@@ -68,6 +68,7 @@ static void note_sent(struct run *run, struct resource *rsc, struct node *source
         SC_PUSH(run, &rsc->dangling_sources, source);
     } else if (is_reachable && source->online && can_receive(last)) {
         sc_add_running(run, rsc, target, false);
+        rsc->awaits_arrival = true;
         rsc->migration_source = source;
         rsc->migration_target = target;
     } else {

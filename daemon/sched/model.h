@@ -606,6 +606,7 @@ struct resource {
     struct node *migration_source, *migration_target; /* of a migration under way */
     struct nodes dangling_sources;
     struct nodes receivers; /* targets of a migration, to which migrate_to may have brought it */
+    bool awaits_arrival;    /* migrate_to has succeeded, and migrate_from has not begun */
     bool is_being_sent;     /* migrate_to is pending on a member */
     struct colocations this_with, with_this;
     struct {

@@ -70,6 +70,8 @@ struct status_resource {
     bool unseen;  /* it is waiting, although that node has not reported it in this role */
     bool promotion_unconfirmed; /* the role is Promoted only because a promotion is pending or has failed */
     bool managed;
+    bool outlasts_fencing; /* even with fencing, it would stay unmanaged after the loss of its node */
+    bool awaits_arrival;   /* its live migration lacks the step on the target */
     bool maintenance;
     bool unmonitored; /* it runs on an unmonitored node */
     bool removed; /* no longer in the configuration */

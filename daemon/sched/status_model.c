@@ -167,6 +167,17 @@ static bool is_promotion_unconfirmed(struct run *run, const struct resource *rsc
     return last != NULL && last->task == TASK_PROMOTE && sc_xml_long(last->xml, "rc-code", OCF_OK) != OCF_OK;
 }
 
+/* Fencing ends a block, and frees the resources of a node in maintenance.  However, no node is fenced while
+ * nothing is managed. */
+static bool outlasts_fencing(const struct run *run, const struct resource *rsc)
+{
+    bool is_managed = true;
+
+    hf_parse_bool(sc_attr(&rsc->meta, "is-managed"), &is_managed);
+    return !is_managed || run->maintenance_mode || sc_true(sc_attr(&rsc->meta, "maintenance")) ||
+           (!(rsc->flags & (RSC_MANAGED | RSC_BLOCKED)) && !sc_any_managed(&run->resources));
+}
+
 static void fill_primitive(struct run *run, struct status_resource *out, const struct resource *rsc,
                            const struct node *node)
 {
@@ -184,6 +195,8 @@ static void fill_primitive(struct run *run, struct status_resource *out, const s
     /* A gated resource may already run on one node while its old instance is being stopped on another. */
     if (!run->input->probes_first || rsc->active.n == 0 || sc_nodes_have(&rsc->active, rsc->pending_node))
         out->pending = rsc->pending_task;
+    out->awaits_arrival = rsc->awaits_arrival;
+    out->outlasts_fencing = run->fencing_enabled && outlasts_fencing(run, rsc);
     out->promotion_unconfirmed = role == ROLE_PROMOTED && is_promotion_unconfirmed(run, rsc);
     if (node == NULL)
         node = rsc->lock_node;

@@ -110,6 +110,15 @@ static void find_duplicates(const struct status_resource *list, int count, struc
         if (resource->kind != STATUS_PRIMITIVE || resource->n_nodes < 2 || resource->managed ||
             resource->removed || resource->waiting)
             continue;
+        if (resource->awaits_arrival && !resource->blocked) {
+            finding_set_remedy(findings_add(findings, FINDING_RESOURCE_STOPPED, SEVERITY_DOWN, resource->id,
+                                            NULL,
+                                            "%s is not known to run, because it became unmanaged during its "
+                                            "live migration between %s and %s",
+                                            resource->id, resource->nodes[0], resource->nodes[1]),
+                               "end the maintenance, or run 'holdfast resource manage %s'", resource->id);
+            continue;
+        }
         if (resource->blocked) {
             finding_set_remedy(
                 findings_add(findings, FINDING_RESOURCE_DUPLICATED, SEVERITY_DEGRADED, resource->id, NULL,

@@ -6,6 +6,7 @@
 #include "daemon/cib/query.h"
 #include "daemon/sched/history.h"
 #include "lib/xml.h"
+#include "status/failover.h"
 #include "status/report.h"
 #include "tests/sim/machine.h"
 
@@ -173,13 +174,66 @@ static void the_new_owner_is_not_said_to_be_stopping(struct report *report)
     cluster_free(cluster);
 }
 
+/* Compares the forecast with what the loss of n2 really does. */
+static void expect_failover_by_watchdog(struct report *report, struct cluster *cluster)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;
+    struct status_report *status;
+    struct failover_context *context;
+
+    cluster_elapse(cluster, 10000);
+    status = daemon_status(&cluster->machines[N1], &reply);
+    context = failover_context_new(status);
+    expect(report, !status->model->resources[0].managed, "the cluster does not act on r");
+    expect(report,
+           failover_estimate(context, &status->model->resources[0], &status->model->nodes[N2]).wait ==
+               FAILOVER_WATCHDOG,
+           "status predicts a failover");
+    failover_context_free(context);
+    status_report_freep(&status);
+    one_resource_cut(cluster, N2);
+    one_resource_expect(report, cluster, N1);
+    cluster_free(cluster);
+}
+
+static struct cluster *make_self_fencing(struct report *report)
+{
+    const char *configuration = WATCHDOG_FENCING R_WITH("on-fail='block'", "20s") "</change>";
+    struct cluster *cluster = one_resource_cluster(
+        report, (struct cluster_options){.configuration = configuration, .watchdog_ms = WATCHDOG_MS});
+
+    one_resource_place(report, cluster, N2);
+    return cluster;
+}
+
+static void fencing_ends_a_block(struct report *report)
+{
+    struct cluster *cluster = make_self_fencing(report);
+
+    cluster_break(cluster, N2, "r");
+    expect_failover_by_watchdog(report, cluster);
+}
+
+static void fencing_frees_a_node_in_maintenance(struct report *report)
+{
+    struct cluster *cluster = make_self_fencing(report);
+
+    expect_done(report, cluster, N1,
+                "<attribute node='n2' name='maintenance' value='on' lifetime='forever'/>");
+    expect_done(report, cluster, N1,
+                "<change>" STORY_RESOURCE(
+                    "<primitive id='managed' class='ocf' provider='heartbeat' type='Dummy'/>") "</change>");
+    expect_failover_by_watchdog(report, cluster);
+}
+
 int main(int argc, char **argv)
 {
     static const struct story stories[] = {
         STORY(a_cleanup_does_not_end_an_outage),         STORY(a_cleanup_after_a_recovery_is_no_outage),
         STORY(a_move_after_a_recovery_is_no_outage),     STORY(a_node_that_returns_has_forgotten_the_cleanup),
         STORY(a_gated_resource_waits_for_its_lock),      STORY(another_resource_waits_for_the_node_lease),
-        STORY(the_new_owner_is_not_said_to_be_stopping), {NULL, NULL},
+        STORY(the_new_owner_is_not_said_to_be_stopping), STORY(fencing_ends_a_block),
+        STORY(fencing_frees_a_node_in_maintenance),      {NULL, NULL},
     };
 
     return story_main(stories, argc, argv);

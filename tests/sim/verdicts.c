@@ -159,6 +159,15 @@ static bool verdicts_any_is_unprobed(const struct machine *machine, const struct
     return false;
 }
 
+/* Only the agent knows whether migrate_to alone has brought the service to the target. */
+static bool verdicts_any_is_half_migrated(const struct status_model *model)
+{
+    for (int i = 0; i < model->n_resources; i++)
+        if (model->resources[i].awaits_arrival && !model->resources[i].managed)
+            return true;
+    return false;
+}
+
 /* Whether a service still runs on the source of a migration that has failed, and no stop has followed. */
 static bool verdicts_any_failed_to_migrate(const struct machine *machine, const struct status_report *report)
 {
@@ -195,7 +204,7 @@ static bool verdicts_service_is_hidden(const struct cluster *cluster, const stru
             verdicts_any_failed_to_migrate(&cluster->machines[i], report) ||
             verdicts_any_is_unprobed(&cluster->machines[i], report))
             return true;
-    return cluster->failed_stops > 0;
+    return cluster->failed_stops > 0 || verdicts_any_is_half_migrated(report->model);
 }
 
 /* --- the rules --- */
