@@ -46,7 +46,11 @@ bool sc_left_words(struct run *run, const struct node *node, struct sched_reason
     reason->kind = SCHED_CAUSE_NODE_ABSENT;
     if (sc_eq(hf_xml_get(node->state, "expected"), "down")) {
         reason->cause = "the node left without stopping its resources, so no other node may start them";
-        reason->remedy = sc_confirm_remedy(run, node);
+        reason->remedy =
+            hf_arena_printf(run->arena,
+                            "ssh root@%s holdfast cluster start # Only if that machine is powered off, "
+                            "run 'holdfast fence confirm %s' instead.",
+                            node->name, node->name);
     } else {
         reason->cause = "the node's daemon (holdfastd) is not running, and its resources cannot be taken "
                         "over without fencing";

@@ -287,7 +287,7 @@ EDIT=$(unfenced 'power: failed on n1: /usr/sbin/fence_nowhere: No such file or d
 left() { # EXPECTED: n2 is in maintenance because its daemon is gone
     printf '/node_state.*n2/{s/expected="[a-z]*"/expected="%s"/;s|$|%s|}' "$1" '<transient_attributes id="2"><instance_attributes id="s2"><nvpair id="s21" name="maintenance" value="true"\/><nvpair id="s22" name="left-alone" value="true"\/><\/instance_attributes><\/transient_attributes>'
 }
-EDIT=$(left down) trouble "a node left with something that runs" a 'n2: the node left' 'holdfast fence confirm n2 # Warning: .*' <<'CRM'
+EDIT=$(left down) trouble "a node left with something that runs" a 'n2: the node left' 'ssh root@n2 holdfast cluster start # .*fence confirm n2.*' <<'CRM'
 primitive a Dummy
 location l a 100: n2
 CRM
