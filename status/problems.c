@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "daemon/cib/query.h"
+#include "fence/request.h"
 #include "lib/alloc.h"
 #include "lib/error_hint.h"
 #include "proto/attributes.h"
@@ -72,4 +73,15 @@ bool status_fencing_is_open(const xmlNode *event)
             strcmp(hf_xml_get_or(later, "state", ""), "success") == 0)
             return false;
     return true;
+}
+
+/* Nobody sees a reset by a watchdog, and a node without resources needs none. */
+const char *status_fencing_remark(const xmlNode *event)
+{
+    bool is_inferred = strcmp(hf_xml_get_or(event, "state", ""), "success") == 0 &&
+                       strcmp(hf_xml_get_or(event, "device", ""), FENCE_WATCHDOG) == 0;
+
+    return hf_xml_get_or(
+        event, "reason",
+        is_inferred ? "the timeout has passed, so the node was either reset or runs no resources" : NULL);
 }

@@ -26,5 +26,7 @@ struct status_problems {
 struct status_problems status_problems_read(const xmlNode *cib);
 /* Whether a <fence-event> is pending, or has failed without a later success for the same node. */
 bool status_fencing_is_open(const xmlNode *event);
+/* What a reader must know about the result of a <fence-event>, or NULL. */
+const char *status_fencing_remark(const xmlNode *event);
 
 #endif

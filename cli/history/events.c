@@ -17,6 +17,7 @@
 #include "lib/secret.h"
 #include "lib/xml.h"
 #include "lib/zone.h"
+#include "status/problems.h"
 
 enum { LOG_TAIL = 32 * 1024 * 1024, JOURNAL_MS = 60000 };
 
@@ -126,8 +127,8 @@ void events_add_fencing(struct events *events, const xmlDoc *cib)
         add(events, EVENT_FENCING, number_of(event, "time") * 1000, hf_xml_get(event, "target"), NULL, NULL,
             hf_asprintf("%s of %s: %s, requested by %s%s%s", hf_xml_get_or(event, "action", "?"),
                         hf_xml_get_or(event, "target", "?"), hf_xml_get_or(event, "state", "?"),
-                        hf_xml_get_or(event, "origin", "?"), hf_xml_get(event, "reason") != NULL ? ": " : "",
-                        hf_xml_get_or(event, "reason", "")));
+                        hf_xml_get_or(event, "origin", "?"), status_fencing_remark(event) != NULL ? ": " : "",
+                        status_fencing_remark(event) != NULL ? status_fencing_remark(event) : ""));
 }
 
 /* --- the log --- */

@@ -237,7 +237,7 @@ static void write_fencing(struct hf_writer *writer, const xmlNode *event, const 
 {
     static const char *const names[] = {"target", "action", "state",  "origin",
                                         "device", "node",   "reason", "attempts"};
-    const char *attempts = hf_xml_get(event, "attempts"), *reason = hf_xml_get(event, "reason"),
+    const char *attempts = hf_xml_get(event, "attempts"), *reason = status_fencing_remark(event),
                *device = hf_xml_get(event, "device");
     int64_t seconds = 0;
     char when[64] = "?";

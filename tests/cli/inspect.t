@@ -131,6 +131,8 @@ a on n1: start interval=0ms rc=1 exec=12ms since 2023-11-14 22:13:20: no disk
     }
   ]
 }
+$ sed 's/device="power" node="n1"/device="watchdog" node="n2"/' cib.xml >self.xml; CIB_file=self.xml holdfast fence history | tail -n 1
+2023-11-14 22:13:20 reboot of n2 success: requested by n1, done by watchdog on n2: the timeout has passed, so the node was either reset or runs no resources
 $ holdfast fence history; holdfast fence history n1; holdfast fence history n2 --json
 2023-11-14 22:15:00 off of n2 failed (attempt 3): requested by operator on n1: no answer
 2023-11-14 22:13:20 reboot of n2 success: requested by n1, done by power on n1
