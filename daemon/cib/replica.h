@@ -203,6 +203,8 @@ const cib_member *cib_replica_members(const struct cib_replica *replica, size_t 
 bool cib_replica_member_in_sync(const struct cib_replica *replica, cib_member member);
 /* Whether all that this member had to say was delivered. */
 bool cib_replica_spoke(const struct cib_replica *replica);
+/* Whether all status updates of this member have been delivered. */
+bool cib_replica_status_is_applied(const struct cib_replica *replica);
 /* Nothing waits: no client, no write, no transfer (for tests and for `settled`). */
 bool cib_replica_idle(const struct cib_replica *replica);
 

@@ -72,6 +72,12 @@ bool cib_request_sent(const struct cib_replica *replica)
     return count == 0;
 }
 
+bool cib_replica_status_is_applied(const struct cib_replica *replica)
+{
+    return list_length(&replica->queued[CIB_REQUEST_STATUS]) == 0 &&
+           list_length(&replica->flying[CIB_REQUEST_STATUS]) == 0;
+}
+
 bool cib_request_idle(const struct cib_replica *replica)
 {
     return list_length(&replica->waiting) == 0 && cib_request_sent(replica);

@@ -515,7 +515,7 @@ const struct node_effect *node_step(struct node *node, const struct node_event *
     absent_settle(node);
     controller_run(node);
     pace_settle(node, own_lease_is_supported(node));
-    own_lease_finish_step(node, own_lease_is_stopping(node) && node_settled(node));
+    own_lease_finish_step(node, own_lease_is_stopping(node) && controller_has_no_work(node));
     alerts_settle(node, event);
     if (node->measures.lost_at != 0)
         measures_settled(&node->measures, node->is_dc, node_settled(node), node->now);

@@ -69,6 +69,8 @@ void lost_answer_query(struct node *node, uint64_t client);
 void controller_view(struct node *node, const struct node_event *event);
 /* The reachable machines changed, but the members did not. */
 void controller_machines(struct node *node);
+/* Whether the last plan has been carried out.  A change may still wait for a disk or for quorum. */
+bool controller_has_no_work(const struct node *node);
 /* A member was expelled, although its machine is reachable. */
 void controller_expelled(struct node *node, uint32_t id);
 /* The marks of lost members are in the CIB, or were refused. */

@@ -47,15 +47,21 @@ void settle_answer(struct node *node)
     controller->n_waiters = kept;
 }
 
-bool controller_idle(const struct node *node)
+bool controller_has_no_work(const struct node *node)
 {
     const struct controller *controller = node->controller;
 
     if (controller == NULL || controller->wanted || controller->planning || controller->walk != NULL ||
         controller->rescore_by != 0 || controller->held || members_awaited(node) ||
-        !executor_is_published(node) || !cib_replica_idle(node->replica) || started_searching(node))
+        !executor_is_published(node) || !cib_replica_status_is_applied(node->replica) ||
+        started_searching(node))
         return false;
     return members_published(node);
+}
+
+bool controller_idle(const struct node *node)
+{
+    return controller_has_no_work(node) && cib_replica_idle(node->replica);
 }
 
 bool node_settled(const struct node *node)
