@@ -162,6 +162,12 @@ static bool is_outdated(const struct node *node, const xmlNode *state)
     return copies_others_decided(node) && strcmp(hf_xml_get_or(state, "in_ccm", ""), "true") != 0;
 }
 
+/* A member whose agent runner hangs writes attributes, but never reports its resources. */
+static bool says_nothing(const xmlNode *state)
+{
+    return hf_xml_get(state, "expected") == NULL && cib_transient(state, HISTORY_LOST) == NULL;
+}
+
 /* A machine without a daemon stops nothing, however long the others wait.  If a member knows what runs there,
  * only that is left alone (members.c). */
 static void mark_unattended(struct node *node, const struct known_node *peer, const xmlNode *state,
@@ -171,7 +177,7 @@ static void mark_unattended(struct node *node, const struct known_node *peer, co
 
     if (node_fencing_enabled(node) || !may_run_unnoticed(node, peer->id))
         return;
-    if (state != NULL && !is_outdated(node, state) &&
+    if (!says_nothing(state) && !is_outdated(node, state) &&
         (!is_marked(state, "") || is_marked(state, HISTORY_LOST_OVER) || lost_is_unattended(state)))
         return;
     node_log(node, LOG_NOTICE,
@@ -279,7 +285,7 @@ void lost_mark_unknown(struct node *node, struct hf_buf *update)
         }
         if (state != NULL && copies_others_decided(node))
             mark_anew(node, number, state, update);
-        if (state != NULL || node_fencing_enabled(node))
+        if (!says_nothing(state) || node_fencing_enabled(node))
             continue;
         cib_status_set_node(update, id, "uname", node->names[i].name);
         cib_status_set_node(update, id, "in_ccm", "false");
