@@ -200,6 +200,7 @@ static xmlNode *write_op(xmlNode *resource, const char *id, const struct history
     write_digests(xml, op);
     write_move(xml, result);
     hf_xml_set(xml, HISTORY_GATE, result->gated ? "verified" : NULL);
+    hf_xml_set(xml, HISTORY_LEASED, op->leased && op->interval_ms == 0 ? "true" : NULL);
     hf_xml_set(xml, HISTORY_WAS_PROMOTED, operation_param(op, HISTORY_STOPS_PROMOTED));
     hf_xml_set(xml, HISTORY_START_CALL, operation_param(op, RUNNER_START_CALL_PARAM));
     return xml;

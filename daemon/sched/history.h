@@ -55,6 +55,8 @@ struct history_place {
 /* The same for the stop of an instance that may be promoted, and the attribute of that stop's entry. */
 #define HISTORY_STOPS_PROMOTED "CRM_meta_stops_promoted"
 #define HISTORY_WAS_PROMOTED "was-promoted"
+/* Marks the operations of an instance that has a lock of its own.  A node before 0.4.0 does not set it. */
+#define HISTORY_LEASED "leased"
 /* The entry of a change of role or a stop replaces that of the instance's start, and keeps the start's call id. */
 #define HISTORY_START_CALL "start-call-id"
 

@@ -61,6 +61,7 @@ struct status_resource {
     enum status_role role;   /* strongest of all its instances for a collective */
     const char *target_role; /* as configured, NULL if not */
     const char *required;    /* the same of `requires' */
+    bool has_own_lock;       /* the instance runs under requires=lease, whatever is configured now */
     bool is_gated;           /* gated=true and requires=lease are configured */
     enum status_gate gate;
     bool active;

@@ -4,6 +4,7 @@
 #include "daemon/cib/monitors.h"
 #include "daemon/sched/history.h"
 #include "daemon/sched/model.h"
+#include "proto/attributes.h"
 
 /* --- nodes --- */
 
@@ -167,6 +168,16 @@ static bool is_promotion_unconfirmed(struct run *run, const struct resource *rsc
     return last != NULL && last->task == TASK_PROMOTE && sc_xml_long(last->xml, "rc-code", OCF_OK) != OCF_OK;
 }
 
+/* A node that publishes its view also marks such an instance. */
+static bool has_own_lock(struct run *run, const struct resource *rsc, const struct node *node)
+{
+    const struct past_op *last = NULL;
+
+    if (node != NULL && hf_xml_get(node->state, NODE_VIEW_NAME) != NULL)
+        last = sc_last_change(sc_instance_history(run, node, rsc));
+    return last != NULL ? sc_get(last->xml, HISTORY_LEASED) != NULL : sc_ieq(sc_attr(&rsc->meta, "requires"), "lease");
+}
+
 /* Fencing ends a block, and frees the resources of a node in maintenance.  However, no node is fenced while
  * nothing is managed. */
 static bool outlasts_fencing(const struct run *run, const struct resource *rsc)
@@ -195,6 +206,7 @@ static void fill_primitive(struct run *run, struct status_resource *out, const s
     /* A gated resource may already run on one node while its old instance is being stopped on another. */
     if (!run->input->probes_first || rsc->active.n == 0 || sc_nodes_have(&rsc->active, rsc->pending_node))
         out->pending = rsc->pending_task;
+    out->has_own_lock = has_own_lock(run, rsc, node);
     out->awaits_arrival = rsc->awaits_arrival;
     out->outlasts_fencing = run->fencing_enabled && outlasts_fencing(run, rsc);
     out->promotion_unconfirmed = role == ROLE_PROMOTED && is_promotion_unconfirmed(run, rsc);

@@ -75,7 +75,7 @@ static unsigned protection_of(const struct survey *survey, const struct status_r
     if (requires_is(resource, "quorum") || requires_is(resource, "nothing"))
         return 0;
     protection = report->protection.of_node[node - report->model->nodes] |
-                 (requires_is(resource, "lease") ? PROTECTED_BY_LEASE : 0) |
+                 (resource->has_own_lock ? PROTECTED_BY_LEASE : 0) |
                  (resource->gate == STATUS_GATE_VERIFIED ? PROTECTED_BY_SERVICE_GATE : 0);
     /* Only the gate silences an instance that the cluster regards as stopped. */
     if (is_waived(survey, resource))
