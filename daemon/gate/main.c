@@ -5,6 +5,7 @@
  * The agent runner executes this program in place of the agent (proto/runner/gate.h).  It answers as an OCF
  * agent does, with an exit code and an exit reason. */
 #include <errno.h>
+#include <fcntl.h>
 #include <inttypes.h>
 #include <signal.h>
 #include <stdio.h>
@@ -348,6 +349,51 @@ static const char *find_objection(struct launch *launch, bool in_slice)
     return NULL;
 }
 
+static bool is_interrupted(const struct launch *launch)
+{
+    return launch->record.token != 0 &&
+           programs_current_token(launch->pins, launch->resource, launch->record.token) == 0;
+}
+
+static int answer_interrupted(bool is_promoted)
+{
+    return answer(is_promoted ? RUNNER_OCF_FAILED_PROMOTED : RUNNER_OCF_ERROR,
+                  "its lease was interrupted, so the service gate drops its packets (" GATE_INTERRUPTED ")");
+}
+
+/* A unit that was stopped by hand would return to its slice, whose gate no lease would open again. */
+static struct hf_error *open_slice(const struct launch *launch)
+{
+    int cgroup =
+        launch->is_unit && launch->record.cgroup != NULL ? cgroup_open_locked(launch->record.cgroup) : -1;
+    struct hf_error *error;
+
+    if (cgroup < 0)
+        return NULL;
+    unlinkat(cgroup, CGROUP_BOUND_MARK, AT_REMOVEDIR);
+    error = programs_detach(cgroup);
+    close(cgroup);
+    return error;
+}
+
+/* The gate stays for as long as the instance runs, so it can still close. */
+static int monitor_remnant(struct launch *launch)
+{
+    int code = run_and_observe(launch);
+    bool is_promoted = code == RUNNER_OCF_RUNNING_PROMOTED || code == RUNNER_OCF_DEGRADED_PROMOTED;
+    struct hf_error *error;
+
+    if ((is_promoted || code == RUNNER_OCF_OK || code == RUNNER_OCF_DEGRADED) && is_interrupted(launch))
+        return answer_interrupted(is_promoted);
+    if (code != RUNNER_OCF_NOT_RUNNING)
+        return code;
+    error = open_slice(launch);
+    if (error != NULL)
+        return refuse(RUNNER_OCF_ERROR, error);
+    dismantle(launch);
+    return code;
+}
+
 /* serving is the agent's exit code for the role that needs the lease. */
 static int monitor(struct launch *launch, int serving)
 {
@@ -355,7 +401,6 @@ static int monitor(struct launch *launch, int serving)
     int degraded = promotable ? RUNNER_OCF_DEGRADED_PROMOTED : RUNNER_OCF_DEGRADED;
     bool in_slice = false;
     int code = run_monitor(launch, &in_slice);
-    uint64_t token = launch->record.token;
     HF_CLEANUP(hf_freep) char *reason = NULL;
     const char *objection;
 
@@ -364,10 +409,8 @@ static int monitor(struct launch *launch, int serving)
             observe(launch);
         return code;
     }
-    if (token != 0 && programs_current_token(launch->pins, launch->resource, token) == 0)
-        return answer(promotable ? RUNNER_OCF_FAILED_PROMOTED : RUNNER_OCF_ERROR,
-                      "its lease was interrupted, so the service gate drops its packets (" GATE_INTERRUPTED
-                      ")");
+    if (is_interrupted(launch))
+        return answer_interrupted(promotable);
     if (is_shut_in(launch))
         return answer(RUNNER_OCF_ERROR,
                       "the cluster did not start it, so the service gate drops its packets");
@@ -423,6 +466,8 @@ static int perform(struct launch *launch, enum gate_step step)
         return monitor(launch, RUNNER_OCF_OK);
     case GATE_MONITOR_PROMOTABLE:
         return monitor(launch, RUNNER_OCF_RUNNING_PROMOTED);
+    case GATE_MONITOR_REMNANT:
+        return monitor_remnant(launch);
     case GATE_ENTER:
     case GATE_NONE:
         break;

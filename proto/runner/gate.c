@@ -16,6 +16,7 @@ static const char *const step_names[] = {
     [GATE_PROBE] = "probe",
     [GATE_MONITOR] = "monitor",
     [GATE_MONITOR_PROMOTABLE] = "monitor-promotable",
+    [GATE_MONITOR_REMNANT] = "monitor-remnant",
     [GATE_ENTER] = "enter",
 };
 
@@ -35,6 +36,8 @@ enum gate_step gate_step_for(const struct operation *call, bool has_gate)
         return GATE_STOP;
     if (is_task(call, "demote"))
         return GATE_DEMOTE;
+    if (!gated && is_task(call, "monitor"))
+        return GATE_MONITOR_REMNANT;
     if (!gated)
         return is_task(call, "start") ? GATE_START_OUTSIDE : GATE_ENTER;
     if (is_task(call, "start"))

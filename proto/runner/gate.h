@@ -45,7 +45,8 @@ enum gate_step {
     GATE_PROBE,         /* also check that the machine supports gates */
     GATE_MONITOR,       /* also verify the gate */
     GATE_MONITOR_PROMOTABLE,
-    GATE_ENTER, /* only run the action in the cgroup */
+    GATE_MONITOR_REMNANT, /* a monitor or probe of an instance that has lost gated=true since its start */
+    GATE_ENTER,           /* only run the action in the cgroup */
 };
 
 /* has_gate says that the resource's record exists, which it does from a gated start until the stop. */

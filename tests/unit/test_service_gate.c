@@ -63,6 +63,7 @@ static void each_action_has_its_step(void **state)
     assert_int_equal(step_of("demote", 0, UNGATED, true), GATE_DEMOTE);
     assert_int_equal(step_of("stop", 0, UNGATED, true), GATE_STOP);
     assert_int_equal(step_of("start", 0, UNGATED, true), GATE_START_OUTSIDE);
+    assert_int_equal(step_of("monitor", 1000, UNGATED, true), GATE_MONITOR_REMNANT);
 
     for (enum gate_step step = GATE_NONE; step <= GATE_ENTER; step++)
         assert_int_equal(gate_step_parse(gate_step_name(step)), step);

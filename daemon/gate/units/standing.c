@@ -78,6 +78,19 @@ static struct hf_error *standing_shut(const char *resource, const char *unit, co
     return error;
 }
 
+/* A unit whose resource was renamed during maintenance stays in the slice of the old name. */
+static bool standing_is_other_gate(const char *resource, const char *slice)
+{
+    HF_CLEANUP(hf_freep) char *own = cgroup_for_resource(resource, true);
+    HF_CLEANUP(hf_freep) char *path = hf_asprintf("%.*s/%s", (int)(strrchr(own, '/') - own), own, slice);
+    int cgroup = cgroup_open(path);
+    bool is_gate = cgroup >= 0 && programs_are_attached(cgroup);
+
+    if (cgroup >= 0)
+        close(cgroup);
+    return is_gate;
+}
+
 /* A drop-in that sorts after the gate's can still move the unit to another slice. */
 static struct hf_error *standing_check_slice(const char *resource, const char *unit)
 {
@@ -86,7 +99,8 @@ static struct hf_error *standing_check_slice(const char *resource, const char *u
 
     if (systemd_connect(&bus) >= 0)
         actual = systemd_get_text(bus, path, SYSTEMD ".Service", "Slice");
-    if (actual == NULL || strcmp(actual, slice) == 0)
+    if (actual == NULL || strcmp(actual, slice) == 0 ||
+        (standing_is_run_by_cluster(unit) && standing_is_other_gate(resource, actual)))
         return NULL;
     return hf_error_new(HF_FAILED,
                         "%s would run outside its service gate, because a drop-in sets Slice=%s\n"
