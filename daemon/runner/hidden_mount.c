@@ -15,6 +15,7 @@
 #include <unistd.h>
 
 #include "lib/alloc.h"
+#include "lib/buf.h"
 #include "lib/log.h"
 
 static char *hidden_mount_path(const char *resource)
@@ -72,15 +73,45 @@ static char *hidden_mount_search_table(const char *disk, const char *directory)
     return found;
 }
 
+/* systemd derives the name of a mount unit from its directory; see systemd-escape(1). */
+static char *hidden_mount_directory_of_unit(const char *name, const char *end)
+{
+    struct hf_buf directory = {0};
+
+    hf_buf_putc(&directory, '/');
+    for (const char *at = name; at < end; at++) {
+        if (*at == '\\' && end - at > 3) {
+            hf_buf_putc(&directory, (char)strtol((char[]){at[2], at[3], '\0'}, NULL, 16));
+            at += 3;
+        } else {
+            hf_buf_add(&directory, *at == '-' ? "/" : at, 1);
+        }
+    }
+    return hf_buf_take(&directory);
+}
+
+/* Returns NULL if the resource is not a file system. */
+static char *hidden_mount_directory(const struct operation *call)
+{
+    const char *suffix = strrchr(call->type, '.');
+
+    if (strcmp(call->type, "Filesystem") == 0)
+        return hf_strdup(operation_param(call, "directory"));
+    return suffix != NULL && strcmp(suffix, ".mount") == 0
+               ? hidden_mount_directory_of_unit(call->type, suffix)
+               : NULL;
+}
+
 /* The directory identifies a disk that is configured by its label or UUID. */
 void runner_hidden_mount_note(const struct operation *call)
 {
-    HF_CLEANUP(hf_freep) char *configured = NULL, *mounted = NULL, *path = NULL;
+    HF_CLEANUP(hf_freep)
+    char *directory = hidden_mount_directory(call), *configured = NULL, *mounted = NULL, *path = NULL;
 
-    if (strcmp(call->type, "Filesystem") != 0 || strchr(call->resource, '/') != NULL)
+    if (directory == NULL || strchr(call->resource, '/') != NULL)
         return;
     configured = hidden_mount_disk_name(operation_param(call, "device"));
-    mounted = hidden_mount_search_table(configured, operation_param(call, "directory"));
+    mounted = hidden_mount_search_table(configured, directory);
     path = hidden_mount_path(call->resource);
     if (mounted != NULL && symlink(mounted, path) != 0 && errno != EEXIST)
         hf_warn("%s: cannot create %s: %s", call->resource, path, strerror(errno));

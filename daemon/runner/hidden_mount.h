@@ -1,8 +1,8 @@
 /* hidden_mount.h - finds a file system that its agent takes for unmounted, although the kernel still uses it.
  *
- * The agent Filesystem reads only its own mount table.  After `umount -l', or if a container has inherited
- * the mount, processes can keep writing to a disk that is not in that table.  sysfs lists a file system for
- * as long as anything uses it, and reading sysfs never waits for the disk. */
+ * The agent Filesystem and systemd read only their own mount table.  After `umount -l', or if a container has
+ * inherited the mount, processes can keep writing to a disk that is not in that table.  sysfs lists a file
+ * system for as long as anything uses it, and reading sysfs never waits for the disk. */
 #ifndef HF_RUNNER_HIDDEN_MOUNT_H
 #define HF_RUNNER_HIDDEN_MOUNT_H
 

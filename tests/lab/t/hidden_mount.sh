@@ -2,6 +2,7 @@
 # hidden_mount.sh - a file system is still in use although its agent no longer sees it.  No other node may mount it.
 # shellcheck disable=SC2317 # the functions are called by check and within
 . "$(dirname "$0")/../stories.sh"
+. "$top/tests/lab/units.sh"
 need losetup mkfs.ext4
 
 is_mounted() { on "$1" mountpoint /run/data; } # NODE
@@ -44,4 +45,19 @@ check "status names the disk" names_disk
 refute "n1 has not mounted the disk" is_mounted n1
 end_user n2
 within 90 "it does once the container has exited" is_mounted n1
+
+story "a mount unit"
+lab down
+units_cluster
+# These machines have no udev, so systemd would wait in vain for a path in /dev.
+for n in n1 n2; do on $n sh -c "mknod $disk b $(stat -c '%Hr %Lr' "$disk") && ln -s $disk /run/disk"; done
+printf '[Mount]\nWhat=/run/disk\nWhere=/run/data\n' | put_unit run-data.mount
+check "it runs on n1" hf n1 --wait=60 configure service run-data.mount with vip stop-timeout=6s
+in_background n1 'cd /run/data;'
+check "the mount point is gone" on n1 umount --lazy /run/data
+check "n1 enters standby" hf n1 node standby n1
+within 60 "status names the disk" names_disk
+refute "n2 has not mounted the disk" is_mounted n2
+end_user n1
+within 90 "it does once the process has exited" is_mounted n2
 finish
