@@ -472,7 +472,7 @@ static void units_look_for_outage(struct node *node, struct unit *unit)
 
 static void units_forget_returns(struct node *node, struct unit *unit)
 {
-    if (unit->returns > 0 && node->now < unit->returns_until)
+    if (unit->returns > 0 && node->now < unit->returns_until && started_with(node, unit->resource) == NULL)
         units_look_by(node->local->units, unit->returns_until);
     else if (unit->returns > 0)
         units_count_returns(node, unit, 0);
