@@ -332,7 +332,7 @@ static const char *find_objection(struct launch *launch, bool in_slice)
     struct inspection found;
 
     if (record->token == 0 || !is_attached(record->cgroup))
-        return "it was started outside the gate; hint: restart the resource";
+        return "it was started outside the gate; hint: restart it with 'holdfast resource restart'";
     found = observe(launch);
     while (record->leak == NULL &&
            hf_boottime_ms() < record->bound_at + (record->had_sockets ? SETTLE_MS : LISTEN_WAIT_MS)) {

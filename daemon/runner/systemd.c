@@ -529,6 +529,16 @@ static int stop(sd_bus *bus, const char *unit, struct job *job)
     return code;
 }
 
+/* The cluster never stops a unit that a probe has found stopped, so the drop-in would stay. */
+static int probe_and_release(sd_bus *bus, const char *unit)
+{
+    int code = probe(bus, unit);
+
+    if (code == RUNNER_OCF_NOT_RUNNING && remove_drop_in(unit))
+        unit_unload_later(bus, unit_root(), unit, true);
+    return code;
+}
+
 static int attempt(const char *action, const char *unit, int64_t kill_at, pid_t *killer)
 {
     sd_bus *bus = NULL;
@@ -547,7 +557,7 @@ static int attempt(const char *action, const char *unit, int64_t kill_at, pid_t 
     else if (strcmp(action, "stop") == 0)
         code = stop(bus, unit, &job);
     else if (getenv("HOLDFAST_PROBE") != NULL)
-        code = probe(bus, unit);
+        code = probe_and_release(bus, unit);
     else
         code = monitor(bus, unit);
     if (code == RUNNER_OCF_OK && strcmp(action, "stop") != 0) {

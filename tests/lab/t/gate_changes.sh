@@ -27,6 +27,11 @@ for n in n1 n2; do install_web_unit $n; done
 
 story "a lock is added to a running unit"
 check "an ungated service" set_gate false
+for _ in 1 2 3; do on n2 systemctl start web && await 20 is_down n2 web && sleep 1; done
+within 10 "repeated starts on n2 are reported" status_has 'keeps being started'
+check "it moves there" hf n1 --wait=60 resource move vip n2
+within 3 "which ends the report" status_lacks 'keeps being started'
+check "it moves back" hf n1 --wait=60 resource move vip n1
 check "it gets requires=lease" hf n1 --wait=60 resource meta web set requires lease
 check "status claims no lock yet" status_has 'none: \[ web'
 check "it restarts" hf n1 --wait=60 resource restart web
@@ -38,6 +43,7 @@ check "status still shows the lock" status_has 'lease: \[ web'
 check "the maintenance begins" maintenance on
 on n1 systemctl stop web
 check "the probe" refresh web
+check "it removes the drop-in" on n1 test ! -e /run/systemd/system/web.service.d
 check "the unit starts" on n1 systemctl start web
 within 10 "n1 answers" answers n1
 check "the maintenance ends" maintenance off
