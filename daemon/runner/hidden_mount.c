@@ -1,7 +1,7 @@
 /* hidden_mount.c - see hidden_mount.h.
  *
- * A note is a symbolic link to the kernel's name for the disk, such as "dm-3".  A short link needs no data
- * block, so it can be created even if /run is full. */
+ * A note is a symbolic link to the kernel's name for the disk and the directory of its first mount, as in
+ * "dm-3/srv/app".  A short link needs no data block, so it can be created even if /run is full. */
 #include "daemon/runner/hidden_mount.h"
 
 #include <errno.h>
@@ -18,31 +18,29 @@
 #include "lib/buf.h"
 #include "lib/log.h"
 
-static char *hidden_mount_path(const char *resource)
-{
-    return hf_asprintf(HF_RUNDIR "/mounted-%s", resource);
-}
+#define NOTE_PREFIX HF_RUNDIR "/mounted-"
 
-/* Returns the last component of the link's target, or NULL. */
+/* Returns the link's target, or NULL. */
 static char *hidden_mount_read_link(const char *link)
 {
     char target[PATH_MAX] = "";
 
-    return readlink(link, target, sizeof(target) - 1) > 0 ? hf_strdup(basename(target)) : NULL;
+    return readlink(link, target, sizeof(target) - 1) > 0 ? hf_strdup(target) : NULL;
 }
 
 /* Returns the kernel's name for a block device, or NULL.  A path outside /dev could be on a hung file system.
  */
 static char *hidden_mount_disk_name(const char *device)
 {
-    HF_CLEANUP(hf_freep) char *link = NULL;
+    HF_CLEANUP(hf_freep) char *link = NULL, *target = NULL;
     struct stat status;
 
     if (device == NULL || strncmp(device, "/dev/", strlen("/dev/")) != 0 || stat(device, &status) != 0 ||
         !S_ISBLK(status.st_mode))
         return NULL;
     link = hf_asprintf("/sys/dev/block/%u:%u", major(status.st_rdev), minor(status.st_rdev));
-    return hidden_mount_read_link(link);
+    target = hidden_mount_read_link(link);
+    return target != NULL ? hf_strdup(basename(target)) : NULL;
 }
 
 static bool hidden_mount_is_at(const struct mntent *mount, const char *directory)
@@ -53,7 +51,8 @@ static bool hidden_mount_is_at(const struct mntent *mount, const char *directory
            directory[length + strspn(directory + length, "/")] == '\0';
 }
 
-/* Returns the disk of a visible mount, or NULL.  The directory selects the mount if disk is NULL. */
+/* Describes the first visible mount of the disk as a note does, or returns NULL.  The directory selects the
+ * mount if disk is NULL. */
 static char *hidden_mount_search_table(const char *disk, const char *directory)
 {
     FILE *table = setmntent("/proc/self/mounts", "re");
@@ -61,16 +60,19 @@ static char *hidden_mount_search_table(const char *disk, const char *directory)
 
     if (table == NULL)
         return NULL;
-    for (const struct mntent *mount; (mount = getmntent(table)) != NULL;) {
+    for (const struct mntent *mount; found == NULL && (mount = getmntent(table)) != NULL;) {
         HF_CLEANUP(hf_freep) char *name = hidden_mount_disk_name(mount->mnt_fsname);
 
-        if (name != NULL && (disk != NULL ? strcmp(name, disk) == 0 : hidden_mount_is_at(mount, directory))) {
-            free(found);
-            found = HF_STEAL(name);
-        }
+        if (name != NULL && (disk != NULL ? strcmp(name, disk) == 0 : hidden_mount_is_at(mount, directory)))
+            found = hf_asprintf("%s%s", name, mount->mnt_dir);
     }
     endmntent(table);
     return found;
+}
+
+static char *hidden_mount_disk_of(const char *note)
+{
+    return note != NULL ? hf_strndup(note, strcspn(note, "/")) : NULL;
 }
 
 /* systemd derives the name of a mount unit from its directory; see systemd-escape(1). */
@@ -102,18 +104,30 @@ static char *hidden_mount_directory(const struct operation *call)
                : NULL;
 }
 
-/* The directory identifies a disk that is configured by its label or UUID. */
+/* The directory identifies a disk that is configured by its label or UUID, or in a unit. */
+static char *hidden_mount_disk_of_call(const struct operation *call)
+{
+    HF_CLEANUP(hf_freep) char *directory = hidden_mount_directory(call), *mount = NULL;
+    char *disk;
+
+    if (directory == NULL)
+        return NULL;
+    disk = hidden_mount_disk_name(operation_param(call, "device"));
+    if (disk != NULL)
+        return disk;
+    mount = hidden_mount_search_table(NULL, directory);
+    return hidden_mount_disk_of(mount);
+}
+
 void runner_hidden_mount_note(const struct operation *call)
 {
-    HF_CLEANUP(hf_freep)
-    char *directory = hidden_mount_directory(call), *configured = NULL, *mounted = NULL, *path = NULL;
+    HF_CLEANUP(hf_freep) char *disk = hidden_mount_disk_of_call(call), *first = NULL, *path = NULL;
 
-    if (directory == NULL || strchr(call->resource, '/') != NULL)
+    if (disk == NULL || strchr(call->resource, '/') != NULL)
         return;
-    configured = hidden_mount_disk_name(operation_param(call, "device"));
-    mounted = hidden_mount_search_table(configured, directory);
-    path = hidden_mount_path(call->resource);
-    if (mounted != NULL && symlink(mounted, path) != 0 && errno != EEXIST)
+    first = hidden_mount_search_table(disk, NULL);
+    path = hf_asprintf(NOTE_PREFIX "%s", call->resource);
+    if (first != NULL && symlink(first, path) != 0 && errno != EEXIST)
         hf_warn("%s: cannot create %s: %s", call->resource, path, strerror(errno));
 }
 
@@ -128,20 +142,44 @@ static bool hidden_mount_is_in_use(const char *disk)
     return is_in_use;
 }
 
-/* A visible mount belongs to this resource, which is then running, or to another one on the same disk. */
+static int hidden_mount_count_resources(const char *disk)
+{
+    glob_t found = {0};
+    int count = 0;
+
+    glob(NOTE_PREFIX "*", GLOB_NOSORT, NULL, &found);
+    for (size_t i = 0; i < found.gl_pathc; i++) {
+        HF_CLEANUP(hf_freep) char *note = hidden_mount_read_link(found.gl_pathv[i]);
+        HF_CLEANUP(hf_freep) char *noted = hidden_mount_disk_of(note);
+
+        count += noted != NULL && strcmp(noted, disk) == 0;
+    }
+    globfree(&found);
+    return count;
+}
+
+/* If the first mount is still there, the resource is running, or has only added a mount to one of the
+ * machine's own disks.  A later mount may be that of another resource, such as a subvolume. */
 char *runner_hidden_mount_find(const char *resource)
 {
-    HF_CLEANUP(hf_freep) char *path = hidden_mount_path(resource);
-    HF_CLEANUP(hf_freep) char *disk = hidden_mount_read_link(path), *visible = NULL;
+    HF_CLEANUP(hf_freep) char *path = hf_asprintf(NOTE_PREFIX "%s", resource);
+    HF_CLEANUP(hf_freep)
+    char *note = hidden_mount_read_link(path), *disk = hidden_mount_disk_of(note), *visible = NULL;
 
-    if (disk == NULL)
+    if (note == NULL)
         return NULL;
     visible = hidden_mount_search_table(disk, NULL);
-    if (visible != NULL || !hidden_mount_is_in_use(disk)) {
+    if (!hidden_mount_is_in_use(disk) ||
+        (visible != NULL && (strcmp(visible, note) == 0 || hidden_mount_count_resources(disk) > 1))) {
         unlink(path);
         return NULL;
     }
-    return hf_asprintf("/dev/%s is still in use, after 'umount -l' or in another mount namespace; "
-                       "hint: end the processes or containers that use it, or reset the node",
-                       disk);
+    if (visible != NULL)
+        return hf_asprintf(
+            "/dev/%s is still in use, because it is also mounted on %s; hint: unmount that directory", disk,
+            visible + strlen(disk));
+    return hf_asprintf(
+        "/dev/%s is still in use, for example after 'umount -l' or in another mount namespace; "
+        "hint: end the processes or containers that use it, or reset the node",
+        disk);
 }

@@ -60,4 +60,14 @@ within 60 "status names the disk" names_disk
 refute "n2 has not mounted the disk" is_mounted n2
 end_user n1
 within 90 "it does once the process has exited" is_mounted n2
+
+story "bind mounts"
+on n2 mkdir /run/data/part
+check "one is a resource" hf n1 --wait=60 configure primitive part Filesystem params device=/run/data/part directory=/run/part \
+    fstype=none options=bind force_unmount=false
+check "it stops although the disk stays mounted" hf n1 --wait=60 resource stop part
+check "another is made by hand" on n2 mount --mkdir --bind /run/data/part /run/export
+check "the unit's stop fails" says "also mounted on /run/export" hf n1 --wait=60 resource stop run-data.mount
+check "that mount is removed" on n2 umount /run/export
+within 60 "the block ends" status_lacks 'blocked'
 finish
