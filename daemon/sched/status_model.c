@@ -178,6 +178,21 @@ static bool has_own_lock(struct run *run, const struct resource *rsc, const stru
     return last != NULL ? sc_get(last->xml, HISTORY_LEASED) != NULL : sc_ieq(sc_attr(&rsc->meta, "requires"), "lease");
 }
 
+static bool awaits_probe_of_owner(struct run *run, const struct resource *rsc)
+{
+    for (int i = 0; i < run->nodes.n; i++) {
+        const struct node *node = run->nodes.at[i];
+        const struct past_op *last;
+
+        if (!node->online || !sc_was_started_on(rsc, node))
+            continue;
+        last = sc_last_change(sc_instance_history(run, node, rsc));
+        if (last == NULL || (last->task == TASK_MONITOR && sc_eq(sc_op_says(last, OP_STATUS), "-1")))
+            return true;
+    }
+    return false;
+}
+
 /* Fencing ends a block, and frees the resources of a node in maintenance.  However, no node is fenced while
  * nothing is managed. */
 static bool outlasts_fencing(const struct run *run, const struct resource *rsc)
@@ -207,6 +222,7 @@ static void fill_primitive(struct run *run, struct status_resource *out, const s
     if (!run->input->probes_first || rsc->active.n == 0 || sc_nodes_have(&rsc->active, rsc->pending_node))
         out->pending = rsc->pending_task;
     out->has_own_lock = has_own_lock(run, rsc, node);
+    out->is_unprobed = rsc->active.n == 0 && awaits_probe_of_owner(run, rsc);
     out->awaits_arrival = rsc->awaits_arrival;
     out->outlasts_fencing = run->fencing_enabled && outlasts_fencing(run, rsc);
     out->promotion_unconfirmed = role == ROLE_PROMOTED && is_promotion_unconfirmed(run, rsc);

@@ -66,6 +66,7 @@ static void add_finding(struct brief *brief, const struct status_report *report,
 /* --- resources --- */
 
 struct places {
+    bool is_unprobed;
     struct hf_buf promoted, promoting, other, ineligible, unseen;
     const char *pending;
     const char *absent_owner; /* a node that has the VIP, but no holdfastd that could record it */
@@ -115,6 +116,7 @@ static void find_places(const struct status_report *report, const struct status_
     places->failed = places->failed || resource->failed || resource->blocked;
     places->unmonitored = places->unmonitored || (resource->n_children == 0 && resource->unmonitored);
     places->waiting = places->waiting || resource->waiting || resource->node_unclean;
+    places->is_unprobed |= resource->is_unprobed;
     places->is_coming = places->is_coming ||
                         (resource->n_nodes == 0 && findings_find(&report->findings, FINDING_RESOURCE_STARTING,
                                                                  resource->id, NULL) != NULL);
@@ -174,6 +176,8 @@ static void add_resource(struct brief *brief, const struct status_report *report
         describe_places(resource, &places, &says);
     else if (resource->removed && places.pending == NULL) /* it may be parked on a lost node */
         hf_buf_puts(&says, "no longer configured");
+    else if (places.is_unprobed)
+        hf_buf_puts(&says, "being probed, and may be running");
     else if (places.is_coming && places.pending == NULL)
         hf_buf_puts(&says, "not known to run yet");
     else

@@ -116,6 +116,8 @@ situation "a refresh in maintenance" 'degraded cluster-maintenance (resource-sta
     "$maintain && forget n2 app && forget n1 proxy && forget n2 proxy"
 situation "its probe is running" 'degraded cluster-maintenance (resource-starting)' "$maintain && pend n2 app monitor"
 situation "its probe finds nothing" 'down resource-stopped cluster-maintenance' "$maintain && forget n2 app && settle"
+cp settled.xml cib.xml && forget n2 app && forget n2 db && attribute n2 'holdfast-private-#started' 'db app'
+same "an unprobed resource may be running" "1 2" "$(holdfast status --brief | grep -c 'shop.*may be running') $(holdfast status | grep -c 'Stopped.*may be running')"
 second_instance() { sed -i '/<node_state id="1"/,/<\/node_state>/{/id="app_last_0"/s/rc-code="7"/rc-code="0"/}' cib.xml; }
 situation "a probe finds a second instance in maintenance" 'degraded cluster-maintenance resource-duplicated' \
     "$maintain && second_instance"

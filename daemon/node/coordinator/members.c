@@ -154,7 +154,7 @@ static void give_up_on(struct node *node, const char *name, const char *id, stru
     } else {
         node_log(node, LOG_ERR,
                  "%s: its daemon did not come back; without fencing, its resources cannot be recovered until "
-                 "holdfastd runs again",
+                 "holdfastd runs again, or the machine is off or reset",
                  name);
         cib_status_set_attribute(update, id, "maintenance", "true");
         cib_status_set_attribute(update, id, NODE_LEFT_ALONE, "true");
