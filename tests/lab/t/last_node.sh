@@ -27,7 +27,7 @@ check "it still has the VIP" has_vip n1
 check "the maintenance begins" hf n1 --wait=60 maintenance on
 check "the cluster stops on n1" hf n1 --force cluster stop
 within 30 "n2 is alone" online n2 n2
-check "node delete names the right command" says 'holdfast leave n1' hf n2 node delete n1
+check "node delete names the right command" says 'holdfast fence confirm n1' hf n2 node delete n1
 check "n1 cannot be removed" says 'may still be running' hf n2 leave n1
 
 story "the node is off"
