@@ -55,6 +55,7 @@ struct own_lease {
 
     enum lapse lapse;
     int64_t lapse_due;     /* ms: the end of LAPSE_SUSPECTED or LAPSE_STOPPING */
+    bool has_lone_plan;    /* this node has just made a plan alone, after a lapse */
     struct id_set overdue; /* the units that were stopped out of order during this lapse */
 };
 
@@ -118,6 +119,11 @@ bool own_lease_is_claimed(const struct node *node)
     return node->local->lease->current.hold_ms != 0 && node->local->lease->confirmed.hold_ms != 0;
 }
 
+static bool own_lease_is_alone(const struct node *node)
+{
+    return node->n_members == 1 && !node->corosync_quorate;
+}
+
 /* --- inputs --- */
 
 /* A new guard that has not found its predecessor's file does not know that the node is bound, or until when.
@@ -155,6 +161,7 @@ void own_lease_terms(struct node *node, const struct node_message *message)
     struct own_lease *lease = node->local->lease;
 
     lease->has_terms = lease->is_stale = true;
+    lease->has_lone_plan = lease->lapse == LAPSE_STOPPING && own_lease_is_alone(node);
     lease->stop_ms = (uint32_t)message->ticket;
     lease->awaits_migration = message->rc != 0;
     id_set_assign(&lease->shared, message->text);
@@ -528,6 +535,14 @@ static void own_lease_force_stop(struct node *node, const struct operation *star
     leases_run_at_once(node, start, "stop");
 }
 
+/* The plan has no stop for such a resource, and its other actions may take all the time that is left. */
+static void own_lease_stop_unparked(struct node *node, const struct operation *start)
+{
+    if (id_set_has(&node->local->lease->to_park, start->resource) &&
+        !started_is_ending(node, start->resource) && !failed_stops_has(node, start->resource))
+        own_lease_force_stop(node, start);
+}
+
 /* If systemd does not answer, a stop hangs or fails, and the stops that are ordered after it never begin. */
 static void own_lease_stop_overdue(struct node *node, const struct operation *start)
 {
@@ -549,15 +564,17 @@ static void own_lease_follow_lapse(struct node *node, bool is_idle)
 {
     struct own_lease *lease = node->local->lease;
     bool has_lapsed = own_lease_has_lapsed(node);
-    bool is_alone = node->n_members == 1 && !node->corosync_quorate;
 
     if (lease->lapse == LAPSE_STOPPING &&
-        (!has_lapsed || (is_alone && is_idle) || lease->lapse_due <= node->now)) {
+        (!has_lapsed || (own_lease_is_alone(node) && is_idle) || lease->lapse_due <= node->now)) {
         lease->lapse = LAPSE_STUCK;
         if (has_lapsed)
             started_each(node, own_lease_force_stop);
         node_effect_add(node, NODE_REJOIN_GROUP);
     }
+    if (lease->lapse == LAPSE_STOPPING && lease->has_lone_plan)
+        started_each(node, own_lease_stop_unparked);
+    lease->has_lone_plan = false;
     if (lease->lapse == LAPSE_STOPPING && own_lease_kill_time(lease) <= node->now)
         started_each(node, own_lease_stop_overdue);
     if (!has_lapsed) {
