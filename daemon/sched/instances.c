@@ -219,9 +219,16 @@ static void reserve_for_blocked(struct run *run, const struct resources *instanc
 
     if (node == NULL || !failed_below(blocked) || !sc_flag_below(blocked, RSC_BLOCKED, true))
         return;
-    for (int i = 0; i < instances->n; i++)
-        if (!sc_nodes_have(&instances->at[i]->active, node))
-            sc_score_node(run, instances->at[i], node, -SC_INFINITY, SC_NOTE_STATE);
+    for (int i = 0; i < instances->n; i++) {
+        struct resource *other = instances->at[i];
+
+        if (sc_nodes_have(&other->active, node))
+            continue;
+        if (blocked->parent->clone->max == 1 && failed_below(other)) /* a restart would add an instance again */
+            sc_score_all(run, other, -SC_INFINITY, SC_NOTE_STATE);
+        else
+            sc_score_node(run, other, node, -SC_INFINITY, SC_NOTE_STATE);
+    }
 }
 
 /* Gives max_total of the instances a node, at most max_per_node on each. */

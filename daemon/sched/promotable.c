@@ -343,6 +343,8 @@ bool sc_may_be_promoted_still(struct run *run, const struct resource *rsc)
     last = sc_last_change(sc_instance_history(run, node, rsc));
     if (last != NULL && sc_get(last->xml, HISTORY_WAS_PROMOTED) != NULL)
         return true;
+    if (last != NULL && last->task == TASK_MONITOR && sc_eq(sc_op_says(last, OP_STATUS), "-1"))
+        return true; /* a probe has replaced that stop, and has not shown the role yet */
     if (sc_failcount(run, node, (struct resource *)rsc, NULL, FC_EFFECTIVE, NULL) == 0)
         return false;
     for (int i = 0; i < node->failcounts.n; i++)

@@ -126,7 +126,7 @@ static void visit_one(const struct visit *visit, struct resource *rsc, bool prom
 }
 
 /* An instance of the clone that no member is known to run, although a failed or pending probe may have used
- * it up. */
+ * it up; or the only instance, if it has failed. */
 static struct resource *unconfirmed_instance(const struct visit *visit, const struct resource *clone,
                                              const char *id)
 {
@@ -134,7 +134,8 @@ static struct resource *unconfirmed_instance(const struct visit *visit, const st
         struct resource *rsc = sc_find_in_instance(clone->children.at[i], id);
 
         if (rsc != NULL && !(rsc->flags & RSC_REMOVED) && rsc->held_by == NULL &&
-            !runs_elsewhere(visit->run, visit->node, rsc))
+            (!runs_elsewhere(visit->run, visit->node, rsc) ||
+             (clone->clone->max == 1 && (rsc->flags & RSC_FAILED))))
             return rsc;
     }
     return NULL;

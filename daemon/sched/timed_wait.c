@@ -170,9 +170,11 @@ static void hold(const struct visit *visit, struct resource *rsc, bool promoted)
     struct run *run = visit->run;
     struct node *node = visit->node;
     bool is_kept = sc_is_listed(node->lost.kept, rsc->xml_id);
+    bool may_have_taken_over = node->lost.unknown && !node->lost.heard;
     int64_t left = 0;
 
-    if (!sc_is_exclusive(run, rsc, promoted) || sc_is_replaced(visit, rsc, promoted, is_kept))
+    if (!sc_is_exclusive(run, rsc, promoted) ||
+        sc_is_replaced(visit, rsc, promoted, is_kept || may_have_taken_over))
         return;
     if (node->maintenance || node->lost.heard || is_kept)
         left = SCHED_NO_END; /* the node does not stop it */
