@@ -50,9 +50,10 @@ static void shared_units_note_mount(struct search *search, const xmlNode *primit
     rival = shared_units_rival(search, id, device);
     if (rival == NULL)
         return;
-    message = hf_asprintf("%s and %s both mount %s, so two nodes can write to it at once\n"
-                          "hint: never enable both resources",
-                          rival, id, device);
+    message = hf_asprintf(
+        "%s and %s both mount %s, so two nodes can write to it at once unless they are colocated\n"
+        "hint: never enable both resources; the stop of one may also unmount the other",
+        rival, id, device);
     search->visit(search->context, message);
 }
 

@@ -67,7 +67,8 @@ static void find_no_spare(const struct sched_service *service, const char *subje
         return;
     finding =
         findings_add(findings, FINDING_NO_FAILOVER, service->is_critical ? SEVERITY_DEGRADED : SEVERITY_INFO,
-                     subject, NULL, "%s has no node to fail over to", name);
+                     subject, NULL, "%s %s no node to fail over to", name,
+                     reason->kind == SCHED_CAUSE_FAILED ? "may have" : "has"); /* a failure is retried */
     if (reason->on != NULL)
         finding_append(finding, ", because it needs %s", reason->on);
     evidence_explain(findings, finding, reason);

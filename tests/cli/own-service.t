@@ -102,5 +102,5 @@ $ holdfast resource stop again; holdfast configure verify | grep both
 Requested the stop of resource again (target-role=Stopped).
 warning: myapp and again both control the unit myapp.service, so it can run on two nodes at once
 $ for id in one two; do holdfast --force configure primitive $id ocf:heartbeat:Filesystem params device=/dev/sdb directory=/$id fstype=xfs; done 2>&1 | grep both
-holdfast: warning: one and two both mount /dev/sdb, so two nodes can write to it at once
-hint: never enable both resources
+holdfast: warning: one and two both mount /dev/sdb, so two nodes can write to it at once unless they are colocated
+hint: never enable both resources; the stop of one may also unmount the other

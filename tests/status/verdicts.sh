@@ -284,7 +284,7 @@ situation "a stop fails during a standby" 'down resource-stopped resource-stoppe
 says "app is not running: db on n2: stop failed"
 situation "the VIP is banned from the backup" 'degraded no-failover' 'holdfast resource ban vip-clone n2 && settle'
 situation "the backup's proxy fails" 'degraded instance-stopped no-failover (operation-failed)' 'fail_start n2 proxy'
-says "192.0.2.10 has no node to fail over to, because it needs proxies"
+says "192.0.2.10 may have no node to fail over to, because it needs proxies"
 sick_proxy() { # NODE
     holdfast configure monitor proxy 10s && settle &&
         sed -i "/<node_state id=\"${1#n}\"/,/<\/node_state>/{/id=\"proxy_monitor_10000\"/s/rc-code=\"0\"/rc-code=\"1\"/}" cib.xml
