@@ -174,6 +174,24 @@ static void the_new_owner_is_not_said_to_be_stopping(struct report *report)
     cluster_free(cluster);
 }
 
+static void a_failure_hurries_the_earlier_monitors_of_its_group(struct report *report)
+{
+    const char *group = STORY_BEGIN("false") STORY_RESOURCE(
+        "<group id='g'><primitive id='fs' class='ocf' provider='heartbeat' type='Dummy'><operations>"
+        "<op id='fs-monitor' name='monitor' interval='1h'/></operations></primitive>"
+        "<primitive id='r' class='ocf' provider='heartbeat' type='Dummy'><operations>"
+        "<op id='r-monitor' name='monitor' interval='2s'/></operations></primitive></group>") "</change>";
+    struct cluster *cluster = one_resource_cluster(report, (struct cluster_options){.configuration = group});
+
+    one_resource_place(report, cluster, N1);
+    cluster_break(cluster, N1, "fs");
+    cluster_break(cluster, N1, "r");
+    cluster_elapse(cluster, 5000);
+    expect(report, cluster_where(cluster, "fs") == N1 && one_resource_status_says(cluster, N1, "fs: monitor"),
+           "fs was recovered too");
+    cluster_free(cluster);
+}
+
 /* Compares the forecast with what the loss of n2 really does. */
 static void expect_failover_by_watchdog(struct report *report, struct cluster *cluster)
 {
@@ -229,11 +247,17 @@ static void fencing_frees_a_node_in_maintenance(struct report *report)
 int main(int argc, char **argv)
 {
     static const struct story stories[] = {
-        STORY(a_cleanup_does_not_end_an_outage),         STORY(a_cleanup_after_a_recovery_is_no_outage),
-        STORY(a_move_after_a_recovery_is_no_outage),     STORY(a_node_that_returns_has_forgotten_the_cleanup),
-        STORY(a_gated_resource_waits_for_its_lock),      STORY(another_resource_waits_for_the_node_lease),
-        STORY(the_new_owner_is_not_said_to_be_stopping), STORY(fencing_ends_a_block),
-        STORY(fencing_frees_a_node_in_maintenance),      {NULL, NULL},
+        STORY(a_cleanup_does_not_end_an_outage),
+        STORY(a_cleanup_after_a_recovery_is_no_outage),
+        STORY(a_move_after_a_recovery_is_no_outage),
+        STORY(a_node_that_returns_has_forgotten_the_cleanup),
+        STORY(a_gated_resource_waits_for_its_lock),
+        STORY(another_resource_waits_for_the_node_lease),
+        STORY(the_new_owner_is_not_said_to_be_stopping),
+        STORY(fencing_ends_a_block),
+        STORY(fencing_frees_a_node_in_maintenance),
+        STORY(a_failure_hurries_the_earlier_monitors_of_its_group),
+        {NULL, NULL},
     };
 
     return story_main(stories, argc, argv);

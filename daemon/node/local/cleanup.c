@@ -205,3 +205,21 @@ void node_hurry(struct node *node, const char *resource)
             node_effect_add(node, NODE_HURRY)->resource = hf_strdup(name);
     }
 }
+
+/* A service often fails because its file system has gone, and its restart would then write to the bare mount
+ * point. */
+void node_hurry_group(struct node *node, const struct operation_result *result)
+{
+    HF_CLEANUP(hf_freep) char *id = NULL;
+    const xmlNode *member;
+
+    if (result->op.interval_ms == 0 || result->status != RUNNER_DONE || !operation_result_failed(result))
+        return;
+    id = hf_strndup(result->op.resource, strcspn(result->op.resource, ":"));
+    member = cib_document_find(cib_replica_document(node->replica), id);
+    if (member == NULL || !hf_xml_is(member->parent, "group"))
+        return;
+    for (const xmlNode *earlier = member->prev; earlier != NULL; earlier = earlier->prev)
+        if (hf_xml_is(earlier, "primitive"))
+            node_hurry(node, hf_xml_get_or(earlier, "id", ""));
+}

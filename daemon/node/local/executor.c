@@ -365,6 +365,7 @@ static void end_result(struct node *node, const struct operation_result *result)
         units_stopping(node, result->op.resource, false);
     if (result->op.interval_ms == 0)
         units_result(node, result);
+    node_hurry_group(node, result);
     if (!executor_records(result) || is_overtaken(node, result)) {
         end_unrecorded(node, result, result->rc, result->status);
         if (result->status == RUNNER_NOT_CONNECTED && result->sequence != 0) /* the runner found no node lease */

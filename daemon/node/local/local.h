@@ -30,6 +30,8 @@ int64_t audit_deadline(const struct node *node);
 void node_cleanup(struct node *node, const char *resource, bool refresh, bool confirms_stop);
 /* Runs the local monitors of a resource and its members now. */
 void node_hurry(struct node *node, const char *resource);
+/* If a monitor has failed, runs those of the earlier members of its group now. */
+void node_hurry_group(struct node *node, const struct operation_result *result);
 
 /* --- observations.c --- */
 
