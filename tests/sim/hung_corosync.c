@@ -403,6 +403,8 @@ static void a_majority_that_delivers_nothing_keeps_its_resources(struct report *
         world_report_empty_ring(cluster->world, 1U << N2 | 1U << N3);
     }
     expect(report, cluster_count(cluster, "stop") == stops, "nothing was stopped");
+    cluster_elapse(cluster, TAKEOVER_MS);
+    expect(report, cluster_count(cluster, "stop") == stops, "nor while corosync forms no ring at all");
     for (unsigned node = 0; node < 3; node++)
         world_hang_corosync(cluster->world, node, false);
     one_resource_expect(report, cluster, N3);

@@ -23,11 +23,10 @@ struct silence {
         SILENCE_AWAITING, /* a message was sent */
         SILENCE_OVERDUE,
     } state;
-    int64_t since;       /* ms: the last delivery */
-    int64_t sent_at;     /* ms: the first message since then */
-    int64_t ring_due;    /* ms: a new ring should have delivered it by then */
-    int64_t majority_at; /* ms: the last ring of a majority that has not delivered it */
-    int64_t due;         /* ms: the end of this state */
+    int64_t since;    /* ms: the last delivery */
+    int64_t sent_at;  /* ms: the first message since then */
+    int64_t ring_due; /* ms: a new ring should have delivered it by then */
+    int64_t due;      /* ms: the end of this state */
     enum { PING_NONE, PING_PLANNED, PING_SENT, PING_UNANSWERED } ping;
     int64_t ping_due; /* ms: the end of PING_PLANNED or PING_SENT */
 };

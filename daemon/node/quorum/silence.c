@@ -26,7 +26,7 @@ enum {
     SECOND_LOOK_MS = 100,
     PING_AFTER_MS = 500,
     DELAYED_MS = 250,
-    PATIENCE_MS = 60000,                     /* for a corosync that answers, under the node lease */
+    PATIENCE_MS = 60000,                     /* before the serving node of a pair offers the lock */
     PING_IDLE_MS = CIB_RELAXED_MS / 2 + 100, /* once between two messages */
 };
 
@@ -162,8 +162,6 @@ void silence_ring(struct node *node)
         return;
     }
     silence->ring_due = due;
-    if (node->n_names > 2 && node->corosync_quorate)
-        silence->majority_at = node->now;
     if (silence->due < due)
         silence->due = due;
     silence_pinged(node);
@@ -199,16 +197,13 @@ static bool silence_step_sends(const struct node *node)
     return false;
 }
 
-/* A node gains nothing by stopping while no other can take over.  That is so if corosync keeps reporting it
- * in a majority, or if the other node of a pair does not keep the lock that it is offered (yield.c). */
+/* A node gains nothing by stopping while no other can take over.  That is so until another partition keeps
+ * the lock that it is offered (yield.c). */
 static bool silence_is_tolerable(const struct node *node)
 {
-    const struct silence *silence = &node->quorum->silence;
-    int64_t since = silence->majority_at > silence->since ? silence->majority_at : silence->since;
-    bool is_patient = node->now < since + PATIENCE_MS || node->n_names == 2;
     uint32_t term;
 
-    return node->quorum->pause_ms != 0 && !silence_is_unanswered(node) && is_patient &&
+    return node->quorum->pause_ms != 0 && !silence_is_unanswered(node) &&
            (quorum_now(node, &term) == CIB_QUORUM_YES || quorum_grace(node) != INT64_MAX);
 }
 
