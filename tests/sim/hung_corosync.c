@@ -362,6 +362,19 @@ static void an_excluded_node_leaves_the_lock_to_the_majority(struct report *repo
     }
 }
 
+static void a_minority_gives_up_the_lock_without_a_plan(struct report *report)
+{
+    struct cluster *cluster = broken_link_cluster(report, 3, 1);
+    unsigned excluded = cluster_decider(cluster);
+
+    world_hang_corosync(cluster->world, excluded, true);
+    cluster_elapse(cluster, TOKEN_MS);
+    world_report_lone_ring(cluster->world, excluded);
+    cluster_elapse(cluster, 1000);
+    expect(report, cluster_decider(cluster) != excluded, "another node has the lock");
+    cluster_free(cluster);
+}
+
 /* The excluded node keeps trying to join, so the majority forms one ring after another as well. */
 static void a_minority_does_not_take_the_lock_from_a_stale_majority(struct report *report)
 {
@@ -479,6 +492,7 @@ static const struct story stories[] = {
     STORY(a_majority_that_delivers_nothing_keeps_its_resources),
     STORY(a_node_that_cannot_act_does_not_keep_a_lock_that_it_wins_back),
     STORY(an_excluded_node_does_not_blame_the_daemons_of_the_others),
+    STORY(a_minority_gives_up_the_lock_without_a_plan),
     {NULL, NULL},
 };
 

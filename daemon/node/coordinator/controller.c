@@ -105,12 +105,11 @@ static bool all_claim_leases(const struct node *node)
     for (size_t i = 0; i < node->n_members; i++)
         if (hf_xml_get(node_cib_state(node, node->members[i].id), NODE_LEASE_HOLD) == NULL)
             return false;
-    return true;
+    return node->n_members > 0;
 }
 
 /* Corosync has no quorum here, but the lock is, and while it is nobody else can go on.  With fencing they
- * make sure themselves that nothing runs here before they start it; without, it has to have stopped,
- * unless the node leases make them wait. */
+ * make sure themselves that nothing runs here before they start it; without, it has to have stopped. */
 static void end_lock(struct node *node)
 {
     struct controller *controller = node->controller;
@@ -121,7 +120,7 @@ static void end_lock(struct node *node)
     status = sched_status(controller->plan);
     if (status->have_quorum)
         return;
-    if (!node_fencing_enabled(node) && !all_claim_leases(node)) {
+    if (!node_fencing_enabled(node)) {
         if (!controller_idle(node))
             return;
         if (sched_graph(controller->plan)->n_actions > 0) {
@@ -146,6 +145,9 @@ void controller_run(struct node *node)
 {
     struct controller *controller = node->controller;
 
+    /* The node leases make the others wait, so this needs no plan, which a broken link can delay for long. */
+    if (quorum_wastes_lock(node) && all_claim_leases(node))
+        quorum_drained(node);
     if (controller == NULL)
         return;
     if (controller->walk != NULL && transition_deadline(controller->walk) <= node->now) {
