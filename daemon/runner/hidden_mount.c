@@ -19,6 +19,7 @@
 #include "lib/log.h"
 
 #define NOTE_PREFIX HF_RUNDIR "/mounted-"
+#define FIRST_PID_NAMESPACE 0xEFFFFFFCU /* the inode that the kernel reserves for it */
 
 /* Returns the link's target, or NULL. */
 static char *hidden_mount_read_link(const char *link)
@@ -158,19 +159,37 @@ static int hidden_mount_count_resources(const char *disk)
     return count;
 }
 
+/* A container sees the file systems of the whole machine in sysfs, perhaps those of another node. */
+static bool hidden_mount_has_own_kernel(void)
+{
+    struct stat status;
+
+    return stat("/proc/self/ns/pid", &status) == 0 && status.st_ino == FIRST_PID_NAMESPACE;
+}
+
+/* Without a note, someone else may have mounted the configured disk. */
+static char *hidden_mount_suspect(const struct operation *call, const char *note)
+{
+    if (note != NULL)
+        return hidden_mount_disk_of(note);
+    return strcmp(call->type, "Filesystem") == 0 && hidden_mount_has_own_kernel()
+               ? hidden_mount_disk_name(operation_param(call, "device"))
+               : NULL;
+}
+
 /* If the first mount is still there, the resource is running, or has only added a mount to one of the
  * machine's own disks.  A later mount may be that of another resource, such as a subvolume. */
-char *runner_hidden_mount_find(const char *resource)
+char *runner_hidden_mount_find(const struct operation *call)
 {
-    HF_CLEANUP(hf_freep) char *path = hf_asprintf(NOTE_PREFIX "%s", resource);
+    HF_CLEANUP(hf_freep) char *path = hf_asprintf(NOTE_PREFIX "%s", call->resource);
     HF_CLEANUP(hf_freep)
-    char *note = hidden_mount_read_link(path), *disk = hidden_mount_disk_of(note), *visible = NULL;
+    char *note = hidden_mount_read_link(path), *disk = hidden_mount_suspect(call, note), *visible = NULL;
 
-    if (note == NULL)
+    if (disk == NULL)
         return NULL;
     visible = hidden_mount_search_table(disk, NULL);
-    if (!hidden_mount_is_in_use(disk) ||
-        (visible != NULL && (strcmp(visible, note) == 0 || hidden_mount_count_resources(disk) > 1))) {
+    if (!hidden_mount_is_in_use(disk) || (visible != NULL && (note == NULL || strcmp(visible, note) == 0 ||
+                                                              hidden_mount_count_resources(disk) > 1))) {
         unlink(path);
         return NULL;
     }

@@ -11,8 +11,8 @@
 /* Records the disk that the call's resource has mounted, if any.  The note is a file, so it outlasts the
  * runner. */
 void runner_hidden_mount_note(const struct operation *call);
-/* Returns a reason with a hint if the resource's recorded disk is in use without a visible mount, or NULL.
+/* Returns a reason with a hint if the resource's disk is in use although its mount has gone, or NULL.
  * The caller frees the result. */
-char *runner_hidden_mount_find(const char *resource);
+char *runner_hidden_mount_find(const struct operation *call);
 
 #endif

@@ -189,7 +189,7 @@ static bool awaits_stuck(struct runner_process *process)
     free(process->stuck);
     process->stuck = runner_stuck_find(call->resource);
     if (process->stuck == NULL)
-        process->stuck = runner_hidden_mount_find(call->resource);
+        process->stuck = runner_hidden_mount_find(call);
     if (process->stuck == NULL)
         return false;
     if (process->pidfd_open)

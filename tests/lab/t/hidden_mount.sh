@@ -14,6 +14,17 @@ truncate -s 8M "$scratch/image"
 mkfs.ext4 -q -L "hidden$$" "$scratch/image"
 disk=$(losetup --find --show "$scratch/image") || { skip "a hidden mount" "there is no loop device"; finish; }
 trap 'losetup --detach "$disk"; ended' EXIT
+
+story "a mount that no probe has seen"
+if [ "$(stat -Lc %i /proc/self/ns/pid)" = $((0xEFFFFFFC)) ]; then
+    check "the probe fails" says "$disk is still in use" unshare --mount sh -c "mount $disk $scratch && cd $scratch &&
+        umount --lazy $scratch && $HOLDFAST_BUILD/holdfast-runner --call --timeout 3000 ocf:heartbeat:Filesystem monitor \
+        device=$disk directory=$scratch fstype=ext4"
+else
+    skip "the probe fails" "this machine is a container"
+fi
+
+story "a cluster"
 check "the lab is up" lab up --nodes 2 --arbiter --lease 2000 --token 2000
 check "a file system on n1" hf n1 --wait=60 configure load update - <<CRM
 property stonith-enabled=false
