@@ -85,7 +85,7 @@ void sc_note_promotion_with(struct run *run, const struct resource *instance, co
 void sc_note_drags(struct run *run, const struct resource *primary, const struct node *node, int score,
                    const struct resource *dependent, const struct colocation *colocation)
 {
-    if (!run->input->show_scores)
+    if (!run->input->show_scores || !node->online) /* every resource avoids an offline node */
         return;
     sc_note(run, primary, node, score, SC_NOTE_COLOCATION, colocation->id);
     sc_last_note(run)->cause = hf_arena_printf(run->arena, "%s %s run with %s, and %s this node",

@@ -187,7 +187,7 @@ void find_node_problems(const struct status_report *report, struct findings *fin
     if (report->model->maintenance_mode)
         finding_set_remedy(
             findings_add(findings, FINDING_CLUSTER_MAINTENANCE, SEVERITY_DEGRADED, "", NULL,
-                         "the cluster is in maintenance: nothing is started, stopped or recovered"),
+                         "the cluster is in maintenance: resources are not monitored or recovered"),
             "holdfast configure property maintenance-mode=false");
     find_mixed_versions(report, findings);
 }

@@ -118,6 +118,8 @@ situation "its probe is running" 'degraded cluster-maintenance (resource-startin
 situation "its probe finds nothing" 'down resource-stopped cluster-maintenance' "$maintain && forget n2 app && settle"
 cp settled.xml cib.xml && forget n2 app && forget n2 db && attribute n2 'holdfast-private-#started' 'db app'
 same "an unprobed resource may be running" "1 2" "$(holdfast status --brief | grep -c 'shop.*may be running') $(holdfast status | grep -c 'Stopped.*may be running')"
+cp settled.xml cib.xml && { holdfast configure location pref shop 100: n2 && offline n2 && settle; } >steps.log 2>&1
+same "a group avoids no node that is merely offline" 0 "$(holdfast status | grep -c 'avoids this node')"
 second_instance() { sed -i '/<node_state id="1"/,/<\/node_state>/{/id="app_last_0"/s/rc-code="7"/rc-code="0"/}' cib.xml; }
 situation "a probe finds a second instance in maintenance" 'degraded cluster-maintenance resource-duplicated' \
     "$maintain && second_instance"
