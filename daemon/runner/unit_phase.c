@@ -11,6 +11,7 @@
 
 /* By default, systemd gives up on a stop or a start after 90 s.  A unit may have turned that off. */
 enum { STUCK_MS = 120 * 1000 };
+enum { REREADS_MAX = 5 };
 enum { CGROUP_FILE_MAX = 64 * 1024 };
 
 /* Returns NULL if the unit has no job.  The caller frees. */
@@ -66,9 +67,8 @@ static bool phase_packages_are_locked(void)
     return locked;
 }
 
-enum unit_phase unit_phase(sd_bus *bus, const char *unit)
+static enum unit_phase phase_read(sd_bus *bus, const char *path)
 {
-    HF_CLEANUP(hf_freep) char *path = systemd_unit_path(unit);
     HF_CLEANUP(hf_freep) char *state = systemd_get_text(bus, path, SYSTEMD_UNIT, "ActiveState");
 
     if (state == NULL)
@@ -80,6 +80,22 @@ enum unit_phase unit_phase(sd_bus *bus, const char *unit)
     if ((strcmp(state, "inactive") == 0 || strcmp(state, "deactivating") == 0) && phase_packages_are_locked())
         return UNIT_UPGRADING;
     return strcmp(state, "deactivating") == 0 ? UNIT_STOPPING : UNIT_OTHER;
+}
+
+/* The state and the job are read separately.  A restart that ends between the two would look like a stop. */
+enum unit_phase unit_phase(sd_bus *bus, const char *unit)
+{
+    HF_CLEANUP(hf_freep) char *path = systemd_unit_path(unit);
+    enum unit_phase phase = phase_read(bus, path);
+
+    for (int i = 0; i < REREADS_MAX && phase != UNIT_ACTIVE && phase != UNIT_RESTARTING; i++) {
+        uint64_t changed_us = phase_time(bus, path, "StateChangeTimestampMonotonic");
+
+        phase = phase_read(bus, path);
+        if (phase_time(bus, path, "StateChangeTimestampMonotonic") == changed_us)
+            break;
+    }
+    return phase;
 }
 
 /* With the other values of KillMode, processes such as ssh sessions are meant to outlive their service. */

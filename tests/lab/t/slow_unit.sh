@@ -120,6 +120,19 @@ printf '[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/bin/false\nExec
 refute "a start fails" agent start remote
 check "that leaves nothing to stop" agent stop remote
 
+story "a monitor coincides with the end of a restart"
+printf '[Unit]\nStartLimitIntervalSec=0\n[Service]\nExecStart=/bin/sleep infinity\nKillSignal=SIGWINCH\nTimeoutStopSec=100ms\n' |
+    put_unit stubborn.service
+survives_restarts() {
+    local restarts failures=0
+    on n1 sh -c 'for i in $(seq 40); do systemctl restart stubborn; done' &
+    restarts=$!
+    while kill -0 "$restarts" 2>/dev/null; do agent monitor stubborn || failures=$((failures + 1)); done
+    wait "$restarts" && [ "$failures" = 0 ]
+}
+check "the unit starts" agent start stubborn
+check "no monitor fails" survives_restarts
+
 story "a probe waits for a start that systemd has queued"
 printf '[Service]\nType=oneshot\nExecStart=/bin/sleep 3\n' | put_unit early.service
 printf '[Unit]\nWants=early.service\nAfter=early.service\n[Service]\nExecStart=/bin/sleep infinity\n' | put_unit late.service
