@@ -238,6 +238,15 @@ static struct actions predecessor_stops(struct run *run, struct resource *rsc, c
     return all;
 }
 
+/* A node whose lease lapses does not interrupt the probe of a VIP.  Its result could not avert the stop, and the
+ * other partition does not wait for it. */
+static bool would_delay_stop(struct run *run, const struct action *probe, const struct action *stop)
+{
+    return run->input->executes && !run->quorate && run->no_quorum_policy == QUORUM_STOP &&
+           sc_is_vip(probe->rsc) && stop->rsc != NULL &&
+           stop->task == TASK_STOP && sc_must_stop(run, stop->rsc, true) && !sc_stays_parked(run, stop->rsc);
+}
+
 /* The probes of a resource mostly have the same successors, so the chain from each is followed only once.
  * A renamed resource restarts in any case, so its dependents need not wait for its probes. */
 static void order_restarts(struct run *run, struct resource *rsc, struct successions *successions)
@@ -275,7 +284,8 @@ static void order_restarts(struct run *run, struct resource *rsc, struct success
                     SC_PUSH(run, successions, ((struct succession){old_stops.at[s], &chain->stops}));
             }
             for (int s = 0; s < chain->stops.n && old_stops.n == 0; s++)
-                sc_order_actions(run, probe, chain->stops.at[s], AR_ORDERED);
+                if (!would_delay_stop(run, probe, chain->stops.at[s]))
+                    sc_order_actions(run, probe, chain->stops.at[s], AR_ORDERED);
         }
     }
 }

@@ -20,6 +20,10 @@ enum { ARBITER = N3 };
 #define PROMOTED_ON(id, node, score)                                                                         \
     "<create into='constraints'><rsc_location id='promoted-" node "' rsc='" id                               \
     "' role='Promoted' node='" node "' score='" score "'/></create>"
+#define WITH_VIP(order)                                                                                      \
+    "<change>" STORY_VIP PROMOTED_ON("vip-clone", "n2",                                                      \
+                                     "100") "<create into='constraints'><rsc_order id='order' " order        \
+                                            "/></create></change>"
 #define FENCING_ON "<set id='o1'><attr name='value' value='true'/></set>"
 #define ON(id, node)                                                                                         \
     "<create into='constraints'><rsc_location id='" id "-on' rsc='" id "' node='" node                       \
@@ -681,6 +685,30 @@ static void a_stop_does_not_wait_for_a_probe(struct report *report)
     cluster_slow(cluster, N2, "r", "stop", 19000);
     one_resource_cut(cluster, N2);
     expect_takeover(report, cluster, 0);
+}
+
+/* The probe of a VIP is not interrupted when the lease lapses, and it is slow if the guard is down. */
+static void a_stop_does_not_wait_for_the_probe_of_a_vip(struct report *report)
+{
+    static const char *const vips[] = {"vip", NULL};
+    static const char *const changes[] = {
+        WITH_VIP("first='vip-clone' first-action='promote' then='r' then-action='start'"),
+        WITH_VIP("first='r' then='vip-clone' then-action='promote'"),
+        WITH_VIP("first='r' then='vip-clone'"),
+    };
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(changes); i++) {
+        struct cluster *cluster = make_with(report, (struct cluster_options){.vips = vips});
+
+        expect_done(report, cluster, N1, changes[i]);
+        cluster_elapse(cluster, 10000);
+        cluster_slow(cluster, N2, "vip", "monitor", 19000);
+        cluster_runner(cluster, N2);
+        cluster_elapse(cluster, 2000);
+        cluster_slow(cluster, N2, "r", "stop", 19000);
+        one_resource_cut(cluster, N2);
+        expect_takeover(report, cluster, 0);
+    }
 }
 
 static void a_stop_does_not_wait_for_another_node(struct report *report)
@@ -1556,6 +1584,7 @@ static const struct story stories[] = {
     STORY(a_stop_does_not_wait_for_its_start_delay),
     STORY(a_stop_follows_a_failed_notification),
     STORY(a_stop_does_not_wait_for_a_probe),
+    STORY(a_stop_does_not_wait_for_the_probe_of_a_vip),
     STORY(a_stop_does_not_wait_for_another_node),
     STORY(a_clone_of_one_is_exclusive),
     STORY(a_deleted_resource_keeps_its_stop_timeout),
