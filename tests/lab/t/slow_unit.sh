@@ -41,9 +41,9 @@ within 60 "it starts again" has_restarted
 
 story "a restart by hand is slow"
 check "it begins" on n2 systemctl --no-block restart deaf
-within 30 "status reports the outage" eval 'status_has "deaf.service was stopped or restarted" && status_has "Health: down"'
+within 30 "status reports the outage" eval 'status_has "deaf.service .*stopped or restarted" && status_has "Health: down"'
 check "the old process ends" on n2 systemctl kill --signal=KILL deaf
-within 30 "the finding is gone" status_lacks 'was stopped or restarted'
+within 30 "the finding is gone" status_lacks 'stopped or restarted'
 
 story "cluster stop cannot stop a unit without holdfastd"
 within 30 "n2 still has the unit" unit_is n2 deaf active
