@@ -65,6 +65,7 @@ void advert_senders_follow_lock(struct guard *guard, struct group *group)
     for (struct vip *vip = group->vips; vip != NULL; vip = vip->next) {
         bool heard = vip_is_mute(vip) || (renewed && vip->config.vrid == 0);
 
+        health_credit_holder(guard, vip);
         if (heard && (vip->role != ROLE_PROMOTED || !answers_overtaken(guard, vip)))
             role_step(guard, vip, ROLE_ON_MASTER_HEARD);
     }

@@ -176,13 +176,18 @@ static void health_describe_claim(const struct claim *claim, char text[TEXT_SIZE
              mac[0], mac[1], mac[2], mac[3], mac[4], mac[5]);
 }
 
+static bool health_has_answer(const struct guard *guard, const struct vip *vip)
+{
+    return vip->claim.heard_at != 0 && guard->now - vip->claim.heard_at <= CLAIM_MS * MS;
+}
+
 static bool health_is_claimed(const struct guard *guard, const struct vip *vip)
 {
     const struct group *group = vip->group;
     int64_t silence = vip_is_mute(vip) ? guard->settings.lease.lease_ms * MS
                                        : SILENT_ADVERTS * US * family_interval_us(guard, vip);
 
-    if (vip->claim.heard_at == 0 || guard->now - vip->claim.heard_at > CLAIM_MS * MS)
+    if (!health_has_answer(guard, vip))
         return false;
     /* The reply may come from a cluster node whose advert is still to arrive, unless this node is
      * promoted. */
@@ -201,6 +206,19 @@ static bool health_is_virtual_mac(const struct vip *vip, const uint8_t *mac)
            mac[5] == vip->state.vrid;
 }
 
+/* While another node holds the lock, an answer for the address is as good as that node's advert, which may be
+ * a quarter of a lease away. */
+void health_credit_holder(struct guard *guard, struct vip *vip)
+{
+    const struct lock *lock = vip->group->lock;
+
+    if (lock == NULL || !lock->taken || !health_has_answer(guard, vip))
+        return;
+    vip->claim.heard_at = 0;
+    if (vip->role == ROLE_STANDING_BACK)
+        role_step(guard, vip, ROLE_ON_MASTER_HEARD);
+}
+
 void health_claimed(struct guard *guard, const struct guard_event *event)
 {
     const struct address *address = sorted_find(&guard->addresses, event->claimed);
@@ -211,7 +229,7 @@ void health_claimed(struct guard *guard, const struct guard_event *event)
         health_is_virtual_mac(address->vip, event->mac))
         return;
     vip = address->vip;
-    if (vip->claim.heard_at == 0 || guard->now - vip->claim.heard_at > CLAIM_MS * MS)
+    if (!health_has_answer(guard, vip))
         vip->claim.since = guard->now;
     vip->claim.heard_at = guard->now;
     vip->claim.address = *event->claimed;
@@ -220,6 +238,7 @@ void health_claimed(struct guard *guard, const struct guard_event *event)
         health_describe_claim(&vip->claim, text);
         health_warn(guard, vip, text);
     }
+    health_credit_holder(guard, vip);
     /* A new master announces each address several times.  Do not settle the group for every announcement. */
     if (vip->health.fit && health_is_claimed(guard, vip))
         health_check(guard, vip);

@@ -822,6 +822,18 @@ static void who_takes_over_does_not_ask(void **state)
     assert_false(POOR);
 }
 
+static void the_owner_is_lost_before_its_first_advert(void **state)
+{
+    rig_rival(rig, "vip/web", true);
+    start(vip("web", "vip/web"));
+    claim(address("10.0.0.100"));
+    rig_elapse(rig, SECOND);
+    rig_rival(rig, "vip/web", false);
+    rig_elapse(rig, SECOND / 10);
+    assert_int_equal(VIP.state, VRRP_MASTER);
+    assert_string_equal(VIP.fault, "");
+}
+
 static void a_vip_joins_a_group_whose_lease_has_just_expired(void **state)
 {
     start(vip("web", "vip/web"));
@@ -1734,6 +1746,7 @@ int main(void)
         STORY(the_virtual_mac_has_an_interface_of_its_own),
         STORY(what_another_machine_has_is_not_taken),
         STORY(who_takes_over_does_not_ask),
+        STORY(the_owner_is_lost_before_its_first_advert),
         STORY(a_vip_joins_a_group_whose_lease_has_just_expired),
         STORY(the_metric_follows_the_token),
         STORY(a_settled_owner_prepares_for_the_metric_to_wrap),
