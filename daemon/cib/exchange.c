@@ -572,6 +572,7 @@ static void take_over(struct cib_replica *replica, struct cib_saved *saved)
         return;
     }
     cib_request_lost(replica, "this node adopted a newer configuration", true);
+    cib_request_doubt(replica);
     replica->document = document;
     replica->generation = saved->generation;
     cib_apply_entry(replica, true);

@@ -57,6 +57,7 @@ struct request {
     enum cib_request_kind kind;
     uint64_t client;   /* 0: nobody waits */
     bool lasting;      /* it has all the time in the world */
+    bool in_doubt;     /* members that have gone their own way since may have applied it */
     uint64_t sequence; /* 0: not sent yet */
     struct hf_buf body;
     size_t sent; /* bytes of it sent in fragments */
@@ -256,6 +257,8 @@ void cib_request_again(struct cib_replica *replica, struct request *request);
 void cib_request_settle(struct cib_replica *replica);
 /* A new exchange: what is on its way goes out again later. */
 void cib_request_recall(struct cib_replica *replica);
+/* Other members may judge the changes in flight by another state, so a refusal here proves nothing. */
+void cib_request_doubt(struct cib_replica *replica);
 /* What was applied here is not what the group has: nobody knows. */
 void cib_request_lost(struct cib_replica *replica, const char *why, bool changes_only);
 void cib_request_tick(struct cib_replica *replica);

@@ -85,6 +85,11 @@ bool cib_request_idle(const struct cib_replica *replica)
 
 /* --- answers --- */
 
+static struct hf_error *unknown(const char *why)
+{
+    return hf_error_new(HF_TIMED_OUT, "%s: the outcome is unknown", why);
+}
+
 void cib_request_answer(struct cib_replica *replica, struct request *request, struct hf_error *error)
 {
     struct cib_update *update;
@@ -94,17 +99,16 @@ void cib_request_answer(struct cib_replica *replica, struct request *request, st
         hf_error_free(error);
         return;
     }
+    if (error != NULL && request->in_doubt && hf_error_kind(error) != HF_TIMED_OUT) {
+        hf_error_free(error);
+        error = unknown("the cluster membership changed during the request");
+    }
     update = cib_tell(replica, CIB_UPDATE_ANSWER);
     update->client = request->client;
     update->error = error;
     update->version = request->version;
     update->configuration = request->kind == CIB_REQUEST_CHANGE;
     request->client = 0;
-}
-
-static struct hf_error *unknown(const char *why)
-{
-    return hf_error_new(HF_TIMED_OUT, "%s: the outcome is unknown", why);
 }
 
 void cib_request_wait(struct cib_replica *replica, struct request *request)
@@ -353,8 +357,17 @@ void cib_request_again(struct cib_replica *replica, struct request *request)
     list_push(&replica->queued[request->kind], request);
 }
 
+void cib_request_doubt(struct cib_replica *replica)
+{
+    struct request_list *flying = &replica->flying[CIB_REQUEST_CHANGE];
+
+    for (size_t i = flying->head; i < flying->count; i++)
+        flying->list[i].in_doubt = true;
+}
+
 void cib_request_recall(struct cib_replica *replica)
 {
+    cib_request_doubt(replica);
     replica->window = 0;
     replica->deferred_until = 0;
     for (size_t kind = 1; kind < HF_ARRAY_LENGTH(replica->queued); kind++) {
