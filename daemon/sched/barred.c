@@ -124,12 +124,21 @@ bool sc_needs_cleanup(struct run *run, struct resource *rsc, const struct node *
     return sc_attr(&rsc->meta, "failure-timeout") == NULL && waits_for_a_person(run, rsc, node, rsc->xml_id);
 }
 
+/* A failcount names a clone's primitive.  Without a history entry, no instance goes by that name. */
+static struct resource *counted_resource(const struct run *run, const struct failcount *count)
+{
+    struct resource *rsc = sc_rsc_find(run, count->resource);
+    HF_CLEANUP(hf_freep) char *first = rsc == NULL ? hf_asprintf("%s:0", count->resource) : NULL;
+
+    return rsc != NULL ? rsc : sc_rsc_find(run, first);
+}
+
 /* Handles a failcount without a history entry.  A node that was cut off republishes only what its agents did,
  * which excludes a start that never got its lock. */
 static void look_at_count(struct run *run, struct node *node, const struct failcount *count,
                           struct barred_list *list)
 {
-    struct resource *rsc = sc_rsc_find(run, count->resource);
+    struct resource *rsc = counted_resource(run, count);
 
     if (!is_candidate(run, rsc, node) || !is_idle(run, rsc) || !sc_threshold_reached(run, rsc, node, NULL) ||
         waits_for_a_person(run, rsc, node, count->resource))
