@@ -629,7 +629,7 @@ struct resource {
     int64_t lock_time;
     bool params_have_rules, params_checked;
     bool blocks_known, blocks; /* an operation has on-fail=block */
-    const struct node *failed_on; /* an unclean node on which it has failed, which does not set RSC_FAILED */
+    struct nodes failed_on; /* includes unclean nodes, where a failure does not set RSC_FAILED */
     const struct node *held_by; /* may still run there, until it must have stopped (takeover.c) */
     enum hold_reason { HELD_BY_TIME, HELD_BY_LEASE } held_for;
     int64_t held_ms;            /* for so long, or SCHED_NO_END */

@@ -40,17 +40,15 @@ static bool is_address(const struct resource *rsc)
 
 /* --- the present --- */
 
-/* A failure that blocks the resource on one node leaves an instance on another node running. */
+/* If the cluster may not recover the resource, a failure on one node leaves another node's instance running.
+ */
 static bool has_failed_on(const struct resource *rsc, const struct node *node)
 {
-    if (rsc->failed_on == node)
+    bool is_left_alone = (rsc->flags & RSC_BLOCKED) || !(rsc->flags & RSC_MANAGED);
+
+    if (sc_nodes_have(&rsc->failed_on, node))
         return true;
-    if (!(rsc->flags & RSC_FAILED) || !(rsc->flags & RSC_BLOCKED) || rsc->active.n < 2)
-        return rsc->flags & RSC_FAILED;
-    for (int i = 0; i < node->failcounts.n; i++)
-        if (sc_eq(node->failcounts.at[i].resource, rsc->xml_id))
-            return true;
-    return false;
+    return (rsc->flags & RSC_FAILED) && !(is_left_alone && rsc->active.n > 1 && rsc->failed_on.n > 0);
 }
 
 /* A resource is held for an absent node only while no member is known to run it.  A failed or pending probe

@@ -859,8 +859,8 @@ static void process_state(struct run *run, struct resource *rsc, struct node *no
     mark_probed(run, rsc, node);
     if (active && !node->online && !node->maintenance && (rsc->flags & RSC_MANAGED))
         active_on_lost_node(run, rsc, node);
-    if (node->unclean && was_failed)
-        rsc->failed_on = node;
+    if (was_failed && (active || node->unclean))
+        SC_PUSH(run, &rsc->failed_on, node);
     if (node->unclean)
         on_fail = FAIL_IGNORE; /* fencing takes care of it */
     apply_on_fail(run, rsc, node, on_fail, active);

@@ -127,7 +127,7 @@ says "app was last seen active on both n1 and n2"
 failed_stop_on_n1() {
     sed -i '/<node_state id="1"/,/<\/node_state>/{/id="app_last_0"/{s/rc-code="7"/rc-code="1"/; s/ operation="monitor"/ operation="stop"/}}' cib.xml
 }
-situation "a node returns with a failed stop" 'degraded resource-blocked resource-duplicated resource-barred (operation-failed)' \
+situation "a node returns with a failed stop" 'degraded resource-blocked resource-duplicated resource-barred no-failover (operation-failed)' \
     failed_stop_on_n1
 says "app may be running on both n1 and n2"
 situation "no quorum during a maintenance" 'down no-quorum vip-not-served node-offline cluster-maintenance' \
