@@ -154,6 +154,7 @@ static int stop(struct machine *machine, struct service *service, const struct o
     if (!is_blind(service, operation)) {
         service->state = SERVICE_STOPPED;
         service->sick = false;
+        service->is_arriving = false; /* as doc/live-migration.md requires */
     }
     return RUNNER_OCF_OK;
 }
@@ -176,15 +177,14 @@ static struct machine *transfer_target(const struct machine *machine, const stru
 static int transfer(struct machine *machine, struct service *service, const struct operation *operation,
                     struct machine *target)
 {
-    struct service *arrived;
+    struct service *arrived = service_find(target, service->id);
 
     if (service->state == SERVICE_STOPPED || !target->kernel.runs ||
-        target->kernel.life != service->target_life ||
+        target->kernel.life != service->target_life || arrived == NULL || !arrived->is_arriving ||
         !world_share_ring(machine->cluster->world, machine->number, target->number))
         return RUNNER_OCF_ERROR;
     service->state = service->claim = SERVICE_STOPPED;
     service->sick = false;
-    arrived = service_get(target, service->id);
     arrived->state = arrived->claim = SERVICE_STARTED;
     owners_claim(target, operation, SERVICE_STARTED);
     return machine_chance(machine, machine->ailments.stop_percent) ? RUNNER_OCF_ERROR : RUNNER_OCF_OK;
@@ -286,14 +286,17 @@ void agent_begin(struct machine *machine, uint64_t run, const struct operation *
     struct service *service = service_get(machine, operation->resource);
     int64_t time = SIM_MS + machine_random(machine, AGENT_MOST + machine->ailments.agent_ms * SIM_MS);
     int64_t allowed = agent_allowed_ms(machine, operation) * SIM_MS;
+    struct machine *target = transfer_target(machine, operation);
     const struct refusal refusal = {run, sim_gate_before(machine, service, operation)};
 
     if (refusal.reason != NULL) {
         process_post(&machine->runner_process, SIM_MS, refuse, machine, &refusal, sizeof(refusal));
         return;
     }
-    if (transfer_target(machine, operation) != NULL)
-        service->target_life = transfer_target(machine, operation)->kernel.life;
+    if (target != NULL && target != machine && target->kernel.runs) {
+        service->target_life = target->kernel.life;
+        service_get(target, service->id)->is_arriving = true;
+    }
     excuses_agent_begins(machine, service, agent_work(operation), allowed);
     if (service->slow != NULL && is(operation, service->slow))
         time += service->slow_ms * SIM_MS;

@@ -143,6 +143,8 @@ void excuses_agent_begins(struct machine *machine, struct service *service, int 
     service->evidence.work = work;
     service->evidence.due_at = excuses_now(machine) + allowed;
     service->evidence.busy_since = work == WORK_OTHER ? 0 : excuses_now(machine);
+    if (work == WORK_PROBE)
+        service->evidence.probe_began_at = excuses_now(machine);
 }
 
 /* A stop that failed before the partition is in the way too. */
@@ -338,20 +340,40 @@ static int64_t excuses_partition_began(const struct machine *owner, const struct
     return began_at;
 }
 
+/* A start that has waited in a hung runner or behind a probe may have been ordered at any time meanwhile. */
+static int64_t excuses_earliest_order(const struct machine *starter, const char *resource)
+{
+    const struct service *service = service_find(starter, resource);
+    int64_t recently = excuses_now(starter) - IN_FLIGHT;
+
+    if (starter->evidence.runner_hang.seen_at > recently)
+        return starter->evidence.runner_hang.began_at - IN_FLIGHT;
+    if (service != NULL && service->evidence.hindered_at[EXCUSE_PROBE] > recently)
+        return service->evidence.probe_began_at - IN_FLIGHT;
+    return recently;
+}
+
+/* A hung guard ends the lease without any partition. */
+static bool excuses_hangs_without_lease(const struct machine *owner)
+{
+    return owner->daemon != NULL && owner->evidence.daemon_ran_at < owner->evidence.renewed_at &&
+           owner->evidence.renewed_at < excuses_now(owner) - IN_FLIGHT && owner->guard_process.stopped;
+}
+
 bool excuses_apply(struct machine *owner, const struct service *service, const struct machine *starter,
                    bool promotes)
 {
     struct cluster *cluster = owner->cluster;
     struct takeover takeover = {owner, starter, service, promotes, SIM_NEVER};
-    int64_t recently = excuses_now(owner) - IN_FLIGHT;
+    int64_t recently;
 
     excuses_look(cluster);
-    /* A start that has waited in a hung runner may have been ordered at any time during the hang. */
-    if (starter->evidence.runner_hang.seen_at > recently)
-        recently = starter->evidence.runner_hang.began_at - IN_FLIGHT;
+    recently = excuses_earliest_order(starter, service->id);
     if (owner->evidence.partitions[starter->number].seen_at > recently ||
         excuses_hangs_since_partition(owner, starter))
         takeover.since = excuses_partition_began(owner, starter) - IN_FLIGHT;
+    else if (excuses_hangs_without_lease(owner))
+        takeover.since = owner->evidence.renewed_at;
     else if (service->evidence.excused_since != 0) /* it has run ever since an earlier takeover */
         takeover.since = service->evidence.excused_since;
     if (!cluster->options.unfenced ||

@@ -47,7 +47,8 @@ struct service_evidence {
     int64_t due_at;               /* the end of that agent's configured timeout */
     int work;                     /* enum agent_work of that agent */
     int64_t starting_at;          /* when a slow start or promotion was last in progress */
-    int64_t failed_at;            /* an operation has failed since the last stop */
+    int64_t probe_began_at;
+    int64_t failed_at; /* an operation has failed since the last stop */
     bool is_unprobed;
 };
 

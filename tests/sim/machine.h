@@ -290,6 +290,7 @@ struct service {
     char *runs_with;
     char *slow; /* this operation takes slow_ms longer; NULL: none */
     int64_t slow_ms;
+    bool is_arriving;     /* a migrate_to has this node as its target, and no stop here has ended it */
     unsigned target_life; /* of the kernel of the target, when the last migrate_to began */
     struct service_gate gate;
     struct service_evidence evidence;
