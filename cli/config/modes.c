@@ -2,6 +2,7 @@
 #include "cli/config/modes.h"
 
 #include <libxml/hash.h>
+#include <strings.h>
 
 #include "daemon/cib/query.h"
 #include "lib/print.h"
@@ -102,8 +103,36 @@ static bool modes_stops_deleted(const xmlNode *configuration)
            modes_flag(cib_value(defaults, CIB_META, "is-managed", NULL), true);
 }
 
+static bool modes_is_stopped(const xmlNode *resource)
+{
+    const char *role = cib_meta(resource, "target-role");
+
+    return role != NULL && strcasecmp(role, "Stopped") == 0;
+}
+
+/* The members of a deleted group or clone stay in the configuration, without its target role. */
+static void modes_warn_of_released(const xmlNode *before, const xmlNode *after)
+{
+    xmlHashTable *old = xmlHashCreate(0);
+
+    modes_index(old, cib_section(before, "resources"));
+    HF_XML_EACH (primitive, cib_section(after, "resources"), "primitive") {
+        const char *id = hf_xml_get_or(primitive, "id", "");
+        const xmlNode *twin = xmlHashLookup(old, BAD_CAST id);
+
+        if (twin != NULL && cib_is_resource(twin->parent) && modes_is_stopped(twin) &&
+            !modes_is_stopped(primitive))
+            hf_print_message(
+                "holdfast: warning: %s was stopped as a member of %s, and now starts on its own\n"
+                "hint: to stop it again, run 'holdfast resource stop %s'\n",
+                id, hf_xml_get_or(twin->parent, "id", ""), id);
+    }
+    xmlHashFree(old, NULL);
+}
+
 void modes_warn_of_deletions(const xmlNode *before, const xmlNode *after)
 {
+    modes_warn_of_released(before, after);
     if (modes_stops_deleted(after))
         modes_each_unmanaged(before, (struct comparison){.other = after, .visit = modes_warn_if_deleted});
 }

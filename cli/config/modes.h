@@ -9,7 +9,7 @@
 
 /* For a change that replaces the whole configuration.  now is in epoch seconds. */
 void modes_warn_of_replacement(const xmlNode *before, const xmlNode *after, int64_t now);
-/* The meta attributes that keep the cluster from stopping a resource are deleted with it. */
+/* The meta attributes that keep the cluster from starting or stopping a resource are deleted with it. */
 void modes_warn_of_deletions(const xmlNode *before, const xmlNode *after);
 
 #endif

@@ -80,3 +80,7 @@ Deleted resource web.
 $ after resource unmanage web; holdfast configure delete web
 holdfast: warning: web was unmanaged or in maintenance, but that ends with its deletion: the cluster stops it on every node that is not in maintenance
 Deleted resource web.
+$ after configure group pair idle meta target-role=Stopped; holdfast configure delete pair
+holdfast: warning: idle was stopped as a member of pair, and now starts on its own
+hint: to stop it again, run 'holdfast resource stop idle'
+Deleted group pair.
