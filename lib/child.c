@@ -333,10 +333,11 @@ static bool systemd_has(const char *unit)
 
 int hf_child_start_daemon(const char *unit, char *const *argv)
 {
-    char *const systemctl[] = {(char *)"systemctl", (char *)"start", (char *)"--no-block", (char *)unit,
-                               NULL};
+    /* An ordinary job would wait for the stop of holdfastd, which may be waiting for this daemon. */
+    char *const systemctl[] = {(char *)"systemctl", (char *)"start", (char *)"--no-block",
+                               (char *)"--job-mode=ignore-dependencies", (char *)unit, NULL};
 
     if (unit != NULL && systemd_has(unit))
         return hf_child_detach("/usr/bin/systemctl", systemctl);
-    return hf_child_detach(argv[0], argv);
+    return argv == NULL ? ENOENT : hf_child_detach(argv[0], argv);
 }

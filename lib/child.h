@@ -50,7 +50,8 @@ bool hf_child_become(const struct hf_child_user *user) HF_MUST_CHECK;
  * Returns 0 or an errno value. */
 int hf_child_detach(const char *path, char *const *argv) HF_MUST_CHECK;
 /* Starts a daemon as its unit where systemd runs and has that unit, because systemd would kill a process of the
- * caller's service with it.  Otherwise, and if unit is NULL, detaches argv[0].  Returns 0 or an errno value. */
+ * caller's service with it.  Otherwise, and if unit is NULL, detaches argv[0], unless argv is NULL.
+ * Returns 0 or an errno value. */
 int hf_child_start_daemon(const char *unit, char *const *argv) HF_MUST_CHECK;
 
 #endif

@@ -534,7 +534,7 @@ static void release(struct corosync *link)
 
 static void disconnect(struct corosync *link, const char *why)
 {
-    hf_error_log("corosync: %s: this node is alone and has no quorum until corosync is back", why);
+    hf_error_log("corosync: %s: this node is alone and has no quorum until it has rejoined the group", why);
     release(link);
     link->connected = false;
     link->ring_changing = false;

@@ -11,6 +11,7 @@
 #include "proto/guard/client.h"
 #include "proto/guard/watchdog_sysfs.h"
 #include "proto/conf/guard_conf.h"
+#include "lib/child.h"
 #include "lib/log.h"
 
 #define MS UINT64_C(1000000)
@@ -19,6 +20,7 @@ enum {
     LIMIT_MIN_MS = 1000, /* of silence, before the guard stops feeding the watchdog */
     LIMIT_WATCHED_MS = 5000, /* with a watchdog, and nothing said of how long others wait */
     LIMIT_MAX_MS = 10000,
+    REVIVAL_MS = 500,
     ANSWER_MIN_MS = 300, /* for the first answer of the guard, however short the lease */
 };
 
@@ -55,7 +57,7 @@ struct guard_side {
     bool has_cgroup2;
     bool is_hold_short; /* in those facts */
     bool is_silent;     /* see guard_client_is_silent() */
-    qb_loop_timer_handle beat, silence, absence, new_timing, renewal;
+    qb_loop_timer_handle beat, silence, absence, new_timing, renewal, revival;
 };
 
 /* --- what the guard says --- */
@@ -732,6 +734,21 @@ void guard_side_start(struct guard_side *side)
     tell_facts(side);
 }
 
+static void revive(void *data)
+{
+    struct guard_side *side = data;
+
+    if (!guard_client_status(side->client)->attached && hf_child_start_daemon("holdfast-guard.service", NULL) == 0)
+        hf_info("starting holdfast-guard, which is needed to stop the resources");
+    qb_loop_timer_add(side->loop, QB_LOOP_MED, REVIVAL_MS * MS, side, revive, &side->revival);
+}
+
+void guard_side_keep_running(struct guard_side *side)
+{
+    if (side->configured && side->revival == 0)
+        revive(side);
+}
+
 const struct guard_status *guard_side_status(const struct guard_side *side)
 {
     return side == NULL || side->client == NULL ? NULL : guard_client_status(side->client);
@@ -799,6 +816,8 @@ void guard_side_close(struct guard_side *side)
         qb_loop_timer_del(side->loop, side->new_timing);
     if (side->renewal != 0)
         qb_loop_timer_del(side->loop, side->renewal);
+    if (side->revival != 0)
+        qb_loop_timer_del(side->loop, side->revival);
     guard_client_free(side->client);
     free(side->node);
     free(side->cluster);

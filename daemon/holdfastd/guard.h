@@ -25,6 +25,8 @@ void guard_side_report_delays(struct guard_side *side,
                               void (*measured)(void *context, const struct guard_delays *delays));
 /* Once there is a node. */
 void guard_side_start(struct guard_side *side);
+/* Starts the guard's unit whenever the guard is absent.  systemd would delay that until holdfastd has stopped. */
+void guard_side_keep_running(struct guard_side *side);
 /* What the guard's file calls this node, and the cluster; NULL if there is none. */
 const char *guard_side_node(const struct guard_side *side);
 const char *guard_side_cluster(const struct guard_side *side);

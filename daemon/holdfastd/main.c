@@ -767,6 +767,8 @@ static int32_t on_signal(int32_t number, void *data)
     struct node_event event = {.type = NODE_SHUTDOWN};
 
     hf_notice("got signal %d", number);
+    if (runs_something(daemon))
+        guard_side_keep_running(daemon->guard);
     if (daemon->node == NULL)
         leave(daemon, 0);
     else

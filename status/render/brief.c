@@ -99,6 +99,9 @@ static struct hf_buf *list_for(const struct status_report *report, const struct 
         return &places->promoting;
     if (places->is_promotable && host != NULL && !host->online)
         return &places->ineligible;
+    if (status_vips_find(&report->vips, resource->id) != NULL &&
+        findings_find(&report->findings, FINDING_DAEMON_NOT_RUNNING, "holdfast-guard", node) != NULL)
+        return &places->ineligible;
     return vip != NULL && (vip->ineligible || vip->guard_down) ? &places->ineligible : &places->other;
 }
 

@@ -3,7 +3,10 @@
  * A stop often times out just before the service exits.  Without fencing, the resource would then stay down
  * until an administrator cleaned it up.  The node therefore keeps probing it, without recording the results.
  * When a probe finds nothing, the node repeats the stop.  Only the success of that stop lifts the block,
- * because a probe does not show that the agent has undone everything. */
+ * because a probe does not show that the agent has undone everything.
+ *
+ * The stop of a VIP fails only for lack of a guard, and the guard's answer to a probe is conclusive.  Such a
+ * failure is therefore cleaned up when the guard is back. */
 #include <strings.h>
 
 #include "daemon/cib/query.h"
@@ -49,7 +52,7 @@ static bool failed_stops_concerns(const struct operation_result *result)
 
     return strcmp(op->task, "stop") == 0 && executor_records(result) && result->status != RUNNER_PENDING &&
            result->status != RUNNER_NOT_INSTALLED && result->rc != RUNNER_OCF_NOT_INSTALLED &&
-           strcmp(op->class, "stonith") != 0 && !vip_is(op->class, op->provider, op->type);
+           strcmp(op->class, "stonith") != 0;
 }
 
 void failed_stops_note(struct node *node, const struct operation_result *result)
@@ -119,6 +122,19 @@ static bool failed_stops_may_act(const struct node *node, const char *resource)
 
 /* --- probing and stopping --- */
 
+static void failed_stops_look_again(struct node *node, struct failed_stop *entry)
+{
+    const struct operation *start = started_with(node, entry->resource);
+
+    if (!vip_is(start->class, start->provider, start->type)) {
+        started_recheck(node, entry->resource);
+    } else if (vip_guard_answers(node)) {
+        node_cleanup(node, entry->resource, false, false);
+    } else {
+        entry->due = node->now + SOONEST_MS;
+    }
+}
+
 void failed_stops_tick(struct node *node)
 {
     for (struct failed_stop **link = &node->local->failed_stops, *entry; (entry = *link) != NULL;) {
@@ -129,7 +145,7 @@ void failed_stops_tick(struct node *node)
         if (entry->due <= node->now) {
             entry->due = failed_stops_due(node, (node->now - entry->since) / 4, LATEST_MS);
             if (failed_stops_may_act(node, entry->resource) && !started_is_probed(node, entry->resource))
-                started_recheck(node, entry->resource);
+                failed_stops_look_again(node, entry);
         }
         link = &entry->next;
     }

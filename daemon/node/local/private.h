@@ -351,6 +351,7 @@ bool vip_any_promoted(const struct node *node);
 void vip_adopt_into(struct node *node, xmlDoc *scratch);
 /* Whether publishing this node's status should wait for the guard. */
 bool vip_guard_awaited(const struct node *node);
+bool vip_guard_answers(const struct node *node);
 /* An operation was recorded. */
 void vip_recorded(struct node *node, const char *resource, uint64_t call_id);
 /* The term that a promotion of the resource here had: its lock's, or without one this node's; 0 for none. */

@@ -574,6 +574,11 @@ bool vip_guard_awaited(const struct node *node)
            node->local->vips->wait_until > node->now;
 }
 
+bool vip_guard_answers(const struct node *node)
+{
+    return node->local->vips->attached && !node->local->vips->silent;
+}
+
 /* --- operations of agents --- */
 
 void vip_hint(struct node *node, const char *name, bool fenced)
