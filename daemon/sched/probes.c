@@ -238,13 +238,13 @@ static struct actions predecessor_stops(struct run *run, struct resource *rsc, c
     return all;
 }
 
-/* A node whose lease lapses does not interrupt the probe of a VIP.  Its result could not avert the stop, and the
- * other partition does not wait for it. */
+/* A node whose lease lapses does not interrupt the probe of a VIP.  Its result could not avert the stop or
+ * demotion, and the other partition does not wait for it. */
 static bool would_delay_stop(struct run *run, const struct action *probe, const struct action *stop)
 {
-    return run->input->executes && !run->quorate && run->no_quorum_policy == QUORUM_STOP &&
-           sc_is_vip(probe->rsc) && stop->rsc != NULL &&
-           stop->task == TASK_STOP && sc_must_stop(run, stop->rsc, true) && !sc_stays_parked(run, stop->rsc);
+    return run->input->executes && !run->quorate && run->no_quorum_policy != QUORUM_IGNORE &&
+           sc_is_vip(probe->rsc) && stop->rsc != NULL && sc_must_stop(run, stop->rsc, true) &&
+           !sc_stays_parked(run, stop->rsc);
 }
 
 /* The probes of a resource mostly have the same successors, so the chain from each is followed only once.

@@ -697,10 +697,12 @@ static void a_stop_does_not_wait_for_the_probe_of_a_vip(struct report *report)
         WITH_VIP("first='r' then='vip-clone'"),
     };
 
-    for (size_t i = 0; i < HF_ARRAY_LENGTH(changes); i++) {
+    for (size_t i = 0; i < 2 * HF_ARRAY_LENGTH(changes); i++) {
         struct cluster *cluster = make_with(report, (struct cluster_options){.vips = vips});
 
-        expect_done(report, cluster, N1, changes[i]);
+        expect_done(report, cluster, N1, changes[i / 2]);
+        if (i % 2 == 1)
+            expect_done(report, cluster, N1, "<change>" PROPERTY("no-quorum-policy", "demote") "</change>");
         cluster_elapse(cluster, 10000);
         cluster_slow(cluster, N2, "vip", "monitor", 19000);
         cluster_runner(cluster, N2);
