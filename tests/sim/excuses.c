@@ -43,7 +43,7 @@ static void excuses_look_at_daemon(struct machine *machine)
 
     if (machine->daemon == NULL || process->stopped || is_new)
         excuses_hinder_all(machine, EXCUSE_NO_DAEMON);
-    if (!process->stopped)
+    if (machine->daemon != NULL && !process->stopped)
         evidence->daemon_ran_at = excuses_now(machine);
     if (is_new) {
         evidence->daemon_life = process->life + 1;
@@ -316,14 +316,17 @@ static bool excuses_is_admissible(const struct takeover *takeover, enum excuse e
            excuse == EXCUSE_NO_DAEMON || excuse == EXCUSE_NO_RUNNER || excuse == EXCUSE_FAILED_STOP;
 }
 
-/* A takeover that was decided during a partition may begin after it, while the daemon still hangs. */
-static bool excuses_hangs_since_partition(const struct machine *owner, const struct machine *starter)
+/* A takeover that was decided during a partition may begin after it, while the daemon is still dead or hung.
+ * Such a daemon cannot report a stop that has failed either. */
+static bool excuses_is_silent_since_partition(const struct machine *owner, const struct service *service,
+                                              const struct machine *starter)
 {
     int64_t from = owner->evidence.daemon_ran_at, until = owner->evidence.partitions[starter->number].seen_at;
 
-    if (from < owner->evidence.partitions[starter->number].began_at)
+    if (from < owner->evidence.partitions[starter->number].began_at ||
+        (from < until && excuses_is_blocked(service)))
         from = owner->evidence.partitions[starter->number].began_at;
-    return owner->daemon != NULL && until - from > LONG_PARTITION;
+    return until - from > LONG_PARTITION;
 }
 
 /* The starter may have come from the owner's side, and joined nodes that have waited for the owner all along.
@@ -370,7 +373,7 @@ bool excuses_apply(struct machine *owner, const struct service *service, const s
     excuses_look(cluster);
     recently = excuses_earliest_order(starter, service->id);
     if (owner->evidence.partitions[starter->number].seen_at > recently ||
-        excuses_hangs_since_partition(owner, starter))
+        excuses_is_silent_since_partition(owner, service, starter))
         takeover.since = excuses_partition_began(owner, starter) - IN_FLIGHT;
     else if (excuses_hangs_without_lease(owner))
         takeover.since = owner->evidence.renewed_at;

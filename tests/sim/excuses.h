@@ -61,7 +61,7 @@ struct machine_evidence {
     int64_t renewed_at;        /* a majority of the lock servers extended its node lease */
     int64_t unwatched_at;      /* it had no watchdog or no lock servers */
     int64_t daemon_began_at, daemon_seen_at;
-    int64_t daemon_ran_at; /* when it was last seen not to hang */
+    int64_t daemon_ran_at; /* when it was last seen to work */
     unsigned daemon_life, runner_life;
     bool began_without_corosync;
     world_set met; /* the nodes whose present daemon has been in a ring with this node's latest one */
