@@ -473,7 +473,8 @@ static enum going watch_target(struct fencing *fencing, struct operation *operat
     if (operation->reset_ms < 0)
         return watchdog_failed(fencing, operation,
                                "the node has none: it needs lock servers and 'watchdog' in its guard.conf");
-    if (operation->watch != WATCH_NOT_YET && operation->rejoined)
+    /* A recovery that has waited behind another request was meant for the node's previous membership. */
+    if ((operation->watch != WATCH_NOT_YET || operation->recovery) && operation->rejoined)
         return watchdog_failed(fencing, operation, "the node rejoined before the timeout expired");
     operation->rejoined = false;
     if (seen == WATCH_MEMBER && operation->watch == WATCH_NOT_YET)

@@ -149,6 +149,17 @@ static void a_member_whose_stop_fails_is_told_to_reset_itself(struct report *rep
     expect_end(report, cluster, 1, N1);
 }
 
+/* The coordinator notices the loss, and its own request waits behind the operator's. */
+static void a_node_that_boots_quickly_is_reset_once(struct report *report)
+{
+    struct cluster *cluster = make(report, CONFIGURATION("20s"), WATCHDOG_MS);
+
+    cluster_request(cluster, N1, "<fence node='n2' action='off'/>", 1);
+    cluster_elapse(cluster, 12000);
+    cluster_power_on(cluster, N2);
+    expect_end(report, cluster, 1, N2);
+}
+
 static const struct story stories[] = {
     STORY(a_node_that_is_cut_off_resets_itself),
     STORY(a_new_daemon_does_not_call_the_reset_off),
@@ -159,6 +170,7 @@ static const struct story stories[] = {
     STORY(a_node_without_a_watchdog_is_not_taken_for_fenced),
     STORY(a_node_that_is_back_in_time_is_not_taken_for_fenced),
     STORY(a_member_whose_stop_fails_is_told_to_reset_itself),
+    STORY(a_node_that_boots_quickly_is_reset_once),
     {NULL, NULL},
 };
 
