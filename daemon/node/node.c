@@ -492,6 +492,7 @@ const struct node_effect *node_step(struct node *node, const struct node_event *
     copies_settle(node);
     discarded_settle(node);
     inquiries_settle(node);
+    units_settle(node);
     parking_read(node);
     own_lease_settle(node);
     parking_settle(node);
@@ -503,7 +504,6 @@ const struct node_effect *node_step(struct node *node, const struct node_event *
     vip_quorum_settle(node);
     vip_run(node);
     standby_settle(node);
-    units_settle(node);
     forgotten_settle(node);
     watchdog_settle(node);
     fencing_settle(node);

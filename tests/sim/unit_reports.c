@@ -10,9 +10,8 @@
 
 enum { SLOW_TOKEN_MS = 10000, STEP_MS = 100, A_WHILE_MS = 20000 };
 
-#define UNIT                                                                                                 \
-    STORY_BEGIN("false")                                                                                     \
-    STORY_RESOURCE("<primitive id='r' class='systemd' type='web'/>")
+#define WEB STORY_RESOURCE("<primitive id='r' class='systemd' type='web'/>")
+#define UNIT STORY_BEGIN("false") WEB
 #define ROLE(role) "<change>" META("target-role", role) "</change>"
 
 static void say(struct cluster *cluster, bool active)
@@ -143,10 +142,8 @@ static void a_joining_node_that_stops_a_stray_leaves_the_owner_alone(struct repo
     cluster_free(cluster);
 }
 
-static void a_unit_that_is_moved_by_hand_is_parked_at_once(struct report *report)
+static void expect_parked_at_once(struct report *report, struct cluster *cluster)
 {
-    struct cluster *cluster = make(report, UNIT "</change>");
-
     expect_done(report, cluster, N1, "<change>" PROPERTY("maintenance-mode", "true") "</change>");
     cluster_elapse(cluster, A_WHILE_MS);
     service_get(&cluster->machines[N1], "r")->state = SERVICE_STARTED;
@@ -154,6 +151,42 @@ static void a_unit_that_is_moved_by_hand_is_parked_at_once(struct report *report
     cluster_elapse(cluster, 500);
     expect(report, cib_node_attribute(cib_node(cluster_cib(cluster, N2), "n1"), HISTORY_PARKED) != NULL,
            "n2 knows that the unit is parked on n1");
+    service_get(&cluster->machines[N1], "r")->state = SERVICE_STOPPED;
+    daemon_step(&cluster->machines[N1], &(struct node_event){.type = NODE_UNIT, .unit = {"r", false, false}});
+    cluster_elapse(cluster, A_WHILE_MS);
+    expect(report, cib_node_attribute(cib_node(cluster_cib(cluster, N2), "n1"), HISTORY_PARKED) == NULL,
+           "the record ends with the unit");
+    cluster_free(cluster);
+}
+
+static void a_unit_that_is_moved_by_hand_is_parked_at_once(struct report *report)
+{
+    expect_parked_at_once(report, make(report, UNIT "</change>"));
+}
+
+static void it_is_parked_under_fencing_by_watchdog_too(struct report *report)
+{
+    struct cluster *cluster = one_resource_cluster(
+        report, (struct cluster_options){.watchdog_ms = WATCHDOG_MS,
+                                         .configuration = WATCHDOG_FENCING WEB "</change>"});
+
+    one_resource_place(report, cluster, N2);
+    expect_parked_at_once(report, cluster);
+}
+
+static void a_second_exit_is_reported_at_once(struct report *report)
+{
+    struct cluster *cluster = make(report, UNIT "<create into='r'><operations><op id='m' name='monitor' "
+                                                "interval='10s'/></operations></create></change>");
+
+    service_get(&cluster->machines[N2], "r")->state = SERVICE_STOPPED;
+    cluster_elapse(cluster, A_WHILE_MS);
+    expect(report, cluster_where(cluster, "r") == N2, "the cluster has restarted the unit");
+    say(cluster, true);
+    say(cluster, false);
+    cluster_elapse(cluster, 500);
+    expect(report, problems_any(daemon_node(&cluster->machines[N2]), NODE_INACTIVE_TROUBLE),
+           "the node reports it");
     cluster_free(cluster);
 }
 
@@ -166,6 +199,8 @@ int main(int argc, char **argv)
                                            STORY(a_stray_that_keeps_returning_is_reported),
                                            STORY(a_joining_node_that_stops_a_stray_leaves_the_owner_alone),
                                            STORY(a_unit_that_is_moved_by_hand_is_parked_at_once),
+                                           STORY(it_is_parked_under_fencing_by_watchdog_too),
+                                           STORY(a_second_exit_is_reported_at_once),
                                            {NULL, NULL}};
 
     return story_main(stories, argc, argv);

@@ -363,8 +363,7 @@ static void end_result(struct node *node, const struct operation_result *result)
     log_result(node, result);
     if (stray_is_stop(&result->op))
         units_stopping(node, result->op.resource, false);
-    if (result->op.interval_ms == 0)
-        units_result(node, result);
+    units_result(node, result);
     node_hurry_group(node, result);
     if (!executor_records(result) || is_overtaken(node, result)) {
         end_unrecorded(node, result, result->rc, result->status);

@@ -319,6 +319,7 @@ void units_result(struct node *node, const struct operation_result *result);
 void units_stopping(struct node *node, const char *resource, bool is_stopping);
 /* The ids of the ungated strays that are left running, separated by spaces; or NULL. */
 const char *units_left_running(const struct node *node);
+bool units_any_left_running(const struct node *node);
 
 /* --- cleanup.c --- */
 

@@ -21,6 +21,7 @@ enum {
     SLOW_STOP_MS = 3000, /* a stray that takes longer to stop is reported */
     OUTAGE_MS = 5000,    /* a longer restart of the cluster's instance is reported */
     RETURN_MS = 30000,   /* a stray that is started again within this time counts as returning */
+    RELAPSE_MS = 60000,  /* after a failure, every outage is reported at once for this time */
     RETURNS_REPORTED = 3,
     CLAIM_MS = 10000, /* for the coordinator to order the probe of an adopted unit */
 };
@@ -42,6 +43,7 @@ struct unit {
     int64_t returns_until; /* ms: when that row ends */
     bool is_down;          /* it is known to be inactive or starting */
     int64_t missed_since;  /* ms: since when the history has shown it running all the same, or 0 */
+    int64_t suspect_until; /* ms: it has failed, so another exit is no restart by hand */
     bool is_outage_reported;
     bool was_stopped; /* the cluster has run a stop since the unit was last seen active */
     bool is_outdated; /* an operation has contradicted the last report, and no report has followed */
@@ -189,6 +191,19 @@ static bool units_are_probed_everywhere(const xmlNode *cib)
     return true;
 }
 
+/* Keeps what was observed, and replaces what follows from the configuration. */
+static void units_inherit(struct unit *unit, const struct unit *was)
+{
+    const struct unit configured = *unit;
+
+    *unit = *was;
+    unit->resource = configured.resource;
+    unit->name = configured.name;
+    unit->shared = configured.shared;
+    unit->gated = configured.gated;
+    unit->probed = configured.probed;
+}
+
 static void units_configure(struct node *node, struct units *units)
 {
     struct units old = *units;
@@ -209,22 +224,7 @@ static void units_configure(struct node *node, struct units *units)
             units_count_returns(node, was, 0);
             continue;
         }
-        unit->active = was->active;
-        unit->handled = was->handled;
-        unit->is_new = was->is_new;
-        unit->lock_until = was->lock_until;
-        unit->reported = was->reported;
-        unit->is_left = was->is_left;
-        unit->stray_since = was->stray_since;
-        unit->stop_since = was->stop_since;
-        unit->returns = was->returns;
-        unit->returns_until = was->returns_until;
-        unit->is_down = was->is_down;
-        unit->missed_since = was->missed_since;
-        unit->is_outage_reported = was->is_outage_reported;
-        unit->was_stopped = was->was_stopped;
-        unit->is_outdated = was->is_outdated;
-        unit->ask_at = was->ask_at;
+        units_inherit(unit, was);
     }
     units_clear(&old);
 }
@@ -292,6 +292,11 @@ void units_result(struct node *node, const struct operation_result *result)
 
     if (unit == NULL || unit->shared)
         return;
+    if (result->op.interval_ms != 0) {
+        if (result->status == RUNNER_DONE && operation_result_failed(result))
+            unit->suspect_until = node->now + RELAPSE_MS;
+        return;
+    }
     unit->was_stopped = is_stop || (unit->was_stopped && !is_start);
     if (result->status != RUNNER_DONE || !((is_up && unit->is_down) || (is_down && unit->active)))
         return;
@@ -457,6 +462,7 @@ static void units_look(struct node *node, struct unit *unit)
  * Without quorum, the history does not show the stops that this node has run. */
 static void units_look_for_outage(struct node *node, struct unit *unit)
 {
+    int64_t grace_ms = node->now < unit->suspect_until ? 0 : OUTAGE_MS;
     bool is_missed =
         unit->is_down && !unit->is_outdated && !unit->was_stopped &&
         !started_is_ending(node, unit->resource) &&
@@ -465,9 +471,9 @@ static void units_look_for_outage(struct node *node, struct unit *unit)
 
     if (!is_missed || unit->missed_since == 0)
         unit->missed_since = is_missed ? node->now : 0;
-    if (is_missed && node->now < unit->missed_since + OUTAGE_MS)
-        units_look_by(node->local->units, unit->missed_since + OUTAGE_MS);
-    units_report_outage(node, unit, is_missed && node->now >= unit->missed_since + OUTAGE_MS);
+    if (is_missed && node->now < unit->missed_since + grace_ms)
+        units_look_by(node->local->units, unit->missed_since + grace_ms);
+    units_report_outage(node, unit, is_missed && node->now >= unit->missed_since + grace_ms);
 }
 
 static void units_forget_returns(struct node *node, struct unit *unit)
@@ -492,6 +498,13 @@ static void units_list_left_running(struct units *units)
 const char *units_left_running(const struct node *node)
 {
     return node->local->units->left_running;
+}
+
+bool units_any_left_running(const struct node *node)
+{
+    const char *list = units_left_running(node);
+
+    return list != NULL && *list != '\0';
 }
 
 static bool units_can_look(const struct node *node)

@@ -228,6 +228,9 @@ bool watchdog_needs_parking(const struct node *node)
 
     if (!own_lease_is_supported(node) || !quorum_own_lock(node)->configured || !selffence_is_relied_on(node))
         return false;
+    /* The watchdog is not armed for a unit that someone else has started. */
+    if (units_any_left_running(node))
+        return true;
     if (!started_any(node) && !witness_holds_any(node) && !leases_any_waiting(node))
         return false;
     is_parked = parking_record_of(node, node->self) != NULL;
