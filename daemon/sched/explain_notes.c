@@ -199,13 +199,10 @@ static void follow(struct run *run, const struct resource *rsc, struct sched_rea
         sc_follow(run, rsc, other, reason->on_promoted, reason);
 }
 
-/* Without its colocation, a service would run where its clients cannot reach it. */
-static bool follows_vip(const struct run *run, const struct sched_reason *reason)
+static bool is_vip_or_its_clone(const struct resource *rsc)
 {
-    const struct resource *other = reason->on == NULL ? NULL : sc_names_get(&run->rsc_by_id, reason->on);
-
-    return other != NULL && other->kind == KIND_CLONE && other->children.n > 0 &&
-           sc_is_vip(other->children.at[0]);
+    return rsc != NULL &&
+           sc_is_vip(rsc->kind == KIND_CLONE && rsc->children.n > 0 ? rsc->children.at[0] : rsc);
 }
 
 /* Completes the note's reason.  Returns false if another reason explains it better. */
@@ -240,7 +237,9 @@ static bool note_words(struct run *run, enum note_kind note, struct sched_reason
     }
     if (note == SC_NOTE_COLOCATION) {
         reason->kind = SCHED_CAUSE_CONSTRAINT;
-        if (follows_vip(run, reason))
+        /* Without its colocation, a service would run where its clients cannot reach it. */
+        if (reason->on != NULL &&
+            (is_vip_or_its_clone(rsc) || is_vip_or_its_clone(sc_names_get(&run->rsc_by_id, reason->on))))
             reason->remedy = hf_arena_printf(run->arena, "holdfast explain %s", reason->on);
         else if (reason->remedy == NULL && reason->id != NULL && *reason->id != '#')
             reason->remedy = hf_arena_printf(run->arena, "holdfast configure delete %s", reason->id);

@@ -77,10 +77,12 @@ static struct finding *find_state(const struct status_report *report, const stru
     return found;
 }
 
-static bool serves_anything(const struct status_report *report)
+/* A NULL node stands for any node. */
+static bool serves_anything(const struct status_report *report, const char *node)
 {
     for (int i = 0; i < report->n_services; i++)
-        if (report->services[i].node != NULL && !report->services[i].is_fence_device)
+        if (report->services[i].node != NULL && !report->services[i].is_fence_device &&
+            (node == NULL || strcmp(report->services[i].node, node) == 0))
             return true;
     return false;
 }
@@ -104,9 +106,12 @@ static void find_states(const struct status_report *report, struct findings *fin
             absence = *found;
         }
     }
-    if (usable == 1 && absence.code != FINDING_NONE && serves_anything(report)) {
-        struct finding *finding = findings_add(findings, FINDING_NO_SPARE_NODE, SEVERITY_DEGRADED, "", NULL,
-                                               "no node can take over from %s: %s", last, absence.message);
+    if (usable == 1 && absence.code != FINDING_NONE && serves_anything(report, NULL)) {
+        struct finding *finding =
+            findings_add(findings, FINDING_NO_SPARE_NODE, SEVERITY_DEGRADED, "", NULL,
+                         serves_anything(report, last) ? "no node can take over from %s: %s"
+                                                       : "only %s can start resources: %s",
+                         last, absence.message);
 
         finding->cause = absence.code;
         finding_set_remedy(finding, "%s", absence.remedy);

@@ -103,10 +103,10 @@ static char *words_of(unsigned protection)
     return hf_buf_take(&words);
 }
 
-static bool has_online_peer(const struct status_model *model, const struct status_node *node)
+static bool has_usable_peer(const struct status_model *model, const struct status_node *node)
 {
     for (const struct status_node *peer = model->nodes; peer < model->nodes + model->n_nodes; peer++)
-        if (peer != node && peer->online)
+        if (peer != node && peer->online && !peer->standby)
             return true;
     return false;
 }
@@ -119,7 +119,7 @@ static bool has_estimate(const struct status_report *report, const struct status
 {
     return node->online && !resource->removed &&
            (status_vips_find(&report->vips, resource->id) != NULL ||
-            (has_online_peer(report->model, node) && !evidence_daemon_is_gone(report, node) &&
+            (has_usable_peer(report->model, node) && !evidence_daemon_is_gone(report, node) &&
              !evidence_daemon_is_silent(report, node)));
 }
 

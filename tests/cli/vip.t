@@ -265,18 +265,18 @@ Created constraint cli-prefer-vip.
 hint: to remove the constraint, run 'holdfast resource clear vip'
 'vip' cannot be promoted on n2 now:
    INFINITY  vip:0 on n1: vip must be promoted with proxies, which runs on this node
-             hint: holdfast configure delete with-proxy
+             hint: holdfast explain proxies
   A move overrides only finite scores. For details, run 'holdfast explain vip@n2'.
 $ holdfast --file held.xml explain vip
 vip:
   now: promoted on n1, which has the address; unpromoted on n2
   next: no change
    INFINITY  vip:0 on n1: vip must be promoted with proxies, which runs on this node
-             hint: holdfast configure delete with-proxy
+             hint: holdfast explain proxies
    INFINITY  vip:1 on n2: an administrator moved the resource to this node (constraint cli-prefer-vip)
              hint: holdfast resource clear vip-clone
    INFINITY  vip:1 on n2: vip must be promoted with proxies, which runs on this node
-             hint: holdfast configure delete with-proxy
+             hint: holdfast explain proxies
           5  vip:0 on n1: the agent set this promotion score
           5  vip:1 on n2: the agent set this promotion score
           1  vip:0 on n1: the resource prefers its current node (resource-stickiness)
