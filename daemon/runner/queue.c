@@ -25,7 +25,7 @@ struct job {
     struct operation *successor; /* came while this one ran: takes its place at the end; or NULL */
     enum job_state state;
     bool late, cancelled, silent; /* why it is STOPPING; silent: nobody wants to hear of it */
-    bool interrupted;             /* it is late because the node lease has lapsed */
+    bool interrupted;             /* it is late because the node has lost quorum or its lease */
     bool hurried;                 /* recurring, and it ran when it was to: once more, at once */
     bool backstop;                /* it has RUNNER_BACKSTOP_PARAM, and its last run found nothing wrong */
     int64_t due;                  /* SLEEPING: turn; RUNNING: timeout; STOPPING: SIGKILL */
@@ -653,8 +653,8 @@ static struct operation_result result_of_run(struct job *job, const struct runne
         result = result_of(call, RUNNER_OCF_OK, RUNNER_CANCELLED, "");
     } else if (job->late && job->interrupted) {
         result = result_of(call, RUNNER_OCF_ERROR, RUNNER_TIMEOUT,
-                           "it was interrupted, because the node lease has lapsed; "
-                           "hint: make sure that the node reaches the lock servers");
+                           "it was interrupted, because the node had lost quorum or its lease; "
+                           "hint: make sure that the node reaches the other nodes and the lock servers");
     } else if (job->late) {
         char *reason = hf_asprintf("%s of %s did not complete within %u ms%s%s", call->task, call->resource,
                                    call->timeout_ms, end->reason[0] == '\0' ? "" : ": ", end->reason);

@@ -736,5 +736,6 @@ void sc_apply_orderings(struct run *run)
                 input->flags = AR_NONE;
     sc_release_vips(run);
     sc_order_pending_gains(run);
+    sc_order_delayed_moves(run);
     sc_order_provisional(run);
 }

@@ -303,6 +303,8 @@ struct action *sc_completed_form(struct run *run, struct action *action);
 bool sc_expose_restart(struct run *run, struct resource *clone);
 /* Of pending_gains.c.  Call it after the orderings have updated the actions. */
 void sc_order_pending_gains(struct run *run);
+/* Of delayed_moves.c.  Call it after the orderings have updated the actions. */
+void sc_order_delayed_moves(struct run *run);
 /* Of blocked_demotion.c.  Call it before the orderings update the actions. */
 void sc_block_demotions(struct run *run);
 void sc_release_vips(struct run *run);

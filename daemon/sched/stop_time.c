@@ -8,6 +8,7 @@
 #include "daemon/sched/constraints.h"
 #include "daemon/sched/history.h"
 #include "daemon/sched/takeover.h"
+#include "proto/attributes.h"
 
 /* --- what its history says --- */
 
@@ -183,7 +184,9 @@ void sc_recall_stop_timeout(const struct run *run, xmlNode *primitive, const cha
  */
 static int64_t busy_for(struct run *run, const struct node *node, struct resource *rsc)
 {
-    const struct past_op *last = run->is_planned ? NULL : sc_last_change(sc_instance_history(run, node, rsc));
+    bool has_lease = run->is_planned ||
+                     (node->online && !node->lost.is && hf_xml_get(node->state, NODE_LEASE_HOLD) != NULL);
+    const struct past_op *last = has_lease ? NULL : sc_last_change(sc_instance_history(run, node, rsc));
 
     if (last == NULL || !sc_eq(sc_op_says(last, OP_STATUS), "-1"))
         return 0;

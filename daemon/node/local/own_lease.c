@@ -42,6 +42,7 @@ struct own_lease {
     struct node_lease_order order; /* the last that was sent; node is 0 if there was none */
 
     bool has_terms, awaits_migration;
+    bool has_new_plan; /* terms have arrived in this step */
     uint32_t stop_ms;
     struct id_set shared;
     struct id_set to_park;
@@ -162,6 +163,7 @@ void own_lease_terms(struct node *node, const struct node_message *message)
 
     lease->has_terms = lease->is_stale = true;
     lease->has_lone_plan = lease->lapse == LAPSE_STOPPING && own_lease_is_alone(node);
+    lease->has_new_plan = true;
     lease->stop_ms = (uint32_t)message->ticket;
     lease->awaits_migration = message->rc != 0;
     id_set_assign(&lease->shared, message->text);
@@ -525,6 +527,18 @@ static void own_lease_interrupt(struct node *node, const struct operation *start
         executor_cancel(node, &(struct operation){.resource = start->resource, .task = RUNNER_INTERRUPT});
 }
 
+/* Without quorum, the resource has to stop anyway, and the other nodes wait until it has. */
+static void own_lease_abandon_start(struct node *node, const struct operation *start)
+{
+    const xmlNode *last = history_last(executor_history_of(node, start->resource));
+    int64_t status = RUNNER_DONE;
+
+    hf_parse_int64(hf_xml_get(last, "op-status"), &status);
+    if (status == RUNNER_PENDING && strcmp(hf_xml_get_or(last, "operation", ""), "start") == 0 &&
+        own_lease_covers(node, *start) && !id_set_has(&node->local->lease->to_park, start->resource))
+        own_lease_interrupt(node, start);
+}
+
 /* The scheduler leaves a blocked resource alone, but it is too late to park one. */
 static void own_lease_force_stop(struct node *node, const struct operation *start)
 {
@@ -632,6 +646,10 @@ void own_lease_finish_step(struct node *node, bool is_idle)
 {
     own_lease_settle(node);
     own_lease_follow_lapse(node, is_idle);
+    if (node->local->lease->has_new_plan && own_lease_governs(node) && !cib_replica_quorate(node->replica) &&
+        !own_lease_may_decide(node))
+        started_each(node, own_lease_abandon_start);
+    node->local->lease->has_new_plan = false;
 }
 
 int64_t own_lease_deadline(const struct node *node)
