@@ -1,9 +1,11 @@
-/* delayed_moves.c - keeps the services of a VIP running while its move has to wait for a start.
+/* delayed_moves.c - keeps the services of a VIP running while its move has to wait.
  *
- * A VIP is demoted after the services that follow it have stopped, and a service stops only after its start
- * has ended.  The other services would be down for all that time, so their stops wait too.  The end of the
- * start brings a new plan, in which they all stop together. */
-#include "daemon/sched/model.h"
+ * A VIP is demoted after the services that follow it have stopped.  One of those stops may have to wait for a
+ * probe, or for a start that is under way.  The other services would be down for all that time, so their
+ * stops wait too. */
+#include "daemon/sched/takeover.h"
+
+enum { LATE_MAX = 32 }; /* each stop gets an edge from each of these actions */
 
 static bool delayed_is_due(const struct action *action, enum task task, const struct node *node)
 {
@@ -28,48 +30,55 @@ static bool delayed_is_serving(const struct resource *rsc)
     return !(rsc->flags & (RSC_FAILED | RSC_REMOVED | RSC_START_PENDING)) && rsc->assigned != NULL;
 }
 
-static void delayed_hold_stops(struct run *run, const struct actions *inputs, struct action *late)
+static bool delayed_is_busy(struct run *run, const struct resource *rsc, const struct node *node)
 {
-    struct actions needed = {0};
+    const struct past_op *last = sc_last_change(sc_instance_history(run, node, rsc));
+
+    return last != NULL && sc_eq(sc_op_says(last, OP_STATUS), "-1") && last->task != TASK_STOP &&
+           last->task != TASK_DEMOTE;
+}
+
+/* Whether the action can take longer than the stop timeouts suggest. */
+static bool delayed_is_late(struct run *run, const struct action *action)
+{
+    if (action->node == NULL || !delayed_is_due(action, action->task, action->node))
+        return false;
+    if (action->task == TASK_MONITOR)
+        return action->interval_ms == 0;
+    return (action->task == TASK_STOP || action->task == TASK_DEMOTE) && !sc_is_vip(action->rsc) &&
+           delayed_is_busy(run, action->rsc, action->node);
+}
+
+static void delayed_hold_stops(struct run *run, struct action *demotion)
+{
+    struct actions inputs = {0}, late = {0}, needed = {0};
 
     run->visit++;
-    delayed_collect(run, late, &needed);
-    for (int i = 0; i < inputs->n; i++) {
-        struct action *stop = inputs->at[i];
-
-        if (stop->visit != run->visit && delayed_is_due(stop, TASK_STOP, late->node) &&
-            delayed_is_serving(stop->rsc))
-            sc_order_actions(run, late, stop, AR_ORDERED);
+    delayed_collect(run, demotion, &inputs);
+    run->visit++;
+    for (int i = 0; i < inputs.n && late.n < LATE_MAX; i++) {
+        if (!delayed_is_late(run, inputs.at[i]))
+            continue;
+        SC_PUSH(run, &late, inputs.at[i]);
+        delayed_collect(run, inputs.at[i], &needed);
     }
-}
+    for (int i = 0; i < inputs.n; i++) {
+        struct action *stop = inputs.at[i];
 
-static bool delayed_is_late(const struct action *action)
-{
-    return delayed_is_due(action, TASK_STOP, action->node) && (action->rsc->flags & RSC_START_PENDING);
-}
-
-static struct action *delayed_first_late(const struct actions *actions)
-{
-    for (int i = 0; i < actions->n; i++)
-        if (delayed_is_late(actions->at[i]))
-            return actions->at[i];
-    return NULL;
+        if (stop->visit == run->visit || !delayed_is_due(stop, TASK_STOP, demotion->node) ||
+            !delayed_is_serving(stop->rsc))
+            continue;
+        for (int k = 0; k < late.n; k++)
+            sc_order_actions(run, late.at[k], stop, AR_ORDERED);
+    }
 }
 
 void sc_order_delayed_moves(struct run *run)
 {
-    if (!run->input->under_way || !run->quorate || delayed_first_late(&run->actions) == NULL)
-        return;
-    for (int i = 0; i < run->actions.n; i++) {
-        struct action *demotion = run->actions.at[i], *late;
-        struct actions inputs = {0};
+    for (int i = 0; run->input->under_way && run->quorate && i < run->actions.n; i++) {
+        struct action *action = run->actions.at[i];
 
-        if (!delayed_is_due(demotion, TASK_DEMOTE, demotion->node) || !sc_is_vip(demotion->rsc))
-            continue;
-        run->visit++;
-        delayed_collect(run, demotion, &inputs);
-        late = delayed_first_late(&inputs);
-        if (late != NULL && late->node == demotion->node)
-            delayed_hold_stops(run, &inputs, late);
+        if (delayed_is_due(action, TASK_DEMOTE, action->node) && sc_is_vip(action->rsc))
+            delayed_hold_stops(run, action);
     }
 }

@@ -106,7 +106,7 @@ static char *words_of(unsigned protection)
 static bool has_usable_peer(const struct status_model *model, const struct status_node *node)
 {
     for (const struct status_node *peer = model->nodes; peer < model->nodes + model->n_nodes; peer++)
-        if (peer != node && peer->online && !peer->standby)
+        if (peer != node && peer->online && !peer->standby && (!peer->maintenance || node->maintenance))
             return true;
     return false;
 }
