@@ -130,14 +130,14 @@ static void find_places(const struct status_report *report, const struct status_
 }
 
 static void describe_places(const struct status_resource *resource, const struct places *places,
-                            struct hf_buf *says)
+                            bool has_quorum, struct hf_buf *says)
 {
     if (places->promoted.length > 0)
         hf_buf_printf(says, "promoted on %s", hf_buf_text(&places->promoted));
     else if (places->absent_owner != NULL)
         hf_buf_printf(says, "promoted on %s", places->absent_owner);
     else if (resource->promotable && places->unseen.length == 0 && places->promoting.length == 0)
-        hf_buf_puts(says, "promoted nowhere");
+        hf_buf_puts(says, has_quorum ? "promoted nowhere" : "not promoted in this partition");
     if (places->promoting.length > 0)
         hf_buf_printf(says, "%snot yet promoted on %s", says->length > 0 ? ", " : "",
                       hf_buf_text(&places->promoting));
@@ -176,13 +176,15 @@ static void add_resource(struct brief *brief, const struct status_report *report
                places.unseen.length >
            0;
     if (runs)
-        describe_places(resource, &places, &says);
+        describe_places(resource, &places, report->model->have_quorum, &says);
     else if (resource->removed && places.pending == NULL) /* it may be parked on a lost node */
         hf_buf_puts(&says, "no longer configured");
     else if (places.is_unprobed)
         hf_buf_puts(&says, "being probed, and may be running");
     else if (places.is_coming && places.pending == NULL)
         hf_buf_puts(&says, "not known to run yet");
+    else if (!report->model->have_quorum && places.pending == NULL) /* the other nodes may be running it */
+        hf_buf_puts(&says, "stopped in this partition");
     else
         hf_buf_puts(&says,
                     places.pending != NULL && strcmp(places.pending, "stop") == 0 ? "stopping" : "stopped");

@@ -139,6 +139,7 @@ says "app is being stopped in this partition"
 situation "no quorum" 'down no-quorum vip-not-served resource-stopped resource-stopped resource-stopped node-offline' \
     'offline n1 && settle --quorum false'
 says "app is not running in this partition"
+says "stopped in this partition"
 situation "a stop has failed" 'down resource-stopped (operation-failed)' 'simulate --op-inject app_stop_0@n2=1'
 says "app has failed, and may still be running"
 situation "the resource is then deleted" 'degraded resource-blocked (operation-failed)' \
