@@ -71,11 +71,23 @@ static bool promises_is_own_lock(const struct machine *machine, const char *name
            strtoul(name + prefix, NULL, 10) == machine->number + 1;
 }
 
+/* The shortest true time that a server's clock can take for so long. */
+static int64_t promises_true_time(int64_t ms)
+{
+    return ms * SIM_MS * 1000 / ((1000000 + SIM_DRIFT_PPM) / 1000);
+}
+
 static void promises_note_bid(const struct connection *connection, const struct frame_item *item)
 {
     struct judged_lock *lock = promises_lock(connection->node->cluster, item->lock);
-    const struct promise *promise = &lock->promises[connection->server->number];
+    struct promise *promise = &lock->promises[connection->server->number];
 
+    /* A shorter drain time can reach the disk without a grant, and then applies after a restart. */
+    if (promise->holder == connection->node && item->term > promise->term &&
+        item->drain_ms < promise->drain_ms) {
+        promise->until -= promises_true_time(promise->drain_ms - item->drain_ms);
+        promise->drain_ms = item->drain_ms;
+    }
     if (item->term > promise->term || promise->holder != connection->node) {
         lock->bids[connection->server->number][item->term % BIDS].term = item->term;
         lock->bids[connection->server->number][item->term % BIDS].drain_ms = item->drain_ms;
@@ -91,7 +103,8 @@ static int64_t promises_hold_ms(const struct connection *connection, const struc
 
     if (!promises_is_own_lock(connection->node, item->lock))
         return item->lease_ms;
-    if (lock->bids[server][item->term % BIDS].term == item->term)
+    if (lock->bids[server][item->term % BIDS].term == item->term &&
+        (item->term != promise->term || promise->holder != connection->node))
         promise->drain_ms = lock->bids[server][item->term % BIDS].drain_ms;
     return (int64_t)item->lease_ms + promise->drain_ms;
 }
@@ -118,10 +131,7 @@ static void promises_grant(const struct connection *connection, const struct fra
     if (item->term < promise->term + another)
         judge_fail(cluster, "terms rise", "%s grants %s at term %" PRIu64 " after %" PRIu64,
                    connection->server->name, item->lock, item->term, promise->term);
-    promise->until =
-        now +
-        promises_hold_ms(connection, item, promise) * SIM_MS * 1000 / ((1000000 + SIM_DRIFT_PPM) / 1000) -
-        SIM_US;
+    promise->until = now + promises_true_time(promises_hold_ms(connection, item, promise)) - SIM_US;
     promise->holder = connection->node;
     promise->term = item->term;
     promise->lease_ms = item->lease_ms;
