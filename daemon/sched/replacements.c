@@ -124,6 +124,29 @@ bool sc_is_any_node_searching(const struct run *run)
     return false;
 }
 
+/* A resource that was deleted during its probe counts as stopped, although it may be running. */
+static bool is_being_probed(struct run *run, const struct resource *old)
+{
+    for (int i = 0; i < run->nodes.n; i++) {
+        const struct past_op *last = sc_last_change(sc_instance_history(run, run->nodes.at[i], old));
+
+        if (run->nodes.at[i]->online && last != NULL && last->task == TASK_MONITOR &&
+            sc_eq(sc_op_says(last, OP_STATUS), "-1"))
+            return true;
+    }
+    return false;
+}
+
+static void order_after_deleted(struct run *run, struct resource *old, struct action *start)
+{
+    if (old->active.n > 0 && has_run_beside(run, start->rsc, old))
+        return;
+    if (is_being_probed(run, old) && is_exclusive_in_any_role(run, start->rsc))
+        sc_await_deleted(start, SC_BEING_SEARCHED);
+    if (old->active.n > 0)
+        order_after_stop(run, old, start);
+}
+
 static void order_new_resources(struct run *run, const struct resources *deleted,
                                 const struct resources *list)
 {
@@ -137,8 +160,8 @@ static void order_new_resources(struct run *run, const struct resources *deleted
         if (sc_is_any_node_searching(run) && is_exclusive_in_any_role(run, rsc)) /* its agent is unknown */
             sc_await_deleted(start, SC_BEING_SEARCHED);
         for (int k = 0; k < deleted->n; k++)
-            if (has_same_agent(rsc, deleted->at[k]) && !has_run_beside(run, rsc, deleted->at[k]))
-                order_after_stop(run, deleted->at[k], start);
+            if (has_same_agent(rsc, deleted->at[k]))
+                order_after_deleted(run, deleted->at[k], start);
     }
 }
 
@@ -244,7 +267,8 @@ void sc_order_replacements(struct run *run)
     for (int i = 0; i < run->resources.n && run->input->probes_first; i++) {
         struct resource *rsc = run->resources.at[i];
 
-        if ((rsc->flags & RSC_REMOVED) && rsc->kind == KIND_PRIMITIVE && rsc->active.n > 0)
+        if ((rsc->flags & RSC_REMOVED) && rsc->kind == KIND_PRIMITIVE &&
+            (rsc->active.n > 0 || is_being_probed(run, rsc)))
             SC_PUSH(run, &deleted, rsc);
     }
     if (deleted.n > 0 || sc_is_any_node_searching(run))

@@ -119,6 +119,25 @@ static void the_order_survives_a_restart_of_all_daemons(struct report *report)
     cluster_free(cluster);
 }
 
+/* The probe of the new resource does not see what the old one has left. */
+static void it_is_renamed_during_its_probe(struct report *report)
+{
+    struct cluster *cluster = make(report, 0);
+
+    cluster_slow(cluster, N2, "volume", "monitor", 15000);
+    cluster_runner(cluster, N2);
+    cluster_elapse(cluster, 3000);
+    expect_done(report, cluster, N1,
+                "<change>" ERASE STORY_RESOURCE(PART("volume2", "Volume", "20s")) "</change>");
+    cluster_elapse(cluster, 8000);
+    expect(report, cluster_where(cluster, "volume") == N2, "the old volume is still active");
+    expect(report, cluster_where(cluster, "volume2") == -1, "the new one waits");
+    cluster_elapse(cluster, WATCH_MS);
+    expect(report, cluster_where(cluster, "volume") == -1, "the old volume stops after its probe");
+    expect(report, cluster_where(cluster, "volume2") != -1, "the new one starts");
+    cluster_free(cluster);
+}
+
 int main(int argc, char **argv)
 {
     static const struct story stories[] = {
@@ -127,6 +146,7 @@ int main(int argc, char **argv)
         STORY(only_the_dependencies_are_renamed),
         STORY(the_stop_timeout_survives_a_restart_of_the_runner),
         STORY(the_order_survives_a_restart_of_all_daemons),
+        STORY(it_is_renamed_during_its_probe),
         {NULL, NULL},
     };
 
