@@ -6,6 +6,7 @@
 #include "daemon/gate/inspection.h"
 #include "lib/alloc.h"
 #include "lib/error_hint.h"
+#include "proto/systemd/relations.h"
 
 /* Unix sockets, FIFOs and netlink reach only local clients, which the gate admits anyway. */
 static bool bypass_listens_on_network(sd_bus *bus, const char *path)
@@ -61,9 +62,30 @@ static char *bypass_find_in_processes(sd_bus *bus, const char *unit_path)
     return leak == NULL ? NULL : hf_strndup(leak, (size_t)hf_length_before_hint(leak));
 }
 
-char *bypass_find(sd_bus *bus, const char *unit_path)
+/* A service that starts and stops with the unit belongs to it, but has a cgroup of its own. */
+static char *bypass_find_companion(sd_bus *bus, const char *unit)
 {
-    char *found = bypass_find_socket(bus, unit_path);
+    HF_CLEANUP(unit_set_clear) struct unit_set wanted = {0}, parts = {0};
 
-    return found != NULL ? found : bypass_find_in_processes(bus, unit_path);
+    relations_add_wanted(bus, unit, &wanted);
+    relations_add_parts(bus, unit, &parts);
+    for (size_t i = 0; i < wanted.count; i++) {
+        HF_CLEANUP(hf_freep) char *path = systemd_unit_path(wanted.names[i]), *type = NULL;
+
+        if (unit_set_has(&parts, wanted.names[i]))
+            type = systemd_get_text(bus, path, SYSTEMD ".Service", "Type");
+        if (type != NULL && strcmp(type, "oneshot") != 0)
+            return hf_asprintf("a part of it, %s, runs outside the gate", wanted.names[i]);
+    }
+    return NULL;
+}
+
+char *bypass_find(sd_bus *bus, const char *unit)
+{
+    HF_CLEANUP(hf_freep) char *path = systemd_unit_path(unit);
+    char *found = bypass_find_socket(bus, path);
+
+    if (found == NULL)
+        found = bypass_find_companion(bus, unit);
+    return found != NULL ? found : bypass_find_in_processes(bus, path);
 }

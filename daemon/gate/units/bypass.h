@@ -4,8 +4,8 @@
 
 #include "proto/systemd/bus.h"
 
-/* Examines the service's socket units, and its processes if it runs.  Returns a clause that can follow
- * "because", or NULL.  The caller frees it. */
-char *bypass_find(sd_bus *bus, const char *unit_path);
+/* Examines the service's socket units, its parts, and its processes if it runs.  Returns a clause that can
+ * follow "because", or NULL.  The caller frees it. */
+char *bypass_find(sd_bus *bus, const char *unit);
 
 #endif

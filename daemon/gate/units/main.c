@@ -80,15 +80,14 @@ static void print_clause(const char *key, char *clause)
 
 static int describe(char *input)
 {
-    HF_CLEANUP(hf_freep) char *unit = unit_name(strsep(&input, "\n")), *path = NULL;
+    HF_CLEANUP(hf_freep) char *unit = unit_name(strsep(&input, "\n"));
     HF_CLEANUP(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
 
     if (!unit_name_is_valid(unit) || systemd_connect(&bus) < 0)
         return HF_OK;
-    path = systemd_unit_path(unit);
     if (unit_is_service(unit)) {
         print_clause(UNITS_NO_GATE, find_gate_obstacle());
-        print_clause(UNITS_BYPASS, bypass_find(bus, path));
+        print_clause(UNITS_BYPASS, bypass_find(bus, unit));
     }
     print_clause(UNITS_LEFTOVERS, leftovers_find_processes(bus, unit));
     if (unit_is_target(unit))

@@ -97,6 +97,13 @@ check "with a warning" said 'warning: the service gate cannot cover shop'
 check "and no short failover" promises_the_wait
 check "it is removed" remove shop
 
+story "a part of the service is a unit of its own"
+printf '[Unit]\nPartOf=whole.service\n[Service]\nExecStart=/bin/sleep infinity\n' | put_unit part.service
+printf '[Unit]\nWants=part.service\n[Service]\nExecStart=/bin/sleep infinity\n' | put_unit whole.service
+check "it is configured" configure --wait=60 configure service whole with vip
+check "without the gate" said 'does not use the service gate, because .*part.service, runs outside the gate'
+check "it is removed" remove whole
+
 story "a Unix socket is activated"
 printf '[Socket]\nListenStream=/run/local.sock\n' | put_unit local.socket
 printf '[Unit]\nRequires=local.socket\n[Service]\nExecStart=/usr/bin/python3 /usr/local/bin/opener plain\n' | put_unit local.service
