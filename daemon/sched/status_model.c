@@ -265,7 +265,8 @@ static void fill_common(struct run *run, struct status_resource *out, const stru
     out->managed = (rsc->flags & RSC_MANAGED) || (out->waiting && !(rsc->flags & RSC_MAINTENANCE));
     out->maintenance = rsc->flags & RSC_MAINTENANCE;
     for (int i = 0; i < rsc->active.n; i++)
-        out->unmonitored = out->unmonitored || is_unmonitored(rsc->active.at[i]);
+        out->unmonitored = out->unmonitored || is_unmonitored(rsc->active.at[i]) ||
+                           (rsc->active.at[i]->vanished && !run->maintenance_mode);
     out->removed = rsc->flags & RSC_REMOVED;
     out->unique = rsc->flags & RSC_UNIQUE;
     out->promotable = rsc->flags & RSC_PROMOTABLE;

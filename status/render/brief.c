@@ -164,6 +164,14 @@ static bool lacks_daemon(const struct status_report *report, const char *name)
     return findings_find(&report->findings, FINDING_DAEMON_NOT_RUNNING, "holdfastd", name) != NULL;
 }
 
+static bool has_stopped_member(const struct status_resource *resource)
+{
+    for (int i = 0; resource->kind == STATUS_GROUP && i < resource->n_children; i++)
+        if (resource->children[i].n_nodes == 0 && !resource->children[i].is_unprobed)
+            return true;
+    return false;
+}
+
 static void add_resource(struct brief *brief, const struct status_report *report,
                          const struct status_resource *resource)
 {
@@ -188,6 +196,8 @@ static void add_resource(struct brief *brief, const struct status_report *report
     else
         hf_buf_puts(&says,
                     places.pending != NULL && strcmp(places.pending, "stop") == 0 ? "stopping" : "stopped");
+    if (runs && !places.is_coming && places.pending == NULL && has_stopped_member(resource))
+        hf_buf_puts(&says, ", partly stopped");
     if (places.failed)
         hf_buf_puts(&says, ", FAILED");
     if (places.waiting)

@@ -140,6 +140,8 @@ situation "no quorum" 'down no-quorum vip-not-served resource-stopped resource-s
     'offline n1 && settle --quorum false'
 says "app is not running in this partition"
 says "stopped in this partition"
+situation "a member of a group is stopped" 'healthy (resource-disabled)' 'holdfast resource stop app && settle'
+says "n2, partly stopped"
 situation "a stop has failed" 'down resource-stopped (operation-failed)' 'simulate --op-inject app_stop_0@n2=1'
 says "app has failed, and may still be running"
 situation "the resource is then deleted" 'degraded resource-blocked (operation-failed)' \

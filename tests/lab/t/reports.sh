@@ -94,5 +94,7 @@ lab off n2
 within 60 "status calls it offline" eval 'hf n1 status --brief | grep "n2 *OFFLINE"'
 check "it cannot be deleted" says "may still be running resources" hf n1 node delete n2
 check "it is not called ready" warns "promoted on n1, not ready on n2" eval 'hf n1 status --brief || true'
+check "its maintenance ends" hf n1 node ready n2
+within 10 "its resources are not said to be in maintenance" eval 'hf n1 status | grep "Started n2.* (not monitored)"'
 
 finish
