@@ -286,6 +286,12 @@ static struct hf_error *admit(struct launch *launch)
     return install(launch, launch->token);
 }
 
+static bool is_interrupted(const struct launch *launch)
+{
+    return launch->record.token != 0 &&
+           programs_current_token(launch->pins, launch->resource, launch->record.token) == 0;
+}
+
 /* The gate opens first, because the probe waits for a unit that may need the network to finish its start.  A
  * node that cannot gate the resource must say so before a failover depends on it. */
 static int probe(struct launch *launch)
@@ -298,6 +304,9 @@ static int probe(struct launch *launch)
         return refuse(RUNNER_OCF_ERROR, error);
     }
     code = run(launch);
+    /* During a maintenance, no monitor follows that would tell the node to stop it. */
+    if ((code == RUNNER_OCF_OK || code == RUNNER_OCF_RUNNING_PROMOTED) && is_interrupted(launch))
+        return answer(code, GATE_INTERRUPTED);
     if (code != RUNNER_OCF_NOT_RUNNING)
         return code;
     dismantle(launch);
@@ -347,12 +356,6 @@ static const char *find_objection(struct launch *launch, bool in_slice)
     if (!record->had_sockets)
         return "none of its processes has a network socket yet; hint: if this lasts, remove gated=true";
     return NULL;
-}
-
-static bool is_interrupted(const struct launch *launch)
-{
-    return launch->record.token != 0 &&
-           programs_current_token(launch->pins, launch->resource, launch->record.token) == 0;
 }
 
 static int answer_interrupted(bool is_promoted)

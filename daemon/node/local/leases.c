@@ -44,6 +44,7 @@ struct tenant {
     bool paused;                 /* it stopped while unmanaged, and keeps its lock for a start by hand */
     bool yielding;               /* it was told to stop because the lock was lost */
     bool interrupted;            /* its gate has closed for good, and nothing was ordered since */
+    bool unobserved;             /* an earlier daemon ordered all its operations, so the lock may have lapsed */
     struct operation *waiting;   /* to be run once the lock is owned */
     int64_t wait_until;
     char *published_wait;        /* the value of HISTORY_LOCK_AWAITED, or NULL */
@@ -245,12 +246,17 @@ static bool is_unmanaged(const struct node *node, const struct tenant *tenant)
     return hf_xml_is(primitive, "primitive") && stray_is_unmanaged(node, primitive);
 }
 
+static bool shows_interruption(const struct operation_result *result)
+{
+    return result->reason != NULL && strstr(result->reason, GATE_INTERRUPTED) != NULL;
+}
+
 static void note(const struct node *node, struct tenant *tenant, const struct operation_result *result)
 {
     if (result->op.call_id < tenant->state_id)
         return; /* overtaken by a later order */
     if (result->op.interval_ms > 0 && result->status == RUNNER_DONE) {
-        tenant->interrupted = result->reason != NULL && strstr(result->reason, GATE_INTERRUPTED) != NULL;
+        tenant->interrupted = shows_interruption(result);
         tenant->paused = result->rc == RUNNER_OCF_NOT_RUNNING && tenant->last.leased && tenant->using &&
                          is_unmanaged(node, tenant);
         if (tenant->paused)
@@ -259,6 +265,7 @@ static void note(const struct node *node, struct tenant *tenant, const struct op
     if (changes_state(result->op.task, result->op.interval_ms)) {
         tenant->state_id = result->op.call_id;
         note_order(tenant, &result->op);
+        tenant->interrupted = shows_interruption(result) && is_unmanaged(node, tenant);
     }
     note_end(tenant, result);
 }
@@ -319,8 +326,10 @@ void leases_history(struct node *node, const struct operation_result *entry)
 {
     struct tenant *tenant = get(node, &entry->op);
 
-    if (entry->op.call_id > tenant->ordered_id)
+    if (entry->op.call_id > tenant->ordered_id) {
         tenant->ordered_id = entry->op.call_id;
+        tenant->unobserved = true;
+    }
     if (entry->op.call_id >= tenant->state_id) /* an older call may date from another configuration */
         learn(tenant, &entry->op);
     note(node, tenant, entry);
@@ -361,6 +370,7 @@ void leases_ran(struct node *node, const struct operation *call)
 
     learn(tenant, call);
     tenant->ordered_id = call->call_id;
+    tenant->unobserved = false;
     if (changes_state(call->task, call->interval_ms)) {
         tenant->state_id = call->call_id;
         note_order(tenant, call);
@@ -539,6 +549,13 @@ bool leases_is_serving(const struct node *node, const char *resource)
     const struct tenant *tenant = find(node, resource);
 
     return tenant != NULL && tenant->last.leased && tenant->serving;
+}
+
+bool leases_is_unobserved(const struct node *node, const char *resource)
+{
+    const struct tenant *tenant = find(node, resource);
+
+    return tenant != NULL && tenant->unobserved;
 }
 
 /* --- losing it --- */

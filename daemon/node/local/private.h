@@ -171,6 +171,8 @@ void leases_reserve(struct node *node, const struct operation *action, bool rese
 bool leases_claim(struct node *node, const char *resource, int64_t until);
 /* Whether the start or promotion that needs the resource's lock has succeeded here. */
 bool leases_is_serving(const struct node *node, const char *resource);
+/* Whether this daemon knows the resource only from the history of the runner. */
+bool leases_is_unobserved(const struct node *node, const char *resource);
 /* Whether the runner's history has been seen, so that the functions below can answer. */
 bool leases_are_surveyed(const struct node *node);
 /* Whether a resource other than a VIP or a fence device may be active.  Clones that may run on all nodes

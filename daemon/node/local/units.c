@@ -362,7 +362,8 @@ static bool units_is_stray(const struct node *node, const struct unit *unit)
            units_is_idle(node, unit);
 }
 
-/* If only a probe has found a gated unit, its gate may not be bound to the lease yet. */
+/* If only a probe has found a gated unit, its gate may not be bound to the lease yet.  The gate may also have
+ * closed while no daemon was running. */
 static bool units_can_adopt(struct node *node, const struct unit *unit)
 {
     const xmlNode *primitive = cib_document_find(cib_replica_document(node->replica), unit->resource);
@@ -373,7 +374,8 @@ static bool units_can_adopt(struct node *node, const struct unit *unit)
         return false;
     if (started_with(node, unit->resource) == NULL)
         return stray_is_sole(node, primitive);
-    return unit->gated && !leases_is_serving(node, unit->resource);
+    return unit->gated &&
+           (!leases_is_serving(node, unit->resource) || leases_is_unobserved(node, unit->resource));
 }
 
 /* An unmanaged unit that someone starts becomes the cluster's instance, if there is no other.  A probe
