@@ -15,8 +15,8 @@ static void find_misplaced(const struct status_report *report, const struct sche
     struct finding *finding;
 
     /* The node has a finding of its own. */
-    if (node == NULL || !node->online || reason->rank == SCHED_RANK_NODE || reason->rank == SCHED_RANK_AWAY ||
-        reason->rank == SCHED_RANK_QUORUM)
+    if (node == NULL || !node->online || node->standby || reason->rank == SCHED_RANK_NODE ||
+        reason->rank == SCHED_RANK_AWAY || reason->rank == SCHED_RANK_QUORUM)
         return;
     if (trouble->kind == SCHED_TROUBLE_NO_INSTANCE)
         finding = findings_add(findings, FINDING_INSTANCE_STOPPED,
