@@ -90,18 +90,20 @@ within 30 "the service answers again" answers n1
 within 30 "its gate is verified" status_has 'service gate.*site'
 check "the failure is cleared" hf n1 --wait=60 resource cleanup site
 
-story "its node has no holdfastd for a while during maintenance"
-instance=$(invocation n1 web)
-check "the maintenance begins" hf n1 --wait=60 configure property maintenance-mode=true
-check "holdfastd restarts" on n1 systemctl restart holdfastd
-within 60 "both nodes are members" online n1 n1 n2
-keeps_running
-check "the lease lapses without it" on n1 sh -c \
-    'systemctl stop holdfastd holdfast-guard && sleep 5 && systemctl start holdfast-guard && sleep 5 && systemctl start holdfastd'
-within 30 "the silent instance is stopped" is_down n1 web
-check "the maintenance ends" hf n1 --wait=60 configure property maintenance-mode=false
-check "the VIP is on n1" hf n1 --wait=60 resource move vip n1
-within 30 "the service answers again" answers n1
+for daemons in holdfastd "holdfastd holdfast-runner"; do
+    story "its node stops $daemons for a while during maintenance"
+    instance=$(invocation n1 web)
+    check "the maintenance begins" hf n1 --wait=60 configure property maintenance-mode=true
+    check "holdfastd restarts" on n1 systemctl restart holdfastd
+    within 60 "both nodes are members" online n1 n1 n2
+    keeps_running
+    check "the lease lapses without it" on n1 sh -c \
+        "systemctl stop $daemons holdfast-guard && sleep 5 && systemctl start holdfast-guard && sleep 5 && systemctl start holdfastd"
+    within 30 "the silent instance is stopped" is_down n1 web
+    check "the maintenance ends" hf n1 --wait=60 configure property maintenance-mode=false
+    check "the VIP is on n1" hf n1 --wait=60 resource move vip n1
+    within 30 "the service answers again" answers n1
+done
 
 story "a running resource gets the gate during maintenance"
 check "the gate is turned off" hf n1 --wait=60 configure service web with vip id=site gated=false
