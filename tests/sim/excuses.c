@@ -357,10 +357,10 @@ static int64_t excuses_earliest_order(const struct machine *starter, const char 
 }
 
 /* A hung guard ends the lease without any partition. */
-static bool excuses_hangs_without_lease(const struct machine *owner)
+static bool excuses_guard_has_ended_lease(const struct machine *owner)
 {
-    return owner->daemon != NULL && owner->evidence.daemon_ran_at < owner->evidence.renewed_at &&
-           owner->evidence.renewed_at < excuses_now(owner) - IN_FLIGHT && owner->guard_process.stopped;
+    return owner->evidence.renewed_at != 0 && owner->evidence.renewed_at < excuses_now(owner) - IN_FLIGHT &&
+           owner->guard_process.stopped;
 }
 
 bool excuses_apply(struct machine *owner, const struct service *service, const struct machine *starter,
@@ -375,7 +375,7 @@ bool excuses_apply(struct machine *owner, const struct service *service, const s
     if (owner->evidence.partitions[starter->number].seen_at > recently ||
         excuses_is_silent_since_partition(owner, service, starter))
         takeover.since = excuses_partition_began(owner, starter) - IN_FLIGHT;
-    else if (excuses_hangs_without_lease(owner))
+    else if (excuses_guard_has_ended_lease(owner))
         takeover.since = owner->evidence.renewed_at;
     else if (service->evidence.excused_since != 0) /* it has run ever since an earlier takeover */
         takeover.since = service->evidence.excused_since;
