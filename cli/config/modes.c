@@ -2,6 +2,7 @@
 #include "cli/config/modes.h"
 
 #include <libxml/hash.h>
+#include <string.h>
 #include <strings.h>
 
 #include "daemon/cib/query.h"
@@ -135,6 +136,58 @@ void modes_warn_of_deletions(const xmlNode *before, const xmlNode *after)
     modes_warn_of_released(before, after);
     if (modes_stops_deleted(after))
         modes_each_unmanaged(before, (struct comparison){.other = after, .visit = modes_warn_if_deleted});
+}
+
+/* --- exclusive resources --- */
+
+static bool modes_is_shared(const xmlNode *primitive)
+{
+    const char *required = cib_meta(primitive, "requires"), *most = cib_meta(primitive, "clone-max");
+
+    if (required != NULL && (strcasecmp(required, "quorum") == 0 || strcasecmp(required, "nothing") == 0))
+        return true;
+    for (const xmlNode *parent = primitive->parent; cib_is_resource(parent); parent = parent->parent)
+        if (!hf_xml_is(parent, "group"))
+            return most == NULL || strcmp(most, "1") != 0;
+    return false;
+}
+
+static const char *modes_search_exclusive(xmlHashTable *old, const xmlNode *parent)
+{
+    const char *found = NULL;
+
+    HF_XML_EACH_ANY (child, parent) {
+        const char *id = hf_xml_get_or(child, "id", "");
+        const xmlNode *twin = hf_xml_is(child, "primitive") ? xmlHashLookup(old, BAD_CAST id) : NULL;
+
+        if (twin != NULL && modes_is_shared(twin) && !modes_is_shared(child))
+            return id;
+        if (found == NULL && cib_is_resource(child))
+            found = modes_search_exclusive(old, child);
+    }
+    return found;
+}
+
+const char *modes_find_newly_exclusive(const xmlNode *before, const xmlNode *after)
+{
+    xmlHashTable *old = xmlHashCreate(0);
+    const char *found;
+
+    modes_index(old, cib_section(before, "resources"));
+    found = modes_search_exclusive(old, cib_section(after, "resources"));
+    xmlHashFree(old, NULL);
+    return found;
+}
+
+void modes_warn_of_absent_nodes(const xmlNode *cib, const char *id)
+{
+    HF_XML_EACH (state, hf_xml_child(cib, "status"), "node_state")
+        if (strcmp(hf_xml_get_or(state, "crmd", ""), "offline") == 0)
+            hf_print_message(
+                "holdfast: warning: %s may now run on only one node, but %s is offline and does not "
+                "know that\n"
+                "hint: if that node may still be running it, run 'holdfast resource stop %s'\n",
+                id, hf_xml_get_or(state, "uname", ""), id);
 }
 
 /* --- nodes and the cluster --- */

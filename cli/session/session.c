@@ -437,17 +437,21 @@ static struct hf_error *review_change(struct session *session, xmlDoc *before, x
     return HF_STEAL(refusal);
 }
 
-/* The status is fetched only if the change makes the stops longer. */
+/* The status is fetched only if the change makes the stops longer, or a resource exclusive. */
 static void warn_of_change(struct session *session, xmlDoc *before, xmlDoc *after)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
     int64_t stop_ms = max_hold_longest_stop(configuration_of(after));
+    bool is_slower = session->file == NULL && stop_ms > max_hold_longest_stop(configuration_of(before));
+    const char *exclusive = modes_find_newly_exclusive(configuration_of(before), configuration_of(after));
 
     review_warn(configuration_of(before), configuration_of(after));
-    if (session->file == NULL && stop_ms > max_hold_longest_stop(configuration_of(before)))
+    if (is_slower || exclusive != NULL)
         hf_error_free(session_fresh(session, &cib));
-    if (cib != NULL)
+    if (cib != NULL && is_slower)
         max_hold_warn_of_stop(xmlDocGetRootElement(cib), stop_ms);
+    if (cib != NULL && exclusive != NULL)
+        modes_warn_of_absent_nodes(xmlDocGetRootElement(cib), exclusive);
 }
 
 /* Puts back, empty, the sets that an object lost.  Returns whether there were any. */

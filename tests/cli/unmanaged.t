@@ -84,3 +84,9 @@ $ after configure group pair idle meta target-role=Stopped; holdfast configure d
 holdfast: warning: idle was stopped as a member of pair, and now starts on its own
 hint: to stop it again, run 'holdfast resource stop idle'
 Deleted group pair.
+$ after configure clone all idle; holdfast configure delete all
+Deleted clone all.
+$ after configure clone all idle; sed -i '/uname="n2"/s/crmd="online"/crmd="offline"/' cib.xml; holdfast configure delete all
+holdfast: warning: idle may now run on only one node, but n2 is offline and does not know that
+hint: if that node may still be running it, run 'holdfast resource stop idle'
+Deleted clone all.
