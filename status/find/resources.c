@@ -632,6 +632,15 @@ static void find_left_behind(const char *id, const char *state, const char *node
                        "bring %s back, or power it off and run 'holdfast fence confirm %s'", node, node);
 }
 
+static const char *disabled_words(const struct status_report *report, const struct sched_service *service)
+{
+    if (service->may_be_promoted)
+        return "meant to be demoted, but may still be promoted";
+    if (service->is_promotable)
+        return "not promoted";
+    return may_have_survived(report, service) ? "meant to stop, but may still be running" : "stopped";
+}
+
 static void find_outage(const struct status_report *report, const struct sched_service *service,
                         const struct status_vip *vip, const struct prerequisites *prerequisites,
                         struct findings *findings)
@@ -645,7 +654,7 @@ static void find_outage(const struct status_report *report, const struct sched_s
         find_left_behind(service->id, "is meant to stop", service->lost_on, findings);
     } else if (service->is_disabled || reason.kind == SCHED_CAUSE_DISABLED) {
         finding = findings_add(findings, FINDING_RESOURCE_DISABLED, SEVERITY_INFO, service->id, NULL,
-                               "%s is %s", service->id, service->is_promotable ? "not promoted" : "stopped");
+                               "%s is %s", service->id, disabled_words(report, service));
         evidence_explain(findings, finding, &reason);
     } else if (kept_predecessor(report, vip) != NULL) {
         find_renamed_vip(vip, kept_predecessor(report, vip), findings);

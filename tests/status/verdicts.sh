@@ -144,6 +144,9 @@ situation "a member of a group is stopped" 'healthy (resource-disabled)' 'holdfa
 says "n2, partly stopped"
 situation "one node is in standby, and the other in maintenance" 'degraded node-maintenance (node-standby)' \
     'holdfast node standby n1 && settle && guard n2 MASTER lock && holdfast node maintenance n2'
+situation "a requested stop has failed" 'degraded resource-blocked (resource-disabled) (operation-failed)' \
+    'holdfast resource stop app && simulate --op-inject app_stop_0@n2=1'
+says "app is meant to stop, but may still be running"
 situation "a stop has failed" 'down resource-stopped (operation-failed)' 'simulate --op-inject app_stop_0@n2=1'
 says "app has failed, and may still be running"
 situation "the resource is then deleted" 'degraded resource-blocked (operation-failed)' \
