@@ -207,13 +207,21 @@ static bool has_exclusive(const struct run *run, const struct resource *rsc, boo
     return rsc->kind == KIND_PRIMITIVE && sc_is_exclusive(run, rsc, promoted);
 }
 
-/* A machine that has just rebooted must wait until the lock of its previous boot has expired. */
+/* A machine that has just rebooted must wait until the lock of its previous boot has expired.  Without a
+ * guard, a lease that is still valid is about to lapse. */
+static bool lacks_lease(const struct node *node)
+{
+    const char *token = hf_xml_get(node->state, NODE_LEASE_TOKEN);
+
+    return token != NULL && (sc_eq(token, "0") || sched_lacks_guard(node->state));
+}
+
 void sc_apply_node_leases(struct run *run)
 {
     for (int n = 0; run->quorate && n < run->nodes.n; n++) {
         struct node *node = run->nodes.at[n];
 
-        if (!node->online || !sc_eq(hf_xml_get(node->state, NODE_LEASE_TOKEN), "0"))
+        if (!node->online || !lacks_lease(node))
             continue;
         for (int r = 0; r < run->resources.n; r++) {
             struct resource *rsc = run->resources.at[r];

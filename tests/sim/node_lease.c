@@ -731,6 +731,21 @@ static void a_stop_does_not_wait_for_another_node(struct report *report)
     cluster_free(cluster);
 }
 
+/* The lease of n1 is still valid, but it cannot be extended for the start. */
+static void nothing_moves_to_a_node_without_a_guard(struct report *report)
+{
+    struct cluster *cluster = make(report, 0);
+    unsigned stops = cluster_count(cluster, "stop");
+
+    cluster_stop_guard(cluster, N1, true);
+    cluster_elapse(cluster, LEASE_MS + TOKEN_MS / 2);
+    expect_done(report, cluster, N2, "<change><delete id='r-on'/>" ON("r", "n1") "</change>");
+    cluster_elapse(cluster, 10000);
+    expect(report, cluster_count(cluster, "stop") == stops, "the resource keeps running");
+    cluster_stop_guard(cluster, N1, false);
+    expect_takeover(report, cluster, 0);
+}
+
 static void a_clone_of_one_is_exclusive(struct report *report)
 {
     struct cluster *cluster = one_resource_cluster(
@@ -1588,6 +1603,7 @@ static const struct story stories[] = {
     STORY(a_stop_does_not_wait_for_a_probe),
     STORY(a_stop_does_not_wait_for_the_probe_of_a_vip),
     STORY(a_stop_does_not_wait_for_another_node),
+    STORY(nothing_moves_to_a_node_without_a_guard),
     STORY(a_clone_of_one_is_exclusive),
     STORY(a_deleted_resource_keeps_its_stop_timeout),
     STORY(a_lower_clone_max_does_not_end_the_hold_of_a_promotion),
