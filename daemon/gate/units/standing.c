@@ -242,6 +242,20 @@ static bool standing_is_wanted(const struct unit_list *units, const char *resour
     return false;
 }
 
+/* After a rename, a second instance stays in the old slice until holdfastd has stopped it. */
+static bool standing_holds_gated_unit(const struct unit_list *units, const char *resource)
+{
+    HF_CLEANUP(hf_freep) char *slice = cgroup_for_resource(resource, true);
+
+    for (const struct listed_unit *unit = units->at; unit < units->at + units->count; unit++) {
+        HF_CLEANUP(hf_freep) char *cgroup = hf_asprintf("%s/%s", slice, unit->name);
+
+        if (unit->mode != UNIT_UNGATED && cgroup_is_populated(cgroup))
+            return true;
+    }
+    return false;
+}
+
 static struct hf_error *standing_remove(const struct unit_list *units, const char *path)
 {
     HF_CLEANUP(hf_freep) char *resource = standing_resource_of(path);
@@ -253,7 +267,7 @@ static struct hf_error *standing_remove(const struct unit_list *units, const cha
     if (unlink(path) != 0)
         return hf_error_errno(errno, "cannot remove %s", path);
     rmdir(folder);
-    return standing_open(resource);
+    return standing_holds_gated_unit(units, resource) ? NULL : standing_open(resource);
 }
 
 static struct hf_error *standing_reload(void)

@@ -49,6 +49,7 @@ struct tenant {
     int64_t wait_until;
     char *published_wait;        /* the value of HISTORY_LOCK_AWAITED, or NULL */
     int64_t adopt_until;         /* ms: it was found running without its lock, which is awaited; or 0 */
+    bool adopting;               /* ... and the lock was not there at once */
     int64_t claim_until;         /* ms: it was started by hand, and the next probe needs its lock; or 0 */
 };
 
@@ -655,12 +656,15 @@ static bool runs_under_node_lease(const struct node *node, const struct tenant *
 /* Such a resource, or an unmanaged one, that this node never had the lock for keeps running if the lock is free. */
 static void adopt(struct node *node, struct tenant *tenant, bool own)
 {
+    if (own && tenant->adopting)
+        units_lock_acquired(node, tenant->last.resource);
     if (own || !tenant->using || tenant->adopt_until <= node->now)
         tenant->adopt_until = 0;
     if (!own && tenant->using && !tenant->ordered && tenant->gain_id < tenant->state_id &&
         lock_of(node, tenant->last.resource) == NULL &&
         (is_unmanaged(node, tenant) || runs_under_node_lease(node, tenant)))
         tenant->adopt_until = node->now + quorum_own_lock(node)->lease_ms + ADOPTION_MS;
+    tenant->adopting = tenant->adopt_until != 0;
 }
 
 /* A resource that is parked only because its stop has failed is better ended by a reset. */

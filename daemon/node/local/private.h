@@ -322,6 +322,8 @@ void units_stopping(struct node *node, const char *resource, bool is_stopping);
 /* The ids of the ungated strays that are left running, separated by spaces; or NULL. */
 const char *units_left_running(const struct node *node);
 bool units_any_left_running(const struct node *node);
+/* The lock came after the probe that found the resource, so that probe could not open its gate. */
+void units_lock_acquired(struct node *node, const char *resource);
 
 /* --- cleanup.c --- */
 

@@ -204,6 +204,14 @@ static void units_inherit(struct unit *unit, const struct unit *was)
     unit->probed = configured.probed;
 }
 
+/* Under its new name, a silent second instance would compete with the owner for the lock. */
+static void units_stop_renamed_stray(struct node *node, const struct units *units, const char *name)
+{
+    for (size_t i = 0; i < units->count && node->local->executor.attached; i++)
+        if (units->at[i].gated && !units->at[i].shared && strcmp(units->at[i].name, name) == 0)
+            stray_stop(node, cib_document_find(cib_replica_document(node->replica), units->at[i].resource));
+}
+
 static void units_configure(struct node *node, struct units *units)
 {
     struct units old = *units;
@@ -218,6 +226,8 @@ static void units_configure(struct node *node, struct units *units)
     for (size_t i = 0; i < old.count; i++) {
         struct unit *was = &old.at[i], *unit = units_find(units, was->resource);
 
+        if (unit == NULL && was->gated && was->active && was->is_left)
+            units_stop_renamed_stray(node, units, was->name);
         if (unit == NULL || unit->shared || strcmp(unit->name, was->name) != 0) {
             units_report(node, was, NULL);
             units_report_outage(node, was, false);
@@ -399,6 +409,17 @@ static bool units_adopt(struct node *node, struct unit *unit)
              unit->resource, unit->name);
     executor_forget(node, unit->resource);
     return true;
+}
+
+void units_lock_acquired(struct node *node, const char *resource)
+{
+    struct unit *unit = units_find(node->local->units, resource);
+
+    if (unit == NULL || !unit->gated || !unit->active)
+        return;
+    unit->is_new = true;
+    unit->lock_until = 0;
+    units_look_by(node->local->units, node->now + LOOK_MS);
 }
 
 static void units_handle(struct node *node, struct unit *unit, const xmlNode *primitive,
