@@ -6,6 +6,7 @@
 #include <strings.h>
 
 #include "daemon/cib/query.h"
+#include "daemon/sched/history.h"
 #include "lib/print.h"
 #include "status/until.h"
 
@@ -182,7 +183,8 @@ const char *modes_find_newly_exclusive(const xmlNode *before, const xmlNode *aft
 void modes_warn_of_absent_nodes(const xmlNode *cib, const char *id)
 {
     HF_XML_EACH (state, hf_xml_child(cib, "status"), "node_state")
-        if (strcmp(hf_xml_get_or(state, "crmd", ""), "offline") == 0)
+        if (strcmp(hf_xml_get_or(state, "crmd", ""), "offline") == 0 ||
+            cib_transient(state, HISTORY_LEFT_ALONE) != NULL)
             hf_print_message(
                 "holdfast: warning: %s may now run on only one node, but %s is offline and does not "
                 "know that\n"

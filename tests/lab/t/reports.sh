@@ -96,7 +96,7 @@ check "it cannot be deleted" says "may still be running resources" hf n1 node de
 check "it is not called ready" warns "promoted on n1, not ready on n2" eval 'hf n1 status --brief || true'
 check "its maintenance ends" hf n1 node ready n2
 within 10 "its resources are not said to be in maintenance" eval 'hf n1 status | grep "Started n2.* (not monitored)"'
-check "the clone is deleted" hf n1 --force configure delete cs
+check "the clone is deleted" warns "c may now run on only one node" hf n1 --force configure delete cs
 within 10 "the cluster still knows of the instance there" eval 'hf n1 status | grep -E " c\s.*n2"'
 
 finish
