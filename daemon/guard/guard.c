@@ -273,9 +273,9 @@ void guard_step(struct guard *guard, const struct guard_event *event, struct gua
     duty_mind(guard);
     if (guard->awaited == 0)
         node_lease_report(guard);
+    reports_tell_changes(guard); /* first, so that holdfastd knows why an agent was refused */
     if (!guard->backlog)
         answers_send(guard);
-    reports_tell_changes(guard);
 }
 
 int64_t guard_deadline(const struct guard *guard)

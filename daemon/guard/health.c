@@ -176,7 +176,7 @@ static void health_describe_claim(const struct claim *claim, char text[TEXT_SIZE
              mac[0], mac[1], mac[2], mac[3], mac[4], mac[5]);
 }
 
-static bool health_has_answer(const struct guard *guard, const struct vip *vip)
+bool health_has_answer(const struct guard *guard, const struct vip *vip)
 {
     return vip->claim.heard_at != 0 && guard->now - vip->claim.heard_at <= CLAIM_MS * MS;
 }

@@ -149,7 +149,8 @@ static void owner_priority(struct guard *guard, const struct vip_priority *order
 
     if (vip == NULL)
         return;
-    if (vip->given_priority == 0 && order->priority > 0)
+    /* A candidate would take the address before it knows whether the answer came from a cluster node. */
+    if (vip->given_priority == 0 && order->priority > 0 && !health_has_answer(guard, vip))
         role_step(guard, vip, ROLE_ON_ADMITTED);
     if (vip->given_priority != order->priority)
         guard->unsaved = true;

@@ -482,8 +482,10 @@ void health_check(struct guard *guard, struct vip *vip);
 /* Inspects, probes and checks every VIP. */
 void health_check_all(struct guard *guard, const struct guard_network *network);
 void health_probe(struct guard *guard, struct vip *vip);
-/* GUARD_ON_CLAIM */
+/* Whether another machine has recently answered for one of the VIP's addresses. */
+bool health_has_answer(const struct guard *guard, const struct vip *vip);
 void health_credit_holder(struct guard *guard, struct vip *vip);
+/* GUARD_ON_CLAIM */
 void health_claimed(struct guard *guard, const struct guard_event *event);
 void health_warn(struct guard *guard, struct vip *vip, const char *text);
 

@@ -802,6 +802,17 @@ static void what_another_machine_has_is_not_taken(void **state)
     assert_string_equal(VIP.fault, "");
 }
 
+static void a_new_priority_does_not_override_an_answer(void **state)
+{
+    start(vip("web", "vip/web"));
+    claim(address("10.0.0.100"));
+    prioritise((struct vip_priority){"web", 0, 0});
+    prioritise((struct vip_priority){"web", 250, 0});
+    promote("web");
+    says(ANSWER.text, CLAIMED);
+    assert_int_equal(VIP.state, VRRP_FAULT);
+}
+
 static void who_takes_over_does_not_ask(void **state)
 {
     rig_rival(rig, "vip/web", true);
@@ -1745,6 +1756,7 @@ int main(void)
         STORY(a_different_configuration_is_said),
         STORY(the_virtual_mac_has_an_interface_of_its_own),
         STORY(what_another_machine_has_is_not_taken),
+        STORY(a_new_priority_does_not_override_an_answer),
         STORY(who_takes_over_does_not_ask),
         STORY(the_owner_is_lost_before_its_first_advert),
         STORY(a_vip_joins_a_group_whose_lease_has_just_expired),
