@@ -42,16 +42,6 @@ void advert_senders_assign(struct guard *guard)
     }
 }
 
-/* A hold-down ends as soon as another node has gone first.  That node may have to hand the lock back when its
- * adverts, including the one that resigns, can no longer arrive. */
-static void advert_senders_end_hold_down(struct guard *guard, const struct group *group)
-{
-    struct lease_lock_status status;
-
-    if (lease_lock_status(guard->lease, group->name, &status) && status.not_before > guard->now)
-        locks_urge(guard, group->lock);
-}
-
 /* A VIP that expects adverts may have a silent master, on a node with more VIPs.  It accepts the lock as
  * proof of a master once the lease must have been renewed. */
 void advert_senders_follow_lock(struct guard *guard, struct group *group)
@@ -60,7 +50,6 @@ void advert_senders_follow_lock(struct guard *guard, struct group *group)
 
     if (group->lock == NULL || !group->lock->taken)
         return;
-    advert_senders_end_hold_down(guard, group);
     renewed = guard->now - group->lock->taken_at > 2 * MS * guard->settings.lease.lease_ms;
     for (struct vip *vip = group->vips; vip != NULL; vip = vip->next) {
         bool heard = vip_is_mute(vip) || (renewed && vip->config.vrid == 0);

@@ -925,6 +925,13 @@ static int64_t owned_until(const struct lease *lease, const struct lock *lock)
     return until > lock->deadline && (lock->abandoned || is_superseded(lease, lock)) ? lock->deadline : until;
 }
 
+/* What is free is asked for now, instead of after the hold-down, which grows to a minute. */
+static void urge(const struct step *step, struct lock *lock)
+{
+    if (lock->state == LEASE_WAITING && lock->urgent_before < lock->not_before)
+        lock->not_before = lock->urgent_before;
+}
+
 /* A hold-down lets others go first.  Where nobody went for a lease, all that are left hold down, and it would
  * only keep everybody waiting. */
 static int64_t bid_time(const struct step *step, const struct lock *lock)
@@ -1006,6 +1013,8 @@ static void settle(const struct step *step, struct lock *lock)
         break;
     case LEASE_WAITING:
         end_pause_if_handed_back(step, lock);
+        if (is_taken(step->lease, lock)) /* another node has gone first, and may be the next to fail */
+            urge(step, lock);
         if (HF_MUTANT(MUTANT_REPLY_AFTER_RELEASE) && lock->token > 0 &&
             (until = majority_until(step->lease, lock, lock->token, false)) > step->now)
             become_owner(step, lock, lock->token, until);
@@ -1797,13 +1806,6 @@ static void gate_closed(const struct step *step, struct lock *lock)
     lock->not_before = step->now + (lock->lasting ? 0 : step->lease->config.lease_ms * NS_PER_MS);
     lock->urgent_before = lock->not_before;
     lost(step, lock, LEASE_GIVEN_UP);
-}
-
-/* What is free is asked for now, instead of after the hold-down, which grows to a minute. */
-static void urge(const struct step *step, struct lock *lock)
-{
-    if (lock->state == LEASE_WAITING && lock->urgent_before < lock->not_before)
-        lock->not_before = lock->urgent_before;
 }
 
 /* Half way between two renewals gives the outage of an average power cut. */

@@ -374,6 +374,24 @@ static void an_urged_node_does_not_hold_down(void **state)
     }
 }
 
+static void a_hold_down_ends_when_another_node_has_the_lock(void **state)
+{
+    struct lease_lock_status status;
+    struct world w;
+
+    begin(&w, 0);
+    own(&w);
+    while (find(&w, LEASE_LOST) == NULL)
+        tick(&w, 10 * MS);
+    while (w.items[0][0].op != FRAME_WAIT)
+        tick(&w, 10 * MS);
+    for (unsigned i = 0; i < SERVERS; i++)
+        answer(&w, i, FRAME_HELD, 9);
+    assert_true(lease_lock_status(w.lease, "k", &status));
+    assert_true(status.not_before <= w.now);
+    end(&w);
+}
+
 /* Also if it comes so late that the servers are asked again and again meanwhile. */
 static void the_last_in_the_queue_has_its_turn(void **state)
 {
@@ -913,6 +931,7 @@ int main(void)
         cmocka_unit_test(renewals_share_a_frame),
         cmocka_unit_test(an_owner_without_answers_loses_and_holds_down),
         cmocka_unit_test(an_urged_node_does_not_hold_down),
+        cmocka_unit_test(a_hold_down_ends_when_another_node_has_the_lock),
         cmocka_unit_test(a_lock_that_nobody_takes_is_not_held_down_from),
         cmocka_unit_test(the_last_in_the_queue_has_its_turn),
         cmocka_unit_test(what_still_drains_is_not_given_back),
