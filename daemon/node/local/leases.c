@@ -47,6 +47,7 @@ struct tenant {
     bool unobserved;             /* an earlier daemon ordered all its operations, so the lock may have lapsed */
     struct operation *waiting;   /* to be run once the lock is owned */
     int64_t wait_until;
+    bool awaits_lost_node;       /* such a node has held the lock during that wait */
     char *published_wait;        /* the value of HISTORY_LOCK_AWAITED, or NULL */
     int64_t adopt_until;         /* ms: it was found running without its lock, which is awaited; or 0 */
     bool adopting;               /* ... and the lock was not there at once */
@@ -431,27 +432,47 @@ static void give_up_waiting(struct node *node, struct tenant *tenant, const char
     operation_free(action);
 }
 
+/* No failure is recorded, so the coordinator can order the operation again. */
+static void refuse_waiting(struct node *node, struct tenant *tenant, const char *why)
+{
+    struct operation *action = stop_waiting(tenant);
+
+    executor_done(node, action->transition_key, RUNNER_OCF_ERROR, RUNNER_NOT_CONNECTED, why);
+    executor_publish_again(node);
+    operation_free(action);
+}
+
 void leases_refuse_waiting(struct node *node)
 {
-    for (struct tenant *tenant = node->local->leases->leased; tenant != NULL; tenant = tenant->next_leased) {
-        struct operation *action = stop_waiting(tenant);
-
-        if (action == NULL)
-            continue;
-        executor_done(node, action->transition_key, RUNNER_OCF_ERROR, RUNNER_NOT_CONNECTED,
-                      "the node lease has lapsed");
-        executor_publish_again(node);
-        operation_free(action);
-    }
+    for (struct tenant *tenant = node->local->leases->leased; tenant != NULL; tenant = tenant->next_leased)
+        if (tenant->waiting != NULL)
+            refuse_waiting(node, tenant, "the node lease has lapsed");
     leases_settle(node);
 }
 
-/* The agent gets what is left of the time. */
+/* A lost node keeps the lock until it has stopped the resource, which can take longer than a start may. */
+static void end_wait(struct node *node, struct tenant *tenant)
+{
+    if (tenant->awaits_lost_node)
+        refuse_waiting(node, tenant, "a lost node still holds the lock");
+    else
+        give_up_waiting(node, tenant, "it was not granted within the operation's timeout");
+}
+
+static bool is_held_by_lost_node(const struct node *node, const struct tenant *tenant)
+{
+    const struct own_lock *lock = lock_of(node, tenant->last.resource);
+    uint32_t holder = lock != NULL ? node_id_by_name(node, lock->holder) : 0;
+
+    return holder != 0 && !node_is_member(node, holder);
+}
+
+/* The agent gets what is left of the time, unless a lost node has used it up. */
 static void go(struct node *node, struct tenant *tenant)
 {
     struct operation *action = stop_waiting(tenant);
 
-    if (action->timeout_ms > tenant->wait_until - node->now)
+    if (!tenant->awaits_lost_node && action->timeout_ms > tenant->wait_until - node->now)
         action->timeout_ms = (uint32_t)(tenant->wait_until - node->now);
     executor_run(node, action);
     operation_free(action);
@@ -481,6 +502,7 @@ bool leases_take(struct node *node, const struct operation *action)
     learn(tenant, &op);
     file(node->local->leases, tenant);
     tenant->waiting = operation_dup(action);
+    tenant->awaits_lost_node = false;
     /* The servers keep the lock of a lost owner for the drain time. */
     tenant->wait_until =
         action->timeout_ms == 0 ? INT64_MAX : node->now + action->timeout_ms + quorum_own_lock(node)->drain_ms;
@@ -726,10 +748,12 @@ static void settle_tenant(struct node *node, struct tenant *tenant)
         note_inactive(tenant);
         file(node->local->leases, tenant);
     }
+    if (tenant->waiting != NULL && is_held_by_lost_node(node, tenant))
+        tenant->awaits_lost_node = true;
     if (tenant->waiting != NULL && own && node->local->executor.attached)
         go(node, tenant);
     else if (tenant->waiting != NULL && tenant->wait_until <= node->now)
-        give_up_waiting(node, tenant, "it was not granted within the operation's timeout");
+        end_wait(node, tenant);
     publish_wait(node, tenant);
     adopt(node, tenant, own);
     if (tenant->claim_until <= node->now || node->leaving)
