@@ -220,6 +220,10 @@ static void write_text(const struct survey *survey)
     hf_write_line(survey->writer, "\nProtection:");
     hf_write_lines(survey->writer, text.data + strlen("\n"));
     failover_table_write(survey->writer, &survey->times);
+    if (survey->times.count > 0 &&
+        findings_find(&survey->report->findings, FINDING_LOCK_SERVER_UNREACHABLE, NULL, NULL) != NULL)
+        hf_write_line(survey->writer,
+                      "  * A lock server is unavailable. Nothing fails over unless a majority remains.");
 }
 
 void protection_write(struct hf_writer *writer, const struct status_report *report,
