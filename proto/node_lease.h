@@ -12,6 +12,8 @@
 #define NODE_LEASE_LOCK_PREFIX "node/" /* the node's id follows */
 /* The parameter of a call that may begin only while the lease is valid and has this token. */
 #define NODE_LEASE_TOKEN_PARAM "CRM_meta_node_token"
+/* The parameter of a call that relies on another node's lease, and so must begin before this time, in ms. */
+#define NODE_LEASE_BEGIN_BY_PARAM "CRM_meta_begin_by"
 
 enum { NODE_LEASE_FILE_MAX = 256 };
 

@@ -96,7 +96,7 @@ static void start(struct runner_engine *engine, const struct runner_todo *todo)
     char *reason = NULL;
     struct runner_process *process = NULL;
 
-    if (is_admitted(todo->call))
+    if (is_admitted(todo->call) && !runner_queue_is_overdue(todo->call, hf_boottime_ms()))
         process = runner_process_start(engine->loop, &engine->places, todo->run, todo->call, process_done, engine,
                                        &end, &reason);
     hf_debug("%s: %s begins", todo->call->resource, todo->call->task);

@@ -11,6 +11,8 @@
 
 #include <string.h>
 
+#include "proto/node_lease.h"
+
 enum job_state { SLEEPING, WAITING, RUNNING, STOPPING };
 
 struct encoded {
@@ -901,4 +903,11 @@ int64_t runner_queue_deadline(const struct runner_queue *queue)
 bool runner_queue_idle(const struct runner_queue *queue)
 {
     return queue->busy_count == 0;
+}
+
+bool runner_queue_is_overdue(const struct operation *call, int64_t now_ms)
+{
+    const char *limit = operation_param(call, NODE_LEASE_BEGIN_BY_PARAM);
+
+    return limit != NULL && now_ms > strtoll(limit, NULL, 10);
 }

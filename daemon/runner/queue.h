@@ -69,12 +69,15 @@ struct runner_queue *runner_queue_new(void);
 /* NULL is fine. */
 void runner_queue_free(struct runner_queue *queue);
 
+/* Whether a call has waited beyond its NODE_LEASE_BEGIN_BY_PARAM. */
+bool runner_queue_is_overdue(const struct operation *call, int64_t now_ms);
+
 /* The end of a run whose agent was not started, because the node lease did not admit it (proto/node_lease.h). */
 static inline struct operation_result runner_queue_refusal(void)
 {
     return (struct operation_result){.rc = RUNNER_OCF_ERROR,
                                      .status = RUNNER_NOT_CONNECTED,
-                                     .reason = "it was not run, because the node lease has lapsed",
+                                     .reason = "it was not run, because the node lease has lapsed or the order has expired",
                                      .output = ""};
 }
 

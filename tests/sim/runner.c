@@ -76,7 +76,8 @@ static void runner_step(struct machine *machine, struct runner_event event)
         hf_grow(&runner->children, &runner->capacity, runner->n_children + 1, sizeof(*runner->children));
         runner->children[runner->n_children++] = (struct child){todo->run, todo->call};
         token = operation_param(todo->call, NODE_LEASE_TOKEN_PARAM);
-        if (token == NULL || node_lease_admits(&machine->node_lease, token, machine_now(machine)))
+        if ((token == NULL || node_lease_admits(&machine->node_lease, token, machine_now(machine))) &&
+            !runner_queue_is_overdue(todo->call, event.now))
             agent_begin(machine, todo->run, todo->call);
         else
             process_post(&machine->runner_process, 0, runner_refused, machine, &todo->run, sizeof(todo->run));

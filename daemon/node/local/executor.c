@@ -871,6 +871,10 @@ static struct operation *make_call(struct node *node, const struct operation *as
         snprintf(text, sizeof(text), "%" PRIu64, token);
         operation_add_param(call, GATE_TOKEN_PARAM, text);
     }
+    if (strcmp(call->task, "migrate_to") == 0) { /* the target may lose its reservation after this time */
+        snprintf(text, sizeof(text), "%" PRId64, node->now + call->start_delay_ms + node->notice_ms / 2);
+        operation_add_param(call, NODE_LEASE_BEGIN_BY_PARAM, text);
+    }
     return call;
 }
 
