@@ -20,8 +20,10 @@
 #include "cli/history/machine.h"
 #include "cli/backup/node_files.h"
 #include "cli/files/backup.h"
+#include "daemon/cib/query.h"
 #include "lib/process/program.h"
 #include "lib/durable.h"
+#include "lib/print.h"
 #include "lib/xml.h"
 #include "setup/machine.h"
 #include "setup/units.h"
@@ -118,6 +120,25 @@ static char *absolute(const char *path)
 }
 
 /* --- backup --- */
+
+/* The backup of a node that has lost its state must not replace a good one. */
+static struct hf_error *check_is_current(struct session *session, const char *target)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
+    struct hf_error *error = session_fresh(session, &cib);
+    const xmlNode *root = xmlDocGetRootElement(cib);
+    bool has_quorum;
+
+    if (error != NULL || (hf_parse_bool(hf_xml_get(root, "have-quorum"), &has_quorum) && has_quorum))
+        return error;
+    if (access(target, F_OK) == 0 && xmlFirstElementChild((xmlNode *)cib_section(root, "resources")) == NULL)
+        return hf_error_new(HF_REFUSED,
+                            "this node has neither quorum nor any resources, so %s was not replaced\n"
+                            "hint: make the backup on a node with quorum",
+                            target);
+    hf_print_message("holdfast: warning: this node has no quorum, so its configuration may be out of date\n");
+    return NULL;
+}
 
 static struct hf_error *save_configuration(struct session *session, const char *folder)
 {
@@ -257,6 +278,8 @@ struct hf_error *run_backup(struct session *session, int argc, char **argv)
         return hf_error_new(HF_REFUSED, "this command must be run as root");
     target = absolute(argv[1]);
     error = read_passphrase(file, true, &passphrase);
+    if (error == NULL && session->file == NULL)
+        error = check_is_current(session, target);
     if (error == NULL)
         error = write_backup(session, target, passphrase);
     if (error == NULL)

@@ -65,6 +65,7 @@ story "a node is rebuilt from a backup during a partition"
 check "n1 gets its files back" rebuild_n1
 stays_idle
 refute "the resource does not run on n1" runs n1
+check "n1 does not overwrite the backup" says 'neither quorum nor any resources' hf n1 backup /mnt/backup --passphrase /mnt/passphrase
 rejoins
 
 story "the other node is lost for good"
