@@ -138,24 +138,25 @@ void observed_find_short_holds(const struct observed *observed)
     finding->nodes = hf_buf_take(&nodes);
 }
 
-static void add_waiver(const struct observed *observed, const char *setting, const struct hf_buf *ids,
-                       const char *event, const char *remedy)
+static void add_waiver(const struct observed *observed, const char *setting, const char *value,
+                       const struct hf_buf *ids, const char *event, const char *remedy)
 {
     struct finding *finding;
 
     if (ids->length == 0)
         return;
     finding = findings_add(observed->findings, FINDING_PROTECTION_WAIVED, SEVERITY_INFO, setting, NULL,
-                           "because of %s=ignore, %.*s%s can run on two nodes after %s", setting, NAMES_LIMIT,
-                           ids->data, ids->length > NAMES_LIMIT ? "..." : "", event);
+                           "because of %s=%s, %.*s%s can run on two nodes after %s", setting, value,
+                           NAMES_LIMIT, ids->data, ids->length > NAMES_LIMIT ? "..." : "", event);
     finding->fails_check = true;
     finding_set_remedy(finding, "%s", remedy);
 }
 
 void observed_find_waivers(const struct observed *observed)
 {
-    HF_CLEANUP(hf_buf_free) struct hf_buf split = {0}, unstopped = {0};
+    HF_CLEANUP(hf_buf_free) struct hf_buf split = {0}, unstopped = {0}, unprobed = {0};
     const xmlNode *resources = cib_section(observed->cib, "resources");
+    bool probes;
 
     if (observed->report == NULL)
         return;
@@ -163,8 +164,12 @@ void observed_find_waivers(const struct observed *observed)
         strcmp(observed->report->model->no_quorum_policy, "ignore") == 0)
         list_exclusive(resources, &split);
     list_such(resources, ignores_failed_stop, &unstopped);
-    add_waiver(observed, "no-quorum-policy", &split, "a network partition",
+    if (hf_parse_bool(cib_property(observed->cib, "enable-startup-probes"), &probes) && !probes)
+        list_exclusive(resources, &unprobed);
+    add_waiver(observed, "no-quorum-policy", "ignore", &split, "a network partition",
                "holdfast configure property no-quorum-policy=stop");
-    add_waiver(observed, "on-fail", &unstopped, "a failed stop",
+    add_waiver(observed, "on-fail", "ignore", &unstopped, "a failed stop",
                "remove on-fail=ignore from the stop or demote operation, or from op_defaults");
+    add_waiver(observed, "enable-startup-probes", "false", &unprobed, "a start by hand",
+               "holdfast configure property enable-startup-probes=true");
 }

@@ -380,6 +380,7 @@ situation "a node without a watchdog" 'healthy (no-watchdog)' 'fact n2 machine w
 situation "a stop may leave processes behind" 'healthy (unit-leaves-processes)' 'fact n2 machine leftovers app none'
 situation "the lock servers do not hold a lock for long enough" 'healthy (short-max-hold)' 'fact n2 guard short-max-hold yes'
 situation "a partition stops nothing" 'healthy (protection-waived)' 'holdfast configure property no-quorum-policy=ignore'
+situation "nothing is probed" 'healthy (protection-waived)' 'holdfast configure property enable-startup-probes=false'
 situation "a failed stop is ignored" 'healthy (protection-waived)' 'holdfast configure op_defaults on-fail=ignore && settle'
 situation "a failed demotion is ignored" 'healthy (protection-waived)' \
     'replicated mariadb && holdfast --force configure load update - <<<"primitive sql ocf:heartbeat:mariadb op demote on-fail=ignore"'
