@@ -37,10 +37,10 @@ struct service *service_get(struct machine *machine, const char *id)
     return service;
 }
 
-void services_free(struct machine *machine)
+void services_free(struct service *services)
 {
-    for (struct service *service; (service = machine->services) != NULL;) {
-        machine->services = service->next;
+    for (struct service *service; (service = services) != NULL;) {
+        services = service->next;
         free(service->id);
         free(service->runs_with);
         free(service->slow);

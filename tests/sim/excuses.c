@@ -223,25 +223,30 @@ static bool excuses_awaits_start(const struct takeover *takeover, const struct s
            at >= takeover->since && at > excuses_now(takeover->owner) - RECOVERY;
 }
 
+static bool excuses_awaits_one_of(const struct takeover *takeover, const struct service *services,
+                                  bool still_run)
+{
+    for (const struct service *service = services; service != NULL; service = service->next) {
+        if (excuses_awaits_start(takeover, service))
+            return true;
+        for (enum excuse excuse = EXCUSE_NO_DAEMON; excuse <= EXCUSE_REMOTE_STOP; excuse++)
+            if ((excuses_is_ordered(takeover->owner->cluster, takeover->service->id, service->id) ||
+                 (excuse == EXCUSE_NOTIFICATION && strcmp(service->id, takeover->service->id) == 0)) &&
+                (excuses_is_recent(takeover, service, excuse) || (still_run && excuses_is_blocked(service))))
+                return true;
+    }
+    return false;
+}
+
 /* Whether the stop waits for another node that is cut off, for whatever reason that node is late. */
 static bool excuses_awaits_neighbour(const struct takeover *takeover)
 {
-    struct cluster *cluster = takeover->owner->cluster;
-
-    EACH_MACHINE (other, cluster) {
-        if (other == takeover->owner ||
-            other->evidence.partitions[takeover->starter->number].seen_at < takeover->since)
-            continue;
-        for (const struct service *service = other->services; service != NULL; service = service->next) {
-            if (excuses_awaits_start(takeover, service))
-                return true;
-            for (enum excuse excuse = EXCUSE_NO_DAEMON; excuse <= EXCUSE_REMOTE_STOP; excuse++)
-                if ((excuses_is_ordered(cluster, takeover->service->id, service->id) ||
-                     (excuse == EXCUSE_NOTIFICATION && strcmp(service->id, takeover->service->id) == 0)) &&
-                    (excuses_is_recent(takeover, service, excuse) || excuses_is_blocked(service)))
-                    return true;
-        }
-    }
+    EACH_MACHINE (other, takeover->owner->cluster)
+        if (other != takeover->owner &&
+            other->evidence.partitions[takeover->starter->number].seen_at >= takeover->since &&
+            (excuses_awaits_one_of(takeover, other->services, true) ||
+             excuses_awaits_one_of(takeover, other->former_services, false)))
+            return true;
     return false;
 }
 

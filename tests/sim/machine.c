@@ -102,7 +102,8 @@ void machine_halt(struct machine *machine)
     sim_hookd_kill(machine);
     sim_guard_kill(machine);
     sim_server_kill(machine);
-    services_free(machine);
+    services_free(machine->former_services);
+    machine->former_services = HF_STEAL(machine->services);
     free(HF_STEAL(machine->attributes));
     hf_buf_free(&machine->guard_orders);
     machine->node_lease = (struct node_lease){0};
@@ -117,6 +118,7 @@ void machine_halt(struct machine *machine)
 void machine_free(struct machine *machine)
 {
     machine_halt(machine);
+    services_free(machine->former_services);
     for (size_t i = 0; i < machine->n_kept; i++) {
         free((char *)machine->kept[i].resource);
         free((void *)machine->kept[i].bytes);

@@ -80,9 +80,10 @@ struct machine {
     /* State that a power cut erases. */
     uint64_t boot;
     struct service *services;
-    char *attributes;             /* NODE_REMEMBER */
-    struct hf_buf guard_orders;   /* what the guard keeps for its successor */
-    struct node_lease node_lease; /* NODE_LEASE_FILE */
+    struct service *former_services; /* at the last power cut, as evidence for the judge */
+    char *attributes;                /* NODE_REMEMBER */
+    struct hf_buf guard_orders;      /* what the guard keeps for its successor */
+    struct node_lease node_lease;    /* NODE_LEASE_FILE */
     struct {
         int64_t until; /* by this machine's clock */
         bool assigned; /* the address is on the interface */
@@ -299,7 +300,7 @@ struct service {
 /* NULL if no agent was ever run for it. */
 struct service *service_find(const struct machine *machine, const char *id);
 struct service *service_get(struct machine *machine, const char *id);
-void services_free(struct machine *machine);
+void services_free(struct service *services);
 /* "" if it has none. */
 const char *agent_param(const struct operation *operation, const char *name);
 enum agent_work agent_work(const struct operation *operation);
