@@ -22,14 +22,14 @@ static bool provisional_is_departure(const struct action *action)
            (action->task == TASK_STOP || action->task == TASK_DEMOTE || action->task == TASK_MIGRATE_TO);
 }
 
-/* Whether a VIP is promoted on another node than this one, and is to stay so. */
+/* Whether a VIP is known to be promoted on another node or unpromoted on this one, and is to stay so. */
 static bool provisional_stays_elsewhere(const struct resource *rsc, const struct node *node)
 {
     for (int i = 0; i < rsc->children.n; i++)
         if (provisional_stays_elsewhere(rsc->children.at[i], node))
             return true;
-    return rsc->children.n == 0 && sc_is_vip(rsc) && rsc->orig_role == ROLE_PROMOTED &&
-           rsc->next_role == ROLE_PROMOTED && rsc->active.n == 1 && rsc->active.at[0] != node;
+    return rsc->children.n == 0 && sc_is_vip(rsc) && rsc->active.n == 1 && rsc->next_role == rsc->orig_role &&
+           rsc->orig_role == (rsc->active.at[0] == node ? ROLE_UNPROMOTED : ROLE_PROMOTED);
 }
 
 /* The guards have moved the VIP, whatever the probes will find. */

@@ -119,7 +119,7 @@ static void a_recovery_does_not_wait(struct report *report)
     cluster_free(cluster);
 }
 
-static void a_resource_follows_its_vip_without_waiting(struct report *report)
+static void follow_vip_during_a_probe(struct report *report, int unowned_ms)
 {
     static const char *const vips[] = {"vip", NULL};
     struct cluster *cluster = one_resource_cluster(
@@ -132,13 +132,23 @@ static void a_resource_follows_its_vip_without_waiting(struct report *report)
                             "score='INFINITY'/>"))});
 
     move_all_to_n2(report, cluster);
+    cluster_elapse(cluster, SETTLE_MS);
     cluster_slow(cluster, N2, "s", "monitor", SETTLE_MS);
     expect_done(report, cluster, N1, "<cleanup resource='s' refresh='true'/>");
     cluster_link(cluster, N2, false);
+    cluster_bar(cluster, N1, "vip/vip", unowned_ms > 0);
+    cluster_elapse(cluster, unowned_ms);
+    cluster_bar(cluster, N1, "vip/vip", false);
     cluster_elapse(cluster, SETTLE_MS / 2);
     expect(report, cluster_where(cluster, "vip") == N1, "the guards have moved the VIP");
     expect(report, cluster_where(cluster, "r") == N1, "r has followed it");
     cluster_free(cluster);
+}
+
+static void a_resource_follows_its_vip_without_waiting(struct report *report)
+{
+    follow_vip_during_a_probe(report, 0);
+    follow_vip_during_a_probe(report, 1500); /* the coordinator orders the promotion */
 }
 
 static void a_move_follows_the_probes(struct report *report)
