@@ -88,7 +88,6 @@ static void take_view(struct node *node, const struct node_event *event)
         .n_members = (size_t)event->view.n_members,
         .ring = view_name(event),
     };
-    bool has_grown = view.n_members > node->n_members;
     /* A node that leaves the group gets a view without departures. */
     bool has_shrunk = event->view.n_left > 0 || view.n_members < node->n_members;
 
@@ -104,8 +103,6 @@ static void take_view(struct node *node, const struct node_event *event)
     take_machines(node, event);
     fencing_reconfigure(node);
     vip_quorum(node);
-    if (has_grown)
-        vip_members_joined(node);
     controller_view(node, event);
     quorum_begin_view(node);
     quorum_note(node);

@@ -307,7 +307,7 @@ static void an_instance_that_stays_promoted_is_monitored(struct report *report)
     "then-action='start'/></create><create into='constraints'><rsc_colocation id='with' score='INFINITY' "   \
     "rsc='g' with-rsc='vip-clone' with-rsc-role='Promoted'/></create>"
 
-static void a_start_behind_an_unmanaged_member_follows_the_promotion(struct report *report)
+static void promote_behind_an_unmanaged_member(struct report *report, unsigned slower)
 {
     struct cluster *cluster = make_with_vip(report, UNFENCED(STORY_VIP GROUP_AFTER_VIP));
 
@@ -322,10 +322,23 @@ static void a_start_behind_an_unmanaged_member_follows_the_promotion(struct repo
         "operation='defined'/></rule></rsc_location></create></change>");
     cluster_elapse(cluster, 10000);
     expect(report, cluster_where(cluster, "r") == -1, "r stops with the demotion");
+    cluster_bar(cluster, slower, "vip/vip", true);
     expect_done(report, cluster, N1, "<change><delete id='nowhere'/></change>");
+    cluster_elapse(cluster, 100);
+    cluster_bar(cluster, slower, "vip/vip", false);
     cluster_elapse(cluster, 5000);
     expect(report, cluster_where(cluster, "r") == N1, "r starts again");
     cluster_free(cluster);
+}
+
+static void a_start_behind_an_unmanaged_member_follows_the_promotion(struct report *report)
+{
+    promote_behind_an_unmanaged_member(report, N2);
+}
+
+static void a_promotion_ends_if_another_guard_was_faster(struct report *report)
+{
+    promote_behind_an_unmanaged_member(report, N1);
 }
 
 static void a_new_daemon_waits_until_a_new_guard_has_its_locks(struct report *report)
@@ -1580,6 +1593,7 @@ static const struct story stories[] = {
     STORY(a_vip_moves_for_the_services_that_can_follow),
     STORY(an_instance_that_stays_promoted_is_monitored),
     STORY(a_start_behind_an_unmanaged_member_follows_the_promotion),
+    STORY(a_promotion_ends_if_another_guard_was_faster),
     STORY(a_new_daemon_waits_until_a_new_guard_has_its_locks),
     STORY(a_guard_that_has_lost_its_file_does_not_delay_the_reset),
     STORY(a_monitor_during_a_restart_of_the_guard_is_no_failure),

@@ -240,7 +240,9 @@ static struct cluster *make_recovered(struct report *report, const char *clone, 
     ban_promotion(report, cluster, clone, N2);
     end_ban(report, cluster);
     cluster_slow(cluster, N2, id, "promote", TAKEOVER_MS);
+    cluster_bar(cluster, N2, "vip/vip", true); /* otherwise its guard may take over without a promotion */
     ban_promotion(report, cluster, clone, N1);
+    cluster_bar(cluster, N2, "vip/vip", false);
     cluster_slow(cluster, N2, id, "promote", 0);
     cluster_elapse(cluster, TAKEOVER_MS);
     /* A real agent causes a new plan by setting its score. */

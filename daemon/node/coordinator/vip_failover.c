@@ -3,21 +3,6 @@
 
 enum { MOVE_LIMIT_MS = 1000 }; /* the time for another node to take a VIP that its owner lost */
 
-static bool is_promoted_somewhere(const struct node *node, const char *resource)
-{
-    const xmlNode *status = cib_document_status(cib_replica_document(node->replica));
-
-    HF_XML_EACH (state, status, "node_state") {
-        const xmlNode *entry = cib_document_history(cib_replica_document(node->replica),
-                                                    hf_xml_get_or(state, "id", ""), resource);
-
-        if (vip_op_is_promoted(history_last(entry)) &&
-            strcmp(hf_xml_get_or(state, "crmd", ""), "online") == 0)
-            return true;
-    }
-    return false;
-}
-
 void vip_failover_seen(struct node *node, const char *resource, const xmlNode *op)
 {
     struct controller *controller = node->controller;
@@ -30,7 +15,7 @@ void vip_failover_seen(struct node *node, const char *resource, const xmlNode *o
         controller->moving[i] = controller->moving[--controller->n_moving];
         break;
     }
-    if (promoted || hf_xml_get(op, HISTORY_MOVED) == NULL || is_promoted_somewhere(node, resource))
+    if (promoted || hf_xml_get(op, HISTORY_MOVED) == NULL || vip_is_promoted_somewhere(node, resource))
         return;
     hf_grow(&controller->moving, &controller->moving_capacity, controller->n_moving + 1,
             sizeof(*controller->moving));

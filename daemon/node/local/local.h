@@ -187,8 +187,8 @@ void vip_guard_news(struct node *node, const struct node_event *event);
 /* This node has taken over the state of the group, with any placements of an earlier daemon. */
 void vip_placement_replaced(struct node *node);
 void vip_hint(struct node *node, const char *name, bool fenced);
-/* Ends promotions that wait for a VIP which another node owns. */
-void vip_members_joined(struct node *node);
+/* Whether the history of an online node shows the VIP as promoted. */
+bool vip_is_promoted_somewhere(const struct node *node, const char *resource);
 /* Handles the priority that the coordinator assigned to a VIP. */
 void vip_priority(struct node *node, const struct node_message *message);
 /* The configuration or this node's status was changed. */

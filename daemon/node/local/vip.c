@@ -340,21 +340,33 @@ void vip_adopt_into(struct node *node, xmlDoc *scratch)
     }
 }
 
-/* The promotion would otherwise wait for its timeout, and hold up the plans that involve the VIP. */
-void vip_members_joined(struct node *node)
+bool vip_is_promoted_somewhere(const struct node *node, const char *resource)
 {
-    const struct vips *vips = node->local->vips;
+    const xmlNode *status = cib_document_status(cib_replica_document(node->replica));
 
-    for (size_t i = 0; node->local->executor.attached && i < vips->n; i++) {
-        const struct vip *vip = &vips->list[i];
-        const xmlNode *op = vip->there && vip->taken ? history_last(history_of(node, vip->resource)) : NULL;
+    HF_XML_EACH (state, status, "node_state") {
+        const xmlNode *entry = cib_document_history(cib_replica_document(node->replica),
+                                                    hf_xml_get_or(state, "id", ""), resource);
 
-        if (strcmp(hf_xml_get_or(op, "operation", ""), "promote") != 0 ||
-            strcmp(hf_xml_get_or(op, "op-status", ""), "-1") != 0)
-            continue;
-        node_log(node, LOG_INFO, "%s: ending the promotion, because the owner may have rejoined", vip->resource);
-        executor_cancel(node, &(struct operation){.resource = vip->resource, .task = RUNNER_INTERRUPT});
+        if (vip_op_is_promoted(history_last(entry)) &&
+            strcmp(hf_xml_get_or(state, "crmd", ""), "online") == 0)
+            return true;
     }
+    return false;
+}
+
+/* A member that has won the lock first, or has rejoined with it, keeps the VIP.  A promotion here would wait for
+ * its timeout, and hold up the plans that involve the VIP. */
+static void end_futile_promotion(struct node *node, struct vip *vip, const xmlNode *op)
+{
+    if (!vip->taken || strcmp(hf_xml_get_or(op, "operation", ""), "promote") != 0 ||
+        strcmp(hf_xml_get_or(op, "op-status", ""), "-1") != 0)
+        return;
+    vip->settle_at = node->now + SETTLE_MS; /* the owner's record may still be on its way */
+    if (!node->local->executor.attached || !vip_is_promoted_somewhere(node, vip->resource))
+        return;
+    node_log(node, LOG_INFO, "%s: ending the promotion, because another node owns the VIP", vip->resource);
+    executor_cancel(node, &(struct operation){.resource = vip->resource, .task = RUNNER_INTERRUPT});
 }
 
 static void compare(struct node *node)
@@ -370,8 +382,10 @@ static void compare(struct node *node)
         if (!vips->list[i].there || vips->list[i].settle_at > node->now)
             continue;
         entry = history_of(node, vips->list[i].resource);
-        if (entry != NULL)
-            adopt(node, &vips->list[i], entry, NULL);
+        if (entry == NULL)
+            continue;
+        end_futile_promotion(node, &vips->list[i], history_last(entry));
+        adopt(node, &vips->list[i], entry, NULL);
     }
 }
 
