@@ -341,6 +341,29 @@ static void a_promotion_ends_if_another_guard_was_faster(struct report *report)
     promote_behind_an_unmanaged_member(report, N1);
 }
 
+static void a_resource_that_gains_a_lock_outlasts_a_maintenance(struct report *report)
+{
+    static const char *const configurations[] = {UNFENCED(R("20s")), WATCHDOG_FENCING R("20s") "</change>"};
+
+    for (size_t i = 0; i < 2 * HF_ARRAY_LENGTH(configurations); i++) {
+        struct cluster *cluster =
+            make_with(report, (struct cluster_options){.watchdog_ms = WATCHDOG_MS,
+                                                       .configuration = configurations[i / 2]});
+        unsigned stops = cluster_count(cluster, "stop");
+
+        expect_done(report, cluster, N1,
+                    "<change>" META("requires", "lease") META("maintenance", "true") "</change>");
+        cluster_elapse(cluster, 10000);
+        if (i % 2 == 1)
+            cluster_crash(cluster, N2, 100);
+        cluster_elapse(cluster, 10000);
+        expect_done(report, cluster, N1, "<change><delete id='maintenance'/></change>");
+        cluster_elapse(cluster, 10000);
+        expect_undisturbed(report, cluster, stops);
+        cluster_free(cluster);
+    }
+}
+
 static void a_new_daemon_waits_until_a_new_guard_has_its_locks(struct report *report)
 {
     struct cluster *cluster = make_with(
@@ -1594,6 +1617,7 @@ static const struct story stories[] = {
     STORY(an_instance_that_stays_promoted_is_monitored),
     STORY(a_start_behind_an_unmanaged_member_follows_the_promotion),
     STORY(a_promotion_ends_if_another_guard_was_faster),
+    STORY(a_resource_that_gains_a_lock_outlasts_a_maintenance),
     STORY(a_new_daemon_waits_until_a_new_guard_has_its_locks),
     STORY(a_guard_that_has_lost_its_file_does_not_delay_the_reset),
     STORY(a_monitor_during_a_restart_of_the_guard_is_no_failure),

@@ -302,12 +302,17 @@ static void file(struct leases *leases, struct tenant *tenant)
     leases->leased = tenant;
 }
 
+static void begin_adoption(const struct node *node, struct tenant *tenant)
+{
+    tenant->adopt_until = node->now + quorum_own_lock(node)->lease_ms + ADOPTION_MS;
+}
+
 /* A probe that someone else has ordered may find the unit before the lock is granted. */
 static void end_claim(const struct node *node, struct tenant *tenant)
 {
     tenant->claim_until = 0;
     if (!tenant->using)
-        tenant->adopt_until = node->now + quorum_own_lock(node)->lease_ms + ADOPTION_MS;
+        begin_adoption(node, tenant);
 }
 
 void leases_result(struct node *node, const struct operation_result *result)
@@ -370,6 +375,9 @@ void leases_ran(struct node *node, const struct operation *call)
 {
     struct tenant *tenant = get(node, call);
 
+    /* A resource that has come to require a lock while it runs has not lost one. */
+    if (tenant->using && !tenant->last.leased && call->leased && call->interval_ms == 0)
+        begin_adoption(node, tenant);
     learn(tenant, call);
     tenant->ordered_id = call->call_id;
     tenant->unobserved = false;
@@ -666,13 +674,13 @@ static void order_lock(struct node *node, const char *resource, bool wanted, boo
     effect->level = in_reserve;
 }
 
-/* It was started here before the last probe, perhaps without requires=lease, and the node lease covers it. */
+/* It was started here before the last probe, perhaps without requires=lease, and is parked or under the node lease. */
 static bool runs_under_node_lease(const struct node *node, const struct tenant *tenant)
 {
     const struct operation *start = started_with(node, tenant->last.resource);
 
     return start != NULL && start->call_id < tenant->state_id && !tenant->last.promotable &&
-           node->local->leases->known && own_lease_is_inherited(node);
+           node->local->leases->known && (own_lease_is_inherited(node) || parking_has(node, tenant->last.resource));
 }
 
 /* Such a resource, or an unmanaged one, that this node never had the lock for keeps running if the lock is free. */
@@ -685,7 +693,7 @@ static void adopt(struct node *node, struct tenant *tenant, bool own)
     if (!own && tenant->using && !tenant->ordered && tenant->gain_id < tenant->state_id &&
         lock_of(node, tenant->last.resource) == NULL &&
         (is_unmanaged(node, tenant) || runs_under_node_lease(node, tenant)))
-        tenant->adopt_until = node->now + quorum_own_lock(node)->lease_ms + ADOPTION_MS;
+        begin_adoption(node, tenant);
     tenant->adopting = tenant->adopt_until != 0;
 }
 
