@@ -112,15 +112,19 @@ static bool has_usable_peer(const struct status_model *model, const struct statu
 }
 
 /* An estimate does not apply to a node that has already failed.  Nor does it apply to a node that is alone,
- * because an absent node cannot know its claim.  A VIP does not depend on holdfastd.  A deleted resource does
- * not fail over. */
+ * because an absent node cannot know its claim.  A VIP does not depend on its owner's holdfastd.  A deleted
+ * resource does not fail over. */
 static bool has_estimate(const struct status_report *report, const struct status_resource *resource,
                          const struct status_node *node)
 {
-    return node->online && !resource->removed &&
-           (status_vips_find(&report->vips, resource->id) != NULL ||
-            (has_usable_peer(report->model, node) && !evidence_daemon_is_gone(report, node) &&
-             !evidence_daemon_is_silent(report, node)));
+    const struct status_vip *vip = status_vips_find(&report->vips, resource->id);
+    const char *subject = vip != NULL ? vip->id : sched_service_of(report->plan, resource->id);
+
+    if (!node->online || resource->removed || !has_usable_peer(report->model, node) ||
+        (subject != NULL && findings_find(&report->findings, FINDING_NO_FAILOVER, subject, NULL) != NULL))
+        return false;
+    return vip != NULL ||
+           (!evidence_daemon_is_gone(report, node) && !evidence_daemon_is_silent(report, node));
 }
 
 static void write_failover(struct survey *survey, const struct status_resource *resource,

@@ -107,7 +107,9 @@ says "app is stopped: group shop"
 
 situation "a node is offline" 'degraded node-offline' 'offline n2 && settle'
 situation "one of three is offline" 'degraded node-offline no-spare-vote' third_node
+failover_times() { holdfast status | sed -n '/^Expected Failover/,/^$/p'; }
 situation "standby removes the redundancy" 'degraded no-spare-node (node-standby)' 'holdfast node standby n2 && settle'
+same "nothing has a failover time" "" "$(failover_times)"
 situation "standby leaves two nodes" 'healthy (node-standby)' 'third_node && holdfast node standby n3 && settle --node-up n3'
 situation "a node is in maintenance" 'degraded node-maintenance' 'holdfast node maintenance n2'
 situation "the cluster is in maintenance" 'degraded cluster-maintenance' 'holdfast configure property maintenance-mode=true'
@@ -213,7 +215,7 @@ says "n2, not monitored"
 same "it is not said to be in maintenance" "" "$(grep 'in maintenance' <<<"$brief")"
 same "nor in the full status" "" "$(holdfast status | grep 'maintenance\|parked')"
 same "explain does not claim that it runs" "  now: may run on n2" "$(holdfast explain app | grep now:)"
-same "it has no failover time" "" "$(holdfast status | sed -n '/^Expected Failover/,/^$/p' | grep app)"
+same "it has no failover time" "" "$(failover_times | grep app)"
 situation "a stopped resource is held for that node" 'down resource-waiting daemon-not-running' \
     'left_alone n2 && forget n2 app && attribute n2 "holdfast-private-#lease-awaited" heard'
 situation "its stop is pending there" 'down resource-waiting daemon-not-running' 'left_alone n2 && pend n2 app stop'
@@ -293,6 +295,7 @@ situation "a stop fails during a standby" 'down resource-stopped resource-stoppe
     'holdfast node standby n2 && settle --op-fail db_stop_0@n2=1'
 says "app is not running: db on n2: stop failed"
 situation "the VIP is banned from the backup" 'degraded no-failover' 'holdfast resource ban vip-clone n2 && settle'
+same "it has no failover time" "" "$(failover_times | grep vip)"
 situation "the backup's proxy fails" 'degraded instance-stopped no-failover (operation-failed)' 'fail_start n2 proxy'
 says "192.0.2.10 may have no node to fail over to, because it needs proxies"
 sick_proxy() { # NODE
