@@ -28,6 +28,9 @@ struct status_timing status_timing_read(const xmlNode *state)
     timing.has_watchdog = hf_parse_int64(hf_xml_get(state, NODE_WATCHDOG), &timing.watchdog);
     hf_parse_int64(hf_xml_get(state, NODE_LEASE_HOLD), &timing.hold);
     facts_parse(&facts, cib_transient(state, facts_attribute(FACTS_GUARD)));
+    fact = facts_next(&facts, FACT_SHORT_MAX_HOLD, NULL);
+    if (fact != NULL)
+        timing.short_hold = fact_number(fact, 0);
     fact = facts_next(&facts, FACT_TIMING, NULL);
     if (fact == NULL)
         return timing;
@@ -98,6 +101,8 @@ int64_t status_timing_takeover(const struct status_timing *timing, int n_nodes, 
 
     if (timing->hold > 0)
         return status_timing_hold(timing, stop_ms);
+    if (ms < timing->short_hold)
+        ms = timing->short_hold;
     return ms > status_timing_drain(timing) ? ms : status_timing_drain(timing);
 }
 

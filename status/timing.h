@@ -8,10 +8,11 @@
 
 /* All times are in ms. */
 struct status_timing {
-    int64_t detection; /* until corosync reports the loss of the node */
-    int64_t lease;     /* 0 without lock servers */
-    int64_t watchdog;  /* until the node's watchdog resets it; 0 if it would not */
-    int64_t hold;      /* how long the lock servers hold its node lease; 0 if it makes no claim to one */
+    int64_t detection;  /* until corosync reports the loss of the node */
+    int64_t lease;      /* 0 without lock servers */
+    int64_t watchdog;   /* until the node's watchdog resets it; 0 if it would not */
+    int64_t hold;       /* how long the lock servers hold its node lease; 0 if it makes no claim to one */
+    int64_t short_hold; /* the same, if that time is too short for a claim */
     int64_t drain;
     bool has_watchdog; /* even if the cluster's options keep the node from arming it */
     bool drains;       /* guard.conf sets `drain' */

@@ -16,31 +16,35 @@ enum { DEFAULT_STOP_MS = 20000 };
 
 typedef int64_t hold_function(const struct status_timing *timing, int64_t ms);
 
-static int64_t stop_time(const xmlNode *resource)
+static int64_t stop_time(const xmlNode *resource, bool *needs_node_lease)
 {
     int64_t ms = 0;
 
     if (hf_xml_is(resource, "group")) {
         HF_XML_EACH (member, resource, "primitive")
-            ms += stop_time(member);
-    } else if (hf_xml_is(resource, "primitive") && status_is_exclusive(resource)) {
+            ms += stop_time(member, needs_node_lease);
+    } else if (hf_xml_is(resource, "primitive") &&
+               (status_is_exclusive(resource) || status_relies_on_gate(resource))) {
+        *needs_node_lease |= status_is_exclusive(resource);
         ms = DEFAULT_STOP_MS;
         hf_duration_ms(cib_operation_meta(resource, "stop", "timeout"), HF_BARE_SECONDS, &ms);
     }
     return ms < INT32_MAX ? ms : INT32_MAX;
 }
 
+/* The hold time also covers gated resources, but only the others depend on it. */
 int64_t max_hold_longest_stop(const xmlNode *configuration)
 {
     int64_t longest = 0;
+    bool needs_node_lease = false;
 
     HF_XML_EACH_ANY (resource, hf_xml_child(configuration, "resources")) {
-        int64_t ms = stop_time(resource);
+        int64_t ms = stop_time(resource, &needs_node_lease);
 
         if (ms > longest)
             longest = ms;
     }
-    return longest;
+    return needs_node_lease ? longest : 0;
 }
 
 /* Returns 0 if the cluster does not use the node lease. */

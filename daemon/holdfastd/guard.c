@@ -55,7 +55,7 @@ struct guard_side {
     char *facts; /* of the last NODE_FACTS event */
     uint32_t notice_ms; /* corosync's, or 0 until it is known */
     bool has_cgroup2;
-    bool is_hold_short; /* in those facts */
+    int64_t short_hold_ms; /* in those facts */
     bool is_silent;     /* see guard_client_is_silent() */
     qb_loop_timer_handle beat, silence, absence, new_timing, renewal, revival;
 };
@@ -243,9 +243,9 @@ static void tell_facts(struct guard_side *side)
         FACT_WRITE(&text, FACT_DAEMON, "holdfast-guard", "stopped");
     if (status->attached)
         facts_of_steps(status, &text);
-    side->is_hold_short = facts_max_hold_is_short(status);
-    if (side->is_hold_short)
-        FACT_WRITE(&text, FACT_SHORT_MAX_HOLD, "yes");
+    side->short_hold_ms = facts_short_hold_ms(status);
+    if (side->short_hold_ms >= 0)
+        FACT_WRITE(&text, FACT_SHORT_MAX_HOLD, FACT_NUMBER(side->short_hold_ms));
     FACT_WRITE(&text, FACT_SERVICE_GATE, service_gate_support(side));
     if (side->notice_ms > 0)
         FACT_WRITE(&text, FACT_TIMING, FACT_NUMBER(side->notice_ms), FACT_NUMBER(side->locks ? side->lease_ms : 0),
@@ -334,7 +334,7 @@ static void on_node_lease(void *context)
     struct guard_side *side = context;
 
     tell_node_lease(side, false);
-    if (side->is_hold_short != facts_max_hold_is_short(guard_client_status(side->client)))
+    if (side->short_hold_ms != facts_short_hold_ms(guard_client_status(side->client)))
         tell_facts(side);
 }
 

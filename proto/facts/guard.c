@@ -21,11 +21,13 @@ void facts_of_lock_servers(const struct guard_status *status, struct hf_buf *tex
     }
 }
 
-bool facts_max_hold_is_short(const struct guard_status *status)
+int64_t facts_short_hold_ms(const struct guard_status *status)
 {
     const struct node_lease *lease = &status->node_lease;
 
-    return status->attached && (lease->is_impossible || (lease->token != 0 && !lease->is_sufficient));
+    if (status->attached && lease->is_impossible)
+        return 0;
+    return status->attached && lease->token != 0 && !lease->is_sufficient ? (int64_t)lease->hold_ms : -1;
 }
 
 void facts_of_steps(const struct guard_status *status, struct hf_buf *text)

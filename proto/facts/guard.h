@@ -15,8 +15,8 @@ struct guard_status;
 
 /* Appends a fact for each lock server that is unreachable or grants no locks. */
 void facts_of_lock_servers(const struct guard_status *status, struct hf_buf *text);
-/* Whether the lock servers grant less than the node lease needs. */
-bool facts_max_hold_is_short(const struct guard_status *status);
+/* The hold time that the lock servers grant, if it is too short for the node lease; otherwise -1. */
+int64_t facts_short_hold_ms(const struct guard_status *status);
 /* The steps of VIPs that have no result yet, or have failed. */
 void facts_of_steps(const struct guard_status *status, struct hf_buf *text);
 /* Appends a fact for each failed path to a lock server that is reachable on another path. */

@@ -69,6 +69,8 @@ $ attribute 2 'holdfast-private-#facts-machine' 'boot\&#9;web\&#9;masked\&#9;web
 0
 $ attribute 2 'holdfast-private-#facts-machine' 'program-missing\&#9;web\&#9;/bin/web' gone; times | grep -c 'n2 is ready'; cp usual.xml cib.xml
 0
+$ sed -i "/id='1-facts'/s/service-gate&/short-max-hold\\&#9;60000\\&#10;&/" cib.xml; times | grep mail; cp usual.xml cib.xml
+  * 60 s (stop timeouts): [ new late db ip mail ]
 $ attribute 2 'holdfast-private-#facts-machine' 'lock-server\&#9;arb\&#9;no response' arb; times | tail -n 1; cp usual.xml cib.xml
   * A lock server is unavailable. Nothing fails over unless a majority remains.
 $ sed -i 's/uname="n1" in_ccm/watchdog-ms="10000" &/' cib.xml; times

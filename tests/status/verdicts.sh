@@ -381,7 +381,7 @@ situation "fencing by watchdog, and a node that has been absent since the start"
      sed -i "/<node_state id=\"2\"/,/<\/node_state>/{/<lrm[ >]/,/<\/lrm>/d}; s/<node_state id=\"1\"/& watchdog-ms=\"10000\"/" cib.xml'
 situation "a node without a watchdog" 'healthy (no-watchdog)' 'fact n2 machine watchdog no'
 situation "a stop may leave processes behind" 'healthy (unit-leaves-processes)' 'fact n2 machine leftovers app none'
-situation "the lock servers do not hold a lock for long enough" 'healthy (short-max-hold)' 'fact n2 guard short-max-hold yes'
+situation "the lock servers do not hold a lock for long enough" 'healthy (short-max-hold)' 'fact n2 guard short-max-hold 60000'
 situation "a partition stops nothing" 'healthy (protection-waived)' 'holdfast configure property no-quorum-policy=ignore'
 situation "nothing is probed" 'healthy (protection-waived)' 'holdfast configure property enable-startup-probes=false'
 situation "a failed stop is ignored" 'healthy (protection-waived)' 'holdfast configure op_defaults on-fail=ignore && settle'

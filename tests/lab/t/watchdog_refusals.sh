@@ -49,6 +49,8 @@ equal "a stop timeout beyond max-hold" 'cannot cover stops that may take 70 s' "
 equal "one within it" none "$(warning set d.stop.timeout 30s)"
 equal "another one within it" none "$(warning primitive e ocf:heartbeat:Dummy op stop timeout=35s)"
 equal "a group of both" 'cannot cover stops that may take 65 s' "$(warning group g d e)"
+equal "a gated resource beside them" 'cannot cover stops that may take 90 s' \
+    "$(warning primitive f ocf:heartbeat:Dummy meta requires=lease gated=true target-role=Stopped op monitor interval=5s op stop timeout=90s)"
 check "a device that is not a path" exits 2 hf n1 watchdog on --device '/dev/a b'
 check "two devices" exits 2 hf n1 watchdog on --softdog --device=/dev/watchdog
 
