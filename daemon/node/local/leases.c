@@ -43,6 +43,7 @@ struct tenant {
     bool serving;                /* the operation that needs the lock has succeeded, and none followed */
     bool paused;                 /* it stopped while unmanaged, and keeps its lock for a start by hand */
     bool yielding;               /* it was told to stop because the lock was lost */
+    bool has_gate;               /* it runs behind the service gate, whatever the configuration says now */
     bool interrupted;            /* its gate has closed for good, and nothing was ordered since */
     bool unobserved;             /* an earlier daemon ordered all its operations, so the lock may have lapsed */
     struct operation *waiting;   /* to be run once the lock is owned */
@@ -203,6 +204,7 @@ static void note_order(struct tenant *tenant, const struct operation *op)
     const char *operation = op->task;
 
     tenant->serving = tenant->paused = tenant->interrupted = false;
+    tenant->has_gate = tenant->has_gate || (starts(operation) && operation_param(op, GATE_PARAM) != NULL);
     if (starts(operation) || strcmp(operation, "promote") == 0)
         tenant->gain_id = tenant->state_id;
     tenant->active = tenant->active || starts(operation) || strcmp(operation, "promote") == 0 ||
@@ -213,6 +215,7 @@ static void note_order(struct tenant *tenant, const struct operation *op)
 static void note_inactive(struct tenant *tenant)
 {
     tenant->active = tenant->using = tenant->yielding = tenant->serving = tenant->paused = false;
+    tenant->has_gate = false;
     tenant->was_inactive = true;
 }
 
@@ -257,6 +260,7 @@ static void note(const struct node *node, struct tenant *tenant, const struct op
 {
     if (result->op.call_id < tenant->state_id)
         return; /* overtaken by a later order */
+    tenant->has_gate = tenant->has_gate || result->gated;
     if (result->op.interval_ms > 0 && result->status == RUNNER_DONE) {
         tenant->interrupted = shows_interruption(result);
         tenant->paused = result->rc == RUNNER_OCF_NOT_RUNNING && tenant->last.leased && tenant->using &&
@@ -706,7 +710,7 @@ static bool is_parked_on_request(const struct node *node, const struct tenant *t
 /* No other node starts a parked resource, unless its gate silences it here. */
 static bool may_stay(const struct node *node, const struct tenant *tenant)
 {
-    return is_parked_on_request(node, tenant) && !tenant->interrupted &&
+    return is_parked_on_request(node, tenant) && !tenant->interrupted && !tenant->has_gate &&
            !stray_is_gated(cib_document_find(cib_replica_document(node->replica), tenant->last.resource));
 }
 

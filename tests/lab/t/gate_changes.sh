@@ -49,6 +49,18 @@ within 10 "n1 answers" answers n1
 check "the maintenance ends" maintenance off
 keeps_serving
 
+begin_gated "the gate is removed during maintenance, and the lease is interrupted"
+check "the maintenance begins" maintenance on
+check "gated=false" hf n1 resource meta web set gated false
+within 10 "the unit is parked" eval 'hf n1 configure show | grep "holdfast-parked=.*web"'
+lab cut n1 all
+within 30 "the silenced unit is stopped" is_down n1 web
+lab heal
+within 60 "n1 is back" online n1 n1 n2
+check "the maintenance ends" maintenance off
+within 60 "the VIP returns" hf n1 --wait=60 resource move vip n1
+keeps_serving
+
 begin_gated "the gate is removed, and the daemons are upgraded"
 check "gated=false" set_gate false
 check "they restart" on n1 /usr/libexec/holdfast/restart
