@@ -157,7 +157,9 @@ static const char *lease_words(struct run *run, const struct resource *held)
         "node has stopped its resources and releases the lease, or until the lease expires%s; a fence "
         "device%s would shorten future takeovers",
         sc_printable_id(held), node->name,
-        hold_ms > 0 ? hf_arena_printf(run->arena, ", about %lld s after its last renewal",
+        hold_ms > 0 ? hf_arena_printf(run->arena,
+                                      ", about %lld s after its last renewal, or later if the node has "
+                                      "begun to start a resource since it was last seen",
                                       (long long)((hold_ms + 999) / 1000))
                     : "",
         lacks_watchdog ? ", a watchdog or a shorter stop timeout" : "");

@@ -264,13 +264,14 @@ static struct sched_reason stopped_follower(struct run *run, struct resource *rs
     return reason;
 }
 
-/* The other node on which the resource has to stay, or NULL. */
-static const struct node *stranded_on(const struct resource *rsc, const struct node *node)
+/* The other node on which the resource still runs, or NULL. */
+static const struct node *stranded_on(const struct resource *rsc, const struct node *node, bool is_managed)
 {
     for (int i = 0; rsc->kind == KIND_GROUP && i < rsc->children.n; i++)
-        if (stranded_on(rsc->children.at[i], node) != NULL)
-            return stranded_on(rsc->children.at[i], node);
-    if (rsc->kind != KIND_PRIMITIVE || (rsc->flags & (RSC_MANAGED | RSC_FAILED)) || rsc->active.n != 1 ||
+        if (stranded_on(rsc->children.at[i], node, is_managed) != NULL)
+            return stranded_on(rsc->children.at[i], node, is_managed);
+    if (rsc->kind != KIND_PRIMITIVE ||
+        (rsc->flags & (RSC_MANAGED | RSC_FAILED)) != (is_managed ? RSC_MANAGED : 0) || rsc->active.n != 1 ||
         rsc->held_by != NULL)
         return NULL;
     return rsc->active.at[0] != node && rsc->active.at[0]->online ? rsc->active.at[0] : NULL;
@@ -278,11 +279,11 @@ static const struct node *stranded_on(const struct resource *rsc, const struct n
 
 /* A VIP fails over even in maintenance or without holdfastd, but the resources that need it cannot follow. */
 static struct sched_reason stranded_follower(struct run *run, const struct resource *rsc,
-                                             const struct node *node)
+                                             const struct node *node, bool is_managed)
 {
     for (int i = 0; is_address(rsc) && i < rsc->with_this.n; i++) {
         const struct colocation *with = rsc->with_this.at[i];
-        const struct node *there = stranded_on(with->dependent, node);
+        const struct node *there = stranded_on(with->dependent, node, is_managed);
         struct sched_reason reason = {.on = with->dependent->id,
                                       .cause = "it cannot follow the address while it is not managed",
                                       .remedy = "end the maintenance, or manage the resource again"};
@@ -290,6 +291,8 @@ static struct sched_reason stranded_follower(struct run *run, const struct resou
         if (with->score < SC_INFINITY || with->attribute != NULL || with->primary_role != ROLE_PROMOTED ||
             there == NULL)
             continue;
+        if (is_managed)
+            return (struct sched_reason){.on = with->dependent->id, .node = there->name};
         if (sc_left_words(run, there, &reason))
             reason.node = there->name;
         return reason;
@@ -438,7 +441,8 @@ static void add_service(struct run *run, struct resource *rsc, struct services *
         if (service.alone.cause == NULL)
             service.alone = stopped_follower(run, rsc, node);
         if (service.alone.cause == NULL)
-            service.alone = stranded_follower(run, rsc, node);
+            service.alone = stranded_follower(run, rsc, node, false);
+        service.trailing = stranded_follower(run, rsc, node, true);
         service.no_spare = missing_spare(run, rsc, node);
     }
     SC_PUSH(run, list, service);

@@ -33,6 +33,8 @@ struct sched_service {
     struct sched_reason no_spare;  /* other nodes are usable, but none of them could take over */
     /* It is an address, and the resource that it is colocated with (`on`) does not run on its node. */
     struct sched_reason alone;
+    /* For an address: the managed resource (on) that has yet to follow it from another node. */
+    struct sched_reason trailing;
 };
 
 /* Needs input->show_scores. The array belongs to the output. */

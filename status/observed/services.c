@@ -172,9 +172,9 @@ static void find_missing(const struct observed *observed, const struct machine *
             continue;
         }
         finding = findings_add(observed->findings, code, SEVERITY_DEGRADED, fact->field[0], machine->name,
-                               "%s cannot start on %s: the %s %s is not installed", fact->field[0],
-                               machine->name, noun, fact->field[1]);
-        finding_set_remedy(finding, "install the %s on %s", noun, machine->name);
+                               "%s cannot start on %s: the %s %s is not installed or not executable",
+                               fact->field[0], machine->name, noun, fact->field[1]);
+        finding_set_remedy(finding, "install the %s on %s, and make it executable", noun, machine->name);
     }
 }
 

@@ -149,7 +149,7 @@ static void a_gated_resource_waits_for_its_lock(struct report *report)
 
 static void another_resource_waits_for_the_node_lease(struct report *report)
 {
-    expect_wait(report, STORY_BEGIN("false") R("20s") "</change>", " s after its last renewal");
+    expect_wait(report, STORY_BEGIN("false") R("20s") "</change>", " s after its last renewal, or later");
 }
 
 static void the_new_owner_is_not_said_to_be_stopping(struct report *report)

@@ -320,6 +320,8 @@ says "cannot follow the address"
 situation "that node has lost its daemon instead" 'down vip-without-service daemon-not-running' \
     'left_alone n2 && holdfast configure colocation with inf: shop vip-clone:Promoted'
 same "no maintenance is blamed" "" "$(grep maintenance <<<"$brief")"
+situation "or its agent runner" 'down vip-without-service daemon-not-running' \
+    'fact n2 runner daemon holdfast-runner stopped && holdfast configure colocation with inf: shop vip-clone:Promoted'
 situation "another follower is stopped" 'healthy (resource-disabled)' \
     'follower ocf:heartbeat:MailTo && holdfast configure group site ip lb && holdfast resource stop lb && settle'
 situation "the address is stopping with its proxy" healthy \
@@ -479,6 +481,8 @@ situation "all backends are down in an opt-in cluster" 'down all-backends-down' 
      holdfast configure location anywhere "/.*/" rule 0: defined "#uname" && fact n1 backends backend proxy web 0 2 0'
 situation "a unit is missing" 'degraded agent-missing' 'fact n1 machine agent-missing app systemd:app unit'
 says "the unit of systemd:app is not installed"
+situation "a program cannot be run" 'degraded program-missing' 'fact n1 machine program-missing app /bin/app'
+says "/bin/app is not installed or not executable"
 situation "an agent is missing where only promotion is banned" 'degraded agent-missing no-failover' \
     'constraint "rsc_location rsc=\"vip-clone\" role=\"Promoted\" node=\"n2\" score=\"-INFINITY\"" && fact n2 machine agent-missing vip VIP'
 situation "a node reports faults of its machine" \
