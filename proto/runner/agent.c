@@ -6,6 +6,7 @@
 
 #include "lib/buf.h"
 #include "proto/systemd/unit.h"
+#include "proto/node_lease.h"
 
 struct runner_places runner_places_default(void)
 {
@@ -123,7 +124,7 @@ static void set_ocf(struct environment *environment, const struct operation *cal
         bool plain = strcmp(param->name, "OCF_CHECK_LEVEL") == 0;
         char *name;
 
-        if (strcmp(param->name, "CRM_meta_op_target_rc") == 0 ||
+        if (strcmp(param->name, "CRM_meta_op_target_rc") == 0 || strcmp(param->name, NODE_LEASE_BEGIN_BY_PARAM) == 0 ||
             strcmp(param->name, RUNNER_PRIVATE_PARAM) == 0 || strcmp(param->name, RUNNER_START_CALL_PARAM) == 0)
             continue; /* the cluster's own */
         name = hf_asprintf("%s%s", plain ? "" : "OCF_RESKEY_", param->name);
