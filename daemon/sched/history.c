@@ -149,6 +149,19 @@ static void write_times(xmlNode *xml, const struct operation_result *result)
     hf_xml_setf(xml, "queue-time", "%u", result->queue_ms);
 }
 
+/* The key of an operation that a node runs by itself names action 0 of transition 0. */
+static void write_timeout(xmlNode *xml, const struct operation_result *result)
+{
+    static const char own[] = "0:0:";
+    const struct operation *op = &result->op;
+
+    if (result->status == RUNNER_PENDING && op->timeout_ms > 0 && strcmp(op->task, "monitor") != 0 &&
+        strncmp(op->transition_key, own, strlen(own)) != 0)
+        hf_xml_setf(xml, HISTORY_TIMEOUT, "%u", op->timeout_ms);
+    else
+        hf_xml_set(xml, HISTORY_TIMEOUT, NULL);
+}
+
 static void write_digests(xmlNode *xml, const struct operation *op)
 {
     hf_xml_set(xml, "op-digest", op->digests.all);
@@ -196,6 +209,7 @@ static xmlNode *write_op(xmlNode *resource, const char *id, const struct history
     hf_xml_setf(xml, "op-status", "%d", result->status);
     hf_xml_setf(xml, "interval", "%u", op->interval_ms);
     write_times(xml, result);
+    write_timeout(xml, result);
     write_migration(xml, op);
     write_digests(xml, op);
     write_move(xml, result);

@@ -57,6 +57,8 @@ struct history_place {
 #define HISTORY_WAS_PROMOTED "was-promoted"
 /* Marks the operations of an instance that has a lock of its own.  A node before 0.4.0 does not set it. */
 #define HISTORY_LEASED "leased"
+/* On a pending operation of a transition: its timeout, which a later change of the configuration does not alter. */
+#define HISTORY_TIMEOUT "timeout-ms"
 /* The entry of a change of role or a stop replaces that of the instance's start, and keeps the start's call id. */
 #define HISTORY_START_CALL "start-call-id"
 

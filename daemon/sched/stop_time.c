@@ -180,6 +180,18 @@ void sc_recall_stop_timeout(const struct run *run, xmlNode *primitive, const cha
     hf_xml_setf(op, "timeout", "%" PRId64 "ms", ms);
 }
 
+/* An operation that is under way keeps its timeout if the configured one is lowered. */
+static int64_t timeout_on(struct run *run, const struct node *node, struct resource *rsc, enum task task)
+{
+    bool is_idle = run->is_planned && rsc->pending_task == NULL;
+    const struct past_op *last = is_idle ? NULL : sc_last_change(sc_instance_history(run, node, rsc));
+    int64_t configured_ms = timeout_of(run, rsc, task), ordered_ms = 0;
+
+    if (last != NULL && last->task == task)
+        hf_parse_int64(hf_xml_get(last->xml, HISTORY_TIMEOUT), &ordered_ms);
+    return ordered_ms > configured_ms && ordered_ms <= UINT32_MAX ? ordered_ms : configured_ms;
+}
+
 /* A stop waits for the start, promotion or migration that is under way.  A node with a lease interrupts it.
  */
 static int64_t busy_for(struct run *run, const struct node *node, struct resource *rsc)
@@ -191,10 +203,10 @@ static int64_t busy_for(struct run *run, const struct node *node, struct resourc
     if (last == NULL || !sc_eq(sc_op_says(last, OP_STATUS), "-1"))
         return 0;
     if (sc_eq(sc_op_says(last, OP_TASK), "start"))
-        return timeout_of(run, rsc, TASK_START);
+        return timeout_on(run, node, rsc, TASK_START);
     if (last->task == TASK_MIGRATE_TO || last->task == TASK_MIGRATE_FROM)
-        return timeout_of(run, rsc, last->task);
-    return sc_eq(sc_op_says(last, OP_TASK), "promote") ? timeout_of(run, rsc, TASK_PROMOTE) : 0;
+        return timeout_on(run, node, rsc, last->task);
+    return sc_eq(sc_op_says(last, OP_TASK), "promote") ? timeout_on(run, node, rsc, TASK_PROMOTE) : 0;
 }
 
 static bool is_end(enum task task)
@@ -266,7 +278,8 @@ struct stop_time sc_stop_time(struct run *run, const struct node *node, struct r
     time = stop_time_before(run, node, rsc);
     if (rsc->kind == KIND_PRIMITIVE && may_run(run, node, rsc, &promoted)) {
         time = longer_stop(time, (struct stop_time){busy_for(run, node, rsc), is_kept(run, node, rsc)});
-        time.ms += timeout_of(run, rsc, TASK_STOP) + (promoted ? timeout_of(run, rsc, TASK_DEMOTE) : 0);
+        time.ms +=
+            timeout_on(run, node, rsc, TASK_STOP) + (promoted ? timeout_on(run, node, rsc, TASK_DEMOTE) : 0);
     }
     rsc->stop_time = time;
     return time;

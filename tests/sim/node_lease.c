@@ -364,6 +364,27 @@ static void a_resource_that_gains_a_lock_outlasts_a_maintenance(struct report *r
     }
 }
 
+static void a_stop_in_progress_keeps_its_timeout(struct report *report)
+{
+    struct cluster *cluster =
+        make_with(report, (struct cluster_options){.configuration = UNFENCED(R("100s"))});
+
+    cluster_slow(cluster, N2, "r", "stop", 90000);
+    expect_done(report, cluster, N1, "<change>" META("target-role", "Stopped") "</change>");
+    cluster_elapse(cluster, 3000);
+    expect_done(report, cluster, N1,
+                "<change><delete id='target-role'/><set id='r-stop'><attr name='timeout' "
+                "value='5s'/></set></change>");
+    cluster_elapse(cluster, 3000);
+    expect(report, !claims(cluster, "n2"), "the lock servers still grant too little for a claim");
+    one_resource_cut(cluster, N2);
+    cluster_elapse(cluster, 80000);
+    expect(report, service_get(&cluster->machines[N1], "r")->state == SERVICE_STOPPED,
+           "n1 waits for the stop");
+    one_resource_expect(report, cluster, N1);
+    cluster_free(cluster);
+}
+
 static void a_new_daemon_waits_until_a_new_guard_has_its_locks(struct report *report)
 {
     struct cluster *cluster = make_with(
@@ -1618,6 +1639,7 @@ static const struct story stories[] = {
     STORY(a_start_behind_an_unmanaged_member_follows_the_promotion),
     STORY(a_promotion_ends_if_another_guard_was_faster),
     STORY(a_resource_that_gains_a_lock_outlasts_a_maintenance),
+    STORY(a_stop_in_progress_keeps_its_timeout),
     STORY(a_new_daemon_waits_until_a_new_guard_has_its_locks),
     STORY(a_guard_that_has_lost_its_file_does_not_delay_the_reset),
     STORY(a_monitor_during_a_restart_of_the_guard_is_no_failure),
