@@ -12,6 +12,7 @@
 #include "cli/config/resources.h"
 #include "cli/config/statements.h"
 #include "daemon/cib/query.h"
+#include "daemon/sched/history.h"
 #include "status/find/evidence.h"
 #include "status/render/status.h"
 #include "lib/xml.h"
@@ -487,6 +488,14 @@ static void locate_absent_owner(struct session *session, const xmlNode *resource
     snapshot_clear(&snapshot);
 }
 
+static bool is_lease_awaited(const xmlDoc *cib)
+{
+    HF_XML_EACH (state, hf_xml_child(xmlDocGetRootElement(cib), "status"), "node_state")
+        if (cib_transient(state, HISTORY_LEASE_AWAITED) != NULL)
+            return true;
+    return false;
+}
+
 /* A VIP runs on every node; where it is promoted, there is the address. */
 static struct hf_error *locate(struct session *session, const xmlDoc *cib, const char *id)
 {
@@ -513,7 +522,7 @@ static struct hf_error *locate(struct session *session, const xmlDoc *cib, const
     if (vip && n_promoted == 0 && count > 0)
         hf_write_line(session->writer, "'%s' is promoted nowhere: no node has the address.", id);
     if (count == 0 && n_promoted == 0)
-        hf_write_line(session->writer, "'%s' runs nowhere.", id);
+        hf_write_line(session->writer, "'%s' runs %s.", id, is_lease_awaited(cib) ? "on no online node" : "nowhere");
     free_nodes(nodes, count);
     free_nodes(promoted, n_promoted);
     return NULL;

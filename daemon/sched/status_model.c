@@ -193,6 +193,20 @@ static bool awaits_probe_of_owner(struct run *run, const struct resource *rsc)
     return false;
 }
 
+/* The plan counts a gated resource as stopped on a lost node, because its own lock delays the next start. */
+static const char *lingering_host(struct run *run, const struct resource *rsc)
+{
+    for (int i = 0; i < run->nodes.n; i++) {
+        const struct node *node = run->nodes.at[i];
+        bool promoted;
+
+        if (!node->online && sc_attr(&node->attrs, HISTORY_LEASE_AWAITED) != NULL &&
+            sc_may_be_running(sc_instance_history(run, node, rsc), &promoted))
+            return node->name;
+    }
+    return NULL;
+}
+
 /* Fencing ends a block, and frees the resources of a node in maintenance.  However, no node is fenced while
  * nothing is managed. */
 static bool outlasts_fencing(const struct run *run, const struct resource *rsc)
@@ -223,6 +237,7 @@ static void fill_primitive(struct run *run, struct status_resource *out, const s
         out->pending = rsc->pending_task;
     out->has_own_lock = has_own_lock(run, rsc, node);
     out->is_unprobed = rsc->active.n == 0 && awaits_probe_of_owner(run, rsc);
+    out->lingers_on = rsc->active.n == 0 && sc_is_gated(rsc) ? lingering_host(run, rsc) : NULL;
     out->awaits_arrival = rsc->awaits_arrival;
     out->outlasts_fencing = run->fencing_enabled && outlasts_fencing(run, rsc);
     out->promotion_unconfirmed = role == ROLE_PROMOTED && is_promotion_unconfirmed(run, rsc);

@@ -66,7 +66,7 @@ static void add_finding(struct brief *brief, const struct status_report *report,
 /* --- resources --- */
 
 struct places {
-    bool is_unprobed;
+    bool is_unprobed, may_linger;
     struct hf_buf promoted, promoting, other, ineligible, unseen;
     const char *pending;
     const char *absent_owner; /* a node that has the VIP, but no holdfastd that could record it */
@@ -119,6 +119,7 @@ static void find_places(const struct status_report *report, const struct status_
     places->failed = places->failed || resource->failed || resource->blocked;
     places->unmonitored = places->unmonitored || (resource->n_children == 0 && resource->unmonitored);
     places->waiting = places->waiting || resource->waiting || resource->node_unclean;
+    places->may_linger |= resource->lingers_on != NULL;
     places->is_unprobed |= resource->is_unprobed;
     places->is_coming = places->is_coming ||
                         (resource->n_nodes == 0 && findings_find(&report->findings, FINDING_RESOURCE_STARTING,
@@ -187,6 +188,8 @@ static void add_resource(struct brief *brief, const struct status_report *report
         describe_places(resource, &places, report->model->have_quorum, &says);
     else if (resource->removed && places.pending == NULL) /* it may be parked on a lost node */
         hf_buf_puts(&says, "no longer configured");
+    else if (places.may_linger)
+        hf_buf_puts(&says, "may still run on a lost node");
     else if (places.is_unprobed)
         hf_buf_puts(&says, "being probed, and may be running");
     else if (places.is_coming && places.pending == NULL)

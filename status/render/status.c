@@ -392,6 +392,8 @@ static void line_resource(struct hf_writer *writer, const struct status_resource
         hf_buf_puts(&line, resource->unmonitored ? " (not monitored)" : " (maintenance)");
     else if (!resource->managed)
         hf_buf_puts(&line, " (unmanaged)");
+    if (resource->lingers_on != NULL)
+        hf_buf_printf(&line, " (may still run on %s)", resource->lingers_on);
     if (resource->is_unprobed)
         hf_buf_puts(&line, " (being probed, and may be running)");
     if (resource->pending != NULL)

@@ -71,6 +71,10 @@ $ attribute 2 'holdfast-private-#facts-machine' 'program-missing\&#9;web\&#9;/bi
 0
 $ sed -i "/id='1-facts'/s/service-gate&/short-max-hold\\&#9;60000\\&#10;&/" cib.xml; times | grep mail; cp usual.xml cib.xml
   * 60 s (stop timeouts): [ new late db ip mail ]
+$ sed -i '/uname="n1" in_ccm/s/"true" crmd="online" join="member"/"false" crmd="offline" join="down"/' cib.xml
+$ attribute 1 'holdfast-private-#lease-awaited' true awaited; holdfast resource status web; holdfast resource locate web; cp usual.xml cib.xml
+web (ocf:heartbeat:Dummy): Stopped (may still run on n1)
+'web' runs on no online node.
 $ attribute 2 'holdfast-private-#facts-machine' 'lock-server\&#9;arb\&#9;no response' arb; times | tail -n 1; cp usual.xml cib.xml
   * A lock server is unavailable. Nothing fails over unless a majority remains.
 $ sed -i 's/uname="n1" in_ccm/watchdog-ms="10000" &/' cib.xml; times
