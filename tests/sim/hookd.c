@@ -176,7 +176,6 @@ static void hookd_read(void *context, const void *bytes, size_t length)
 
     if (length == 0) {
         step_runner_lose_guard(hookd->runner);
-        hookd->connected = false;
         alarm_set(&hookd->reconnect, machine->cluster->events->now + RECONNECT);
     } else if (guard_decode(bytes, length, &frame) == NULL) {
         step_runner_hear(hookd->runner, &frame, machine_now(machine));
@@ -194,6 +193,8 @@ void sim_hookd_tell(struct machine *machine, const struct guard_frame *frame)
         return;
     if (frame != NULL && guard_encode(frame, &bytes) != NULL)
         abort();
+    /* The next guard cannot write to this connection, even if a hung daemon has not seen its end yet. */
+    machine->hookd->connected = frame != NULL;
     process_post(&machine->hookd_process, SIM_LOCAL_DELAY, hookd_read, machine, bytes.data, bytes.length);
 }
 
