@@ -74,7 +74,7 @@ static struct hf_error *change_mode(struct session *session, const char *node, c
                                     const struct until *until)
 {
     struct mode_edit wanted = {node, mode, until};
-    struct session_edit edit = {.editor = mode_editor, .context = &wanted};
+    struct session_edit edit = {.editor = mode_editor, .context = &wanted, .is_request = true};
 
     return session_change(session, &edit, NULL);
 }

@@ -90,7 +90,9 @@ static struct hf_error *set_meta(struct session *session, char **ids, int count,
                                  const char *value)
 {
     struct meta_edit wanted = {.ids = ids, .count = count, .name = name, .value = value};
-    struct session_edit edit = {.editor = meta_editor, .context = &wanted};
+    struct session_edit edit = {
+        .editor = meta_editor, .context = &wanted, .is_request = true, .ids = ids,
+        .n_ids = strcmp(name, "target-role") == 0 ? count : 0};
 
     return session_change(session, &edit, NULL);
 }
@@ -513,6 +515,8 @@ static struct hf_error *locate(struct session *session, const xmlDoc *cib, const
     }
     if (vip && promotable && n_promoted == 0)
         locate_absent_owner(session, resource, &promoted, &n_promoted);
+    if (!vip && resource != NULL)
+        unmanaged_warn_of_location(cib, resource);
     hf_write_string(session->writer, "resource", NULL, id);
     write_nodes(session, "nodes", nodes, count);
     if (promotable)

@@ -20,12 +20,13 @@ enum { GUARD_MS = 3000, LOOK_MS = 100 };
 struct search {
     const char *id, *node; /* NULL matches any */
     const xmlNode *within; /* a resource or its container; NULL matches any */
+    bool is_monitored;     /* leaves out the resources of a node that has left */
     struct hf_buf found;
 };
 
 static bool unmanaged_matches(const struct search *search, const struct status_resource *resource)
 {
-    if (resource->agent == NULL || resource->managed ||
+    if (resource->agent == NULL || resource->managed || (search->is_monitored && resource->unmonitored) ||
         (search->id != NULL && strcmp(search->id, resource->id) != 0) ||
         (search->within != NULL && !resource_covers(search->within, resource->id)))
         return false;
@@ -117,6 +118,13 @@ static const struct status_resource *unmanaged_first(const struct status_resourc
     return NULL;
 }
 
+static bool unmanaged_is_explained_by(const struct sched_reason *reason)
+{
+    return reason->rank == SCHED_RANK_LEFT && reason->remedy != NULL &&
+           (reason->kind == SCHED_CAUSE_UNMANAGED || reason->kind == SCHED_CAUSE_NODE_MAINTENANCE ||
+            reason->kind == SCHED_CAUSE_NODE_ABSENT);
+}
+
 /* Returns what happens to the resource instead, why, and a hint; or NULL.  The caller frees the result. */
 static char *unmanaged_describe(struct sched_output *plan, const xmlNode *resource, bool running)
 {
@@ -127,25 +135,39 @@ static char *unmanaged_describe(struct sched_output *plan, const xmlNode *resour
     HF_CLEANUP(hf_freep)
     struct sched_reason *reasons = found == NULL ? NULL : sched_explain(plan, found->id, NULL, &count);
 
-    for (int i = 0; i < count; i++)
-        if (reasons[i].rank == SCHED_RANK_LEFT && reasons[i].remedy != NULL &&
-            (reasons[i].kind == SCHED_CAUSE_UNMANAGED || reasons[i].kind == SCHED_CAUSE_NODE_MAINTENANCE))
-            return hf_asprintf("%s %s%s: %s\nhint: to let the cluster act on it, run '%s'", found->id,
-                               running ? "keeps running on " : "stays stopped",
-                               running ? found->nodes[0] : "", reasons[i].cause, reasons[i].remedy);
+    for (const struct sched_reason *reason = reasons; reason < reasons + count; reason++) {
+        if (!unmanaged_is_explained_by(reason))
+            continue;
+        if (reason->kind == SCHED_CAUSE_NODE_ABSENT)
+            return hf_asprintf("%s is out of reach on %s: %s\nhint: %s", found->id, reason->node,
+                               reason->cause, reason->remedy);
+        return hf_asprintf("%s %s%s: %s\nhint: to let the cluster act on it, run '%s'", found->id,
+                           !running             ? "stays stopped"
+                           : found->unmonitored ? "may keep running on "
+                                                : "keeps running on ",
+                           running ? found->nodes[0] : "", reason->cause, reason->remedy);
+    }
     return NULL;
+}
+
+/* Returns NULL if the scheduler cannot read the CIB. */
+static struct sched_output *unmanaged_schedule(const xmlDoc *cib)
+{
+    int64_t now = time(NULL);
+    const struct sched_input input = {
+        .now = now, .utc_offset = hf_utc_offset(now), .show_scores = true, .probes_first = true};
+    struct sched_output *plan = NULL;
+    HF_CLEANUP(hf_error_freep) struct hf_error *error = sched_run(cib, &input, &plan);
+
+    return error == NULL ? plan : NULL;
 }
 
 /* Returns NULL if the cluster's state cannot be read.  A node may be in maintenance without the configuration
  * showing that, so a command that waits anyway always looks at the status. */
 static struct sched_output *unmanaged_plan(struct session *session, xmlDoc **cib)
 {
-    int64_t now = time(NULL);
-    const struct sched_input input = {
-        .now = now, .utc_offset = hf_utc_offset(now), .show_scores = true, .probes_first = true};
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *configured = NULL;
     HF_CLEANUP(hf_error_freep) struct hf_error *error = NULL;
-    struct sched_output *plan = NULL;
 
     if (session->wait_ms < 0) {
         error = session_configuration(session, &configured);
@@ -153,9 +175,7 @@ static struct sched_output *unmanaged_plan(struct session *session, xmlDoc **cib
             return NULL;
     }
     error = session_cib(session, cib);
-    if (error == NULL)
-        error = sched_run(*cib, &input, &plan);
-    return error == NULL ? plan : NULL;
+    return error == NULL ? unmanaged_schedule(*cib) : NULL;
 }
 
 static void unmanaged_warn_of_one(struct session *session, struct sched_output *plan, const xmlNode *resource,
@@ -185,34 +205,26 @@ void unmanaged_warn_of_request(struct session *session, char *const *ids, int co
     sched_output_free(plan);
 }
 
-/* A restart would report success, although the resource stays stopped. */
-static struct hf_error *unmanaged_check_start(struct session *session, const char *id)
-{
-    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
-    struct sched_output *plan = unmanaged_plan(session, &cib);
-    const xmlNode *resource = plan == NULL ? NULL : resource_in(cib, id);
-    HF_CLEANUP(hf_freep) char *text = resource == NULL ? NULL : unmanaged_describe(plan, resource, false);
-
-    sched_output_free(plan);
-    return text == NULL ? NULL : hf_error_new(HF_REFUSED, "%s", text);
-}
-
+/* A restart would report success, although the resource stays as it is. */
 struct hf_error *unmanaged_check_restart(struct session *session, const char *id)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
     HF_CLEANUP(hf_error_freep) struct hf_error *error = session_cib(session, &cib);
     const xmlNode *resource = error == NULL ? resource_in(cib, id) : NULL;
-    HF_CLEANUP(hf_freep)
-    char *found = resource == NULL ? NULL : unmanaged_find(cib, (struct search){.within = resource});
+    struct sched_output *plan = resource == NULL ? NULL : unmanaged_schedule(cib);
+    HF_CLEANUP(hf_freep) char *found = NULL, *text = NULL;
 
-    if (found == NULL)
+    if (plan == NULL)
         return NULL;
+    found = unmanaged_find(cib, (struct search){.within = resource});
+    text = unmanaged_describe(plan, resource, *found != '\0');
+    sched_output_free(plan);
+    if (text != NULL)
+        return hf_error_new(HF_REFUSED, "%s", text);
     if (*found == '\0')
-        return unmanaged_check_start(session, id);
-    return hf_error_new(HF_REFUSED,
-                        "the cluster does not restart resources that are unmanaged or in maintenance: %s\n"
-                        "hint: let the cluster manage them first",
-                        found);
+        return NULL;
+    return hf_error_new(HF_REFUSED, "the cluster cannot restart %s now\nhint: run 'holdfast explain %s'",
+                        found, id);
 }
 
 /* --- moves and nodes --- */
@@ -225,9 +237,32 @@ struct hf_error *unmanaged_check_move(xmlDoc *cib, const char *id, const char *n
     if (*found == '\0')
         return NULL;
     return hf_error_new(HF_REFUSED,
-                        "'%s' cannot leave %s while it is unmanaged or in maintenance there\n"
-                        "hint: let the cluster manage it first",
-                        id, node);
+                        "'%s' cannot leave %s while the cluster does not manage it there\n"
+                        "hint: 'holdfast explain %s' shows why",
+                        id, node, id);
+}
+
+static void unmanaged_warn_of_absent(const struct status_resource *list, int count, const xmlNode *within)
+{
+    for (const struct status_resource *one = list; one < list + count; one++) {
+        unmanaged_warn_of_absent(one->children, one->n_children, within);
+        if (one->agent != NULL && one->n_nodes == 1 &&
+            (one->waiting || one->unmonitored || one->node_unclean) && resource_covers(within, one->id))
+            hf_print_message("holdfast: warning: the cluster cannot tell whether %s still runs on %s\n",
+                             one->id, one->nodes[0]);
+    }
+}
+
+void unmanaged_warn_of_location(const xmlDoc *cib, const xmlNode *resource)
+{
+    struct sched_output *plan = NULL;
+    HF_CLEANUP(hf_error_freep)
+    struct hf_error *error =
+        sched_run(cib, &(struct sched_input){.now = time(NULL), .status_only = true}, &plan);
+
+    if (error == NULL)
+        unmanaged_warn_of_absent(sched_status(plan)->resources, sched_status(plan)->n_resources, resource);
+    sched_output_free(plan);
 }
 
 void unmanaged_warn_of_stop(struct session *session)
@@ -256,7 +291,8 @@ void unmanaged_warn_of_standby(struct session *session, const char *node)
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
     HF_CLEANUP(hf_error_freep) struct hf_error *error = session_cib(session, &cib);
     HF_CLEANUP(hf_freep)
-    char *found = error == NULL ? unmanaged_find(cib, (struct search){.node = node}) : NULL;
+    char *found =
+        error == NULL ? unmanaged_find(cib, (struct search){.node = node, .is_monitored = true}) : NULL;
 
     if (found != NULL && *found != '\0')
         hf_print_message(

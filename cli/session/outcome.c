@@ -25,6 +25,12 @@ enum {
     NOTICED_MS = 3000,
 };
 
+/* The resources that a command has named. */
+struct request {
+    char *const *ids;
+    int count;
+};
+
 /* A CIB and what is wrong in it. */
 struct view {
     const xmlDoc *cib;
@@ -32,6 +38,7 @@ struct view {
     struct sched_output *output;
     struct sched_trouble *troubles;
     int count;
+    struct request request; /* only in the view after the change */
 };
 
 static struct hf_error *look(const xmlDoc *cib, struct view *view)
@@ -123,7 +130,15 @@ static const xmlNode *outermost(const struct view *view, const char *id)
     return resource;
 }
 
-/* Whether the configuration of the resource or its container has changed. */
+static bool is_requested(const struct view *now, const xmlNode *top)
+{
+    for (int i = 0; i < now->request.count; i++)
+        if (outermost(now, now->request.ids[i]) == top)
+            return true;
+    return false;
+}
+
+/* Whether the configuration of the resource or its container has changed, or was already as requested. */
 static bool is_changed(const struct view *before, const struct view *now, const char *id)
 {
     const xmlNode *old = outermost(before, id), *new = outermost(now, id);
@@ -131,7 +146,7 @@ static bool is_changed(const struct view *before, const struct view *now, const 
 
     if (before->cib == NULL || new == NULL)
         return false;
-    if (old == NULL)
+    if (old == NULL || is_requested(now, new))
         return true;
     text = hf_xml_text(old, false);
     other = hf_xml_text(new, false);
@@ -163,13 +178,22 @@ static bool is_told_to_start(const struct view *view, const char *id)
     return role != NULL && strcasecmp(role, "Started") == 0;
 }
 
+static bool is_named(const struct view *now, const char *id)
+{
+    for (int i = 0; i < now->request.count; i++)
+        if (strcmp(now->request.ids[i], id) == 0)
+            return true;
+    return false;
+}
+
 /* Whether the command has started a resource that still needs a disabled one. */
 static bool is_started_in_vain(const struct view *before, const struct view *now,
                                const struct sched_trouble *trouble)
 {
     return trouble->kind == SCHED_TROUBLE_STOPPED && same_before(before, trouble) != NULL &&
            outermost(before, trouble->resource) != NULL && outermost(now, trouble->resource) != NULL &&
-           !is_told_to_start(before, trouble->resource) && is_told_to_start(now, trouble->resource);
+           (!is_told_to_start(before, trouble->resource) || is_named(now, trouble->resource)) &&
+           is_told_to_start(now, trouble->resource);
 }
 
 static bool is_in_maintenance(const struct view *view)
@@ -182,7 +206,8 @@ static bool is_in_maintenance(const struct view *view)
 
 static bool awaits_lost_node(const struct sched_trouble *trouble)
 {
-    return trouble->kind == SCHED_TROUBLE_AWAITS_TAKEOVER || trouble->kind == SCHED_TROUBLE_AWAITS_FENCING;
+    return trouble->kind == SCHED_TROUBLE_AWAITS_TAKEOVER || trouble->kind == SCHED_TROUBLE_AWAITS_FENCING ||
+           trouble->kind == SCHED_TROUBLE_UNMONITORED;
 }
 
 static bool counts(const struct view *before, const struct view *now, const struct sched_trouble *trouble,
@@ -315,7 +340,8 @@ static int tell_left_behind(const struct view *before, const struct view *now, s
         char *earlier =
             status_parked_but_deleted(xmlDocGetRootElement(now->cib), sched_status(before->output), node);
 
-        if (!node->online && ids != NULL && (earlier == NULL || strcmp(ids, earlier) != 0) && ++bad <= TOLD)
+        if ((!node->online || node->has_left) && ids != NULL &&
+            (earlier == NULL || strcmp(ids, earlier) != 0) && ++bad <= TOLD)
             hf_buf_printf(
                 text, "%s'%s' may still be running on %s, which is out of reach\nhint: see 'holdfast status'",
                 bad > 1 ? "\n" : "", ids, node->name);
@@ -323,7 +349,8 @@ static int tell_left_behind(const struct view *before, const struct view *now, s
     return bad;
 }
 
-struct hf_error *outcome_check(struct session *session, const xmlDoc *before, const char *named)
+static struct hf_error *check(struct session *session, const xmlDoc *before, const char *named,
+                              struct request request)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
     HF_CLEANUP(hf_buf_free) struct hf_buf text = {0};
@@ -333,6 +360,7 @@ struct hf_error *outcome_check(struct session *session, const xmlDoc *before, co
 
     if (error == NULL && now.output != NULL)
         error = look(before, &then);
+    now.request = request;
     for (int i = 0; i < now.count; i++)
         if (counts(&then, &now, &now.troubles[i], named) && ++bad <= TOLD)
             tell(&now.troubles[i], &text);
@@ -351,6 +379,17 @@ struct hf_error *outcome_check(struct session *session, const xmlDoc *before, co
     if (bad > TOLD)
         hf_buf_printf(&text, "\nand %d more ('holdfast status')", bad - TOLD);
     return hf_error_new(HF_FAILED, "the change was made, but %s", hf_buf_text(&text));
+}
+
+struct hf_error *outcome_check(struct session *session, const xmlDoc *before, const char *named)
+{
+    return check(session, before, named, (struct request){0});
+}
+
+struct hf_error *outcome_check_request(struct session *session, const xmlDoc *before, char *const *ids,
+                                       int count)
+{
+    return check(session, before, NULL, (struct request){ids, count});
 }
 
 static bool served_in(const struct sched_service *services, int count, const char *id)

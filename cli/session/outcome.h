@@ -10,6 +10,9 @@
  * of stuck.h. */
 struct hf_error *outcome_check(struct session *session, const xmlDoc *before,
                                const char *named) HF_MUST_CHECK;
+/* Like outcome_check(), but the resources in ids count as changed, because a request may be repeated. */
+struct hf_error *outcome_check_request(struct session *session, const xmlDoc *before, char *const *ids,
+                                       int count) HF_MUST_CHECK;
 /* Prints a warning for each resource that served in `before', should still serve, and does not. */
 void outcome_warn_of_losses(struct session *session, const xmlDoc *before);
 

@@ -642,10 +642,10 @@ static struct hf_error *change_and_wait(struct session *session, const struct se
     if (session->wait_ms >= 0 && session->file == NULL)
         hf_error_free(session_fresh(session, &before));
     error = change_newest(session, edit, changed);
-    if (!*changed || session->wait_ms < 0)
+    if (error != NULL || session->wait_ms < 0 || !(*changed || (edit->is_request && !session->dry_run)))
         return error;
     error = session_settle(session, session->wait_ms);
-    return error != NULL ? error : outcome_check(session, before, NULL);
+    return error != NULL ? error : outcome_check_request(session, before, edit->ids, edit->n_ids);
 }
 
 struct hf_error *session_change(struct session *session, const struct session_edit *edit, bool *changed)

@@ -81,6 +81,10 @@ struct session_edit {
     void *context;
     bool anew; /* the editor writes the whole configuration anew */
     bool restores; /* it puts back an earlier configuration */
+    /* --wait waits for the effect even if the request is already stored, and checks these resources. */
+    bool is_request;
+    char *const *ids;
+    int n_ids;
     /* The CIB that the user had before their eyes, borrowed, or NULL: the editor works on that, and what
      * it changes there is changed in the newest one. HF_CONFLICT if somebody else changed the same
      * meanwhile. */

@@ -63,12 +63,17 @@ static bool stuck_is_in_standby(const struct side *side, const char *node)
     return false;
 }
 
+static bool stuck_is_out_of_reach(const struct status_resource *resource)
+{
+    return resource->waiting || resource->unmonitored;
+}
+
 /* sides has the state before the change, and then the state after it. */
 static bool stuck_is_left_in_standby(const struct status_resource *resource, const void *context)
 {
     const struct side *sides = context;
 
-    return (stuck_has_failed(resource, NULL) || resource->waiting) &&
+    return (stuck_has_failed(resource, NULL) || stuck_is_out_of_reach(resource)) &&
            !stuck_is_in_standby(&sides[0], resource->nodes[0]) &&
            stuck_is_in_standby(&sides[1], resource->nodes[0]);
 }
@@ -145,7 +150,7 @@ static bool stuck_describe_losses(const struct side *before, const struct side *
 
 static void stuck_describe_failure(const struct status_resource *resource, struct hf_buf *text)
 {
-    if (resource->waiting && !resource->failed) {
+    if (stuck_is_out_of_reach(resource) && !resource->failed) {
         hf_buf_printf(
             text, "'%s' may still be running on %s, which is out of reach\nhint: run 'holdfast explain %s'",
             resource->id, resource->nodes[0], resource->id);

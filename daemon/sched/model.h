@@ -223,7 +223,8 @@ struct node {
     bool remote; /* remote or guest node */
     struct placement base;
     bool online, standby, standby_onfail, pending, unclean, shutdown, maintenance;
-    bool vanished; /* it counts as online because it has left with running resources, but is unreachable */
+    bool has_left; /* it counts as online only because its holdfastd has left running resources behind */
+    bool vanished; /* it has left, and its machine is unreachable */
     bool seen; /* has a node_state */
     bool expected_up, probes_allowed, unpacked;
     bool remote_reset; /* connection to be stopped and started */

@@ -141,7 +141,7 @@ static void inspect_instances(struct run *run, struct resource *rsc, struct sche
     if (rsc->pending_task != NULL)
         sc_lock_words(run, rsc, &service->locked);
     service->was_left_serving |= rsc->held_by != NULL && !rsc->held_unseen;
-    if (node != NULL && (rsc->held_by != NULL || !node->online) &&
+    if (node != NULL && (rsc->held_by != NULL || !node->online || node->has_left) &&
         (!service->is_promotable || rsc->orig_role == ROLE_PROMOTED))
         service->lost_on = rsc->held_by != NULL ? rsc->held_by->name : node->name;
     for (int i = 0; run->failed.n > 0 && service->barred.cause == NULL && i < run->by_name.n; i++)

@@ -20,6 +20,7 @@ struct status_node {
     bool standby;
     bool standby_onfail; /* put into standby by an operation's on-fail */
     bool maintenance;
+    bool has_left;    /* its holdfastd has failed or stopped, and has left running resources behind */
     bool unmonitored; /* its holdfastd has failed; maintenance is then set too */
     bool shutdown; /* asked to leave */
     bool is_dc;

@@ -11,7 +11,7 @@
 /* The coordinator uses maintenance to keep the scheduler off a node whose daemon has failed. */
 static bool is_unmonitored(const struct node *node)
 {
-    return node->online && node->expected_up && sc_attr(&node->attrs, HISTORY_LEFT_ALONE) != NULL;
+    return node->has_left && node->expected_up;
 }
 
 static const char *node_state(const struct node *node)
@@ -49,6 +49,7 @@ static void fill_node(const struct run *run, struct status_node *out, const stru
     out->standby = node->standby;
     out->standby_onfail = node->standby_onfail;
     out->maintenance = node->maintenance;
+    out->has_left = node->has_left;
     out->unmonitored = is_unmonitored(node);
     out->shutdown = node->shutdown;
     out->is_dc = node == run->dc;
@@ -281,7 +282,7 @@ static void fill_common(struct run *run, struct status_resource *out, const stru
     out->maintenance = rsc->flags & RSC_MAINTENANCE;
     for (int i = 0; i < rsc->active.n; i++)
         out->unmonitored = out->unmonitored || is_unmonitored(rsc->active.at[i]) ||
-                           (rsc->active.at[i]->vanished && !run->maintenance_mode);
+                           (rsc->active.at[i]->has_left && !run->maintenance_mode);
     out->removed = rsc->flags & RSC_REMOVED;
     out->unique = rsc->flags & RSC_UNIQUE;
     out->promotable = rsc->flags & RSC_PROMOTABLE;

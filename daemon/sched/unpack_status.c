@@ -220,8 +220,8 @@ static void unpack_state(struct run *run, const xmlNode *state)
     node->unclean = false;
     node->seen = true;
     node_online(run, state, node);
-    node->vanished = node->online && sc_attr(&node->attrs, HISTORY_LEFT_ALONE) != NULL &&
-                     sc_is_listed(run->input->unreachable, node->id);
+    node->has_left = node->online && sc_attr(&node->attrs, HISTORY_LEFT_ALONE) != NULL;
+    node->vanished = node->has_left && sc_is_listed(run->input->unreachable, node->id);
     sc_unpack_lost(run, node);
     if (sc_eq(node->name, run->input->rehearsed_loss))
         sc_rehearse_loss(node);

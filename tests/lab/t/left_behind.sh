@@ -1,0 +1,37 @@
+#!/bin/bash
+# left_behind.sh - commands and status tell the truth about a unit whose node has left without stopping it.
+# shellcheck disable=SC2317 # the functions are called by check and within
+. "$(dirname "$0")/../stories.sh"
+. "$top/tests/lab/units.sh"
+
+story "the node of an unmanaged unit leaves"
+units_cluster
+printf '[Service]\nExecStart=/bin/sleep infinity\n' | put_unit worker.service
+check "the unit starts" hf n1 --wait=60 configure primitive worker systemd:worker op monitor interval=10s
+check "it runs on n2" hf n1 --wait=60 resource move worker n2
+check "it is unmanaged" hf n1 --wait=60 resource unmanage worker
+check "n2 leaves" hf n2 --force cluster stop
+check "managing it again has no effect" exits 1 hf n1 --wait=20 resource manage worker
+check "a restart names the cause" says "left without stopping" hf n1 resource restart worker
+check "a stop fails" exits 1 hf n1 --wait=20 resource stop worker
+check "so does a second one" exits 1 hf n1 --wait=20 resource stop worker
+check "standby cannot empty the node" says "out of reach" hf n1 --wait=20 node standby n2
+check "the unit still runs" unit_is n2 worker active
+check "status says that it may" status_has "worker is meant to stop but may still be running on n2"
+
+story "that node is switched off"
+check "n2 is off" lab off n2
+check "a start fails" exits 1 hf n1 --wait=20 resource start worker
+check "so does a second one" exits 1 hf n1 --wait=20 resource start worker
+check "locate has doubts" eval 'hf n1 resource locate worker 2>&1 | grep "cannot tell"'
+check "no maintenance is blamed" eval 'hf n1 resource status worker | grep "not monitored"'
+check "the administrator confirms" hf n1 --force fence confirm n2
+within 60 "n1 starts the unit" unit_is n1 worker active
+
+story "a second request waits for the first"
+printf '[Service]\nExecStop=/bin/sleep 2\n' | put n1 /etc/systemd/system/worker.service.d/slow.conf
+on n1 systemctl daemon-reload
+check "a stop is requested" hf n1 resource stop worker
+check "it is repeated" hf n1 --wait=60 resource stop worker
+check "the unit has ended" is_down n1 worker
+finish
