@@ -1,5 +1,6 @@
 /* maintenance.c - when a maintenance ends, the cluster finds out what the administrator has started. */
 #include "daemon/sched/history.h"
+#include <string.h>
 #include <time.h>
 
 #include "tests/sim/machine.h"
@@ -165,6 +166,33 @@ static void the_report_of_a_stray_ends_with_its_daemon(struct report *report)
     expect(report, !one_resource_status_says(cluster, N1, "the unit runs"),
            "the new daemon has withdrawn it");
     cluster_free(cluster);
+}
+
+static bool has_start_record(const struct machine *machine)
+{
+    for (size_t i = 0; i < machine->n_kept; i++)
+        if (strcmp(machine->kept[i].resource, "r") == 0)
+            return true;
+    return false;
+}
+
+/* With the record, a unit that is started by hand would pass for the cluster's instance. */
+static void a_probe_that_outlasts_its_daemon_ends_the_start_record(struct report *report)
+{
+    for (int down_ms = 200; down_ms <= 4200; down_ms += 4000) {
+        struct cluster *cluster = make(report, UNFENCED(R("20s")), N2);
+
+        change(report, cluster, kinds[0].begin);
+        cluster_break(cluster, N2, "r");
+        cluster_slow(cluster, N2, "r", "monitor", 3000);
+        expect_done(report, cluster, N1, "<cleanup refresh='true'/>");
+        cluster_elapse(cluster, 1000);
+        expect(report, has_start_record(&cluster->machines[N2]), "n2 has the record during the probe");
+        cluster_crash(cluster, N2, down_ms);
+        cluster_elapse(cluster, SETTLE_MS);
+        expect(report, !has_start_record(&cluster->machines[N2]), "the next daemon has dropped it");
+        cluster_free(cluster);
+    }
 }
 
 static void a_node_is_probed_before_it_leaves(struct report *report)
@@ -393,6 +421,7 @@ static const struct story stories[] = {
     STORY(the_same_holds_in_the_maintenance_of_a_node),
     STORY(a_timed_maintenance_that_ends_without_quorum_stops_nothing),
     STORY(the_report_of_a_stray_ends_with_its_daemon),
+    STORY(a_probe_that_outlasts_its_daemon_ends_the_start_record),
     STORY(a_node_is_probed_before_it_leaves),
     STORY(an_instance_with_the_new_parameters_is_found),
     STORY(the_probes_restart_nothing),

@@ -589,6 +589,13 @@ static bool may_have_started(const struct operation_result *result)
            strcmp(op->class, "stonith") != 0 && !vip_is(op->class, op->provider, op->type);
 }
 
+/* A probe that an earlier daemon began has no entry in `looking', but it used the record all the same. */
+static bool is_probe_of_stopped(const struct operation_result *result)
+{
+    return strcmp(result->op.task, "monitor") == 0 && result->op.interval_ms == 0 && !result->op.no_record &&
+           result->status == RUNNER_DONE && result->rc == RUNNER_OCF_NOT_RUNNING;
+}
+
 bool started_result(struct node *node, const struct operation_result *result)
 {
     struct looking *looking = take_looking(node, result->op.call_id);
@@ -604,7 +611,7 @@ bool started_result(struct node *node, const struct operation_result *result)
         swallowed = looked(node, looking, result);
         free_looking(looking);
     } else if (started != NULL && result->op.call_id > started->start.call_id) {
-        if (done && strcmp(result->op.task, "stop") == 0)
+        if ((done && strcmp(result->op.task, "stop") == 0) || is_probe_of_stopped(result))
             drop(node, result->op.resource);
         else if (has_no_agent(result) && strcmp(result->op.task, "stop") == 0)
             search_again(node);
