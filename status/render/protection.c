@@ -22,6 +22,7 @@ struct survey {
     int names;
     struct {
         struct hf_buf text;
+        const struct status_resource *last; /* the one that was counted last */
         int count;
     } lines[N_PROTECTIONS];
     struct failover_context *failovers;
@@ -158,6 +159,9 @@ static void write_instance(struct survey *survey, const struct status_resource *
     hf_write_end(survey->writer);
     if (protection == 0 && status_is_unreported(survey->report->root, node))
         return; /* it may have a watchdog */
+    if (survey->lines[protection].last == resource)
+        return; /* it is active on several nodes */
+    survey->lines[protection].last = resource;
     if (survey->lines[protection].count++ < survey->names)
         hf_buf_printf(&survey->lines[protection].text, " %s", resource->id);
 }
