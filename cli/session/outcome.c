@@ -400,6 +400,14 @@ static bool served_in(const struct sched_service *services, int count, const cha
     return false;
 }
 
+static bool has_moved(const struct sched_service *old, int count, const struct sched_service *service)
+{
+    for (int i = 0; i < count; i++)
+        if (strcmp(old[i].id, service->id) == 0)
+            return old[i].node != NULL && strcmp(old[i].node, service->node) != 0;
+    return false;
+}
+
 static void warn_of_loss(const struct sched_service *service)
 {
     const struct sched_reason *failure = &service->failed;
@@ -429,10 +437,15 @@ void outcome_warn_of_losses(struct session *session, const xmlDoc *before)
         const struct sched_service *old = sched_services(then.output, &n_old);
         const struct sched_service *services = sched_services(now.output, &count);
 
-        for (int i = 0; i < count; i++)
+        for (int i = 0; i < count; i++) {
             if (services[i].node == NULL && !services[i].is_disabled && !services[i].is_coming &&
                 served_in(old, n_old, services[i].id))
                 warn_of_loss(&services[i]);
+            else if (services[i].alone.cause != NULL && has_moved(old, n_old, &services[i]))
+                hf_print_message("holdfast: warning: %s is on %s, where %s is not running: %s\n",
+                                 services[i].primitive, services[i].node, services[i].alone.on,
+                                 services[i].alone.cause);
+        }
     }
     view_clear(&then);
     view_clear(&now);
