@@ -167,6 +167,19 @@ static void visit_instance(const struct visit *visit, const struct resource *fir
         visit_one(visit, resource_of(visit, first->xml_id), true);
 }
 
+/* The node may have missed the change that disabled the resource.  If its history is lost, only the parking
+ * record still shows the resource. */
+static bool is_known_to_be_stopped(const struct visit *visit, const struct resource *rsc)
+{
+    const struct node *node = visit->node;
+    bool keeps_resources = visit->is_for_parking
+                               ? sc_is_listed(sc_attr(&node->attrs, HISTORY_PARKED), rsc->xml_id)
+                               : node->lost.heard && !node->lost.joining;
+
+    return sc_is_disabled(rsc) &&
+           !(keeps_resources && (node->state == NULL || sc_histories(visit->run, visit->node)->n == 0));
+}
+
 void sc_visit_configured(const struct visit *visit, const struct resources *list)
 {
     for (int i = 0; i < list->n; i++) {
@@ -174,7 +187,7 @@ void sc_visit_configured(const struct visit *visit, const struct resources *list
 
         if (rsc->kind == KIND_CLONE && !(rsc->flags & RSC_UNIQUE) && rsc->children.n > 0)
             visit_instance(visit, rsc->children.at[0]);
-        else if (rsc->kind == KIND_PRIMITIVE && !sc_is_disabled(rsc))
+        else if (rsc->kind == KIND_PRIMITIVE && !is_known_to_be_stopped(visit, rsc))
             visit_one(visit, rsc, false);
         else if (rsc->kind != KIND_BUNDLE)
             sc_visit_configured(visit, &rsc->children);

@@ -13,18 +13,22 @@ check "it is unmanaged" hf n1 --wait=60 resource unmanage worker
 check "n2 leaves" hf n2 --force cluster stop
 check "managing it again has no effect" exits 1 hf n1 --wait=20 resource manage worker
 check "a restart names the cause" says "left without stopping" hf n1 resource restart worker
+check "no maintenance is blamed" eval 'hf n1 resource status worker | grep "not monitored"'
 check "a stop fails" exits 1 hf n1 --wait=20 resource stop worker
 check "so does a second one" exits 1 hf n1 --wait=20 resource stop worker
 check "standby cannot empty the node" says "out of reach" hf n1 --wait=20 node standby n2
 check "the unit still runs" unit_is n2 worker active
 check "status says that it may" status_has "worker is meant to stop but may still be running on n2"
 
+story "the other node restarts its daemons, and so loses the history"
+check "they restart" on n1 /usr/libexec/holdfast/restart
+within 30 "status still has doubts" status_has "worker is meant to stop but may still be running on n2"
+
 story "that node is switched off"
 check "n2 is off" lab off n2
 check "a start fails" exits 1 hf n1 --wait=20 resource start worker
 check "so does a second one" exits 1 hf n1 --wait=20 resource start worker
 check "locate has doubts" eval 'hf n1 resource locate worker 2>&1 | grep "cannot tell"'
-check "no maintenance is blamed" eval 'hf n1 resource status worker | grep "not monitored"'
 check "the administrator confirms" hf n1 --force fence confirm n2
 within 60 "n1 starts the unit" unit_is n1 worker active
 
