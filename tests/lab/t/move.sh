@@ -46,6 +46,10 @@ primitive follower ocf:holdfast:command params start='test ! -e /etc/broken && t
 colocation follower-with-vip inf: follower vip-clone:Promoted
 CRM
 check "a service follows the VIP" hf n1 --wait=60 configure load update /root/follower.crm
+check "it is unmanaged" hf n1 --wait=60 resource unmanage follower
+check "a move warns that it stays behind" eval 'hf n1 resource move vip n1 2>&1 | grep "where follower is not running"'
+check "the VIP returns" hf n1 --wait=60 resource move vip n2
+check "the service is managed again" hf n1 --wait=60 resource manage follower
 check "and is stopped" hf n1 --wait=60 resource stop follower
 on n2 touch /etc/broken
 check "its start is requested" hf n1 resource start follower
