@@ -190,6 +190,9 @@ bool status_is_parked(const xmlNode *cib, const struct status_model *model,
     /* A node that does not use the node lease keeps the same resources, but writes no record. */
     if (!node->online || resource->waiting)
         return record_names(cib_transient(state, HISTORY_LOST_STOPS), resource->id);
+    /* The other nodes go by the record, and cannot learn of a stop that fails without quorum. */
+    if (hf_xml_get(state, NODE_LEASE_HOLD) != NULL || (resource->blocked && !model->have_quorum))
+        return false;
     if (node->unmonitored)
         return model->maintenance_mode || strcmp(model->no_quorum_policy, "freeze") == 0;
     /* A resource with requires=lease is stopped when its lock is lost. */

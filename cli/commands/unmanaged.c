@@ -279,11 +279,12 @@ void unmanaged_warn_of_stop(struct session *session)
         return;
     found = unmanaged_find(cib, (struct search){.node = self});
     if (*found != '\0')
-        hf_print_message("holdfast: warning: the cluster does not move resources that are unmanaged or in "
-                         "maintenance: %s\n"
-                         "hint: they may keep running on %s until you stop them; if this command waits for a "
-                         "resource that they need, let the cluster manage them again\n",
-                         found, self);
+        hf_print_message(
+            "holdfast: warning: the cluster does not move resources that are blocked, unmanaged or in "
+            "maintenance: %s\n"
+            "hint: they may keep running on %s until you stop them; if this command waits for a "
+            "resource that they need, let the cluster manage them again\n",
+            found, self);
 }
 
 void unmanaged_warn_of_standby(struct session *session, const char *node)
@@ -296,7 +297,7 @@ void unmanaged_warn_of_standby(struct session *session, const char *node)
 
     if (found != NULL && *found != '\0')
         hf_print_message(
-            "holdfast: warning: resources that are unmanaged or in maintenance stay on %s: %s\n"
+            "holdfast: warning: resources that are blocked, unmanaged or in maintenance stay on %s: %s\n"
             "hint: a managed VIP, file system or other resource that they need may leave the node "
             "without them, and the resources that follow them stop\n",
             node, found);

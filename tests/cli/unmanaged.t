@@ -44,7 +44,7 @@ holdfast: warning: idle stays stopped: the cluster is in maintenance (maintenanc
 hint: to let the cluster act on it, run 'holdfast configure property maintenance-mode=false'
 Requested the start of resource idle (target-role=Started).
 $ holdfast node standby n1
-holdfast: warning: resources that are unmanaged or in maintenance stay on n1: web
+holdfast: warning: resources that are blocked, unmanaged or in maintenance stay on n1: web
 hint: a managed VIP, file system or other resource that they need may leave the node without them, and the resources that follow them stop
 Node n1 is now in standby mode.
 $ after resource maintenance idle on; holdfast configure tag all web idle; holdfast resource start all

@@ -149,6 +149,9 @@ situation "one node is in standby, and the other in maintenance" 'degraded node-
 situation "a requested stop has failed" 'degraded resource-blocked (resource-disabled) (operation-failed)' \
     'holdfast resource stop app && simulate --op-inject app_stop_0@n2=1'
 says "app is meant to stop, but may still be running"
+situation "a stop fails without quorum" 'down no-quorum vip-not-served resource-stopped node-offline (operation-failed)' \
+    'offline n1 && simulate --op-inject app_stop_0@n2=1 && sed -i "s/have-quorum=\"[a-z0-9]*\"/have-quorum=\"0\"/" cib.xml'
+same "the resource is not called parked" 0 "$(holdfast status protection | grep -c 'parked.* app ')"
 situation "a stop has failed" 'down resource-stopped (operation-failed)' 'simulate --op-inject app_stop_0@n2=1'
 says "app has failed, and may still be running"
 situation "the resource is then deleted" 'degraded resource-blocked (operation-failed)' \
