@@ -85,3 +85,13 @@ const char *status_fencing_remark(const xmlNode *event)
         event, "reason",
         is_inferred ? "the timeout has passed, so the node was either reset or runs no resources" : NULL);
 }
+
+const char *status_stray_node(const xmlNode *cib, const char *id)
+{
+    HF_CLEANUP(hf_freep) char *name = hf_asprintf(NODE_TROUBLE_ATTRIBUTE NODE_STRAY_TROUBLE "%s", id);
+
+    HF_XML_EACH (state, hf_xml_child(cib, "status"), "node_state")
+        if (cib_transient(state, name) != NULL)
+            return hf_xml_get(state, "uname");
+    return NULL;
+}

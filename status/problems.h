@@ -28,5 +28,7 @@ struct status_problems status_problems_read(const xmlNode *cib);
 bool status_fencing_is_open(const xmlNode *event);
 /* What a reader must know about the result of a <fence-event>, or NULL. */
 const char *status_fencing_remark(const xmlNode *event);
+/* Returns a node that reports an instance of the primitive which the cluster has not started, or NULL. */
+const char *status_stray_node(const xmlNode *cib, const char *id);
 
 #endif

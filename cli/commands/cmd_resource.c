@@ -15,6 +15,7 @@
 #include "daemon/sched/history.h"
 #include "status/find/evidence.h"
 #include "status/render/status.h"
+#include "lib/print.h"
 #include "lib/xml.h"
 
 /* --- meta attributes of one or more resources --- */
@@ -503,6 +504,7 @@ static struct hf_error *locate(struct session *session, const xmlDoc *cib, const
 {
     const xmlNode *resource = resource_in(cib, id);
     bool promotable = resource_promotable(resource) != NULL, vip = resource_is_vip(resource);
+    const char *stray = status_stray_node(xmlDocGetRootElement(cib), id);
     char **nodes = NULL, **promoted = NULL;
     int count = 0, n_promoted = 0;
     struct hf_error *error = status_locate(cib, id, false, &nodes, &count);
@@ -526,7 +528,12 @@ static struct hf_error *locate(struct session *session, const xmlDoc *cib, const
     if (vip && n_promoted == 0 && count > 0)
         hf_write_line(session->writer, "'%s' is promoted nowhere: no node has the address.", id);
     if (count == 0 && n_promoted == 0)
-        hf_write_line(session->writer, "'%s' runs %s.", id, is_lease_awaited(cib) ? "on no online node" : "nowhere");
+        hf_write_line(session->writer, "'%s' runs %s.", id,
+                      stray != NULL           ? "nowhere under the cluster's control"
+                      : is_lease_awaited(cib) ? "on no online node"
+                                              : "nowhere");
+    if (stray != NULL)
+        hf_print_message("holdfast: warning: %s was started on %s, but not by the cluster\n", id, stray);
     free_nodes(nodes, count);
     free_nodes(promoted, n_promoted);
     return NULL;

@@ -314,15 +314,21 @@ static int tell_missing_stops(const struct session *session, const struct view *
     const struct sched_service *services = sched_services(now->output, &count);
 
     for (const struct sched_service *one = services; one < services + count; one++) {
-        if (!one->is_disabled || one->node == NULL || !is_changed(before, now, one->id))
+        const char *node;
+
+        if (!one->is_disabled || !is_changed(before, now, one->id))
+            continue;
+        node =
+            one->node != NULL ? one->node : status_stray_node(xmlDocGetRootElement(now->cib), one->primitive);
+        if (node == NULL)
             continue;
         if (!is_blocked(now, one->id) && !session->result.warned_of_unmanaged)
             hf_print_message(
                 "holdfast: warning: %s is disabled, but still runs on %s\nhint: run 'holdfast explain %s'\n",
-                one->id, one->node, one->id);
+                one->id, node, one->id);
         else if (is_blocked(now, one->id) && ++bad <= TOLD)
             hf_buf_printf(text, "%s'%s' cannot stop on %s\nhint: run 'holdfast explain %s'",
-                          bad > 1 ? "\n" : "", one->id, one->node, one->id);
+                          bad > 1 ? "\n" : "", one->id, node, one->id);
     }
     return bad;
 }

@@ -135,17 +135,6 @@ static bool may_have_survived(const struct status_report *report, const struct s
     return false;
 }
 
-static bool has_stray(const struct status_report *report, const struct sched_service *service)
-{
-    HF_CLEANUP(hf_freep)
-    char *name = hf_asprintf(NODE_TROUBLE_ATTRIBUTE NODE_STRAY_TROUBLE "%s", service->primitive);
-
-    HF_XML_EACH (state, hf_xml_child(report->root, "status"), "node_state")
-        if (cib_transient(state, name) != NULL)
-            return true;
-    return false;
-}
-
 /* The service's operation that has not finished on the node, or NULL. */
 static const xmlNode *pending_operation(const struct status_report *report,
                                         const struct sched_service *service, const char *node)
@@ -179,7 +168,7 @@ static const char *outage_words(const struct status_report *report, const struct
         (service->failed.node != NULL &&
          findings_find(&report->findings, FINDING_NODE_UNCLEAN, NULL, service->failed.node) != NULL))
         return "has failed, and may still be running";
-    if (has_stray(report, service))
+    if (status_stray_node(report->root, service->primitive) != NULL)
         return "is not running under the cluster's control";
     if (!report->model->have_quorum && is_stopping(report, service))
         return "is being stopped in this partition";
@@ -638,6 +627,8 @@ static const char *disabled_words(const struct status_report *report, const stru
         return "meant to be demoted, but may still be promoted";
     if (service->is_promotable)
         return "not promoted";
+    if (status_stray_node(report->root, service->primitive) != NULL)
+        return "meant to stop, but was started outside the cluster";
     return may_have_survived(report, service) ? "meant to stop, but may still be running" : "stopped";
 }
 

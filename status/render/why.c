@@ -17,8 +17,16 @@ const char *why_remedy(const struct sched_reason *reason, const struct why_locks
 
 /* --- the section --- */
 
-static void write_trouble(struct hf_writer *writer, const struct sched_trouble *trouble,
-                          const struct why_locks *locks)
+static const char *state_of(const struct status_report *report, const struct sched_trouble *trouble)
+{
+    return trouble->kind == SCHED_TROUBLE_STOPPED &&
+                   status_stray_node(report->root, trouble->resource) != NULL
+               ? "not started by the cluster"
+               : trouble->what;
+}
+
+static void write_trouble(struct hf_writer *writer, const struct status_report *report,
+                          const struct sched_trouble *trouble, const struct why_locks *locks)
 {
     const struct sched_reason *reason = &trouble->reason;
     HF_CLEANUP(hf_freep) char *cause = reason->cause == NULL ? NULL : why_cause(reason, locks);
@@ -31,7 +39,7 @@ static void write_trouble(struct hf_writer *writer, const struct sched_trouble *
     hf_write_string(writer, "cause", NULL, cause);
     hf_write_string(writer, "remedy", NULL, remedy);
     hf_write_end(writer);
-    hf_write_line(writer, "  * why %s is %s: %s%s%s", trouble->resource, trouble->what,
+    hf_write_line(writer, "  * why %s is %s: %s%s%s", trouble->resource, state_of(report, trouble),
                   reason->node != NULL ? reason->node : "", reason->node != NULL ? ": " : "",
                   cause != NULL ? cause : "the cause is unknown");
     if (remedy != NULL)
@@ -44,6 +52,6 @@ void why_write(struct hf_writer *writer, const struct status_report *report, con
         hf_write_line(writer, "\nStopped or Displaced Resources:");
     hf_write_list(writer, "why");
     for (int i = 0; i < report->n_troubles; i++)
-        write_trouble(writer, &report->troubles[i], locks);
+        write_trouble(writer, report, &report->troubles[i], locks);
     hf_write_end(writer);
 }

@@ -432,11 +432,11 @@ static void units_handle(struct node *node, struct unit *unit, const xmlNode *pr
         units_look_by(node->local->units, due);
     } else if (verdict == STRAY_LEAVE) {
         HF_CLEANUP(hf_freep)
-        char *text =
-            hf_asprintf("the unit %s runs, but the cluster did not start it here, and leaves it alone "
-                        "because %s is not managed\nhint: stop the unit before the maintenance ends, "
-                        "or run 'holdfast resource refresh %s' if it has stopped on all other nodes",
-                        unit->name, unit->resource, unit->resource);
+        char *text = hf_asprintf(
+            "the unit %s runs, but the cluster did not start it here, and leaves it alone "
+            "during a maintenance or while %s is unmanaged\nhint: stop the unit before the maintenance ends, "
+            "or run 'holdfast resource refresh %s' if it has stopped on all other nodes",
+            unit->name, unit->resource, unit->resource);
 
         units_report(node, unit, text);
     } else if (verdict != STRAY_SECOND && node->local->executor.batching.n_running > 0) {

@@ -1,0 +1,43 @@
+#!/bin/bash
+# maintenance_strays.sh - the cluster starts no second instance of a unit that was started by hand on a node in maintenance.
+# shellcheck disable=SC2317 # the functions are called by check and within
+. "$(dirname "$0")/../stories.sh"
+. "$top/tests/lab/units.sh"
+
+begin() { # STORY
+    story "$1"
+    check "n2 is in maintenance" hf n1 --wait=60 node maintenance n2
+    check "the unit is started there" on n2 systemctl start worker
+    within 20 "status reports it" status_has "the cluster did not start it"
+}
+
+end() {
+    within 30 "the cluster has adopted it" eval 'hf n1 resource locate worker 2>/dev/null | grep -x n2'
+    check "the cluster is idle" settled n1
+    check "n1 has not started the unit" is_down n1 worker
+    check "the maintenance ends" hf n1 node ready n2
+    within 30 "the unit returns to the VIP" unit_is n1 worker active
+    check "it has stopped on n2" is_down n2 worker
+    check "the failures are cleared" hf n1 --wait=60 resource cleanup
+}
+
+units_cluster
+printf '[Service]\nExecStart=/bin/sleep infinity\n' | put_unit worker.service
+check "the unit starts on n1" hf n1 --wait=60 configure service worker with vip gated=false
+
+begin "the unit is moved by hand, and its old node leaves maintenance first"
+check "n1 is in maintenance" hf n1 --wait=60 node maintenance n1
+check "the unit is stopped there" on n1 systemctl stop worker
+check "n1 is ready" hf n1 node ready n1
+end
+
+begin "the resource is stopped and started"
+check "the stop warns" eval 'hf n1 --wait=60 resource stop worker 2>&1 | grep "still runs on n2"'
+check "status does not call it stopped" status_lacks "worker is stopped"
+check "the resource is started" hf n1 resource start worker
+end
+
+begin "the owner's instance fails"
+check "it is killed" on n1 systemctl kill -s KILL worker
+end
+finish
