@@ -81,15 +81,34 @@ static bool awaits_others(const struct status_report *report, const char *id)
     return instance != NULL && sched_forecast_stop_ms(report->plan, instance) != SCHED_NO_WAIT;
 }
 
-static void write_estimate(struct hf_writer *writer, const char *id, int64_t ms, bool fences)
+/* The estimate assumes a managed resource and a cluster that is complete. */
+static const char *estimate_condition(const struct status_model *model, const char *id)
+{
+    int usable = 0;
+
+    for (int i = 0; i < model->n_resources; i++)
+        if (strcmp(model->resources[i].id, id) == 0 &&
+            (!model->resources[i].managed || model->resources[i].blocked) &&
+            (model->resources[i].maintenance || model->resources[i].n_nodes > 0))
+            return "the cluster manages it again";
+    for (int i = 0; i < model->n_nodes; i++)
+        usable += model->nodes[i].online && !model->nodes[i].standby && !model->nodes[i].maintenance;
+    return usable == 1 ? "a second node can run resources" : NULL;
+}
+
+static void write_estimate(struct hf_writer *writer, const struct status_model *model, const char *id,
+                           int64_t ms, bool fences)
 {
     HF_CLEANUP(hf_freep) char *time = status_timing_text(ms);
+    const char *condition = estimate_condition(model, id);
 
     hf_write_int(writer, "failover_ms", NULL, ms);
     hf_write_bool(writer, "waits_for_fencing", NULL, fences);
     hf_write_line(writer,
                   "If its node fails, a failover of %s takes about %s, plus the time to %sstart the unit.",
                   id, time, fences ? "fence the node and " : "");
+    if (condition != NULL)
+        hf_write_line(writer, "However, %s cannot fail over until %s.", id, condition);
 }
 
 static void write_failover(struct hf_writer *writer, const struct snapshot *snapshot,
@@ -112,7 +131,7 @@ static void write_failover(struct hf_writer *writer, const struct snapshot *snap
         HF_CLEANUP(hf_freep)
         char *slow = status_timing_text(status_timing_takeover(&timing, model->n_nodes, stop));
 
-        write_estimate(writer, service->id, timing.lease, false);
+        write_estimate(writer, model, service->id, timing.lease, false);
         if (coverage == COVERAGE_UNKNOWN)
             hf_write_line(
                 writer,
@@ -121,7 +140,7 @@ static void write_failover(struct hf_writer *writer, const struct snapshot *snap
                 slow, service->id);
         return;
     }
-    write_estimate(writer, service->id,
+    write_estimate(writer, model, service->id,
                    stops ? status_timing_takeover(&timing, model->n_nodes, stop) : timing.detection, fences);
     hf_write_line(writer, "To shorten the failover:");
     if (gated && stops && address != NULL)

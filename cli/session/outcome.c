@@ -410,7 +410,7 @@ static bool has_moved(const struct sched_service *old, int count, const struct s
 {
     for (int i = 0; i < count; i++)
         if (strcmp(old[i].id, service->id) == 0)
-            return old[i].node != NULL && strcmp(old[i].node, service->node) != 0;
+            return old[i].node != NULL && service->node != NULL && strcmp(old[i].node, service->node) != 0;
     return false;
 }
 

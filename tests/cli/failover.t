@@ -238,3 +238,7 @@ $ cp usual.xml cib.xml; times | grep -c ready; attribute 2 'holdfast-private-#fa
 1
 0
 [1]
+$ cp usual.xml cib.xml; holdfast maintenance on >/dev/null; service shop with vip | grep However
+However, shop cannot fail over until the cluster manages it again.
+$ cp usual.xml cib.xml; holdfast node standby n2 >/dev/null 2>&1; service shop with vip | grep However
+However, shop cannot fail over until a second node can run resources.
