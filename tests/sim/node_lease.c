@@ -640,6 +640,23 @@ static void a_stop_does_not_wait_for_a_reload(struct report *report)
     expect_takeover(report, cluster, 0);
 }
 
+static void the_wait_ends_for_a_node_that_corosync_no_longer_lists(struct report *report)
+{
+    static const struct node_name names[] = {{1, "n1"}, {3, "n3"}};
+    struct cluster *cluster = make_with(report, (struct cluster_options){.nodes = 3});
+
+    cluster_power_off(cluster, N2);
+    cluster_elapse(cluster, 10000);
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(names); i++)
+        daemon_step(&cluster->machines[names[i].id - 1],
+                    &(struct node_event){.type = NODE_NAMES, .names = {names, 2, SIM_CLUSTER_NAME, 6600}});
+    cluster_elapse(cluster, 5000);
+    expect(report, cluster_where(cluster, "r") == -1, "r still waits for the lease");
+    one_resource_expect(report, cluster, N1);
+    expect_done(report, cluster, N1, "<change><delete id='2'/></change>");
+    cluster_free(cluster);
+}
+
 static void an_interrupted_start_is_reported_as_such(struct report *report)
 {
     struct cluster *cluster = make(report, 0);
@@ -1654,6 +1671,7 @@ static const struct story stories[] = {
     STORY(a_rebooted_node_gets_nothing_until_it_has_its_lease),
     STORY(a_rebooted_node_soon_has_its_lease_from_all_servers),
     STORY(a_stop_does_not_wait_for_a_reload),
+    STORY(the_wait_ends_for_a_node_that_corosync_no_longer_lists),
     STORY(an_interrupted_start_is_reported_as_such),
     STORY(a_resource_that_is_blocked_too_late_stops_with_the_others),
     STORY(a_stop_does_not_wait_for_a_start),

@@ -149,6 +149,26 @@ void absent_confirmed(struct node *node, uint32_t id)
         absent_unpark(node, absent_get(node, id));
 }
 
+/* A node that is removed from corosync.conf keeps its mark until its lease has ended. */
+static bool absent_is_tracked(const struct node *node, uint32_t id)
+{
+    return node_is_configured(node, id) || absent_mark_of(node, id) != NULL;
+}
+
+static void absent_track(struct node *node)
+{
+    const xmlNode *status = cib_document_status(cib_replica_document(node->replica));
+
+    for (size_t i = 0; i < node->n_names; i++)
+        absent_get(node, node->names[i].id);
+    HF_XML_EACH (state, status, "node_state") {
+        uint32_t id = (uint32_t)strtoul(hf_xml_get_or(state, "id", ""), NULL, 10);
+
+        if (absent_is_tracked(node, id))
+            absent_get(node, id);
+    }
+}
+
 void absent_settle(struct node *node)
 {
     struct absent_nodes *all = &node->coordinator->absent;
@@ -161,11 +181,11 @@ void absent_settle(struct node *node)
     /* The locks are kept through a membership change, after which this node usually coordinates again. */
     if (!cib_replica_agreed(node->replica) || !cib_replica_in_sync(node->replica))
         return;
-    for (size_t i = 0; is_deciding && i < node->n_names; i++)
-        absent_get(node, node->names[i].id);
+    if (is_deciding)
+        absent_track(node);
     for (struct absent_node *absent = all->list; absent < all->list + all->count; absent++) {
         bool is_wanted = is_deciding && !node->farewell && absent->id != node->self &&
-                         node_is_configured(node, absent->id) && absent_needs_lock(node, absent->id) &&
+                         absent_is_tracked(node, absent->id) && absent_needs_lock(node, absent->id) &&
                          (absent->asked_at != 0 || !absent_is_expected(node, absent->id));
 
         absent_order_lock(node, absent, is_wanted);
@@ -218,8 +238,21 @@ static void absent_copy_parked(struct node *node, uint32_t id, struct hf_buf *up
         cib_status_set_attribute(update, node_id_text(id, text), HISTORY_PARKED_AT_LOSS, record);
 }
 
+static void absent_unmark_removed(const struct node *node, struct hf_buf *update)
+{
+    const struct absent_nodes *all = &node->coordinator->absent;
+    char text[12];
+
+    for (const struct absent_node *absent = all->list; absent < all->list + all->count; absent++)
+        if (!node_is_configured(node, absent->id) && absent_mark_of(node, absent->id) != NULL &&
+            absent_is_ruled_out(node, absent->id))
+            cib_status_set_attribute(update, node_id_text(absent->id, text), HISTORY_LEASE_AWAITED, NULL);
+}
+
 void absent_mark(struct node *node, struct hf_buf *update)
 {
+    if (cib_replica_quorate(node->replica))
+        absent_unmark_removed(node, update);
     for (size_t i = 0; cib_replica_quorate(node->replica) && i < node->n_names; i++) {
         uint32_t id = node->names[i].id;
         const char *mark = absent_mark_of(node, id);
