@@ -13,6 +13,7 @@
 #include "lib/zone.h"
 #include "proto/node_lease.h"
 #include "setup/machine.h"
+#include "status/problems.h"
 #include "status/report.h"
 
 enum { GUARD_MS = 3000, LOOK_MS = 100 };
@@ -205,6 +206,24 @@ void unmanaged_warn_of_request(struct session *session, char *const *ids, int co
     sched_output_free(plan);
 }
 
+/* After the stop, the cluster would adopt the other instance instead of starting one. */
+static struct hf_error *unmanaged_check_strays(const xmlNode *resource)
+{
+    const char *id = hf_xml_get_or(resource, "id", "");
+    const char *node = status_stray_node(xmlDocGetRootElement(resource->doc), id);
+    struct hf_error *error = NULL;
+
+    if (node != NULL)
+        return hf_error_new(HF_REFUSED,
+                            "%s cannot be restarted, because someone else has started its unit on %s\n"
+                            "hint: stop the unit there first",
+                            id, node);
+    HF_XML_EACH_ANY (child, resource)
+        if (error == NULL && cib_is_resource(child))
+            error = unmanaged_check_strays(child);
+    return error;
+}
+
 /* A restart would report success, although the resource stays as it is. */
 struct hf_error *unmanaged_check_restart(struct session *session, const char *id)
 {
@@ -222,7 +241,7 @@ struct hf_error *unmanaged_check_restart(struct session *session, const char *id
     if (text != NULL)
         return hf_error_new(HF_REFUSED, "%s", text);
     if (*found == '\0')
-        return NULL;
+        return unmanaged_check_strays(resource);
     return hf_error_new(HF_REFUSED, "the cluster cannot restart %s now\nhint: run 'holdfast explain %s'",
                         found, id);
 }
