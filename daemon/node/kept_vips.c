@@ -5,7 +5,7 @@
  * keeps the address under the old name, or takes it over when the owner releases it.  Another node could then
  * take the same address under a new name. */
 #include "daemon/cib/query.h"
-#include "daemon/node/local/strays.h"
+#include "daemon/node/base/modes.h"
 #include "daemon/node/private.h"
 #include "daemon/sched/history.h"
 
@@ -13,7 +13,7 @@
 static bool kept_is_stuck(const struct node *node, uint32_t id)
 {
     if (node_is_member(node, id))
-        return stray_node_is_in_maintenance(node, id);
+        return modes_in_maintenance(node, id);
     return node_is_heard(node, id) || node_left_cleanly(node, id);
 }
 

@@ -151,6 +151,11 @@ static void expect_parked_at_once(struct report *report, struct cluster *cluster
     cluster_elapse(cluster, 500);
     expect(report, cib_node_attribute(cib_node(cluster_cib(cluster, N2), "n1"), HISTORY_PARKED) != NULL,
            "n2 knows that the unit is parked on n1");
+}
+
+static void expect_parked_while_active(struct report *report, struct cluster *cluster)
+{
+    expect_parked_at_once(report, cluster);
     service_get(&cluster->machines[N1], "r")->state = SERVICE_STOPPED;
     daemon_step(&cluster->machines[N1], &(struct node_event){.type = NODE_UNIT, .unit = {"r", false, false}});
     cluster_elapse(cluster, A_WHILE_MS);
@@ -161,7 +166,7 @@ static void expect_parked_at_once(struct report *report, struct cluster *cluster
 
 static void a_unit_that_is_moved_by_hand_is_parked_at_once(struct report *report)
 {
-    expect_parked_at_once(report, make(report, UNIT "</change>"));
+    expect_parked_while_active(report, make(report, UNIT "</change>"));
 }
 
 static void it_is_parked_under_fencing_by_watchdog_too(struct report *report)
@@ -171,7 +176,34 @@ static void it_is_parked_under_fencing_by_watchdog_too(struct report *report)
                                          .configuration = WATCHDOG_FENCING WEB "</change>"});
 
     one_resource_place(report, cluster, N2);
+    expect_parked_while_active(report, cluster);
+}
+
+static void a_unit_is_parked_while_its_probe_waits_for_the_start(struct report *report)
+{
+    struct cluster *cluster = make(report, UNIT "</change>");
+
+    expect_done(report, cluster, N1, ROLE("Stopped"));
+    expect_settled(report, cluster);
+    say(cluster, false);
+    cluster_slow(cluster, N1, "r", "monitor", A_WHILE_MS / 2);
     expect_parked_at_once(report, cluster);
+    cluster_free(cluster);
+}
+
+static void an_expired_maintenance_protects_no_stray(struct report *report)
+{
+    struct cluster *cluster = make(report, UNIT "</change>");
+
+    expect_done(report, cluster, N1,
+                "<change><create into='r'><meta_attributes id='m'><rule id='m-rule' score='INFINITY'>"
+                "<date_expression id='m-end' operation='lt' end='1970-01-02 00:00:00Z'/></rule>"
+                "<nvpair id='m-on' name='maintenance' value='on'/></meta_attributes></create></change>");
+    service_get(&cluster->machines[N1], "r")->state = SERVICE_STARTED;
+    daemon_step(&cluster->machines[N1], &(struct node_event){.type = NODE_UNIT, .unit = {"r", true, false}});
+    cluster_elapse(cluster, 3000);
+    expect(report, service_get(&cluster->machines[N1], "r")->state == SERVICE_STOPPED, "n1 stops the unit");
+    cluster_free(cluster);
 }
 
 static void a_second_exit_is_reported_at_once(struct report *report)
@@ -200,6 +232,8 @@ int main(int argc, char **argv)
                                            STORY(a_joining_node_that_stops_a_stray_leaves_the_owner_alone),
                                            STORY(a_unit_that_is_moved_by_hand_is_parked_at_once),
                                            STORY(it_is_parked_under_fencing_by_watchdog_too),
+                                           STORY(a_unit_is_parked_while_its_probe_waits_for_the_start),
+                                           STORY(an_expired_maintenance_protects_no_stray),
                                            STORY(a_second_exit_is_reported_at_once),
                                            {NULL, NULL}};
 

@@ -5,6 +5,7 @@
 
 #include "daemon/cib/colocated.h"
 #include "daemon/cib/query.h"
+#include "daemon/node/base/modes.h"
 #include "daemon/node/alert/private.h"
 #include "proto/attributes.h"
 #include "proto/vip_attribute.h"
@@ -153,12 +154,10 @@ static char *failure_on(struct node *node, uint32_t id, const char *resource, bo
 static char *plan_for(struct node *node, uint32_t id)
 {
     const char *name = node_name(node, id);
-    bool standby = false;
 
     if (node_left_cleanly(node, id) || cib_transient(state_of(node, id), "shutdown") != NULL)
         return hf_asprintf("%s was shut down", name);
-    hf_parse_bool(cib_node_attribute(cib_node(node_cib(node), name), "standby"), &standby);
-    return standby ? hf_asprintf("%s is in standby", name) : NULL;
+    return modes_in_standby(node, id) ? hf_asprintf("%s is in standby", name) : NULL;
 }
 
 /* Returns the reason for a move, or NULL if it is unknown. */

@@ -162,7 +162,7 @@ void node_reply(struct node *node, uint64_t client, struct hf_error *error, cons
 /* The id in decimal, as the CIB writes it, into text. */
 const char *node_id_text(uint32_t id, char text[12]);
 /* Returns a placeholder for an id without a name.  The result is borrowed. */
-const char *node_name(struct node *node, uint32_t id);
+const char *node_name(const struct node *node, uint32_t id);
 uint32_t node_id_by_name(const struct node *node, const char *name);
 /* Whether corosync.conf has the node. */
 bool node_is_configured(const struct node *node, uint32_t id);

@@ -13,7 +13,7 @@ const char *node_id_text(uint32_t id, char text[12])
     return text;
 }
 
-const char *node_name(struct node *node, uint32_t id)
+const char *node_name(const struct node *node, uint32_t id)
 {
     for (size_t i = 0; i < node->n_names; i++)
         if (node->names[i].id == id)

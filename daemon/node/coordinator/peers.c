@@ -14,6 +14,7 @@
 #include "daemon/node/coordinator/private.h"
 
 #include "daemon/cib/query.h"
+#include "daemon/node/base/modes.h"
 #include "daemon/sched/history.h"
 
 /* These are not valid resource names. */
@@ -79,15 +80,6 @@ static bool peers_claims(const struct node *node, uint32_t id)
     return node->n_names == 2 && hf_xml_get(node_cib_state(node, id), NODE_LEASE_HOLD) != NULL;
 }
 
-static bool peers_in_maintenance(const struct cib_document *cib, const char *id)
-{
-    const xmlNode *entry =
-        hf_xml_child_by_id(hf_xml_child(cib_document_configuration(cib), "nodes"), "node", id);
-    bool on = false;
-
-    return hf_parse_bool(cib_any_value(entry, CIB_ATTRIBUTES, "maintenance"), &on) && on;
-}
-
 static bool peers_may_run(const struct node *node, uint32_t id)
 {
     const struct cib_document *cib = cib_replica_document(node->replica);
@@ -98,7 +90,7 @@ static bool peers_may_run(const struct node *node, uint32_t id)
         return cib_transient(state, NODE_LEFT_ALONE) != NULL;
     /* The whole cluster is stopped: this node will not see the last of the others leave. */
     if (node->farewell && node_is_member(node, id) && cib_transient(state, "shutdown") != NULL)
-        return peers_in_maintenance(cib, text);
+        return modes_in_maintenance(node, id);
     return strcmp(hf_xml_get_or(state, "join", ""), "member") == 0 || lost_is_unattended(state) ||
            peers_has(node, id);
 }

@@ -10,8 +10,8 @@
 #include <strings.h>
 
 #include "daemon/cib/query.h"
+#include "daemon/node/base/modes.h"
 #include "daemon/node/local/private.h"
-#include "daemon/node/local/strays.h"
 #include "daemon/sched/history.h"
 
 enum { SOONEST_MS = 2000, LATEST_MS = 30000, REPEAT_LATEST_MS = 600000 };
@@ -97,9 +97,9 @@ static bool failed_stops_are_left_to_operator(const struct node *node, const cha
     if (node_fencing_enabled(node))
         return true;
     if (!hf_xml_is(primitive, "primitive"))
-        return stray_is_all_unmanaged(node);
+        return modes_is_all_unmanaged(node);
     on_fail = cib_operation_meta(primitive, "stop", "on-fail");
-    return stray_is_unmanaged(node, primitive) ||
+    return modes_is_unmanaged(node, primitive) ||
            (on_fail != NULL && (strcasecmp(on_fail, "block") == 0 || strcasecmp(on_fail, "ignore") == 0));
 }
 

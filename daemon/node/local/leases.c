@@ -11,6 +11,7 @@
 #include "proto/lock/frame.h"
 #include "proto/runner/gate.h"
 #include "daemon/node/local/private.h"
+#include "daemon/node/base/modes.h"
 #include "daemon/node/local/strays.h"
 #include "daemon/sched/history.h"
 #include "daemon/node/local/userdata.h"
@@ -248,7 +249,7 @@ static bool is_unmanaged(const struct node *node, const struct tenant *tenant)
 {
     const xmlNode *primitive = cib_document_find(cib_replica_document(node->replica), tenant->last.resource);
 
-    return hf_xml_is(primitive, "primitive") && stray_is_unmanaged(node, primitive);
+    return hf_xml_is(primitive, "primitive") && modes_is_unmanaged(node, primitive);
 }
 
 static bool shows_interruption(const struct operation_result *result)

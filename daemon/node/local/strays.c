@@ -7,6 +7,7 @@
 #include <strings.h>
 
 #include "daemon/cib/query.h"
+#include "daemon/node/base/modes.h"
 #include "daemon/node/local/private.h"
 #include "lib/duration.h"
 #include "proto/runner/gate.h"
@@ -47,53 +48,6 @@ bool stray_is_unit(const xmlNode *primitive)
 bool stray_is_gated(const xmlNode *primitive)
 {
     return stray_is(cib_meta(primitive, "gated"), true) && stray_meta_is(primitive, "requires", "lease");
-}
-
-/* --- who is in control --- */
-
-/* Only the scheduler evaluates rules, so every rule is assumed to apply. */
-static bool stray_rule_may_set(const xmlNode *owner, const char *kind, const char *name, bool value)
-{
-    CIB_EACH_PAIR (pair, owner, kind)
-        if (strcmp(pair.name, name) == 0 && stray_is(pair.value, value) &&
-            hf_xml_child(pair.element->parent, "rule") != NULL)
-            return true;
-    return false;
-}
-
-static bool stray_may_have(const xmlNode *primitive, const char *name, bool value)
-{
-    for (const xmlNode *owner = primitive; !hf_xml_is(owner, "resources"); owner = owner->parent)
-        if (stray_rule_may_set(owner, CIB_META, name, value))
-            return true;
-    return stray_is(cib_meta(primitive, name), value) ||
-           stray_rule_may_set(cib_template(primitive), CIB_META, name, value) ||
-           stray_rule_may_set(cib_section(primitive, "rsc_defaults"), CIB_META, name, value);
-}
-
-bool stray_node_is_in_maintenance(const struct node *node, uint32_t id)
-{
-    const xmlNode *state = node_cib_state(node, id);
-    const xmlNode *configured = cib_node(node_cib(node), hf_xml_get_or(state, "uname", ""));
-
-    return stray_is(cib_transient(state, "maintenance"), true) ||
-           stray_is(cib_node_attribute(configured, "maintenance"), true) ||
-           stray_rule_may_set(configured, CIB_ATTRIBUTES, "maintenance", true);
-}
-
-bool stray_is_all_unmanaged(const struct node *node)
-{
-    const xmlNode *cib = node_cib(node);
-
-    return stray_is(cib_property(cib, "maintenance-mode"), true) ||
-           stray_rule_may_set(cib_section(cib, "crm_config"), CIB_PROPERTIES, "maintenance-mode", true) ||
-           stray_node_is_in_maintenance(node, node->self);
-}
-
-bool stray_is_unmanaged(const struct node *node, const xmlNode *primitive)
-{
-    return stray_may_have(primitive, "maintenance", true) || stray_may_have(primitive, "is-managed", false) ||
-           stray_is_all_unmanaged(node);
 }
 
 /* --- the other nodes --- */
@@ -172,7 +126,7 @@ enum stray_verdict stray_judge(const struct node *node, const xmlNode *primitive
     bool started;
     uint32_t owner = stray_owner(node, hf_xml_get_or(primitive, "id", ""), &started);
 
-    if (stray_is_unmanaged(node, primitive))
+    if (modes_is_unmanaged(node, primitive))
         return STRAY_LEAVE;
     if (stray_is_cloned(primitive))
         return STRAY_PROBE;
@@ -185,7 +139,7 @@ enum stray_verdict stray_judge(const struct node *node, const xmlNode *primitive
     if (owner == 0)
         return stray_is_gated(primitive) || stray_meta_is(primitive, "target-role", "stopped") ? STRAY_STOP
                                                                                                : STRAY_PROBE;
-    if (stray_node_is_in_maintenance(node, owner))
+    if (modes_in_maintenance(node, owner))
         return STRAY_LEAVE;
     if (cib_meta(primitive, "multiple-active") != NULL && !stray_is_gated(primitive) &&
         !stray_meta_is(primitive, "multiple-active", "stop_unexpected"))

@@ -17,11 +17,6 @@ bool stray_is_unit(const xmlNode *primitive);
 bool stray_is_gated(const xmlNode *primitive);
 /* The agent's attribute "class" or "type". */
 const char *stray_agent(const xmlNode *primitive, const char *attribute);
-/* Whether the resource may be unmanaged or in maintenance on this node. */
-bool stray_is_unmanaged(const struct node *node, const xmlNode *primitive);
-/* Whether the cluster or this node may be in maintenance. */
-bool stray_is_all_unmanaged(const struct node *node);
-bool stray_node_is_in_maintenance(const struct node *node, uint32_t id);
 /* Whether the resource is no clone, every other member has it stopped, and no absent node may be running it.
  */
 bool stray_is_sole(const struct node *node, const xmlNode *primitive);

@@ -4,6 +4,7 @@
  * that is active although the history has it stopped is a stray (strays.h).  Nothing here needs a timer while
  * no unit and no status changes. */
 #include "daemon/cib/query.h"
+#include "daemon/node/base/modes.h"
 #include "daemon/node/local/private.h"
 #include "daemon/node/local/strays.h"
 #include "daemon/sched/history.h"
@@ -36,7 +37,7 @@ struct unit {
     bool is_new;           /* it has become active, and units_adopt() has not decided about it yet */
     int64_t lock_until;    /* ms: its adoption waits for its lock until then, or 0 */
     bool reported;         /* as a problem of this node */
-    bool is_left;          /* it is a stray that this node will not stop, so it must be parked at once */
+    bool is_left;          /* it is a stray that this node will not stop */
     int64_t stray_since;   /* ms, or 0 */
     int64_t stop_since;    /* ms: when the stop of the stray began, or 0 */
     unsigned returns;      /* the stops of a stray in a row, each within RETURN_MS of the previous one */
@@ -380,7 +381,7 @@ static bool units_can_adopt(struct node *node, const struct unit *unit)
     bool probes = true;
 
     hf_parse_bool(node_property(node, "enable-startup-probes", "true"), &probes);
-    if (!probes || !stray_is_unmanaged(node, primitive) || !units_are_probed_everywhere(node_cib(node)))
+    if (!probes || !modes_is_unmanaged(node, primitive) || !units_are_probed_everywhere(node_cib(node)))
         return false;
     if (started_with(node, unit->resource) == NULL)
         return stray_is_sole(node, primitive);
@@ -428,9 +429,7 @@ static void units_handle(struct node *node, struct unit *unit, const xmlNode *pr
     int64_t due = unit->stray_since + (verdict == STRAY_SECOND ? SECOND_GRACE_MS : SOLE_GRACE_MS);
 
     unit->is_left = verdict == STRAY_LEAVE;
-    if (node->now < due) {
-        units_look_by(node->local->units, due);
-    } else if (verdict == STRAY_LEAVE) {
+    if (verdict == STRAY_LEAVE) {
         HF_CLEANUP(hf_freep)
         char *text = hf_asprintf(
             "the unit %s runs, but the cluster did not start it here, and leaves it alone "
@@ -439,6 +438,9 @@ static void units_handle(struct node *node, struct unit *unit, const xmlNode *pr
             unit->name, unit->resource, unit->resource);
 
         units_report(node, unit, text);
+        units_look_by(node->local->units, node->now + SOLE_GRACE_MS); /* a maintenance may expire */
+    } else if (node->now < due) {
+        units_look_by(node->local->units, due);
     } else if (verdict != STRAY_SECOND && node->local->executor.batching.n_running > 0) {
         units_look_by(node->local->units, node->now + SOLE_GRACE_MS);
     } else if (verdict == STRAY_PROBE) {
@@ -490,7 +492,7 @@ static void units_look_for_outage(struct node *node, struct unit *unit)
         unit->is_down && !unit->is_outdated && !unit->was_stopped &&
         !started_is_ending(node, unit->resource) &&
         history_shown_state(history_last(executor_history_of(node, unit->resource))) == OPERATION_RUNNING &&
-        !stray_is_unmanaged(node, cib_document_find(cib_replica_document(node->replica), unit->resource));
+        !modes_is_unmanaged(node, cib_document_find(cib_replica_document(node->replica), unit->resource));
 
     if (!is_missed || unit->missed_since == 0)
         unit->missed_since = is_missed ? node->now : 0;
@@ -507,12 +509,24 @@ static void units_forget_returns(struct node *node, struct unit *unit)
         units_count_returns(node, unit, 0);
 }
 
-static void units_list_left_running(struct units *units)
+/* A plan parks only what the history shows as running.  The probe that adopts a unit can take as long as the
+ * unit's start, so what systemd reports must be enough. */
+static bool units_needs_parking(struct node *node, const struct unit *unit)
+{
+    if (unit->gated || unit->reported)
+        return !unit->gated;
+    return unit->active && !unit->is_outdated &&
+           history_shown_state(history_last(executor_history_of(node, unit->resource))) !=
+               OPERATION_RUNNING &&
+           modes_is_unmanaged(node, cib_document_find(cib_replica_document(node->replica), unit->resource));
+}
+
+static void units_list_left_running(struct node *node, struct units *units)
 {
     struct hf_buf list = {0};
 
     for (size_t i = 0; i < units->count; i++)
-        if ((units->at[i].reported || units->at[i].is_left) && !units->at[i].gated)
+        if (units_needs_parking(node, &units->at[i]))
             hf_buf_printf(&list, "%s%s", list.length > 0 ? " " : "", units->at[i].resource);
     free(units->left_running);
     units->left_running = hf_buf_take(&list);
@@ -583,7 +597,7 @@ void units_settle(struct node *node)
         units_look_for_outage(node, &units->at[i]);
         units_forget_returns(node, &units->at[i]);
     }
-    units_list_left_running(units);
+    units_list_left_running(node, units);
 }
 
 int64_t units_deadline(const struct node *node)

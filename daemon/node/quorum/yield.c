@@ -15,6 +15,7 @@
 #include "daemon/node/quorum/private.h"
 
 #include "daemon/cib/query.h"
+#include "daemon/node/base/modes.h"
 
 enum { BID_MS = 250 }; /* for the other node to learn that the lock is free, and to bid */
 
@@ -67,16 +68,12 @@ static void yield_release(struct node *node, int64_t until)
 
 static bool yield_is_stranded(struct node *node)
 {
-    bool in_standby = false;
     uint32_t other;
 
     if (node->n_names != 2 || node->machines != 1 || serve_alone_member(node) != 0)
         return false;
     other = node->names[node->names[0].id == node->self].id;
-    hf_parse_bool(cib_node_attribute(cib_node(node_cib(node), node_name(node, node->self)), "standby"),
-                  &in_standby);
-    hf_parse_bool(cib_transient(node_cib_state(node, node->self), "standby"), &in_standby);
-    return in_standby && !node_left_cleanly(node, other);
+    return modes_in_standby(node, node->self) && !node_left_cleanly(node, other);
 }
 
 /* The delay lets the command that has set the standby finish. */

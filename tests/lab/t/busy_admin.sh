@@ -7,11 +7,11 @@
 rounds=${1:-10} RANDOM=${2:-1}
 steps=(
     "holdfast maintenance on" "holdfast maintenance on" "holdfast maintenance off"
-    "holdfast node maintenance" "holdfast node standby"
+    "holdfast node maintenance" "holdfast node standby" "holdfast node maintenance --for 6s" "holdfast node standby --for 6s"
     "holdfast resource unmanage worker" "holdfast resource manage worker" "holdfast resource maintenance web on"
     "holdfast resource stop worker" "holdfast resource refresh" "holdfast --force restore /root/backup --passphrase /root/phrase"
     "holdfast --force cluster stop" "systemctl restart holdfastd" /usr/libexec/holdfast/restart /usr/libexec/holdfast/restart
-    "systemctl kill -s KILL corosync" "systemctl stop worker web" "systemctl restart worker web"
+    "systemctl kill -s KILL corosync" "systemctl stop worker web" "systemctl restart --no-block worker web"
     isolate isolate split reboot
 )
 
@@ -64,7 +64,7 @@ is_well() { hf n1 status --brief; status_has '^Health: healthy' && serves && run
 
 story "a gated and an ungated unit"
 units_cluster
-printf '[Service]\nExecStart=/bin/sleep infinity\n' | put_unit worker.service
+printf '[Service]\nExecStart=/bin/sleep infinity\nExecStartPost=/bin/sleep 4\nExecStop=/bin/sleep 2\n' | put_unit worker.service
 printf '[Service]\nExecStart=/usr/bin/python3 -m http.server 8080\n' | put_unit web.service
 check "the ungated unit starts" hf n1 --wait=60 configure service worker with vip gated=false stop-timeout=5s
 check "the gated unit starts" hf n1 --wait=60 configure service web with vip stop-timeout=5s
@@ -79,7 +79,7 @@ for ((round = 1; round <= rounds; round++)); do
     for _ in 1 2 3 4 5; do
         node=n$((RANDOM % 2 + 1)) step=${steps[RANDOM % ${#steps[@]}]}
         echo "        $node: $step"
-        [ "$step" != "systemctl restart worker web" ] || by_hand=true
+        [ "$step" != "systemctl restart --no-block worker web" ] || by_hand=true
         perform $node "$step"
         sleep $((RANDOM % 3))
         $by_hand || check "the ungated unit has at most one instance" runs_once

@@ -8,7 +8,7 @@ begin() { # STORY
     story "$1"
     check "n2 is in maintenance" hf n1 --wait=60 node maintenance n2
     check "the unit is started there" on n2 systemctl start worker
-    within 20 "status reports it" status_has "the cluster did not start it"
+    within 2 "status reports it" status_has "the cluster did not start it"
 }
 
 end() {
@@ -32,6 +32,7 @@ check "n1 is ready" hf n1 node ready n1
 end
 
 begin "the resource is stopped and started"
+check "a restart is refused" eval 'hf n1 --wait=60 resource restart worker 2>&1 | grep "started its unit on n2"'
 check "the stop warns" eval 'hf n1 --wait=60 resource stop worker 2>&1 | grep "still runs on n2"'
 check "status does not call it stopped" status_lacks "worker is stopped"
 check "the resource is started" hf n1 resource start worker
@@ -40,4 +41,29 @@ end
 begin "the owner's instance fails"
 check "it is killed" on n1 systemctl kill -s KILL worker
 end
+
+story "the unit is started during a timed maintenance"
+check "n2 is in maintenance" hf n1 --wait=60 node maintenance n2 --for 5s
+check "the unit is started there" on n2 systemctl start worker
+within 20 "it is stopped when the time is up" is_down n2 worker
+check "the cluster is idle" settled n1
+check "it is started again" on n2 systemctl start worker
+within 5 "it is stopped again" is_down n2 worker
+
+story "the node is cut off during a slow start by hand"
+check "the resource is stopped" hf n1 --wait=60 resource stop worker
+printf '[Service]\nExecStart=/bin/sleep infinity\nExecStartPost=/bin/sleep 15\n' | put_unit worker.service
+check "n1 reads the unit" on n1 systemctl daemon-reload
+check "n1 is in maintenance" hf n1 --wait=60 node maintenance n1
+check "the resource is started" hf n1 resource start worker
+check "the start begins" on n1 systemctl start --no-block worker
+sleep 3
+lab cut n1 all
+within 60 "the resource waits for an operator" eval 'hf n2 status | grep "fence confirm n1"'
+sleep 30
+check "n2 has not started the unit" unit_is n2 worker inactive
+lab heal
+within 60 "n1 has rejoined" online n1 n1 n2
+check "the cluster is idle" settled n1
+check "n2 has still not started it" unit_is n2 worker inactive
 finish
