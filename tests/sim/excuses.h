@@ -1,6 +1,6 @@
 /* excuses.h - the limits of a cluster without fencing, which the judge tolerates.
  *
- * Each excuse is a limit that doc/fencing.md lists for the node lease or for the timed wait.  It applies
+ * Each excuse is a limit that the manual lists for the node lease or for the timed wait.  It applies
  * only to the old owner, the resource concerned and the present partition.  No excuse applies with fencing,
  * or to a node with lock servers and a watchdog. */
 #ifndef SIM_EXCUSES_H
