@@ -10,6 +10,7 @@
 
 #include "daemon/sched/digest.h"
 #include "daemon/sched/history.h"
+#include "daemon/sched/lease_terms.h"
 #include "daemon/sched/sched.h"
 #include "lib/xml.h"
 
@@ -940,6 +941,23 @@ static void the_record_of_a_lost_node_decides_the_wait(void **state)
     }
 }
 
+/* The history is in the format of commit dedae32f. */
+static void a_pending_stop_counts_with_its_recorded_timeout(void **state)
+{
+    xmlDoc *cib = cluster(dummy, "");
+    struct sched_output *output = NULL;
+    (void)state;
+
+    add(hf_xml_child(hf_xml_child(xmlDocGetRootElement(cib), "status"), "node_state"),
+        "<lrm id='1'><lrm_resources><lrm_resource id='web' class='ocf' provider='pacemaker' type='Dummy'>"
+        "<lrm_rsc_op id='web_last_0' operation_key='web_stop_0' operation='stop' interval='0' call-id='-1'"
+        " rc-code='193' op-status='-1' timeout-ms='90000'/></lrm_resource></lrm_resources></lrm>");
+    assert_null(sched_run(cib, &(struct sched_input){.now = 1700000000, .lease_terms = true}, &output));
+    assert_int_equal(sched_lease_terms(output, "n1")->stop_ms, 90000);
+    sched_output_free(output);
+    xmlFreeDoc(cib);
+}
+
 static void a_new_name_waits_for_the_old_one(void **state)
 {
     xmlDoc *cib = cluster(dummy, "");
@@ -1020,6 +1038,7 @@ int main(void)
         cmocka_unit_test(the_last_failure_of_an_operation_is_told),
         cmocka_unit_test(members_that_may_not_know_all_start_nothing),
         cmocka_unit_test(the_record_of_a_lost_node_decides_the_wait),
+        cmocka_unit_test(a_pending_stop_counts_with_its_recorded_timeout),
         cmocka_unit_test(a_new_name_waits_for_the_old_one),
         cmocka_unit_test(what_was_deleted_stops_without_a_fence_device),
     };
