@@ -398,7 +398,6 @@ static struct hf_error *restore_machine(struct session *session, const char *fol
 static struct hf_error *restore_cluster(struct session *session, const char *folder)
 {
     HF_CLEANUP(hf_freep) char *path = hf_asprintf("%s/configuration.xml", folder);
-    char *argv[] = {(char *)"load", (char *)"xml", (char *)"replace", path, NULL};
     struct hf_error *error =
         command_confirm(session, "Replace the running cluster's configuration with the backup?");
     /* The restored resources need their files. If a present resource rejects them, they are pushed
@@ -409,7 +408,7 @@ static struct hf_error *restore_cluster(struct session *session, const char *fol
 
     session->interactive = false; /* `configure load replace' would ask again. */
     if (error == NULL)
-        error = command_named(&area_configure, "load")->run(session, 4, argv);
+        error = configure_load(session, path, "the restored configuration", true);
     session->interactive = interactive;
     if (error == NULL)
         hf_write_line(session->writer, "Restored the configuration from the backup. See 'holdfast configure "

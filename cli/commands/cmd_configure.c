@@ -671,23 +671,15 @@ static bool takes_effect_at_once(const struct session *session)
     return session->file == NULL && !session_is_collecting(session);
 }
 
-static struct hf_error *run_load(struct session *session, int argc, char **argv)
+struct hf_error *configure_load(struct session *session, const char *file, const char *source, bool replaces)
 {
     struct crm_statements statements;
-    struct statements_edit edit = {.session = session, .statements = &statements, .scope = STATEMENTS_UPDATE};
+    struct statements_edit edit = {.session = session, .statements = &statements,
+                                   .scope = replaces ? STATEMENTS_REPLACE : STATEMENTS_UPDATE};
     HF_CLEANUP(hf_freep) char *text = NULL;
     struct hf_error *error;
-    const char *file, *source;
     size_t length;
 
-    take_xml(&argc, argv); /* whether it is XML is seen */
-    if (argc < 2)
-        return hf_error_new(HF_USAGE, "no file was specified\n"
-                                      "hint: run 'configure load [xml] [replace|update|push] FILE'");
-    file = argv[argc - 1];
-    if (argc == 3 && (strcmp(argv[1], "replace") == 0 || strcmp(argv[1], "push") == 0))
-        edit.scope = STATEMENTS_REPLACE;
-    source = strcmp(file, "-") == 0 ? "standard input" : file;
     error = session_read_text(file, SESSION_TEXT_LIMIT, &text, &length);
     if (error == NULL)
         error = statements_read(text, length, source, &statements);
@@ -708,6 +700,19 @@ static struct hf_error *run_load(struct session *session, int argc, char **argv)
     crm_statements_free(&statements);
     return edit.foreign && error != NULL ? statements_place_error(session, text, length, source, error)
                                          : hf_error_wrap(error, "%s", source);
+}
+
+static struct hf_error *run_load(struct session *session, int argc, char **argv)
+{
+    const char *file;
+
+    take_xml(&argc, argv); /* whether it is XML is seen */
+    if (argc < 2)
+        return hf_error_new(HF_USAGE, "no file was specified\n"
+                                      "hint: run 'configure load [xml] [replace|update|push] FILE'");
+    file = argv[argc - 1];
+    return configure_load(session, file, strcmp(file, "-") == 0 ? "standard input" : file,
+                          argc == 3 && (strcmp(argv[1], "replace") == 0 || strcmp(argv[1], "push") == 0));
 }
 
 /* What of the objects asked for the edited text no longer has. */

@@ -133,6 +133,9 @@ struct hf_error *configure_text(struct session *session, const xmlDoc *cib, char
  * of. */
 struct hf_error *configure_apply_text(struct session *session, const xmlDoc *seen, const char *text,
                                       size_t length, char *const *asked, size_t count) HF_MUST_CHECK;
+/* `configure load'.  Messages call the file `source'. */
+struct hf_error *configure_load(struct session *session, const char *file, const char *source,
+                                bool replaces) HF_MUST_CHECK;
 /* What differs between two <configuration>s, as statements. */
 void configure_write_differences(struct hf_writer *writer, const xmlNode *before, const xmlNode *after);
 /* Sets one of an object's attributes as an edit of its own. set: "meta_attributes", ...; value NULL removes;
