@@ -6,6 +6,7 @@
 
 #include "cli/config/resources.h"
 #include "daemon/cib/query.h"
+#include "daemon/sched/services.h"
 #include "lib/clock.h"
 #include "lib/file.h"
 #include "lib/print.h"
@@ -224,6 +225,19 @@ static struct hf_error *unmanaged_check_strays(const xmlNode *resource)
     return error;
 }
 
+/* Returns why the resource would stay stopped, with a hint; or NULL.  The caller frees the result. */
+static char *unmanaged_describe_wait(struct sched_output *plan, const xmlNode *resource)
+{
+    int count;
+    const struct sched_service *services = sched_services(plan, &count);
+
+    for (const struct sched_service *one = services; one < services + count; one++)
+        if (one->no_restart.cause != NULL && resource_covers(resource, one->primitive))
+            return hf_asprintf("%s would not start again: %s\nhint: %s", one->id, one->no_restart.cause,
+                               one->no_restart.remedy);
+    return NULL;
+}
+
 /* A restart would report success, although the resource stays as it is. */
 struct hf_error *unmanaged_check_restart(struct session *session, const char *id)
 {
@@ -237,6 +251,8 @@ struct hf_error *unmanaged_check_restart(struct session *session, const char *id
         return NULL;
     found = unmanaged_find(cib, (struct search){.within = resource});
     text = unmanaged_describe(plan, resource, *found != '\0');
+    if (text == NULL)
+        text = unmanaged_describe_wait(plan, resource);
     sched_output_free(plan);
     if (text != NULL)
         return hf_error_new(HF_REFUSED, "%s", text);

@@ -138,8 +138,8 @@ static const char *why_it_stays(const struct resource *held)
 {
     if (held->held_by->maintenance)
         return "is in maintenance and unreachable";
-    return "left the cluster while the resource was parked there (maintenance, unmanaged, blocked or "
-           "no-quorum-policy=freeze)";
+    return "left the cluster while the resource was parked there (maintenance, unmanaged, blocked, "
+           "started by hand or no-quorum-policy=freeze)";
 }
 
 /* There is no countdown, because a node that is still running keeps renewing its lease. */

@@ -7,12 +7,16 @@
 #include "daemon/sched/takeover.h"
 
 /* A node without its daemon still counts as online, so what its history shows is already left alone. */
-static bool needs_hold(const struct visit *visit, const struct resource *rsc, bool promoted)
+static void hold(const struct visit *visit, struct resource *rsc, bool promoted, int64_t ms)
 {
-    return sc_visit_is_about(visit, rsc, promoted) &&
-           !sc_is_replaced(visit, rsc, promoted, visit->is_for_parking) &&
-           !(visit->node->online && sc_nodes_have(&rsc->active, visit->node)) &&
-           !sc_is_silenced(visit->run, visit->node, rsc);
+    if (!sc_visit_is_about(visit, rsc, promoted) ||
+        (visit->node->online && sc_nodes_have(&rsc->active, visit->node)) ||
+        sc_is_silenced(visit->run, visit->node, rsc))
+        return;
+    if (!sc_is_replaced(visit, rsc, promoted, visit->is_for_parking))
+        sc_keep_on(visit->run, visit->node, rsc, promoted, ms, HELD_BY_LEASE);
+    else if (ms == SCHED_NO_END)
+        rsc->would_wait_for = visit->node;
 }
 
 static void hold_for_lease(const struct visit *visit, struct resource *rsc, bool promoted)
@@ -20,8 +24,7 @@ static void hold_for_lease(const struct visit *visit, struct resource *rsc, bool
     const struct lost *lost = &visit->node->lost;
     int64_t left = lost->free_at > visit->run->now ? (lost->free_at - visit->run->now) * 1000 : 1;
 
-    if (needs_hold(visit, rsc, promoted))
-        sc_keep_on(visit->run, visit->node, rsc, promoted, lost->heard ? SCHED_NO_END : left, HELD_BY_LEASE);
+    hold(visit, rsc, promoted, lost->heard ? SCHED_NO_END : left);
 }
 
 /* A gated resource has a lock of its own.  It waits only if the history shows it on the node without a
@@ -98,8 +101,7 @@ bool sc_is_parked_on(const struct run *run, const struct node *node, const struc
 
 static void hold_as_parked(const struct visit *visit, struct resource *rsc, bool promoted)
 {
-    if (needs_hold(visit, rsc, promoted))
-        sc_keep_on(visit->run, visit->node, rsc, promoted, SCHED_NO_END, HELD_BY_LEASE);
+    hold(visit, rsc, promoted, SCHED_NO_END);
 }
 
 static void hold_if_parked(const struct visit *visit, struct resource *rsc, bool promoted)

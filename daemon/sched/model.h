@@ -634,6 +634,7 @@ struct resource {
     const struct node *held_by; /* may still run there, until it must have stopped (takeover.c) */
     enum hold_reason { HELD_BY_TIME, HELD_BY_LEASE } held_for;
     int64_t held_ms;            /* for so long, or SCHED_NO_END */
+    const struct node *would_wait_for; /* it runs, but after a stop that node would hold it without a time limit */
     bool held_unseen;           /* that node has not reported it in the role that is held */
     const struct node *stops_on; /* the node for which stop_time was computed */
     bool stops_as_planned;       /* and whether run->is_planned was set then */

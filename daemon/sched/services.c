@@ -130,6 +130,20 @@ static struct sched_reason failure_reason(struct run *run, const struct resource
     return reason;
 }
 
+static struct sched_reason no_restart_reason(struct run *run, const struct node *absent)
+{
+    bool is_reachable = absent->online || absent->lost.heard;
+
+    return (struct sched_reason){
+        .rank = SCHED_RANK_FENCING,
+        .kind = SCHED_CAUSE_NODE_ABSENT,
+        .root_node = absent->name,
+        .cause = hf_arena_printf(run->arena, "%s may have another instance, and %s", absent->name,
+                                 is_reachable ? "does not report what it runs" : "is unreachable"),
+        .remedy = is_reachable ? hf_arena_printf(run->arena, "ssh root@%s holdfast check", absent->name)
+                               : sc_confirm_remedy(run, absent)};
+}
+
 static void inspect_instances(struct run *run, struct resource *rsc, struct sched_service *service)
 {
     const struct node *node = rsc->active.n > 0 ? rsc->active.at[0] : NULL;
@@ -140,6 +154,8 @@ static void inspect_instances(struct run *run, struct resource *rsc, struct sche
         return;
     if (rsc->pending_task != NULL)
         sc_lock_words(run, rsc, &service->locked);
+    if (rsc->would_wait_for != NULL)
+        service->no_restart = no_restart_reason(run, rsc->would_wait_for);
     service->was_left_serving |= rsc->held_by != NULL && !rsc->held_unseen;
     if (node != NULL && (rsc->held_by != NULL || !node->online || node->has_left) &&
         (!service->is_promotable || rsc->orig_role == ROLE_PROMOTED))

@@ -26,11 +26,12 @@ struct sched_service {
     const char *coming_to; /* a node where that happens, or NULL */
     bool awaits_probe;     /* it is not managed, and a node has yet to report whether it runs */
     /* Each reason has a cause only if its condition holds. */
-    struct sched_reason failed;    /* an instance has failed and has not been recovered yet */
-    struct sched_reason locked;    /* its start or promotion waits for a lock that root_node holds */
-    struct sched_reason barred;    /* earlier failures keep it off an online node */
-    struct sched_reason unmanaged; /* it runs, but would not be recovered */
-    struct sched_reason no_spare;  /* other nodes are usable, but none of them could take over */
+    struct sched_reason failed;     /* an instance has failed and has not been recovered yet */
+    struct sched_reason locked;     /* its start or promotion waits for a lock that root_node holds */
+    struct sched_reason barred;     /* earlier failures keep it off an online node */
+    struct sched_reason unmanaged;  /* it runs, but would not be recovered */
+    struct sched_reason no_restart; /* it runs, but a new start would wait for the absent root_node */
+    struct sched_reason no_spare;   /* other nodes are usable, but none of them could take over */
     /* It is an address, and the resource that it is colocated with (`on`) does not run on its node. */
     struct sched_reason alone;
     /* For an address: the managed resource (on) that has yet to follow it from another node. */

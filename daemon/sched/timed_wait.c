@@ -171,13 +171,18 @@ static void hold(const struct visit *visit, struct resource *rsc, bool promoted)
     struct node *node = visit->node;
     bool is_kept = sc_is_listed(node->lost.kept, rsc->xml_id);
     bool may_have_taken_over = node->lost.unknown && !node->lost.heard;
+    bool is_never_stopped = node->maintenance || node->lost.heard || is_kept;
     int64_t left = 0;
 
-    if (!sc_is_exclusive(run, rsc, promoted) ||
-        sc_is_replaced(visit, rsc, promoted, is_kept || may_have_taken_over))
+    if (!sc_is_exclusive(run, rsc, promoted))
         return;
-    if (node->maintenance || node->lost.heard || is_kept)
-        left = SCHED_NO_END; /* the node does not stop it */
+    if (sc_is_replaced(visit, rsc, promoted, is_kept || may_have_taken_over)) {
+        if (is_never_stopped)
+            rsc->would_wait_for = node;
+        return;
+    }
+    if (is_never_stopped)
+        left = SCHED_NO_END;
     else if (!sc_is_silenced(run, node, rsc))
         left = time_left(run, node,
                          longer(longer(node->lost.stop_ms, reset_ms(node)), sc_stop_time(run, node, rsc).ms));

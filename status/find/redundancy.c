@@ -119,6 +119,12 @@ static void find_for_service(const struct status_report *report, const struct sc
                                           ? "restarted, although its address still fails over"
                                           : "recovered after a failure"),
                          &service->unmanaged);
+    else if (service->no_restart.cause != NULL)
+        evidence_explain(findings,
+                         findings_add(findings, FINDING_NO_FAILOVER,
+                                      service->is_critical ? SEVERITY_DEGRADED : SEVERITY_INFO, subject, NULL,
+                                      "%s would not be restarted after a failure", name),
+                         &service->no_restart);
     else
         find_no_spare(service, subject, name, findings);
 }

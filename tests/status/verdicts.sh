@@ -446,6 +446,9 @@ says "and possibly for the remaining"
 situation "a parked resource of a lost node is renamed" 'down resource-waiting node-offline resource-waiting' \
     'holdfast --force node attribute n2 set holdfast-parked "db app" && offline n2 && holdfast --force configure rename app store'
 same "it is still parked" 1 "$(holdfast status protection | grep -c 'parked.* store')"
+situation "a lost node has parked a second instance" 'degraded node-offline no-failover' \
+    'holdfast --force node attribute n1 set holdfast-parked app && offline n1 && guard n2 MASTER lock && settle'
+says "app would not be restarted after a failure: n1 may have another instance"
 parked_and_lost='holdfast --force node attribute n2 set holdfast-parked "db app" && offline n2'
 situation "parked resources of a lost node are deleted" 'degraded node-offline resource-waiting resource-waiting' \
     "$parked_and_lost && holdfast --force configure delete shop db app"

@@ -50,6 +50,18 @@ check "the cluster is idle" settled n1
 check "it is started again" on n2 systemctl start worker
 within 5 "it is stopped again" is_down n2 worker
 
+story "the node is lost while it stops a second instance"
+put n2 /etc/systemd/system/worker.service.d/slow.conf <<<$'[Service]\nExecStop=/bin/sleep 45'
+check "the unit is started on n2" on n2 sh -c 'systemctl daemon-reload && systemctl start worker'
+within 20 "status reports the slow stop" status_has "has not stopped yet"
+sleep 1
+lab off n2
+within 30 "status still warns" status_has "worker would not be restarted"
+check "a restart is refused" eval 'hf n1 resource restart worker 2>&1 | grep "would not start again"'
+check "the unit still runs on n1" unit_is n1 worker active
+lab on n2
+within 60 "the cluster is healthy again" status_has "^Health: healthy"
+
 story "the node is cut off during a slow start by hand"
 check "the resource is stopped" hf n1 --wait=60 resource stop worker
 printf '[Service]\nExecStart=/bin/sleep infinity\nExecStartPost=/bin/sleep 15\n' | put_unit worker.service
