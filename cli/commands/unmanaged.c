@@ -300,6 +300,32 @@ void unmanaged_warn_of_location(const xmlDoc *cib, const xmlNode *resource)
     sched_output_free(plan);
 }
 
+static bool unmanaged_has_unprobed(const struct status_resource *list, int count, const xmlNode *within)
+{
+    for (const struct status_resource *one = list; one < list + count; one++)
+        if ((one->is_unprobed && resource_covers(within, one->id)) ||
+            unmanaged_has_unprobed(one->children, one->n_children, within))
+            return true;
+    return false;
+}
+
+bool unmanaged_awaits_probe(const xmlDoc *cib, const xmlNode *resource)
+{
+    struct sched_output *plan = resource == NULL ? NULL : unmanaged_schedule(cib);
+    const struct sched_service *services;
+    bool awaits;
+    int count;
+
+    if (plan == NULL)
+        return false;
+    awaits = unmanaged_has_unprobed(sched_status(plan)->resources, sched_status(plan)->n_resources, resource);
+    services = sched_services(plan, &count);
+    for (int i = 0; i < count; i++)
+        awaits |= services[i].awaits_probe && resource_covers(resource, services[i].primitive);
+    sched_output_free(plan);
+    return awaits;
+}
+
 void unmanaged_warn_of_stop(struct session *session)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL, *cib = NULL;

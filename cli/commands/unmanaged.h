@@ -27,5 +27,7 @@ void unmanaged_warn_of_stop(struct session *session);
 void unmanaged_warn_of_standby(struct session *session, const char *node);
 /* Call after holdfastd has stopped.  Fails if it has left resources behind that are not parked. */
 struct hf_error *unmanaged_check_stopped(void) HF_MUST_CHECK;
+/* Whether a probe has yet to show if the resource, which may be NULL, is running. */
+bool unmanaged_awaits_probe(const xmlDoc *cib, const xmlNode *resource);
 
 #endif

@@ -79,14 +79,18 @@ static bool sees_states(const xmlDoc *cib)
     return false;
 }
 
-/* Whether a resource is still to be started, promoted or moved. */
+/* Whether a resource is still to be started, promoted or moved, or its state is not known yet. */
 static bool has_more_to_do(struct view *view)
 {
-    int count = 0;
+    int count = 0, n_services = 0;
     const struct sched_change *changes = sched_changes(view->output, &count);
+    const struct sched_service *services = sched_services(view->output, &n_services);
 
     for (int i = 0; i < count; i++)
         if (changes[i].resource != NULL && !changes[i].blocked)
+            return true;
+    for (int i = 0; i < n_services; i++)
+        if (services[i].node == NULL && services[i].awaits_probe)
             return true;
     return false;
 }

@@ -50,6 +50,16 @@ check "the cluster is idle" settled n1
 check "it is started again" on n2 systemctl start worker
 within 5 "it is stopped again" is_down n2 worker
 
+story "a gated unit is renamed in maintenance, and its node probes it twice"
+printf '[Service]\nExecStart=/usr/bin/python3 -m http.server 8080\n' | put_unit web0.service
+check "the unit starts" hf n1 --wait=60 configure service web0 with vip
+for i in 1 2 3 4 5 6 7 8; do
+    check "the maintenance begins" hf n1 --wait=60 maintenance on
+    check "the command does not call the unit stopped" hf n1 --wait=60 configure rename web$((i - 1)) web$i
+    check "the maintenance ends" hf n1 --wait=60 maintenance off
+done
+check "the resource is deleted" hf n1 --wait=60 --force configure delete web8
+
 story "the node is lost while it stops a second instance"
 put n2 /etc/systemd/system/worker.service.d/slow.conf <<<$'[Service]\nExecStop=/bin/sleep 45'
 check "the unit is started on n2" on n2 sh -c 'systemctl daemon-reload && systemctl start worker'
