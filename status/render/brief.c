@@ -68,7 +68,7 @@ static void add_finding(struct brief *brief, const struct status_report *report,
 struct places {
     bool is_unprobed, may_linger;
     struct hf_buf promoted, promoting, other, ineligible, unseen;
-    const char *pending;
+    const char *pending, *pending_on;
     const char *absent_owner; /* a node that has the VIP, but no holdfastd that could record it */
     bool is_promotable, failed, waiting, unmonitored, is_coming;
 };
@@ -114,8 +114,10 @@ static void find_places(const struct status_report *report, const struct status_
 
     if (absent != NULL)
         places->absent_owner = absent->name;
-    if (places->pending == NULL)
+    if (places->pending == NULL) {
         places->pending = resource->pending;
+        places->pending_on = resource->node;
+    }
     places->failed = places->failed || resource->failed || resource->blocked;
     places->unmonitored = places->unmonitored || (resource->n_children == 0 && resource->unmonitored);
     places->waiting = places->waiting || resource->waiting || resource->node_unclean;
@@ -201,6 +203,8 @@ static void add_resource(struct brief *brief, const struct status_report *report
                     places.pending != NULL && strcmp(places.pending, "stop") == 0 ? "stopping" : "stopped");
     if (runs && !places.is_coming && places.pending == NULL && has_stopped_member(resource))
         hf_buf_puts(&says, ", partly stopped");
+    if (runs && resource->removed)
+        hf_buf_puts(&says, ", no longer configured");
     if (places.failed)
         hf_buf_puts(&says, ", FAILED");
     if (places.waiting)
@@ -212,7 +216,9 @@ static void add_resource(struct brief *brief, const struct status_report *report
         hf_buf_puts(&says, ", in maintenance");
     else if (!resource->managed)
         hf_buf_puts(&says, ", unmanaged");
-    if (places.pending != NULL)
+    if (places.pending != NULL && places.pending_on != NULL && resource->kind == STATUS_CLONE)
+        hf_buf_printf(&says, " (%s on %s)", places.pending, places.pending_on);
+    else if (places.pending != NULL)
         hf_buf_printf(&says, " (%s)", places.pending);
     settled = runs && resource->managed && !resource->maintenance && places.pending == NULL &&
               !places.waiting && (!resource->promotable || places.promoted.length > 0) && !places.failed;

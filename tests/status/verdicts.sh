@@ -162,6 +162,10 @@ same "the rest of that node would wait for an operator" 1 "$(holdfast status pro
 situation "the stop of a deleted resource hangs" 'degraded resource-blocked' \
     'pend n2 app stop 10 && holdfast --force configure delete app'
 says "app is no longer configured, but is still being stopped on n2"
+situation "a resource awaits its probe in maintenance" 'degraded cluster-maintenance (resource-starting)' "$maintain && forget n2 app"
+same "locate does not call it stopped" "'app' is being probed, and may be running." "$(holdfast resource locate app)"
+situation "a resource is deleted in maintenance" 'degraded cluster-maintenance' "$maintain && holdfast --force configure delete app"
+says "n2, no longer configured"
 situation "a promotable clone is deleted in maintenance" 'degraded cluster-maintenance' \
     "replicated pgsql && $maintain && holdfast --force configure delete sqls sql"
 same "its instances are not all shown as promoted" "" "$(holdfast status | grep 'sql.*Promoted')"
@@ -209,6 +213,7 @@ situation "another resource waits for such a start" 'down resource-stopped resou
 says "its start may have to wait for the slow start of db on n2"
 situation "a promotion takes long" 'down resource-stopped' 'replicated mariadb && pend n1 sql promote 10'
 says "sqls is still being promoted on n1"
+says "(promote on n1)"
 situation "no arbiter" 'degraded no-arbiter' 'guard n1 MASTER quorum && guard n2 BACKUP quorum'
 situation "the owner has only its guard" 'degraded daemon-not-running' 'left_alone n1'
 sed -i /n1-guard/d cib.xml
