@@ -70,7 +70,7 @@ struct places {
     struct hf_buf promoted, promoting, other, ineligible, unseen;
     const char *pending, *pending_on;
     const char *absent_owner; /* a node that has the VIP, but no holdfastd that could record it */
-    bool is_promotable, failed, waiting, unmonitored, is_coming;
+    bool is_promotable, failed, blocked, waiting, unmonitored, is_coming;
 };
 
 static void add_place(struct hf_buf *list, const char *node)
@@ -121,6 +121,7 @@ static void find_places(const struct status_report *report, const struct status_
     places->failed = places->failed || resource->failed || resource->blocked;
     places->unmonitored = places->unmonitored || (resource->n_children == 0 && resource->unmonitored);
     places->waiting = places->waiting || resource->waiting || resource->node_unclean;
+    places->blocked |= resource->blocked;
     places->may_linger |= resource->lingers_on != NULL;
     places->is_unprobed |= resource->is_unprobed;
     places->is_coming = places->is_coming ||
@@ -215,7 +216,7 @@ static void add_resource(struct brief *brief, const struct status_report *report
     else if (resource->maintenance)
         hf_buf_puts(&says, ", in maintenance");
     else if (!resource->managed)
-        hf_buf_puts(&says, ", unmanaged");
+        hf_buf_puts(&says, places.blocked ? ", blocked" : ", unmanaged");
     if (places.pending != NULL && places.pending_on != NULL && resource->kind == STATUS_CLONE)
         hf_buf_printf(&says, " (%s on %s)", places.pending, places.pending_on);
     else if (places.pending != NULL)

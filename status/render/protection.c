@@ -104,10 +104,41 @@ static char *words_of(unsigned protection)
     return hf_buf_take(&words);
 }
 
-static bool has_usable_peer(const struct status_model *model, const struct status_node *node)
+/* The scheduler learns of these faults only when a start fails. */
+static bool would_fail_on(const struct status_report *report, const struct status_resource *resource,
+                          const struct status_node *peer)
 {
+    HF_CLEANUP(hf_freep) char *id = hf_strndup(resource->id, strcspn(resource->id, ":"));
+    const char *colon = strrchr(resource->agent, ':');
+    const struct {
+        enum finding_code code;
+        const char *subject;
+        bool applies;
+    } obstacles[] = {
+        {FINDING_AGENT_MISSING, id, true},
+        {FINDING_PROGRAM_MISSING, id, true},
+        {FINDING_PROXY_CONFIG_REFUSED, id, true},
+        {FINDING_UNIT_NOT_ENABLED, colon != NULL ? colon + 1 : resource->agent, true},
+        {FINDING_GATE_UNAVAILABLE, NULL, resource->gate == STATUS_GATE_VERIFIED},
+        {FINDING_DAEMON_NOT_RUNNING, "holdfast-runner",
+         status_vips_find(&report->vips, resource->id) == NULL},
+    };
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(obstacles); i++)
+        if (obstacles[i].applies &&
+            findings_find(&report->findings, obstacles[i].code, obstacles[i].subject, peer->name) != NULL)
+            return true;
+    return false;
+}
+
+static bool has_usable_peer(const struct status_report *report, const struct status_resource *resource,
+                            const struct status_node *node)
+{
+    const struct status_model *model = report->model;
+
     for (const struct status_node *peer = model->nodes; peer < model->nodes + model->n_nodes; peer++)
-        if (peer != node && peer->online && !peer->standby && (!peer->maintenance || node->maintenance))
+        if (peer != node && peer->online && !peer->standby && (!peer->maintenance || node->maintenance) &&
+            !would_fail_on(report, resource, peer))
             return true;
     return false;
 }
@@ -121,7 +152,7 @@ static bool has_estimate(const struct status_report *report, const struct status
     const struct status_vip *vip = status_vips_find(&report->vips, resource->id);
     const char *subject = vip != NULL ? vip->id : sched_service_of(report->plan, resource->id);
 
-    if (!node->online || resource->removed || !has_usable_peer(report->model, node) ||
+    if (!node->online || resource->removed || !has_usable_peer(report, resource, node) ||
         (subject != NULL && findings_find(&report->findings, FINDING_NO_FAILOVER, subject, NULL) != NULL))
         return false;
     return vip != NULL ||

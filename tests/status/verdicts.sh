@@ -154,6 +154,7 @@ situation "a stop fails without quorum" 'down no-quorum vip-not-served resource-
 same "the resource is not called parked" 0 "$(holdfast status protection | grep -c 'parked.* app ')"
 situation "a stop has failed" 'down resource-stopped (operation-failed)' 'simulate --op-inject app_stop_0@n2=1'
 says "app has failed, and may still be running"
+same "it is not called unmanaged" "" "$(grep unmanaged <<<"$brief")"
 situation "the resource is then deleted" 'degraded resource-blocked (operation-failed)' \
     'simulate --op-inject app_stop_0@n2=1 && holdfast --force configure delete app'
 says "app is no longer configured but may still be running on n2"
@@ -492,6 +493,9 @@ situation "all backends are down in an opt-in cluster" 'down all-backends-down' 
      holdfast configure location anywhere "/.*/" rule 0: defined "#uname" && fact n1 backends backend proxy web 0 2 0'
 situation "a unit is missing" 'degraded agent-missing' 'fact n1 machine agent-missing app systemd:app unit'
 says "the unit of systemd:app is not installed"
+same "it has no failover time" "" "$(failover_times | grep app)"
+situation "a unit is masked" 'degraded unit-not-enabled' 'fact n1 machine boot Dummy masked app'
+same "it has no failover time" "" "$(failover_times | grep app)"
 situation "a program cannot be run" 'degraded program-missing' 'fact n1 machine program-missing app /bin/app'
 says "/bin/app is not installed or not executable"
 situation "an agent is missing where only promotion is banned" 'degraded agent-missing no-failover' \
