@@ -5,7 +5,11 @@
 
 static void clean_up(struct run *run, struct resource *rsc, struct node *node)
 {
-    if ((rsc->flags & RSC_FAILED) || node->unclean || !node->online)
+    /* A new agent must probe every node before its first start, even if the old one has failed. */
+    bool must_probe =
+        run->input->probes_first && (rsc->flags & (RSC_MANAGED | RSC_REMOVED | RSC_BLOCKED)) == RSC_MANAGED;
+
+    if (((rsc->flags & RSC_FAILED) && !must_probe) || node->unclean || !node->online)
         return;
     sc_action(run, rsc, TASK_DELETE, node, false);
     sc_order(run, rsc, TASK_STOP, rsc, TASK_DELETE, AR_ORDERED);
@@ -132,6 +136,11 @@ static void check_entry(struct run *run, struct resource *rsc, struct node *node
 static void check_history(struct run *run, struct resource *rsc, struct node *node,
                           const struct history *history)
 {
+    if (node->standby && !node->maintenance) {
+        if (!(rsc->flags & RSC_REMOVED) && agent_changed(run, rsc, node, history, false))
+            clean_up(run, rsc, node);
+        return;
+    }
     if (rsc->flags & RSC_REMOVED) {
         if (!sc_is_anonymous_clone(sc_top(rsc)))
             clean_up(run, rsc, node);
@@ -174,7 +183,10 @@ void sc_handle_config_changes(struct run *run)
 {
     for (int i = 0; i < run->by_name.n; i++) {
         struct node *node = run->by_name.at[i];
-        if (node->state == NULL || (!node->maintenance && !sc_available(run, node, NULL, false)))
+        bool is_in_standby =
+            run->input->probes_first && node->online && node->standby && !node->pending && !node->shutdown;
+        if (node->state == NULL ||
+            (!node->maintenance && !is_in_standby && !sc_available(run, node, NULL, false)))
             continue;
         const struct histories *list = sc_histories(run, node);
         for (int k = 0; k < list->n; k++)
