@@ -142,6 +142,19 @@ static const char *agent_text(struct run *run, const struct resource *rsc)
     return hf_arena_printf(run->arena, "%s:%s", class, type);
 }
 
+/* An instance keeps the agent that has started it, and the state in the history is that agent's. */
+static const char *agent_in_use(struct run *run, const struct resource *rsc, const struct node *node)
+{
+    bool is_left_alone = node != NULL && (!(rsc->flags & RSC_MANAGED) || node->maintenance);
+    const struct history *history = run->input->probes_first && is_left_alone ? sc_instance_history(run, node, rsc) : NULL;
+
+    if (history == NULL || sc_get(history->entry, "type") == NULL)
+        return agent_text(run, rsc);
+    return agent_text(run, &(struct resource){.class_ = sc_get(history->entry, "class"),
+                                              .provider = sc_get(history->entry, "provider"),
+                                              .type = sc_get(history->entry, "type")});
+}
+
 /* Fence devices and VIPs can inherit gated=true from a group or the defaults, but they need no gate. */
 static enum status_gate shown_gate(struct run *run, const struct node *node, const struct resource *rsc,
                                    bool promoted)
@@ -230,7 +243,7 @@ static void fill_primitive(struct run *run, struct status_resource *out, const s
     if (run->input->probes_first && (sc_top(rsc)->flags & RSC_PROMOTABLE) && sc_may_be_promoted_still(run, rsc))
         role = ROLE_PROMOTED;
     out->kind = STATUS_PRIMITIVE;
-    out->agent = agent_text(run, rsc);
+    out->agent = agent_in_use(run, rsc, node);
     out->role = status_role(role);
     out->state = sc_role_text(role);
     /* A gated resource may already run on one node while its old instance is being stopped on another. */

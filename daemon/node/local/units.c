@@ -367,10 +367,19 @@ static bool units_is_idle(const struct node *node, const struct unit *unit)
            !witness_holds(node, unit->resource);
 }
 
+/* An unmanaged resource that is given another unit keeps the start record and the history of the old one. */
+static bool units_is_ours(const struct node *node, const struct unit *unit)
+{
+    const struct operation *start = started_with(node, unit->resource);
+    const xmlNode *primitive = cib_document_find(cib_replica_document(node->replica), unit->resource);
+    HF_CLEANUP(hf_freep) char *name = start != NULL ? unit_name(start->type) : NULL;
+
+    return name != NULL && (strcmp(name, unit->name) == 0 || !modes_is_unmanaged(node, primitive));
+}
+
 static bool units_is_stray(const struct node *node, const struct unit *unit)
 {
-    return unit->active && !unit->is_outdated && started_with(node, unit->resource) == NULL &&
-           units_is_idle(node, unit);
+    return unit->active && !unit->is_outdated && !units_is_ours(node, unit) && units_is_idle(node, unit);
 }
 
 /* If only a probe has found a gated unit, its gate may not be bound to the lease yet.  The gate may also have

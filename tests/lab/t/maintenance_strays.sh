@@ -60,6 +60,26 @@ for i in 1 2 3 4 5 6 7 8; do
 done
 check "the resource is deleted" hf n1 --wait=60 --force configure delete web8
 
+story "an unmanaged resource gets another unit, which is started by hand"
+printf '[Service]\nExecStart=/bin/sleep infinity\n' | put_unit old.service
+printf '[Service]\nExecStart=/bin/sleep infinity\nExecStop=/bin/sleep 2\n' | put_unit new.service
+check "the old unit starts" hf n1 --wait=60 configure service old with vip gated=false
+check "it is unmanaged" hf n1 --wait=60 resource unmanage old
+hf n1 configure show old | sed s/systemd:old/systemd:new/ | put n1 /root/change
+check "the unit is changed" hf n1 --wait=60 configure load update /root/change
+check "status names the unit that runs" status_has "systemd:old.*Started n1"
+check "the units are swapped by hand" on n1 sh -c 'systemctl stop old && sleep 6 && systemctl start new'
+within 5 "status reports the new one" status_has "new.service runs, but the cluster did not start it"
+check "n1 is in standby" hf n1 --force node standby n1
+check "the cluster is idle" settled n1
+check "the resource is managed" hf n1 resource manage old
+within 30 "the new unit starts on n2" unit_is n2 new active
+check "it had stopped on n1" is_down n1 new
+check "the resource is deleted" hf n1 --wait=60 --force configure delete old
+check "n1 is online" hf n1 --wait=60 node online n1
+check "the VIP returns" hf n1 --wait=60 resource move vip n1
+within 30 "so does the first unit" unit_is n1 worker active
+
 story "the node is lost while it stops a second instance"
 put n2 /etc/systemd/system/worker.service.d/slow.conf <<<$'[Service]\nExecStop=/bin/sleep 45'
 check "the unit is started on n2" on n2 sh -c 'systemctl daemon-reload && systemctl start worker'
