@@ -112,16 +112,16 @@ static bool would_fail_on(const struct status_report *report, const struct statu
     const char *colon = strrchr(resource->agent, ':');
     const struct {
         enum finding_code code;
-        const char *subject;
         bool applies;
+        const char *subject;
     } obstacles[] = {
-        {FINDING_AGENT_MISSING, id, true},
-        {FINDING_PROGRAM_MISSING, id, true},
-        {FINDING_PROXY_CONFIG_REFUSED, id, true},
-        {FINDING_UNIT_NOT_ENABLED, colon != NULL ? colon + 1 : resource->agent, true},
-        {FINDING_GATE_UNAVAILABLE, NULL, resource->gate == STATUS_GATE_VERIFIED},
-        {FINDING_DAEMON_NOT_RUNNING, "holdfast-runner",
-         status_vips_find(&report->vips, resource->id) == NULL},
+        {FINDING_AGENT_MISSING, true, id},
+        {FINDING_PROGRAM_MISSING, true, id},
+        {FINDING_PROXY_CONFIG_REFUSED, true, id},
+        {FINDING_UNIT_NOT_ENABLED, true, colon != NULL ? colon + 1 : resource->agent},
+        {FINDING_GATE_UNAVAILABLE, resource->gate == STATUS_GATE_VERIFIED, NULL},
+        {FINDING_DAEMON_NOT_RUNNING, status_vips_find(&report->vips, resource->id) == NULL,
+         "holdfast-runner"},
     };
 
     for (size_t i = 0; i < HF_ARRAY_LENGTH(obstacles); i++)
