@@ -2,7 +2,7 @@
  *
  * The shell has holdfast-units watch the list of node_units(), and reports each change as NODE_UNIT.  A unit
  * that is active although the history has it stopped is a stray (strays.h).  Nothing here needs a timer while
- * no unit and no status changes. */
+ * there is no stray, and no unit and no status changes. */
 #include "daemon/cib/query.h"
 #include "daemon/node/base/modes.h"
 #include "daemon/node/local/private.h"
