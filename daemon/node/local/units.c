@@ -290,6 +290,22 @@ struct node_units node_units(const struct node *node)
     return (struct node_units){node->local->units->generation, node->local->units->list};
 }
 
+/* Has units_adopt() decide again, as if the unit had just started. */
+static void units_reconsider(struct node *node, struct unit *unit)
+{
+    unit->is_new = true;
+    unit->lock_until = 0;
+    units_look_by(node->local->units, node->now + LOOK_MS);
+}
+
+/* A reported stray has a monitor only if it replaces another unit, which has now ended. */
+static void units_monitor_failed(struct node *node, struct unit *unit)
+{
+    unit->suspect_until = node->now + RELAPSE_MS;
+    if (unit->is_left && started_with(node, unit->resource) != NULL)
+        units_reconsider(node, unit);
+}
+
 /* --- the age of a report --- */
 
 /* systemd sends no signals while it reloads, so a report can be many seconds older than a result. */
@@ -305,7 +321,7 @@ void units_result(struct node *node, const struct operation_result *result)
         return;
     if (result->op.interval_ms != 0) {
         if (result->status == RUNNER_DONE && operation_result_failed(result))
-            unit->suspect_until = node->now + RELAPSE_MS;
+            units_monitor_failed(node, unit);
         return;
     }
     unit->was_stopped = is_stop || (unit->was_stopped && !is_start);
@@ -392,7 +408,7 @@ static bool units_can_adopt(struct node *node, const struct unit *unit)
     hf_parse_bool(node_property(node, "enable-startup-probes", "true"), &probes);
     if (!probes || !modes_is_unmanaged(node, primitive) || !units_are_probed_everywhere(node_cib(node)))
         return false;
-    if (started_with(node, unit->resource) == NULL)
+    if (!units_is_ours(node, unit))
         return stray_is_sole(node, primitive);
     return unit->gated &&
            (!leases_is_serving(node, unit->resource) || leases_is_unobserved(node, unit->resource));
@@ -425,11 +441,8 @@ void units_lock_acquired(struct node *node, const char *resource)
 {
     struct unit *unit = units_find(node->local->units, resource);
 
-    if (unit == NULL || !unit->gated || !unit->active)
-        return;
-    unit->is_new = true;
-    unit->lock_until = 0;
-    units_look_by(node->local->units, node->now + LOOK_MS);
+    if (unit != NULL && unit->gated && unit->active)
+        units_reconsider(node, unit);
 }
 
 static void units_handle(struct node *node, struct unit *unit, const xmlNode *primitive,

@@ -60,16 +60,21 @@ for i in 1 2 3 4 5 6 7 8; do
 done
 check "the resource is deleted" hf n1 --wait=60 --force configure delete web8
 
+# change_unit RESOURCE UNIT
+change_unit() {
+    hf n1 configure show "$1" | sed "s/systemd:[a-z0-9]*/systemd:$2/" | put n1 /root/change &&
+        hf n1 --wait=60 configure load update /root/change
+}
+
 story "an unmanaged resource gets another unit, which is started by hand"
 printf '[Service]\nExecStart=/bin/sleep infinity\n' | put_unit old.service
 printf '[Service]\nExecStart=/bin/sleep infinity\nExecStop=/bin/sleep 2\n' | put_unit new.service
 check "the old unit starts" hf n1 --wait=60 configure service old with vip gated=false
 check "it is unmanaged" hf n1 --wait=60 resource unmanage old
-hf n1 configure show old | sed s/systemd:old/systemd:new/ | put n1 /root/change
-check "the unit is changed" hf n1 --wait=60 configure load update /root/change
+check "the unit is changed" change_unit old new
 check "status names the unit that runs" status_has "systemd:old.*Started n1"
 check "the units are swapped by hand" on n1 sh -c 'systemctl stop old && sleep 6 && systemctl start new'
-within 5 "status reports the new one" status_has "new.service runs, but the cluster did not start it"
+within 5 "the cluster adopts the new one" status_has "systemd:new.*Started n1"
 check "n1 is in standby" hf n1 --force node standby n1
 check "the cluster is idle" settled n1
 check "the resource is managed" hf n1 resource manage old
@@ -79,6 +84,33 @@ check "the resource is deleted" hf n1 --wait=60 --force configure delete old
 check "n1 is online" hf n1 --wait=60 node online n1
 check "the VIP returns" hf n1 --wait=60 resource move vip n1
 within 30 "so does the first unit" unit_is n1 worker active
+
+story "units are swapped in maintenance, and the change is undone"
+printf '[Service]\nExecStart=/usr/bin/python3 -m http.server 8080\n' | put_unit web1.service
+for gated in false true; do
+    check "the first unit starts" hf n1 --wait=60 configure service web0 with vip gated=$gated
+    check "the maintenance begins" hf n1 --wait=60 maintenance on
+    check "the unit is changed" change_unit web0 web1
+    check "the units are swapped by hand" on n1 sh -c 'systemctl stop web0 && systemctl start web1'
+    within 5 "the cluster adopts the second one" status_has "systemd:web1.*Started n1"
+    within 5 "it answers" on n2 curl -sfm 1 -o /dev/null http://n1:8080/
+    check "the change is undone" change_unit web0 web0
+    check "the maintenance ends" hf n1 --wait=60 maintenance off
+    check "the first unit runs" unit_is n1 web0 active
+    check "the second one has stopped" is_down n1 web1
+    check "the resource is deleted" hf n1 --wait=60 --force configure delete web0
+done
+
+story "the new unit of an unmanaged resource starts before the old one stops"
+check "the old unit starts" hf n1 --wait=60 configure service old with vip gated=false
+check "it is unmanaged" hf n1 --wait=60 resource unmanage old
+check "the unit is changed" change_unit old new
+check "the new unit is started" on n1 systemctl start new
+within 5 "status reports it" status_has "new.service runs, but the cluster did not start it"
+check "the old unit is stopped" on n1 systemctl stop old
+within 15 "the cluster adopts the new one" status_has "systemd:new.*Started n1"
+check "the resource is deleted" hf n1 --wait=60 --force configure delete old
+check "the new unit has stopped" is_down n1 new
 
 story "the node is lost while it stops a second instance"
 put n2 /etc/systemd/system/worker.service.d/slow.conf <<<$'[Service]\nExecStop=/bin/sleep 45'
