@@ -63,7 +63,8 @@ static struct hf_error *check_silent(const char *node)
     close(fd);
     return hf_error_new(HF_REFUSED,
                         "node '%s' is still reachable: its lock server answers\n"
-                        "hint: start Holdfast there, or power it off; use --force only if you have stopped all its resources by hand",
+                        "hint: if it has left the cluster, start Holdfast there or power it off; use --force only if "
+                        "you have stopped all its resources by hand",
                         node);
 }
 

@@ -153,7 +153,7 @@ static const char *lease_words(struct run *run, const struct resource *held)
     hf_parse_int64(hf_xml_get(node->state, NODE_LEASE_HOLD), &hold_ms);
     return hf_arena_printf(
         run->arena,
-        "%s may run on %s, which is unreachable and still holds its node lease, which it may be renewing; "
+        "%s may run on %s, which is unreachable and still holds its node lease (it may be renewing it); "
         "the takeover waits until the "
         "node has stopped its resources and releases the lease, or until the lease expires%s; a fence "
         "device%s would shorten future takeovers",
