@@ -225,17 +225,54 @@ static struct hf_error *unmanaged_check_strays(const xmlNode *resource)
     return error;
 }
 
-/* Returns why the resource would stay stopped, with a hint; or NULL.  The caller frees the result. */
+/* Returns the plan that would stop the resource, or NULL.  The caller frees *cib after the plan. */
+static struct sched_output *unmanaged_plan_stop(const xmlNode *resource, xmlDoc **cib)
+{
+    struct crm_edit edit;
+
+    *cib = xmlCopyDoc(resource->doc, 1);
+    crm_edit_begin(&edit, hf_xml_child(xmlDocGetRootElement(*cib), "configuration"));
+    crm_edit_set_attribute(&edit, resource_find(&edit, hf_xml_get_or(resource, "id", "")), "meta_attributes",
+                           "target-role", "Stopped");
+    crm_edit_end(&edit);
+    return unmanaged_schedule(*cib);
+}
+
+static bool unmanaged_is_stopped_by(struct sched_output *plan, const struct sched_service *service)
+{
+    int count = 0;
+    const struct sched_change *changes = plan == NULL ? NULL : sched_changes(plan, &count);
+
+    for (int i = 0; i < count; i++) {
+        const char *id = changes[i].resource == NULL ? NULL : sched_service_of(plan, changes[i].resource);
+
+        if (id != NULL && changes[i].from != NULL && !changes[i].blocked && strcmp(id, service->id) == 0)
+            return true;
+    }
+    return false;
+}
+
+/* Returns why the resource or one that depends on it would stay stopped, with a hint; or NULL.  The caller
+ * frees the result. */
 static char *unmanaged_describe_wait(struct sched_output *plan, const xmlNode *resource)
 {
     int count;
     const struct sched_service *services = sched_services(plan, &count);
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
+    struct sched_output *stop = NULL;
+    char *text = NULL;
 
-    for (const struct sched_service *one = services; one < services + count; one++)
-        if (one->no_restart.cause != NULL && resource_covers(resource, one->primitive))
-            return hf_asprintf("%s would not start again: %s\nhint: %s", one->id, one->no_restart.cause,
+    for (const struct sched_service *one = services; text == NULL && one < services + count; one++) {
+        if (one->no_restart.cause == NULL)
+            continue;
+        if (cib == NULL)
+            stop = unmanaged_plan_stop(resource, &cib);
+        if (resource_covers(resource, one->primitive) || unmanaged_is_stopped_by(stop, one))
+            text = hf_asprintf("%s would not start again: %s\nhint: %s", one->id, one->no_restart.cause,
                                one->no_restart.remedy);
-    return NULL;
+    }
+    sched_output_free(stop);
+    return text;
 }
 
 /* A restart would report success, although the resource stays as it is. */

@@ -14,8 +14,8 @@ enum unmanaged_request { UNMANAGED_START, UNMANAGED_STOP };
  * stop. */
 void unmanaged_warn_of_request(struct session *session, char *const *ids, int count,
                                enum unmanaged_request request);
-/* Returns HF_REFUSED if the resource, or a part of it, would keep running or stay stopped through a restart.
- */
+/* Returns HF_REFUSED if a part of the resource would keep running through a restart, or if anything that the
+ * restart stops would stay stopped. */
 struct hf_error *unmanaged_check_restart(struct session *session, const char *id) HF_MUST_CHECK;
 /* Returns HF_REFUSED if the resource runs on this node, and the cluster would leave it there. */
 struct hf_error *unmanaged_check_move(xmlDoc *cib, const char *id, const char *node) HF_MUST_CHECK;

@@ -120,6 +120,7 @@ sleep 1
 lab off n2
 within 30 "status still warns" status_has "worker would not be restarted"
 check "a restart is refused" eval 'hf n1 resource restart worker 2>&1 | grep "would not start again"'
+check "so is one of the VIP that it follows" eval 'hf n1 resource restart vip 2>&1 | grep "worker would not start again"'
 check "the unit still runs on n1" unit_is n1 worker active
 lab on n2
 within 60 "the cluster is healthy again" status_has "^Health: healthy"
