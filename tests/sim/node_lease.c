@@ -176,6 +176,20 @@ static void a_winner_that_goes_to_standby_gives_way(struct report *report)
     cluster_free(cluster);
 }
 
+static void a_winner_in_a_timed_standby_gives_way(struct report *report)
+{
+    struct cluster *cluster = make_busy(report, 0);
+
+    cut_corosync(report, cluster);
+    one_resource_expect(report, cluster, N1);
+    expect_done(report, cluster, N1,
+                "<change><create into='1'><instance_attributes id='timed'><rule id='until' score='0'>"
+                "<date_expression id='end' operation='lt' end='2100-01-01'/></rule>"
+                "<nvpair id='standby' name='standby' value='on'/></instance_attributes></create></change>");
+    one_resource_expect(report, cluster, N2);
+    cluster_free(cluster);
+}
+
 static void a_node_that_keeps_its_lease_may_stop_slowly(struct report *report)
 {
     struct cluster *cluster = make_busy(report, WATCHDOG_MS);
@@ -1645,6 +1659,7 @@ static const struct story stories[] = {
     STORY(an_idle_node_does_not_win_a_partition),
     STORY(the_offer_outlasts_a_lost_release),
     STORY(a_winner_that_goes_to_standby_gives_way),
+    STORY(a_winner_in_a_timed_standby_gives_way),
     STORY(a_node_that_keeps_its_lease_may_stop_slowly),
     STORY(watchdog_fencing_allows_for_a_slow_stop_under_the_lease),
     STORY(a_node_that_has_stopped_releases_its_lock),

@@ -51,6 +51,16 @@ equal "it says that once" 1 "$(grep -c warning "$scratch/out")"
 check "a restore says that it ends the maintenance" warns "no longer in maintenance mode" \
     hf n1 --wait=60 --force restore /root/backup --passphrase /root/phrase
 
+story "a restored resource cannot start"
+for n in n1 n2; do on $n mkdir /root/state; done
+check "it starts at first" hf n1 --wait=60 configure primitive e ocf:heartbeat:Dummy params state=/root/state/e
+check "a backup" hf n1 backup /root/second-backup --passphrase /root/phrase
+check "it is deleted" hf n1 --wait=60 --force configure delete e
+for n in n1 n2; do on $n rmdir /root/state; done
+check "the error names no temporary file" says "holdfast: the restored configuration: " \
+    hf n1 --wait=60 --force restore /root/second-backup --passphrase /root/phrase
+check "it is deleted again" hf n1 --wait=60 --force configure delete e
+
 story "standby"
 revision=$(hf n1 --json configure history | jq '[.revisions[].number | tonumber] | max')
 check "n2 enters standby" hf n1 --wait=60 node standby n2
