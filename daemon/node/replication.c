@@ -66,23 +66,31 @@ static void look_for_mention(void *context, const struct cib_status_seen *seen)
         mention->found = true;
 }
 
+/* Whether the update publishes this node's state, or marks the node as absent. */
+static bool mentions_self(const struct node *node, const struct hf_buf *bytes)
+{
+    char id[12];
+    struct mention mention = {.id = node_id_text(node->self, id)};
+
+    cib_status_update_each(bytes->data, bytes->length, look_for_mention, &mention);
+    return mention.found;
+}
+
 /* The coordinator marks all lost nodes in one update.  A node that returns before the update is delivered is
  * marked wrongly, and must republish its state.  The same holds for the mark of a node without a daemon. */
 static void contradict(struct node *node, const struct hf_buf *bytes)
 {
     char id[12];
-    struct mention mention = {.id = node_id_text(node->self, id)};
     const xmlNode *state;
 
     if (!executor_is_published(node) || node->farewell)
         return;
-    state = cib_document_node_state(cib_replica_document(node->replica), id);
+    state = cib_document_node_state(cib_replica_document(node->replica), node_id_text(node->self, id));
     if (state == NULL ||
         (strcmp(hf_xml_get_or(state, "join", ""), "member") == 0 &&
          cib_document_attribute(cib_replica_document(node->replica), id, NODE_LEFT_ALONE) == NULL))
         return;
-    cib_status_update_each(bytes->data, bytes->length, look_for_mention, &mention);
-    if (!mention.found)
+    if (!mentions_self(node, bytes))
         return;
     node_log(node, LOG_NOTICE, "this node is wrongly marked as lost; publishing its status again");
     executor_publish_again(node);
@@ -113,6 +121,9 @@ static void applied(struct node *node, const struct cib_update *update)
         controller_status_applied(node, update->bytes.data, update->bytes.length);
     if (update->status) {
         hidden_attr_applied(node, update->bytes.data, update->bytes.length);
+        if (late_attributes_are_possible(node) && update->bytes.length > 0 &&
+            !mentions_self(node, &update->bytes))
+            late_attributes_note(node, &update->bytes);
         executor_status_applied(node);
         peers_status_applied(node);
         contradict(node, &update->bytes);

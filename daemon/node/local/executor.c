@@ -569,6 +569,7 @@ void executor_publish_again(struct node *node)
 void executor_state_delivered(struct node *node)
 {
     node->local->executor.known = true;
+    late_attributes_repeat(node);
 }
 
 void executor_state_lost(struct node *node)
@@ -653,6 +654,25 @@ void executor_take_attributes(struct node *node, xmlDoc *attributes)
 void executor_forget_attributes(struct node *node)
 {
     keep(node, NULL);
+}
+
+void executor_forget_attribute(struct node *node, const char *name)
+{
+    const char *kept = node->local->executor.kept;
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *remembered = NULL;
+
+    if (kept == NULL || *kept == '\0')
+        return;
+    hf_error_free(hf_xml_parse(kept, strlen(kept), "attributes", &remembered));
+    CIB_EACH_PAIR (pair, xmlDocGetRootElement(remembered), CIB_ATTRIBUTES) {
+        if (strcmp(pair.name, name) != 0)
+            continue;
+        xmlUnlinkNode((xmlNode *)pair.element);
+        xmlFreeNode((xmlNode *)pair.element);
+        keep(node, xmlDocGetRootElement(remembered));
+        node->local->executor.attributes_digest = (struct cib_digest){0};
+        return;
+    }
 }
 
 /* Who lost this node forgets its transient attributes, such as the promotion scores that its agents gave.
@@ -784,6 +804,7 @@ void executor_history(struct node *node, const struct operation_result *listed, 
         !vip_guard_awaited(node) && (!executor->published || audit_differs(node, entries, count))) {
         executor->published = true;
         executor->known = false;
+        hf_buf_free(&executor->overtaken);
         put_state(node, entries, count, &update);
         node_status_update(node, &update, TICKET_OWN | OWN_STATE);
     }
@@ -988,6 +1009,7 @@ void executor_free(struct node *node)
     struct executor *executor = &node->local->executor;
 
     free(executor->kept);
+    hf_buf_free(&executor->overtaken);
     batching_clear(&executor->batching);
     results_free(executor->late, executor->n_late);
     end_listing(executor);

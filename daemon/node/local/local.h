@@ -75,6 +75,13 @@ void hidden_attr_applied(struct node *node, const void *update, size_t length);
 void hidden_attr_tick(struct node *node);
 int64_t hidden_attr_deadline(const struct node *node);
 
+/* --- late_attributes.c --- */
+
+/* Whether this node has yet to publish its state, or that state is under way. */
+bool late_attributes_are_possible(const struct node *node);
+/* Call with each update that is applied meanwhile, unless it is about this node's membership. */
+void late_attributes_note(struct node *node, const struct hf_buf *update);
+
 /* --- leases.c --- */
 
 /* Acquires and releases locks, and starts or stops the resources that depend on them. */

@@ -25,7 +25,8 @@ struct executor {
     struct operation *cancelling; /* recurring operations, with the key of the cancelling action */
     size_t n_cancelling, cancelling_capacity;
     struct cib_digest attributes_digest;
-    char *kept; /* this node's last <transient_attributes> as a member, or NULL */
+    char *kept;              /* this node's last <transient_attributes> as a member, or NULL */
+    struct hf_buf overtaken; /* status changes that the state under way will undo */
 };
 
 /* The schedule for comparing the runner's history with this node's part of the CIB. */
@@ -114,6 +115,8 @@ void executor_judged(struct node *node, const struct operation_result *result);
 void executor_ask_history(struct node *node);
 /* Takes ownership of the attributes that the previous daemon saved.  Accepts NULL. */
 void executor_take_attributes(struct node *node, xmlDoc *attributes);
+/* Keeps the node from restoring this transient attribute when it publishes its state. */
+void executor_forget_attribute(struct node *node, const char *name);
 /* Has the runner end a recurring operation. */
 void executor_cancel(struct node *node, const struct operation *op);
 /* Deletes the resource's history on this node. */
@@ -132,6 +135,11 @@ void executor_free(struct node *node);
 
 struct hidden_attrs *hidden_attr_new(void);
 void hidden_attr_free(struct hidden_attrs *hidden);
+
+/* --- late_attributes.c --- */
+
+/* Call when this node's state has been delivered. */
+void late_attributes_repeat(struct node *node);
 
 /* --- leases.c --- */
 
