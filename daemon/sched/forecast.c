@@ -6,22 +6,28 @@
 
 #include "daemon/sched/model.h"
 
+struct walk {
+    struct run *run;
+    const struct node *node;
+    xmlHashTable *stranded; /* if set, only these instances cause a wait, and it has no end */
+};
+
 static int64_t longer(int64_t a, int64_t b)
 {
     return a > b ? a : b;
 }
 
-static int64_t wait_for(struct run *run, const struct node *node, struct resource *rsc);
+static int64_t wait_for(const struct walk *walk, struct resource *rsc);
 
 /* The longest wait among the primitives of rsc that run on the node. */
-static int64_t wait_for_members(struct run *run, const struct node *node, struct resource *rsc)
+static int64_t wait_for_members(const struct walk *walk, struct resource *rsc)
 {
     int64_t ms = SCHED_NO_WAIT;
 
     if (rsc->kind == KIND_PRIMITIVE)
-        return sc_nodes_have(&rsc->active, node) ? wait_for(run, node, rsc) : ms;
+        return sc_nodes_have(&rsc->active, walk->node) ? wait_for(walk, rsc) : ms;
     for (int i = 0; i < rsc->children.n; i++)
-        ms = longer(ms, wait_for_members(run, node, rsc->children.at[i]));
+        ms = longer(ms, wait_for_members(walk, rsc->children.at[i]));
     return ms;
 }
 
@@ -32,44 +38,70 @@ static bool is_mandatory_start(const struct ordering *order)
 }
 
 /* The longest wait among the resources that rsc itself names or follows, ignoring its group or clone. */
-static int64_t wait_for_prerequisites(struct run *run, const struct node *node, const struct resource *rsc)
+static int64_t wait_for_prerequisites(const struct walk *walk, const struct resource *rsc)
 {
     const struct resource *parent = rsc->parent;
     int64_t ms = SCHED_NO_WAIT;
 
     for (int i = 0; i < rsc->orderings.n; i++) {
-        const struct ordering *order = &run->orderings.at[rsc->orderings.at[i]];
+        const struct ordering *order = &walk->run->orderings.at[rsc->orderings.at[i]];
 
         if (is_mandatory_start(order))
-            ms = longer(ms, wait_for_members(run, node, order->first_rsc));
+            ms = longer(ms, wait_for_members(walk, order->first_rsc));
     }
     for (int i = 0; i < rsc->this_with.n; i++)
         if (rsc->this_with.at[i]->score >= SC_INFINITY && (rsc->this_with.at[i]->flags & COLOC_EXPLICIT))
-            ms = longer(ms, wait_for_members(run, node, rsc->this_with.at[i]->primary));
+            ms = longer(ms, wait_for_members(walk, rsc->this_with.at[i]->primary));
     for (int i = 1; parent != NULL && parent->kind == KIND_GROUP && i < parent->children.n; i++)
         if (parent->children.at[i] == rsc)
-            ms = longer(ms, wait_for_members(run, node, parent->children.at[i - 1]));
+            ms = longer(ms, wait_for_members(walk, parent->children.at[i - 1]));
     return ms;
 }
 
-static int64_t wait_for(struct run *run, const struct node *node, struct resource *rsc)
+static int64_t own_wait(const struct walk *walk, struct resource *rsc)
 {
+    if (walk->stranded == NULL)
+        return sc_takeover_stop_ms(walk->run, walk->node, rsc);
+    return xmlHashLookup(walk->stranded, BAD_CAST rsc->id) != NULL ? SCHED_NO_END : SCHED_NO_WAIT;
+}
+
+static int64_t wait_for(const struct walk *walk, struct resource *rsc)
+{
+    struct forecast *known = walk->stranded != NULL ? &rsc->stranding : &rsc->forecast;
     int64_t ms;
 
-    if (rsc->forecast_on == node)
-        return rsc->forecast_ms;
-    ms = sc_takeover_stop_ms(run, node, rsc);
-    rsc->forecast_on = node;
-    rsc->forecast_ms = ms; /* breaks cycles */
+    if (known->on == walk->node)
+        return known->ms;
+    ms = own_wait(walk, rsc);
+    *known = (struct forecast){walk->node, ms}; /* breaks cycles */
     for (const struct resource *at = rsc; at != NULL; at = at->parent)
-        ms = longer(ms, wait_for_prerequisites(run, node, at));
-    rsc->forecast_ms = ms;
+        ms = longer(ms, wait_for_prerequisites(walk, at));
+    known->ms = ms;
     return ms;
+}
+
+static int64_t wait_for_instance(struct sched_output *output, const struct status_resource *instance,
+                                 xmlHashTable *stranded)
+{
+    struct resource *rsc = (struct resource *)instance->source;
+
+    if (rsc->active.n == 0)
+        return SCHED_NO_WAIT;
+    return wait_for(&(struct walk){&output->run, rsc->active.at[0], stranded}, rsc);
 }
 
 int64_t sched_forecast_stop_ms(struct sched_output *output, const struct status_resource *instance)
 {
-    struct resource *rsc = (struct resource *)instance->source;
+    return wait_for_instance(output, instance, NULL);
+}
 
-    return rsc->active.n > 0 ? wait_for(&output->run, rsc->active.at[0], rsc) : SCHED_NO_WAIT;
+void sched_forecast_strand(xmlHashTable *stranded, const struct status_resource *instance)
+{
+    xmlHashAddEntry(stranded, BAD_CAST((const struct resource *)instance->source)->id, stranded);
+}
+
+bool sched_forecast_is_stranded(struct sched_output *output, const struct status_resource *instance,
+                                xmlHashTable *stranded)
+{
+    return wait_for_instance(output, instance, stranded) == SCHED_NO_END;
 }

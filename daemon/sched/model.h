@@ -639,8 +639,10 @@ struct resource {
     const struct node *stops_on; /* the node for which stop_time was computed */
     bool stops_as_planned;       /* and whether run->is_planned was set then */
     struct stop_time stop_time;
-    const struct node *forecast_on; /* the node for which forecast_ms was computed (forecast.c) */
-    int64_t forecast_ms;
+    struct forecast {
+        const struct node *on; /* the node for which ms was computed */
+        int64_t ms;
+    } forecast, stranding; /* forecast.c */
     struct {
         int *at;
         int n, capacity;

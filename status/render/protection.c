@@ -6,6 +6,7 @@
 #include <strings.h>
 
 #include "daemon/cib/query.h"
+#include "daemon/sched/forecast.h"
 #include "lib/alloc.h"
 #include "status/find/evidence.h"
 #include "status/render/failover.h"
@@ -18,7 +19,9 @@ struct survey {
     struct hf_writer *writer;
     const struct status_model *model;
     const struct status_report *report;
-    xmlHashTable *waived; /* the ids of the primitives that ignore a failed stop */
+    xmlHashTable *waived;   /* the ids of the primitives that ignore a failed stop */
+    xmlHashTable *stranded; /* the instances that have no failover time for a reason of their own */
+    void (*visit)(struct survey *, const struct status_resource *, const struct status_node *);
     int names;
     struct {
         struct hf_buf text;
@@ -145,30 +148,46 @@ static bool has_usable_peer(const struct status_report *report, const struct sta
 
 /* An estimate does not apply to a node that has already failed.  Nor does it apply to a node that is alone,
  * because an absent node cannot know its claim.  A VIP does not depend on its owner's holdfastd.  A deleted
- * resource does not fail over. */
+ * resource does not fail over, and neither does one that already runs twice. */
 static bool has_estimate(const struct status_report *report, const struct status_resource *resource,
                          const struct status_node *node)
 {
     const struct status_vip *vip = status_vips_find(&report->vips, resource->id);
     const char *subject = vip != NULL ? vip->id : sched_service_of(report->plan, resource->id);
 
-    if (!node->online || resource->removed || !has_usable_peer(report, resource, node) ||
+    if (!node->online || resource->removed || resource->n_nodes > 1 ||
+        !has_usable_peer(report, resource, node) ||
         (subject != NULL && findings_find(&report->findings, FINDING_NO_FAILOVER, subject, NULL) != NULL))
         return false;
     return vip != NULL ||
            (!evidence_daemon_is_gone(report, node) && !evidence_daemon_is_silent(report, node));
 }
 
+static void note_if_stranded(struct survey *survey, const struct status_resource *resource,
+                             const struct status_node *node)
+{
+    if (!has_estimate(survey->report, resource, node) ||
+        failover_estimate(survey->failovers, resource, node).wait == FAILOVER_OPERATOR)
+        sched_forecast_strand(survey->stranded, resource);
+}
+
+/* The guards move a VIP regardless of other resources. */
+static bool is_held_back(const struct survey *survey, const struct status_resource *resource)
+{
+    return status_vips_find(&survey->report->vips, resource->id) == NULL &&
+           sched_forecast_is_stranded(survey->report->plan, resource, survey->stranded);
+}
+
 static void write_failover(struct survey *survey, const struct status_resource *resource,
                            const struct status_node *node)
 {
-    struct failover failover;
+    const struct failover failover = failover_estimate(survey->failovers, resource, node);
 
-    if (!has_estimate(survey->report, resource, node)) {
+    if (!has_estimate(survey->report, resource, node) ||
+        (failover.wait != FAILOVER_OPERATOR && is_held_back(survey, resource))) {
         failover_write_json(survey->writer, NULL);
         return;
     }
-    failover = failover_estimate(survey->failovers, resource, node);
     failover_write_json(survey->writer, &failover);
     failover_table_add(&survey->times, resource->id, &failover);
 }
@@ -222,8 +241,14 @@ static void survey_resource(struct survey *survey, const struct status_resource 
         const struct status_node *node = status_report_node(survey->report, resource->nodes[i]);
 
         if (node != NULL)
-            write_instance(survey, resource, node);
+            survey->visit(survey, resource, node);
     }
+}
+
+static void survey_all(struct survey *survey)
+{
+    for (int i = 0; i < survey->model->n_resources; i++)
+        survey_resource(survey, &survey->model->resources[i], false);
 }
 
 /* --- the text --- */
@@ -275,9 +300,12 @@ void protection_write(struct hf_writer *writer, const struct status_report *repo
     index_waived(survey.waived, cib_section(report->root, "resources"));
     survey.failovers = failover_context_new(report);
     survey.times.limit = survey.names;
+    survey.stranded = xmlHashCreate(0);
+    survey.visit = note_if_stranded;
+    survey_all(&survey);
     hf_write_list(writer, "protection");
-    for (int i = 0; i < model->n_resources; i++)
-        survey_resource(&survey, &model->resources[i], false);
+    survey.visit = write_instance;
+    survey_all(&survey);
     hf_write_end(writer);
     if (names != PROTECTION_NO_TEXT)
         write_text(&survey);
@@ -285,5 +313,6 @@ void protection_write(struct hf_writer *writer, const struct status_report *repo
         hf_buf_free(&survey.lines[i].text);
     failover_table_clear(&survey.times);
     failover_context_free(survey.failovers);
+    xmlHashFree(survey.stranded, NULL);
     xmlHashFree(survey.waived, NULL);
 }

@@ -375,6 +375,12 @@ situation "an unmanaged VIP has a backup" 'degraded resource-unmanaged' 'holdfas
 says "its address still fails over"
 situation "it has none" 'degraded resource-unmanaged' 'holdfast resource unmanage vip && guard n2 INIT lock-missing'
 same "no failover time is promised" 1 "$(holdfast status protection | grep -c 'no automatic failover.*vip')"
+situation "a group must follow that VIP" 'degraded resource-unmanaged (not-on-preferred-node)' \
+    'holdfast configure colocation with inf: shop vip-clone:Promoted && settle && holdfast resource unmanage vip &&
+     guard n2 MASTER lock && guard n1 INIT lock-missing'
+same "its members have no failover time either" "" "$(holdfast status protection | grep -E ' s \(.*(db|app)')"
+guard n1 BACKUP lock
+same "they have one if the VIP has a backup" 1 "$(holdfast status protection | grep -cE ' s \(.* app')"
 situation "a frozen node would keep its resources" 'degraded no-failover' 'holdfast configure property no-quorum-policy=freeze'
 says "would not fail over from n2, because no-quorum-policy=freeze"
 same "they count as parked" 1 "$(holdfast status protection | grep -c 'parked.* app ')"
