@@ -25,6 +25,7 @@
 #include "lib/durable.h"
 #include "lib/print.h"
 #include "lib/xml.h"
+#include "setup/corosync_key.h"
 #include "setup/machine.h"
 #include "setup/units.h"
 
@@ -316,6 +317,11 @@ static struct hf_error *put_file(const char *from, const char *to)
         if (rename(to, old) != 0)
             return hf_error_errno(errno, "cannot keep %s", to);
         putting.kept++;
+        if (strcmp(to, COROSYNC_KEY) == 0)
+            hf_print_message(
+                "holdfast: warning: the backup has replaced this node's keys, so it cannot reach "
+                "nodes that still use them\n"
+                "hint: to undo that, put back the files with the suffix " KEPT "\n");
     }
     putting.placed++;
     return CALL((char *)"cp", (char *)"-p", (char *)from, (char *)to);

@@ -73,7 +73,9 @@ story "restore enables the daemons"
 check "a backup is made" on n2 sh -c 'echo "a long passphrase" | holdfast backup /root/backup --passphrase -'
 check "n2 stops" hf n2 cluster stop
 check "everything is disabled" on n2 systemctl disable --now holdfast-guard holdfastd corosync
-check "restore" on n2 sh -c 'echo "a long passphrase" | holdfast restore /root/backup --passphrase -'
+check "n2 gets another key" on n2 corosync-keygen
+check "restore, which says that it replaces the key" prints "replaced this node's keys" \
+    on n2 sh -c 'echo "a long passphrase" | holdfast restore /root/backup --passphrase -'
 equal "the units are enabled" enabled "$(units n2 is-enabled holdfast-guard holdfastd corosync)"
 check "cluster restart" hf n2 cluster restart
 within 90 "the cluster is healthy" hf n1 cluster health
