@@ -1,6 +1,7 @@
 /* guard.c - see guard.h. */
 #include "daemon/holdfastd/guard.h"
 
+#include <errno.h>
 #include <linux/magic.h>
 #include <signal.h>
 #include <string.h>
@@ -42,6 +43,7 @@ struct guard_side {
     bool expected; /* there is a guard, or is to be */
     bool configured; /* it has its file */
     bool is_unread;  /* ... which was invalid */
+    bool is_vacant;  /* the last order has given up the node lease */
     uint32_t lease_ms, drain_ms;
     uint32_t longest_lease_ms;                /* that another node may be using while the lease changes */
     bool drains;                              /* guard.conf says how long */
@@ -566,8 +568,10 @@ void guard_side_serve_alone(struct guard_side *side, bool active, uint64_t term)
 
 void guard_side_node_lease(struct guard_side *side, const struct node_lease_order *order)
 {
-    if (side != NULL)
-        guard_client_node_lease(side->client, order);
+    if (side == NULL)
+        return;
+    side->is_vacant = !order->wanted && !order->occupied;
+    guard_client_node_lease(side->client, order);
 }
 
 void guard_side_revoke(struct guard_side *side, const char *node, const struct node_boot *boot)
@@ -802,10 +806,18 @@ void guard_side_take_servers(struct guard_side *side)
         kill((pid_t)status->pid, SIGHUP);
 }
 
+/* A guard that starts later would renew the lease for ever.  The file is kept, because a hung guard has it open. */
+static void void_node_lease(const struct guard_side *side)
+{
+    if (side->is_vacant && node_lease_read().is_bound && truncate(NODE_LEASE_FILE, 0) != 0)
+        hf_warn("cannot clear " NODE_LEASE_FILE ": %s", strerror(errno));
+}
+
 void guard_side_close(struct guard_side *side)
 {
     if (side == NULL)
         return;
+    void_node_lease(side);
     if (side->beat != 0)
         qb_loop_timer_del(side->loop, side->beat);
     if (side->silence != 0)

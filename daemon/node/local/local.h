@@ -141,7 +141,8 @@ void parking_written(struct node *node, bool acknowledged);
 /* In each step, before and after own_lease_settle(). */
 void parking_read(struct node *node);
 void parking_settle(struct node *node);
-/* Whether a daemon that is about to exit should first wait for its record. */
+/* Whether a daemon that is about to exit should first wait for its record, or for the release of its lease.
+ */
 bool parking_delays_farewell(struct node *node);
 int64_t parking_deadline(const struct node *node);
 

@@ -267,6 +267,13 @@ static void own_lease_send_order(struct node *node)
     node_effect_add(node, NODE_ORDER_LEASE)->lease_order = order;
 }
 
+bool own_lease_awaits_release(const struct node *node)
+{
+    const struct own_lease *lease = node->local->lease;
+
+    return lease->report.is_bound && lease->order.node != 0 && !lease->order.occupied;
+}
+
 static bool own_lease_is_valid(const struct node *node)
 {
     const struct node_lease *report = &node->local->lease->report;

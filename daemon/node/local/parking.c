@@ -169,7 +169,8 @@ bool parking_delays_farewell(struct node *node)
 
     if (parking->give_up_at == 0)
         parking->give_up_at = node->now + FAREWELL_LIMIT_MS;
-    return parking->give_up_at > node->now && (parking->is_writing || parking_is_due(node));
+    return parking->give_up_at > node->now &&
+           (parking->is_writing || parking_is_due(node) || own_lease_awaits_release(node));
 }
 
 int64_t parking_deadline(const struct node *node)

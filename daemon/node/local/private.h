@@ -228,6 +228,9 @@ void deferred_clear(struct deferred *deferred);
 
 /* --- own_lease.c --- */
 
+/* Whether the guard has yet to confirm that the node is empty.  Until then, it or its successor renews the
+ * lease. */
+bool own_lease_awaits_release(const struct node *node);
 enum admission { ADMISSION_GRANTED, ADMISSION_WAITS, ADMISSION_REFUSED };
 
 /* Whether this node uses a node lease.  Its guard may be too old, or the servers' max-hold too short. */

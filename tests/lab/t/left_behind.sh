@@ -4,11 +4,24 @@
 . "$(dirname "$0")/../stories.sh"
 . "$top/tests/lab/units.sh"
 
-story "the node of an unmanaged unit leaves"
+story "a node whose guard is stopped leaves nothing behind"
 units_cluster
 printf '[Service]\nExecStart=/bin/sleep infinity\n' | put_unit worker.service
 check "the unit starts" hf n1 --wait=60 configure primitive worker systemd:worker op monitor interval=10s
 check "it runs on n2" hf n1 --wait=60 resource move worker n2
+check "the VIP, which cannot stop without a guard, is stopped" hf n1 --wait=60 resource stop vip
+for how in stop "mask --now"; do
+    check "the command succeeds after a $how" on n2 sh -c "systemctl $how holdfast-guard && sleep 2 && timeout 30 holdfast cluster stop"
+    check "the unit has stopped" unit_is n2 worker inactive
+    check "a guard runs" on n2 sh -c 'systemctl unmask holdfast-guard && systemctl start holdfast-guard && sleep 2'
+    equal "it does not hold the node lease" 0 "$(on n2 holdfast-guard --status | grep -c 'node/2: owning')"
+    check "n2 returns" hf n2 --wait=60 cluster start
+    within 90 "so does the unit" unit_is n2 worker active
+    check "the cluster is idle" settled n1
+done
+check "the VIP is started" hf n1 --wait=60 resource start vip
+
+story "the node of an unmanaged unit leaves"
 check "it is unmanaged" hf n1 --wait=60 resource unmanage worker
 check "n2 leaves" hf n2 --force cluster stop
 check "managing it again has no effect" exits 1 hf n1 --wait=20 resource manage worker
