@@ -35,6 +35,7 @@ static struct status_vip_node parse_line(struct hf_arena *arena, const char *lin
                                     .right = right,
                                     .vrid = word(arena, line, "vrid"),
                                     .interface = word(arena, line, "interface"),
+                                    .serves = word(arena, line, "serves"),
                                     .fault = vip_attribute_after(line, "fault"),
                                     .master = strcmp(state, "MASTER") == 0,
                                     .has_right = missing == NULL,
@@ -146,6 +147,21 @@ static const bool *read_guards(struct hf_arena *arena, const xmlNode *cib, const
     return guard_down;
 }
 
+/* An unmanaged VIP keeps the addresses of its last start or reload. */
+static void read_kept(struct hf_arena *arena, struct status_vips *vips, const struct status_resource *list,
+                      int count)
+{
+    for (const struct status_resource *one = list; one < list + count; one++) {
+        struct status_vip *vip = one->managed ? NULL : (struct status_vip *)status_vips_find(vips, one->id);
+
+        read_kept(arena, vips, one->children, one->n_children);
+        if (vip == NULL || vip->owner == NULL || *vip->owner->serves == '\0')
+            continue;
+        vip->kept = vip->owner->serves;
+        vip->name = hf_arena_strndup(arena, vip->kept, strcspn(vip->kept, "/"));
+    }
+}
+
 struct status_vips status_vips_read(struct hf_arena *arena, const xmlNode *cib,
                                     const struct status_model *model)
 {
@@ -160,6 +176,7 @@ struct status_vips status_vips_read(struct hf_arena *arena, const xmlNode *cib,
         vip->name = length > 0 ? hf_arena_strndup(arena, vip->ip, length) : vip->id;
         read_nodes(arena, cib, model, guard_down, vip);
     }
+    read_kept(arena, &vips, model->resources, model->n_resources);
     return vips;
 }
 

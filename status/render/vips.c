@@ -96,7 +96,8 @@ static void write_vip(struct hf_writer *writer, const struct status_report *repo
 {
     const struct status_node *holder = evidence_unmonitored_owner(report, vip);
     HF_CLEANUP(hf_buf_free) struct hf_buf owners = {0};
-    bool with_netmask = vip->netmask != NULL && (vip->ip == NULL || strchr(vip->ip, '/') == NULL);
+    const char *shown = vip->kept != NULL ? vip->kept : vip->ip;
+    bool with_netmask = vip->netmask != NULL && (shown == NULL || strchr(shown, '/') == NULL);
 
     for (int i = 0; i < vip->n_nodes; i++)
         if (vip->nodes[i].master && !vip->nodes[i].guard_down && (vip->nodes[i].online || !vip->is_anycast))
@@ -108,7 +109,7 @@ static void write_vip(struct hf_writer *writer, const struct status_report *repo
     hf_write_string(writer, "ip", NULL, vip->ip);
     hf_write_string(writer, "cidr_netmask", NULL, vip->netmask);
     hf_write_string(writer, "owner", NULL, owners.length > 0 ? hf_buf_text(&owners) : NULL);
-    hf_write_line(writer, "  * %s (%s%s%s): %s", vip->id, vip->ip == NULL ? "no address" : vip->ip,
+    hf_write_line(writer, "  * %s (%s%s%s): %s", vip->id, shown == NULL ? "no address" : shown,
                   with_netmask ? "/" : "", with_netmask ? vip->netmask : "",
                   owners.length > 0 ? hf_buf_text(&owners) : "nowhere");
     write_ownership(writer, vip);

@@ -401,6 +401,19 @@ static void take_contested(struct vip *vip, const struct vip_state *state, int64
     vip->contested = state->contested;
 }
 
+static void put_served(struct hf_buf *line, const struct vip_state *state)
+{
+    enum { LISTED = 3 };
+    char text[46];
+
+    for (unsigned i = 0; i < state->address_count && i < LISTED; i++) {
+        guard_address_text(&state->addresses[i].address, text);
+        hf_buf_printf(line, "%s%s/%u", i == 0 ? " serves=" : ",", text, state->addresses[i].prefix);
+    }
+    if (state->address_count > LISTED)
+        hf_buf_puts(line, ",...");
+}
+
 static char *line_of(const struct vip_state *state, const struct node_event *event)
 {
     struct hf_buf line = {0};
@@ -414,6 +427,8 @@ static char *line_of(const struct vip_state *state, const struct node_event *eve
         hf_buf_printf(&line, " lease=%" PRIu32, event->vips.lease_ms);
     if (state->failover_ms > 0)
         hf_buf_printf(&line, " failover=%" PRIu32, state->failover_ms);
+    if (state->state == VRRP_MASTER)
+        put_served(&line, state);
     hf_buf_printf(&line, " interface=%s fault=%s", state->interface, state->fault);
     return hf_buf_take(&line);
 }
