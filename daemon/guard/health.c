@@ -145,6 +145,15 @@ static bool health_interface_fails(const struct vip *vip, char fault[TEXT_SIZE])
 
 /* --- other machines with the address --- */
 
+/* Clients that have learned the other machine's MAC address would keep it after the conflict has ended. */
+static void health_defend(struct guard *guard, const struct address *address)
+{
+    struct guard_update *update = update_add(guard, GUARD_DO_ANNOUNCE, UPDATE_SIZE(gate));
+
+    update->gate.address = address->state.address;
+    update->gate.times = 1;
+}
+
 /* A backup that has heard a master does not probe, so that taking over costs no time. */
 void health_probe(struct guard *guard, struct vip *vip)
 {
@@ -162,6 +171,8 @@ void health_probe(struct guard *guard, struct vip *vip)
 
         if (first || suspect || gates_has_turn(guard, &address->probe_turn))
             update_add(guard, GUARD_DO_PROBE, UPDATE_SIZE(gate))->gate.address = address->state.address;
+        if (serves && suspect && vip->claim.is_rival && address->gate == GATE_OPEN)
+            health_defend(guard, address);
     }
 }
 
@@ -234,7 +245,8 @@ void health_claimed(struct guard *guard, const struct guard_event *event)
     vip->claim.heard_at = guard->now;
     vip->claim.address = *event->claimed;
     memcpy(vip->claim.mac, event->mac, sizeof(vip->claim.mac));
-    if (family_all_master(vip)) {
+    vip->claim.is_rival = family_all_master(vip);
+    if (vip->claim.is_rival) {
         health_describe_claim(&vip->claim, text);
         health_warn(guard, vip, text);
     }

@@ -77,6 +77,7 @@ struct claim {
     int64_t heard_at; /* 0: never */
     struct gate_address address;
     uint8_t mac[VRRP_MAC_LENGTH];
+    bool is_rival; /* the last answer came while this node served the address */
 };
 
 /* A VIP's prepare and announce steps (holds.c, steps.c). */

@@ -46,6 +46,7 @@ struct entry {
     struct interface *interface;
     struct interface *outer; /* also carries client traffic; may equal interface */
     bool assigned;           /* the address may be on the interface */
+    int free_on;             /* the index of the interface, if it lacked the address when the VIP started */
     uint64_t version;        /* the interface's version at this address's last check */
     bool behind;             /* still to be added or removed to match its gate */
     bool doubted;            /* still to be verified */
@@ -377,6 +378,23 @@ static bool entry_unassign(struct addresses *addresses, struct entry *entry)
     return true;
 }
 
+/* A copy of the address that was added behind the gate would answer once the gate is gone.  An older one may
+ * be the machine's own address, or belong to the program from which the VIP has taken over. */
+static void entry_remove_copies(struct addresses *addresses, struct entry *entry)
+{
+    const struct guard_address *state = &entry->state;
+    int ifindex = entry->interface->found.ifindex, previous = -1, prefix;
+
+    if (ifindex == 0 || ifindex != entry->free_on)
+        return;
+    while ((prefix = network_foreign_prefix(addresses->network, ifindex, &state->address)) >= 0 &&
+           prefix != previous) {
+        hf_warn("VIP %s: another program added the address to %s; removing it", state->id, state->interface);
+        entry_note(entry, network_unassign(addresses->network, ifindex, &state->address, (uint8_t)prefix));
+        previous = prefix;
+    }
+}
+
 /* Repairs the gate's kernel entry if it is missing or open for too long.  Returns false if that fails. */
 static bool entry_check_gate(struct gate *gate, struct entry *entry)
 {
@@ -704,6 +722,9 @@ void addresses_protect(struct addresses *addresses, const struct guard_update *u
     needs_tell(addresses);
     entry->interface = interface_use(addresses, address->interface, entry->everywhere);
     entry->outer = interface_use(addresses, outer, entry->everywhere);
+    if (!entry->everywhere &&
+        network_foreign_prefix(addresses->network, entry->interface->found.ifindex, &address->address) < 0)
+        entry->free_on = entry->interface->found.ifindex;
     if (before != NULL) {
         interface_unuse(addresses, before, everywhere_before);
         interface_unuse(addresses, outer_before, everywhere_before);
@@ -735,6 +756,7 @@ void addresses_unprotect(struct addresses *addresses, const struct gate_address 
 
     addresses_forward(addresses, key, NULL);
     if (entry_unassign(addresses, entry)) {
+        entry_remove_copies(addresses, entry);
         entry_note(entry, gate_disarm(addresses->gate, key));
         needs_count(addresses, entry, -1);
         needs_tell(addresses);

@@ -72,6 +72,8 @@ struct hf_error *network_assign(struct network *network, int ifindex, const stru
 /* Removes the address.  A missing address is not an error. */
 struct hf_error *network_unassign(struct network *network, int ifindex, const struct gate_address *address,
                                   uint8_t prefix) HF_MUST_CHECK;
+/* The prefix length with which another program has added the address to the interface, or -1. */
+int network_foreign_prefix(struct network *network, int ifindex, const struct gate_address *address);
 /* Announces the address with gratuitous ARP (request and reply, RFC 5227 3) or an unsolicited neighbour
  * advertisement (RFC 4861 7.2.6).  Does nothing on non-Ethernet interfaces. */
 struct hf_error *network_announce(struct network *network, const struct network_interface *interface,

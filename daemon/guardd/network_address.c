@@ -339,3 +339,12 @@ struct hf_error *network_unassign(struct network *network, int ifindex, const st
         return NULL;
     return hf_error_errno(result, "cannot remove the VIP from interface %d", ifindex);
 }
+
+int network_foreign_prefix(struct network *network, int ifindex, const struct gate_address *address)
+{
+    ask_held(network);
+    for (const struct held_address *held = network->held; held < network->held + network->held_count; held++)
+        if (!held->ours && is_address(held, ifindex, address, held->prefix))
+            return held->prefix;
+    return -1;
+}

@@ -106,6 +106,12 @@ static void find_on_node(const struct status_report *report, const struct status
         findings_find(findings, FINDING_VIP_FAULT, vip->id, node->node)->cause = FINDING_PREPARE_FAILED;
     if (findings_find(findings, FINDING_VIP_FAULT, vip->id, node->node) != NULL)
         advise(vip, node, findings_find(findings, FINDING_VIP_FAULT, vip->id, node->node));
+    if (!node->contested && !node->unfit && node == vip->owner &&
+        phrase_decode(PHRASE_IN_VIP_FAULT, node->fault).code == PHRASE_ADDRESS_IN_USE)
+        finding_set_remedy(findings_add(findings, FINDING_VIP_CONTESTED, SEVERITY_DEGRADED, vip->id,
+                                        node->node, "clients may not reach %s on %s: %s", vip->id, node->node,
+                                        node->fault),
+                           "remove the address from that machine");
     if (node->contested)
         finding_set_remedy(findings_add(findings, FINDING_VIP_CONTESTED, SEVERITY_DEGRADED, vip->id,
                                         node->node, "%s is also advertised by a router outside the cluster",

@@ -61,6 +61,27 @@ within 20 "and the other" eval 'has n1 fd77::150 || has n2 fd77::150'
 on client ip address add 10.77.0.150/24 dev eth0
 within 15 "somebody takes it meanwhile: status names him" eval "hf n2 status | grep '10.77.0.150 is in use by another machine.*$mac'"
 check "the cluster keeps it" eval 'has n1 10.77.0.150 || has n2 10.77.0.150'
+check "the verdict includes it" eval '{ hf n1 cluster health || true; } | grep vip-contested'
+check "a client has learned the wrong MAC address" on arb ip neighbour replace 10.77.0.150 dev eth0 lladdr "$mac" nud reachable
+on client ip address del 10.77.0.150/24 dev eth0
+within 8 "the owner corrects that" eval "on arb ip neighbour show 10.77.0.150 | grep lladdr | grep -v $mac"
+within 20 "the finding ends" eval '! { hf n1 cluster health || true; } | grep vip-contested'
+
+story "the address is added by hand on the backup node"
+check "with two prefixes" on n2 sh -c 'ip address add 10.77.7.101/24 dev eth1 && ip address add 10.77.7.101/32 dev eth1'
+check "n2 enters standby" hf n1 --wait=30 node standby n2
+check "that does not expose the copies" only_on n1 n2 10.77.7.101
+check "the address is added before the VIP starts there" on n2 ip address add 10.77.7.101/24 dev eth1
+check "the VIP starts and stops" eval 'hf n1 --wait=30 node online n2 && hf n1 --wait=30 node standby n2'
+check "that address was left alone" on n2 ip address del 10.77.7.101/24 dev eth1
+check "n2 returns" hf n1 --wait=30 node online n2
+
+story "the address is changed in maintenance"
+check "the maintenance begins" hf n1 --wait=30 maintenance on
+check "the parameter is set" hf n1 resource param vip set ip 10.77.7.103/24
+check "status shows the address that is served" eval 'hf n1 status | grep -F "vip (10.77.7.101/24): n1"'
+check "the maintenance ends" hf n1 --wait=30 maintenance off
+check "status shows the new one" eval 'hf n1 status | grep -F "vip (10.77.7.103/24)"'
 
 story "what the owner speaks by"
 check "IPv6 from the owner to the other node and back" eval 'on n1 ping -c 1 -W 2 fd77::2 && on n2 ping -c 1 -W 2 fd77::1'
