@@ -33,11 +33,12 @@ struct unit {
     bool gated;  /* it needs a standing gate */
     bool probed; /* the cluster controls it on this node */
     bool active;
-    bool handled;          /* something has been done since it became active */
-    bool is_new;           /* it has become active, and units_adopt() has not decided about it yet */
-    int64_t lock_until;    /* ms: its adoption waits for its lock until then, or 0 */
-    bool reported;         /* as a problem of this node */
-    bool is_left;          /* it is a stray that this node will not stop */
+    bool handled;       /* something has been done since it became active */
+    bool is_new;        /* it has become active, and units_adopt() has not decided about it yet */
+    int64_t lock_until; /* ms: its adoption waits for its lock until then, or 0 */
+    bool reported;      /* as a problem of this node */
+    bool is_left;       /* it is a stray that this node will not stop */
+    bool is_urgent; /* the configuration has changed since it became a stray, so a command may be waiting */
     int64_t stray_since;   /* ms, or 0 */
     int64_t stop_since;    /* ms: when the stop of the stray began, or 0 */
     unsigned returns;      /* the stops of a stray in a row, each within RETURN_MS of the previous one */
@@ -203,6 +204,7 @@ static void units_inherit(struct unit *unit, const struct unit *was)
     unit->shared = configured.shared;
     unit->gated = configured.gated;
     unit->probed = configured.probed;
+    unit->is_urgent = was->active || was->stop_since != 0;
 }
 
 /* Under its new name, a silent second instance would compete with the owner for the lock. */
@@ -451,6 +453,8 @@ static void units_handle(struct node *node, struct unit *unit, const xmlNode *pr
     int64_t due = unit->stray_since + (verdict == STRAY_SECOND ? SECOND_GRACE_MS : SOLE_GRACE_MS);
 
     unit->is_left = verdict == STRAY_LEAVE;
+    if (verdict == STRAY_SECOND && unit->is_urgent)
+        units_report_stop(node, unit);
     if (verdict == STRAY_LEAVE) {
         HF_CLEANUP(hf_freep)
         char *text = hf_asprintf(
@@ -483,7 +487,7 @@ static void units_look(struct node *node, struct unit *unit)
     const xmlNode *primitive;
 
     if (unit->stop_since != 0) {
-        if (node->now < unit->stop_since + SLOW_STOP_MS)
+        if (!unit->is_urgent && node->now < unit->stop_since + SLOW_STOP_MS)
             units_look_by(node->local->units, unit->stop_since + SLOW_STOP_MS);
         else
             units_report_stop(node, unit);
@@ -493,7 +497,7 @@ static void units_look(struct node *node, struct unit *unit)
         return;
     if (!units_is_stray(node, unit)) {
         unit->stray_since = 0;
-        unit->is_left = false;
+        unit->is_left = unit->is_urgent = false;
         units_report(node, unit, NULL);
         return;
     }

@@ -112,6 +112,15 @@ within 15 "the cluster adopts the new one" status_has "systemd:new.*Started n1"
 check "the resource is deleted" hf n1 --wait=60 --force configure delete old
 check "the new unit has stopped" is_down n1 new
 
+story "the resource is stopped just after a start on the second node"
+put n2 /etc/systemd/system/worker.service.d/slow.conf <<<$'[Service]\nExecStop=/bin/sleep 5'
+for delay in 0.5 2; do
+    check "the unit is started on n2" on n2 sh -c "systemctl daemon-reload && systemctl start worker && sleep $delay"
+    check "the resource is stopped" hf n1 --wait=60 resource stop worker
+    check "the command has waited for the second instance" is_down n2 worker
+    check "the resource is started" hf n1 --wait=60 resource start worker
+done
+
 story "the node is lost while it stops a second instance"
 put n2 /etc/systemd/system/worker.service.d/slow.conf <<<$'[Service]\nExecStop=/bin/sleep 45'
 check "the unit is started on n2" on n2 sh -c 'systemctl daemon-reload && systemctl start worker'
