@@ -81,6 +81,9 @@ static void only_a_new_report_shows_a_stray(struct report *report)
     say(cluster, true);
     cluster_elapse(cluster, A_WHILE_MS);
     expect(report, cluster_count(cluster, "stop") == stops + 2, "a new report does");
+    say(cluster, true);
+    cluster_elapse(cluster, A_WHILE_MS);
+    expect(report, cluster_count(cluster, "stop") == stops + 3, "so does a start right after that stop");
     cluster_free(cluster);
 }
 

@@ -330,6 +330,8 @@ void units_result(struct node *node, const struct operation_result *result)
     if (result->status != RUNNER_DONE || !((is_up && unit->is_down) || (is_down && unit->active)))
         return;
     unit->is_outdated = true;
+    if (is_stop) /* if the next report shows it active, someone has started it again */
+        unit->handled = false;
     unit->ask_at = node->now + REPORT_MS;
     units_look_by(node->local->units, unit->ask_at);
 }
