@@ -93,11 +93,10 @@ static void say_trouble(struct lock_setup *arrange, const char *unreached)
     arrange->troubled = unreached != NULL;
     if (unreached != NULL)
         text = hf_asprintf(
-            "a partition can cause split-brain because there is no lock server at %s\n"
-            "hint: run 'systemctl enable --now holdfast-arbiterd' on each node%s, and open TCP port 7433 on "
-            "the nodes%s",
-            unreached, guard_side_arbiter(arrange->guard) == NULL ? "" : ", 'holdfast join' on the arbiter",
-            guard_side_arbiter(arrange->guard) == NULL ? "" : " and the arbiter");
+            "leases, which prevent split-brain, are not in use here until a lock server answers at %s\n"
+            "hint: check that holdfast-arbiterd runs there, and that TCP port 7433 is reachable%s",
+            unreached,
+            guard_side_arbiter(arrange->guard) == NULL ? "" : "; a new arbiter needs 'holdfast join'");
     event.trouble.name = "lock-servers";
     event.trouble.text = text;
     arrange->step(arrange->context, &event);

@@ -26,7 +26,7 @@ rejoins() {
     within 90 "both nodes are members" online n1 n1 n2
     within 30 "n1 has the lock servers again" on n1 test -e /var/lib/holdfast/lock-servers.conf
     within 30 "it bids for the cluster lock" eval 'on n1 holdfast-guard --status | grep "^lock cluster"'
-    within 30 "and reports no missing one" status_lacks 'there is no lock server at'
+    within 30 "and reports no missing one" status_lacks 'until a lock server answers at'
 }
 
 units_cluster
