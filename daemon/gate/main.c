@@ -354,7 +354,8 @@ static const char *find_objection(struct launch *launch, bool in_slice)
         return "none of its processes is in the gate's cgroup; hint: restart the resource, or remove "
                "gated=true";
     if (!record->had_sockets)
-        return "none of its processes has a network socket yet; hint: if this lasts, remove gated=true";
+        return "none of its processes has a network socket yet; hint: if this lasts, see the service's log; "
+               "remove gated=true only if it never uses the network";
     return NULL;
 }
 
@@ -420,6 +421,13 @@ static int monitor(struct launch *launch, int serving)
     objection = find_objection(launch, in_slice);
     if (objection == NULL)
         return code == serving ? answer(code, GATE_VERIFIED) : code;
+    /* The inspection can take seconds, in which the service may have exited. */
+    if (launch->record.cgroup != NULL && !cgroup_is_populated(launch->record.cgroup)) {
+        in_slice = false;
+        code = run_monitor(launch, &in_slice);
+        if (code != serving && code != degraded)
+            return code;
+    }
     reason = hf_asprintf("the resource is not gated, because %s", objection);
     return answer(degraded, reason);
 }

@@ -1,6 +1,7 @@
 /* redundancy.c - findings about resources that run, but incompletely or without a node to fail over to. */
 #include <string.h>
 
+#include "daemon/operation/operation.h"
 #include "lib/error_hint.h"
 #include "status/find/evidence.h"
 #include "status/find/finders.h"
@@ -177,6 +178,7 @@ static int recent_failcount(const struct status_report *report, const struct sta
 /* A failure that the cluster has recovered from affects the verdict only while it keeps recurring. */
 static void find_past_failure(const struct status_failure *failure, int count, struct findings *findings)
 {
+    bool is_warning = failure->rc == RUNNER_OCF_DEGRADED || failure->rc == RUNNER_OCF_DEGRADED_PROMOTED;
     bool flapping = count >= FLAPPING_FAILURES && count < FAILCOUNT_INFINITY;
     bool has_reason = failure->exit_reason != NULL && *failure->exit_reason != '\0';
     const char *reason = has_reason            ? failure->exit_reason
@@ -185,11 +187,11 @@ static void find_past_failure(const struct status_failure *failure, int count, s
     struct finding *finding =
         findings_add(findings, flapping ? FINDING_RESOURCE_FLAPPING : FINDING_OPERATION_FAILED,
                      flapping ? SEVERITY_DEGRADED : SEVERITY_INFO, failure->resource, failure->node,
-                     "%s: %s failed on %s: %.*s", failure->resource, failure->operation, failure->node,
-                     hf_length_before_hint(reason), reason);
+                     "%s: %s %s on %s: %.*s", failure->resource, failure->operation,
+                     is_warning ? "warned" : "failed", failure->node, hf_length_before_hint(reason), reason);
 
     if (flapping)
-        finding_append(finding, " (%d failures)", count);
+        finding_append(finding, " (%d %sfailures)", count, is_warning ? "earlier " : "");
     if (hf_hint_of(reason) != NULL)
         finding_set_remedy(finding, "%s, then run 'holdfast resource cleanup %s'", hf_hint_of(reason),
                            failure->resource);

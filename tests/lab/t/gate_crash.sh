@@ -1,0 +1,27 @@
+#!/bin/bash
+# gate_crash.sh - status does not blame the gate for a service that exits before it opens a socket.
+# shellcheck disable=SC2317 # the functions are called by check and within
+. "$(dirname "$0")/../stories.sh"
+. "$top/tests/lab/units.sh"
+
+never_blames_gate() {
+    for _ in $(seq 30); do
+        status_lacks 'not gated' || return
+        sleep 0.2
+    done
+}
+
+story "the service exits during its first monitor"
+units_cluster
+printf '[Service]\nType=exec\nExecStart=/bin/sh -c "sleep 1; exit 1"\n' | put_unit broken.service
+check "a gated unit" hf n1 configure primitive broken systemd:broken meta requires=lease gated=true op monitor interval=5s
+check "the gate is not blamed" never_blames_gate
+within 30 "the failure is reported" status_has 'broken: monitor failed'
+check "the resource is deleted" hf n1 --wait=60 --force configure delete broken
+
+story "a service that has yet to open its socket"
+printf '[Service]\nExecStart=/bin/sleep infinity\n' | put_unit slow.service
+check "a gated unit" hf n1 configure primitive slow systemd:slow meta requires=lease gated=true op monitor interval=5s
+within 30 "status says that it is not gated" status_has 'network socket yet'
+check "its monitor has not failed" status_lacks 'slow: monitor failed'
+finish
