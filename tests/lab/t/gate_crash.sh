@@ -4,19 +4,18 @@
 . "$(dirname "$0")/../stories.sh"
 . "$top/tests/lab/units.sh"
 
-never_blames_gate() {
-    for _ in $(seq 30); do
-        status_lacks 'not gated' || return
-        sleep 0.2
-    done
+# After a slow start, the monitor may end while the service still runs, so the caller repeats this.
+fails_without_blame() {
+    await 30 status_has 'broken.*Stopped' && hf n1 resource cleanup broken &&
+        await 10 status_lacks 'monitor failed|not gated' && await 30 status_has 'monitor failed|not gated' &&
+        status_lacks 'not gated'
 }
 
 story "the service exits during its first monitor"
 units_cluster
 printf '[Service]\nType=exec\nExecStart=/bin/sh -c "sleep 1; exit 1"\n' | put_unit broken.service
-check "a gated unit" hf n1 configure primitive broken systemd:broken meta requires=lease gated=true op monitor interval=5s
-check "the gate is not blamed" never_blames_gate
-within 30 "the failure is reported" status_has 'broken: monitor failed'
+check "a gated unit" hf n1 configure primitive broken systemd:broken meta requires=lease gated=true op monitor interval=5s on-fail=stop
+within 60 "the failure is reported, and the gate is not blamed" fails_without_blame
 check "the resource is deleted" hf n1 --wait=60 --force configure delete broken
 
 story "a service that has yet to open its socket"
