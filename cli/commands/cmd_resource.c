@@ -527,7 +527,7 @@ static struct hf_error *locate(struct session *session, const xmlDoc *cib, const
         hf_write_line(session->writer, "%s", vip ? promoted[i] : nodes[i]);
     if (vip && n_promoted == 0 && count > 0)
         hf_write_line(session->writer, "'%s' is promoted nowhere: no node has the address.", id);
-    if (count == 0 && n_promoted == 0 && unmanaged_awaits_probe(cib, resource))
+    if (count == 0 && n_promoted == 0 && stray == NULL && unmanaged_awaits_probe(cib, resource))
         hf_write_line(session->writer, "'%s' is being probed, and may be running.", id);
     else if (count == 0 && n_promoted == 0)
         hf_write_line(session->writer, "'%s' runs %s.", id,

@@ -139,6 +139,15 @@ static const char *doubtful_state(const struct status_resource *rsc)
     return rsc->pending != NULL && strcmp(rsc->pending, "start") == 0 ? "starting" : NULL;
 }
 
+static const char *caveat_of(const struct status_resource *rsc)
+{
+    const char *caveat = rsc != NULL ? rsc->caveat : NULL;
+
+    for (int i = 0; rsc != NULL && caveat == NULL && i < rsc->n_children; i++)
+        caveat = caveat_of(&rsc->children[i]);
+    return caveat;
+}
+
 /* Where it is now. */
 static void write_state(struct hf_writer *writer, const struct status_model *model, const char *resource)
 {
@@ -159,8 +168,10 @@ static void write_state(struct hf_writer *writer, const struct status_model *mod
     if (clone == NULL && nodes.length > 0)
         hf_write_line(writer, "  now: %s on %s", !is_certain ? "may run" : doubtful_state(rsc) != NULL ? doubtful_state(rsc) : "runs",
                       hf_buf_text(&nodes));
-    else if (clone == NULL)
+    else if (clone == NULL && caveat_of(rsc) == NULL)
         hf_write_line(writer, "  now: stopped");
+    if (caveat_of(rsc) != NULL)
+        hf_write_line(writer, "  now: %s", caveat_of(rsc));
 }
 
 /* What the scheduler would do with it. */

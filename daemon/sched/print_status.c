@@ -143,10 +143,8 @@ static void add_flags(const struct printer *p, const struct status_resource *rsc
         add_flag(&flags, "LOCKED");
     if ((p->flags & STATUS_SHOW_PENDING) && rsc->pending != NULL && strcmp(rsc->pending, "monitor") == 0)
         add_flag(&flags, "Monitoring");
-    if (rsc->lingers_on != NULL)
-        add_flag(&flags, "may still run on a lost node");
-    if (rsc->is_unprobed)
-        add_flag(&flags, "being probed, may be running");
+    if (rsc->caveat != NULL)
+        add_flag(&flags, rsc->caveat);
     if (target == ROLE_STOPPED) {
         add_flag(&flags, "disabled");
     } else if (target == ROLE_UNPROMOTED && rsc->disabled) {

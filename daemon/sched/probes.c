@@ -30,18 +30,24 @@ bool sc_was_started_on(const struct resource *rsc, const struct node *node)
     return sc_is_listed(list, rsc->id) || sc_is_listed(list, rsc->xml_id);
 }
 
+bool sc_reports_stray(const struct node *node, const struct resource *rsc)
+{
+    HF_CLEANUP(hf_freep) char *name = NULL;
+
+    if (!sc_eq(rsc->class_, "systemd") && !sc_eq(rsc->class_, "service"))
+        return false;
+    name = hf_asprintf(NODE_TROUBLE_ATTRIBUTE NODE_STRAY_TROUBLE "%s", rsc->id);
+    return sc_attr(&node->attrs, name) != NULL;
+}
+
 /* The history does not show a unit that someone else has started.  A probe ends only after the node has stopped that
  * unit, so it keeps the cluster from starting another instance meanwhile.  A node in maintenance does not stop it.
  * The probe then makes it the cluster's instance, which is right only if no other one works. */
 static bool has_stray(const struct resource *rsc, const struct node *node)
 {
-    HF_CLEANUP(hf_freep) char *name = NULL;
-
-    if ((!sc_eq(rsc->class_, "systemd") && !sc_eq(rsc->class_, "service")) || !(rsc->flags & RSC_MANAGED) ||
-        sc_is_gated(rsc) || (node->maintenance && rsc->active.n > 0 && !(rsc->flags & RSC_FAILED)))
+    if (!(rsc->flags & RSC_MANAGED) || (node->maintenance && rsc->active.n > 0 && !(rsc->flags & RSC_FAILED)))
         return false;
-    name = hf_asprintf(NODE_TROUBLE_ATTRIBUTE NODE_STRAY_TROUBLE "%s", rsc->id);
-    return sc_attr(&node->attrs, name) != NULL;
+    return sc_reports_stray(node, rsc) && !sc_is_gated(rsc);
 }
 
 /* No probe where it makes no sense: inside containers, where the state is known, where discovery is off. */

@@ -232,6 +232,21 @@ static bool outlasts_fencing(const struct run *run, const struct resource *rsc)
            (!(rsc->flags & (RSC_MANAGED | RSC_BLOCKED)) && !sc_any_managed(&run->resources));
 }
 
+static const char *find_caveat(struct run *run, const struct resource *rsc, bool is_unprobed)
+{
+    const char *lost = rsc->active.n == 0 && sc_is_gated(rsc) ? lingering_host(run, rsc) : NULL;
+
+    for (int i = 0; i < run->nodes.n; i++) {
+        const struct node *node = run->nodes.at[i];
+
+        if (node->online && sc_reports_stray(node, rsc))
+            return hf_arena_printf(run->arena, "started outside the cluster on %s", node->name);
+    }
+    if (lost != NULL)
+        return hf_arena_printf(run->arena, "may still run on %s", lost);
+    return is_unprobed ? "being probed, and may be running" : NULL;
+}
+
 static void fill_primitive(struct run *run, struct status_resource *out, const struct resource *rsc,
                            const struct node *node)
 {
@@ -251,7 +266,7 @@ static void fill_primitive(struct run *run, struct status_resource *out, const s
         out->pending = rsc->pending_task;
     out->has_own_lock = has_own_lock(run, rsc, node);
     out->is_unprobed = rsc->active.n == 0 && awaits_probe_of_owner(run, rsc);
-    out->lingers_on = rsc->active.n == 0 && sc_is_gated(rsc) ? lingering_host(run, rsc) : NULL;
+    out->caveat = find_caveat(run, rsc, out->is_unprobed);
     out->awaits_arrival = rsc->awaits_arrival;
     out->outlasts_fencing = run->fencing_enabled && outlasts_fencing(run, rsc);
     out->promotion_unconfirmed = role == ROLE_PROMOTED && is_promotion_unconfirmed(run, rsc);

@@ -66,7 +66,7 @@ static void add_finding(struct brief *brief, const struct status_report *report,
 /* --- resources --- */
 
 struct places {
-    bool is_unprobed, may_linger;
+    const char *caveat;
     struct hf_buf promoted, promoting, other, ineligible, unseen;
     const char *pending, *pending_on;
     const char *absent_owner; /* a node that has the VIP, but no holdfastd that could record it */
@@ -122,8 +122,8 @@ static void find_places(const struct status_report *report, const struct status_
     places->unmonitored = places->unmonitored || (resource->n_children == 0 && resource->unmonitored);
     places->waiting = places->waiting || resource->waiting || resource->node_unclean;
     places->blocked |= resource->blocked;
-    places->may_linger |= resource->lingers_on != NULL;
-    places->is_unprobed |= resource->is_unprobed;
+    if (resource->caveat != NULL)
+        places->caveat = resource->caveat;
     places->is_coming = places->is_coming ||
                         (resource->n_nodes == 0 && findings_find(&report->findings, FINDING_RESOURCE_STARTING,
                                                                  resource->id, NULL) != NULL);
@@ -171,7 +171,7 @@ static bool lacks_daemon(const struct status_report *report, const char *name)
 static bool has_stopped_member(const struct status_resource *resource)
 {
     for (int i = 0; resource->kind == STATUS_GROUP && i < resource->n_children; i++)
-        if (resource->children[i].n_nodes == 0 && !resource->children[i].is_unprobed)
+        if (resource->children[i].n_nodes == 0 && resource->children[i].caveat == NULL)
             return true;
     return false;
 }
@@ -191,10 +191,8 @@ static void add_resource(struct brief *brief, const struct status_report *report
         describe_places(resource, &places, report->model->have_quorum, &says);
     else if (resource->removed && places.pending == NULL) /* it may be parked on a lost node */
         hf_buf_puts(&says, "no longer configured");
-    else if (places.may_linger)
-        hf_buf_puts(&says, "may still run on a lost node");
-    else if (places.is_unprobed)
-        hf_buf_puts(&says, "being probed, and may be running");
+    else if (places.caveat != NULL)
+        hf_buf_puts(&says, places.caveat);
     else if (places.is_coming && places.pending == NULL)
         hf_buf_puts(&says, "not known to run yet");
     else if (!report->model->have_quorum && places.pending == NULL) /* the other nodes may be running it */

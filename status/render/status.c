@@ -66,6 +66,8 @@ static void write_resource(struct hf_writer *writer, const struct status_resourc
     hf_write_bool(writer, "removed", NULL, resource->removed);
     hf_write_bool(writer, "disabled", NULL, resource->disabled);
     hf_write_string(writer, "pending", NULL, resource->pending);
+    if (resource->caveat != NULL)
+        hf_write_string(writer, "caveat", NULL, resource->caveat);
     hf_write_list(writer, "nodes");
     for (int i = 0; i < resource->n_nodes; i++)
         hf_write_string(writer, NULL, NULL, resource->nodes[i]);
@@ -392,10 +394,8 @@ static void line_resource(struct hf_writer *writer, const struct status_resource
         hf_buf_puts(&line, resource->unmonitored ? " (not monitored)" : " (maintenance)");
     else if (!resource->managed)
         hf_buf_puts(&line, " (unmanaged)");
-    if (resource->lingers_on != NULL)
-        hf_buf_printf(&line, " (may still run on %s)", resource->lingers_on);
-    if (resource->is_unprobed)
-        hf_buf_puts(&line, " (being probed, and may be running)");
+    if (resource->caveat != NULL)
+        hf_buf_printf(&line, " (%s)", resource->caveat);
     if (resource->pending != NULL)
         hf_buf_printf(&line, " (%s)", resource->pending);
     hf_write_line(writer, "%s", hf_buf_text(&line));

@@ -120,13 +120,16 @@ static void page_rows(struct hf_buf *out, const json_t *status, json_t *top)
     json_object_foreach (rows, id, instances) {
         const json_t *move = js_find(json_object_get(status, "moves"), "resource", js_text(top, "id"));
         bool anycast = js_is(js_find(json_object_get(status, "vips"), "id", id), "announce", "anycast");
+        const char *caveat = js_text(json_array_get(instances, 0), "caveat");
         size_t places = 0;
 
         JS_EACH (instance, instances)
             places += json_array_size(json_object_get(instance, "nodes"));
         html(out, "<tr><th scope=row><a href='/explain?resource=%s' title='Explain its placement'>%s</a>", id,
              id);
-        if (places == 0)
+        if (*caveat != '\0')
+            html(out, " <span class='state warn'>%s</span>", caveat);
+        else if (places == 0)
             html(out, " <span class='state %s'>stopped</span>",
                  js_flag(json_array_get(instances, 0), "disabled") ? "idle" : "bad");
         if (js_find(json_object_get(status, "failures"), "resource", id) != NULL)
