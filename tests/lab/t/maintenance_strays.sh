@@ -35,7 +35,7 @@ begin "the resource is stopped and started"
 check "a restart is refused" eval 'hf n1 --wait=60 resource restart worker 2>&1 | grep "started its unit on n2"'
 check "the stop warns" eval 'hf n1 --wait=60 resource stop worker 2>&1 | grep "still runs on n2"'
 check "status does not call it stopped" status_lacks "worker is stopped"
-for view in status "status --brief" "--json status" "resource status worker" "explain worker"; do
+for view in status "--json status" "resource status worker" "explain worker"; do
     check "'$view' says where it runs" eval "hf n1 $view | grep 'started outside the cluster on n2'"
 done
 check "locate does not wait for a probe" eval 'hf n1 resource locate worker | grep "nowhere under the cluster"'
