@@ -124,19 +124,10 @@ static struct hf_error *wait_joined(struct session *session, int64_t limit_ms)
     }
 }
 
-static struct hf_error *run_wait(struct session *session, int argc, char **argv)
-{
-    int64_t limit_ms = session->wait_ms >= 0 ? session->wait_ms : START_MS;
-
-    if (argc > 1 && !parse_duration(argv[1], &limit_ms))
-        return hf_error_new(HF_USAGE, "found '%s', expected a number of seconds", argv[1]);
-    return wait_joined(session, limit_ms);
-}
-
 /* A node is alone until corosync has found the others.  The first node of a cluster may stay without quorum. */
-static void wait_briefly_for_quorum(struct session *session)
+static void wait_briefly_for_quorum(struct session *session, int64_t limit_ms)
 {
-    for (int64_t waited = 0; waited < QUORUM_MS && waited < session->wait_ms; waited += 200) {
+    for (int64_t waited = 0; waited == 0 || (waited < QUORUM_MS && waited < limit_ms); waited += 200) {
         HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;
         HF_CLEANUP(hf_error_freep)
         struct hf_error *error = session_call(session, "<query what=\"node\"/>", SESSION_CALL_MS, &reply);
@@ -148,15 +139,32 @@ static void wait_briefly_for_quorum(struct session *session)
     hf_print_message("holdfast: warning: this node has no quorum yet\n");
 }
 
+static struct hf_error *wait_started(struct session *session, int64_t limit_ms)
+{
+    int64_t deadline = hf_monotonic_ms() + limit_ms;
+    struct hf_error *error = wait_joined(session, limit_ms);
+
+    if (error == NULL)
+        wait_briefly_for_quorum(session, deadline - hf_monotonic_ms());
+    return error;
+}
+
+static struct hf_error *run_wait(struct session *session, int argc, char **argv)
+{
+    int64_t limit_ms = session->wait_ms >= 0 ? session->wait_ms : START_MS;
+
+    if (argc > 1 && !parse_duration(argv[1], &limit_ms))
+        return hf_error_new(HF_USAGE, "found '%s', expected a number of seconds", argv[1]);
+    return wait_started(session, limit_ms);
+}
+
 static struct hf_error *bring_up(struct session *session, enum units_action action, const char *done)
 {
     struct hf_error *error = change_units(session, action, done);
 
     if (error != NULL || session->wait_ms < 0 || machine_is_arbiter())
         return error;
-    error = wait_joined(session, session->wait_ms);
-    if (error == NULL)
-        wait_briefly_for_quorum(session);
+    error = wait_started(session, session->wait_ms);
     return error != NULL ? error : session_settle(session, session->wait_ms);
 }
 
@@ -339,7 +347,7 @@ static const struct command commands[] = {
      COMMAND_CLUSTER, COMPLETE_NOTHING},
     {"disable", "", "Do not start the cluster services on this machine at boot", "", run_disable, NULL,
      COMMAND_CLUSTER, COMPLETE_NOTHING},
-    {"wait_for_startup", "[SECONDS]", "Wait until this machine's daemon has joined the cluster", "30",
+    {"wait_for_startup", "[SECONDS]", "Wait until this machine's daemon has started; warn if it gets no quorum", "30",
      run_wait, NULL, COMMAND_CLUSTER, COMPLETE_NOTHING},
 };
 

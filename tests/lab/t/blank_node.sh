@@ -18,6 +18,7 @@ rebuild_n1() {
 
 stays_idle() {
     within 45 "status says why n1 has no quorum" status_has "n1 has no stored state"
+    check "wait_for_startup warns" eval 'hf n1 cluster wait_for_startup 2 2>&1 | grep "no quorum yet"'
     check "the configuration cannot be restored there" says 'no quorum' restore
 }
 
