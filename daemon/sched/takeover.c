@@ -168,14 +168,16 @@ static void visit_instance(const struct visit *visit, const struct resource *fir
 }
 
 /* The node may have missed the change that disabled the resource.  If its history is lost, only the parking
- * record still shows the resource. */
+ * record still shows the resource.  The same holds for a unit that was started by hand. */
 static bool is_known_to_be_stopped(const struct visit *visit, const struct resource *rsc)
 {
     const struct node *node = visit->node;
-    bool keeps_resources = visit->is_for_parking
-                               ? sc_is_listed(sc_attr(&node->attrs, HISTORY_PARKED), rsc->xml_id)
-                               : node->lost.heard && !node->lost.joining;
+    const char *record = sc_attr(&node->attrs, HISTORY_PARKED);
+    bool keeps_resources =
+        visit->is_for_parking ? sc_is_listed(record, rsc->xml_id) : node->lost.heard && !node->lost.joining;
 
+    if (visit->is_for_parking && keeps_resources && !sc_eq(record, HISTORY_PARKED_ALL))
+        return false;
     return sc_is_disabled(rsc) &&
            !(keeps_resources && (node->state == NULL || sc_histories(visit->run, visit->node)->n == 0));
 }
