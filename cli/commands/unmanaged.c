@@ -322,6 +322,8 @@ static void unmanaged_warn_of_absent(const struct status_resource *list, int cou
             (one->waiting || one->unmonitored || one->node_unclean) && resource_covers(within, one->id))
             hf_print_message("holdfast: warning: the cluster cannot tell whether %s still runs on %s\n",
                              one->id, one->nodes[0]);
+        if (one->n_nodes > 0 && one->caveat != NULL && resource_covers(within, one->id))
+            hf_print_message("holdfast: warning: %s: %s\n", one->id, one->caveat);
     }
 }
 

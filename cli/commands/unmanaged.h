@@ -19,7 +19,7 @@ void unmanaged_warn_of_request(struct session *session, char *const *ids, int co
 struct hf_error *unmanaged_check_restart(struct session *session, const char *id) HF_MUST_CHECK;
 /* Returns HF_REFUSED if the resource runs on this node, and the cluster would leave it there. */
 struct hf_error *unmanaged_check_move(xmlDoc *cib, const char *id, const char *node) HF_MUST_CHECK;
-/* Warns if the resource's last known node is out of reach. */
+/* Warns if the resource's last known node is out of reach, or a node reports another state. */
 void unmanaged_warn_of_location(const xmlDoc *cib, const xmlNode *resource);
 /* Warns about the resources that keep running when holdfastd stops on this node. */
 void unmanaged_warn_of_stop(struct session *session);

@@ -282,8 +282,8 @@ void sc_schedule_probes(struct run *run);
 void sc_order_probes(struct run *run);
 /* Whether the node had started the resource when it last lost history. */
 bool sc_was_started_on(const struct resource *rsc, const struct node *node);
-/* Whether the node reports that someone else has started the unit. */
-bool sc_reports_stray(const struct node *node, const struct resource *rsc);
+/* Whether the node reports this problem with the unit, such as NODE_STRAY_TROUBLE. */
+bool sc_reports_unit(const struct node *node, const struct resource *rsc, const char *trouble);
 void sc_order_removed(struct run *run);
 /* Of replacements.c: makes new resources wait for the deleted ones that they may replace. */
 /* Whether the resource is exclusive and has never run, so that it may be a deleted one under another id. */

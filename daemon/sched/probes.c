@@ -30,13 +30,13 @@ bool sc_was_started_on(const struct resource *rsc, const struct node *node)
     return sc_is_listed(list, rsc->id) || sc_is_listed(list, rsc->xml_id);
 }
 
-bool sc_reports_stray(const struct node *node, const struct resource *rsc)
+bool sc_reports_unit(const struct node *node, const struct resource *rsc, const char *trouble)
 {
     HF_CLEANUP(hf_freep) char *name = NULL;
 
     if (!sc_eq(rsc->class_, "systemd") && !sc_eq(rsc->class_, "service"))
         return false;
-    name = hf_asprintf(NODE_TROUBLE_ATTRIBUTE NODE_STRAY_TROUBLE "%s", rsc->id);
+    name = hf_asprintf(NODE_TROUBLE_ATTRIBUTE "%s%s", trouble, rsc->id);
     return sc_attr(&node->attrs, name) != NULL;
 }
 
@@ -47,7 +47,7 @@ static bool has_stray(const struct resource *rsc, const struct node *node)
 {
     if (!(rsc->flags & RSC_MANAGED) || (node->maintenance && rsc->active.n > 0 && !(rsc->flags & RSC_FAILED)))
         return false;
-    return sc_reports_stray(node, rsc) && !sc_is_gated(rsc);
+    return sc_reports_unit(node, rsc, NODE_STRAY_TROUBLE) && !sc_is_gated(rsc);
 }
 
 /* No probe where it makes no sense: inside containers, where the state is known, where discovery is off. */

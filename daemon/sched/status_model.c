@@ -235,13 +235,18 @@ static bool outlasts_fencing(const struct run *run, const struct resource *rsc)
 static const char *find_caveat(struct run *run, const struct resource *rsc, bool is_unprobed)
 {
     const char *lost = rsc->active.n == 0 && sc_is_gated(rsc) ? lingering_host(run, rsc) : NULL;
+    HF_CLEANUP(hf_buf_free) struct hf_buf reports = {0};
 
     for (int i = 0; i < run->nodes.n; i++) {
         const struct node *node = run->nodes.at[i];
 
-        if (node->online && sc_reports_stray(node, rsc))
-            return hf_arena_printf(run->arena, "started outside the cluster on %s", node->name);
+        if (node->online && sc_reports_unit(node, rsc, NODE_STRAY_TROUBLE))
+            hf_buf_printf(&reports, ", started outside the cluster on %s", node->name);
+        else if (node->online && sc_reports_unit(node, rsc, NODE_INACTIVE_TROUBLE))
+            hf_buf_printf(&reports, ", not running on %s", node->name);
     }
+    if (reports.length > 0)
+        return hf_arena_strdup(run->arena, reports.data + strlen(", "));
     if (lost != NULL)
         return hf_arena_printf(run->arena, "may still run on %s", lost);
     return is_unprobed ? "being probed, and may be running" : NULL;
