@@ -4,6 +4,7 @@
 
 #include "daemon/sched/history.h"
 #include "daemon/sched/takeover.h"
+#include "proto/attributes.h"
 
 static struct names maintenance_parse(struct run *run, const char *list)
 {
@@ -134,6 +135,13 @@ static const char *maintenance_note_started(struct run *run, struct node *node, 
     return list;
 }
 
+/* Such an instance is behind the standing gate.  In the history, it would block the owner's recovery. */
+static bool maintenance_is_silent_stray(const struct node *node, const struct resource *rsc)
+{
+    return sc_is_gated(rsc) && sc_eq(rsc->class_, "systemd") && rsc->active.n > 0 &&
+           sc_reports_unit(node, rsc, NODE_STRAY_TROUBLE);
+}
+
 /* The maintenance may end while the node is away, so the node must first park what was started by hand. */
 static void maintenance_before_leaving(struct run *run, struct node *node, const struct names *unmanaged,
                                        sched_history_handler *handler, void *context)
@@ -145,7 +153,7 @@ static void maintenance_before_leaving(struct run *run, struct node *node, const
         struct resource *rsc = all->at[i].id == NULL ? NULL : maintenance_resource(run, all->at[i].id);
 
         if (rsc != NULL && (node->maintenance || sc_names_get(unmanaged, rsc->xml_id) != NULL) &&
-            !sc_may_be_running(&all->at[i], &promoted) &&
+            !sc_may_be_running(&all->at[i], &promoted) && !maintenance_is_silent_stray(node, rsc) &&
             maintenance_is_outdated(run, node, rsc, &all->at[i]))
             handler(context, node->id, all->at[i].id, NULL);
     }

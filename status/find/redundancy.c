@@ -159,7 +159,7 @@ static void find_duplicates(const struct status_resource *list, int count, struc
         finding_set_remedy(
             findings_add(findings, FINDING_RESOURCE_DUPLICATED, SEVERITY_DEGRADED, resource->id, NULL,
                          "%s was last seen active on both %s and %s, and the cluster stops neither instance "
-                         "because it is not managed, or a node is in maintenance",
+                         "because it is not managed, or a node is in maintenance or has left",
                          resource->id, resource->nodes[0], resource->nodes[1]),
             "if it really runs twice, stop one instance by hand; then run 'holdfast resource refresh %s'",
             resource->id);
