@@ -443,6 +443,16 @@ static struct hf_error *open_backup(const char *source, const char *passphrase, 
     return error != NULL ? error : CALL((char *)"tar", (char *)"-C", (char *)top, (char *)"-xpzf", plain);
 }
 
+static void warn_of_other_node(const char *folder, const char *host, const char *node)
+{
+    HF_CLEANUP(hf_freep) char *own = hf_asprintf("%s/nodes/%s", folder, host);
+
+    if (access(own, F_OK) == 0)
+        hf_print_message("holdfast: warning: this machine is named %s, but --node selects the files of %s\n"
+                         "hint: to restore the files of %s, run the command without --node\n",
+                         host, node, host);
+}
+
 struct hf_error *run_restore(struct session *session, int argc, char **argv)
 {
     const char *file = take_value("--passphrase", &argc, argv), *node = take_value("--node", &argc, argv);
@@ -465,6 +475,9 @@ struct hf_error *run_restore(struct session *session, int argc, char **argv)
     if (error != NULL)
         return error;
     folder = hf_asprintf("%s/backup", top);
-    return is_member(session) ? restore_cluster(session, folder)
-                              : restore_machine(session, folder, node != NULL ? node : host);
+    if (is_member(session))
+        return restore_cluster(session, folder);
+    if (node != NULL && strcmp(node, host) != 0)
+        warn_of_other_node(folder, host, node);
+    return restore_machine(session, folder, node != NULL ? node : host);
 }
