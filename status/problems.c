@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "daemon/cib/query.h"
+#include "daemon/sched/history.h"
 #include "fence/request.h"
 #include "lib/alloc.h"
 #include "lib/error_hint.h"
@@ -28,7 +29,9 @@ static struct status_problem classify(const xmlNode *state, const struct cib_pai
                                      hf_xml_get_or(state, "uname", "?"),
                                      pair->value,
                                      hf_length_before_hint(pair->value),
-                                     hf_hint_of(pair->value)};
+                                     hf_hint_of(pair->value),
+                                     cib_transient(state, HISTORY_LEFT_ALONE) != NULL ? " (before it left)"
+                                                                                      : ""};
 
     for (size_t i = 0; i < HF_ARRAY_LENGTH(codes); i++)
         if (strcmp(codes[i].name, problem.name) == 0)
@@ -43,6 +46,7 @@ static struct status_problem classify(const xmlNode *state, const struct cib_pai
         /* The text lists the devices, so more results can follow a hint. */
         problem.message_length = (int)strlen(problem.text);
         problem.hint = NULL;
+        problem.when = "";
     }
     return problem;
 }

@@ -15,6 +15,7 @@ struct status_problem {
     const char *text;
     int message_length; /* of the text without its hint */
     const char *hint;   /* or NULL */
+    const char *when;   /* follows the node's name; empty unless the node can no longer withdraw the report */
 };
 
 struct status_problems {

@@ -534,7 +534,7 @@ static struct hf_error *locate(struct session *session, const xmlDoc *cib, const
                       stray != NULL           ? "nowhere under the cluster's control"
                       : is_lease_awaited(cib) ? "on no online node"
                                               : "nowhere");
-    if (stray != NULL)
+    if (stray != NULL && count == 0)
         hf_print_message("holdfast: warning: %s was started on %s, but not by the cluster\n", id, stray);
     free_nodes(nodes, count);
     free_nodes(promoted, n_promoted);

@@ -136,6 +136,8 @@ static const char *doubtful_state(const struct status_resource *rsc)
         return "may run";
     if (rsc->failed)
         return rsc->n_nodes == 1 ? "failed" : "may run";
+    if (rsc->is_contradicted || (rsc->maintenance && rsc->pending == NULL))
+        return "last seen";
     return rsc->pending != NULL && strcmp(rsc->pending, "start") == 0 ? "starting" : NULL;
 }
 

@@ -71,6 +71,7 @@ struct status_resource {
     bool waiting; /* for takeover from a lost node, where it may still run */
     bool is_unprobed; /* it counts as stopped only until the node that started it has probed it again */
     const char *caveat; /* how the truth may differ from `nodes', or NULL */
+    bool is_contradicted; /* its node reports that the unit is not running */
     bool unseen;  /* it is waiting, although that node has not reported it in this role */
     bool promotion_unconfirmed; /* the role is Promoted only because a promotion is pending or has failed */
     bool managed;

@@ -272,6 +272,7 @@ static void fill_primitive(struct run *run, struct status_resource *out, const s
     out->has_own_lock = has_own_lock(run, rsc, node);
     out->is_unprobed = rsc->active.n == 0 && awaits_probe_of_owner(run, rsc);
     out->caveat = find_caveat(run, rsc, out->is_unprobed);
+    out->is_contradicted = rsc->active.n == 1 && sc_reports_unit(rsc->active.at[0], rsc, NODE_INACTIVE_TROUBLE);
     out->awaits_arrival = rsc->awaits_arrival;
     out->outlasts_fencing = run->fencing_enabled && outlasts_fencing(run, rsc);
     out->promotion_unconfirmed = role == ROLE_PROMOTED && is_promotion_unconfirmed(run, rsc);

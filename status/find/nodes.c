@@ -173,11 +173,12 @@ void find_node_problems(const struct status_report *report, struct findings *fin
         const struct status_problem *problem = &report->problems.item[i];
         bool fencing = problem->code == FINDING_FENCE_TEST_FAILED;
         bool is_outage = problem->code == FINDING_RESOURCE_STOPPED;
-        struct finding *finding = findings_add(
-            findings, problem->code,
-            is_outage && !is_instance(report, problem->name) ? SEVERITY_DOWN : SEVERITY_DEGRADED,
-            problem->code == FINDING_NODE_PROBLEM || is_outage ? problem->name : problem->node, problem->node,
-            "%s%s %.*s", problem->node, fencing ? "" : ":", problem->message_length, problem->text);
+        struct finding *finding =
+            findings_add(findings, problem->code,
+                         is_outage && !is_instance(report, problem->name) ? SEVERITY_DOWN : SEVERITY_DEGRADED,
+                         problem->code == FINDING_NODE_PROBLEM || is_outage ? problem->name : problem->node,
+                         problem->node, "%s%s%s %.*s", problem->node, problem->when, fencing ? "" : ":",
+                         problem->message_length, problem->text);
 
         if (problem->hint != NULL)
             finding_set_remedy(finding, "%s", problem->hint);

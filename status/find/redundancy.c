@@ -134,6 +134,8 @@ static void find_for_service(const struct status_report *report, const struct sc
 static void find_duplicates(const struct status_resource *list, int count, struct findings *findings)
 {
     for (const struct status_resource *resource = list; resource < list + count; resource++) {
+        struct finding *finding;
+
         if (resource->kind == STATUS_GROUP)
             find_duplicates(resource->children, resource->n_children, findings);
         if (resource->kind != STATUS_PRIMITIVE || resource->n_nodes < 2 || resource->managed ||
@@ -156,13 +158,19 @@ static void find_duplicates(const struct status_resource *list, int count, struc
                 "stop one instance by hand, then run 'holdfast resource cleanup %s'", resource->id);
             continue;
         }
-        finding_set_remedy(
+        finding =
             findings_add(findings, FINDING_RESOURCE_DUPLICATED, SEVERITY_DEGRADED, resource->id, NULL,
                          "%s was last seen active on both %s and %s, and the cluster stops neither instance "
                          "because it is not managed, or a node is in maintenance or has left",
-                         resource->id, resource->nodes[0], resource->nodes[1]),
-            "if it really runs twice, stop one instance by hand; then run 'holdfast resource refresh %s'",
-            resource->id);
+                         resource->id, resource->nodes[0], resource->nodes[1]);
+        if (resource->unmonitored)
+            finding_set_remedy(finding, "run 'holdfast cluster start' on the node that has left; until then, "
+                                        "neither instance is restarted if it fails");
+        else
+            finding_set_remedy(
+                finding,
+                "if it really runs twice, stop one instance by hand; then run 'holdfast resource refresh %s'",
+                resource->id);
     }
 }
 

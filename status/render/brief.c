@@ -202,6 +202,8 @@ static void add_resource(struct brief *brief, const struct status_report *report
                     places.pending != NULL && strcmp(places.pending, "stop") == 0 ? "stopping" : "stopped");
     if (runs && !places.is_coming && places.pending == NULL && has_stopped_member(resource))
         hf_buf_puts(&says, ", partly stopped");
+    if (runs && places.caveat != NULL && resource->kind == STATUS_PRIMITIVE)
+        hf_buf_printf(&says, ", %s", places.caveat);
     if (runs && resource->removed)
         hf_buf_puts(&says, ", no longer configured");
     if (places.failed)

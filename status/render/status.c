@@ -142,8 +142,8 @@ static void write_troubles(struct hf_writer *writer, const struct status_problem
         hf_write_string(writer, "node", NULL, problems->item[i].node);
         hf_write_string(writer, "trouble", NULL, problems->item[i].text);
         hf_write_end(writer);
-        hf_write_line(writer, "  * %s: %.*s", problems->item[i].node, problems->item[i].message_length,
-                      problems->item[i].text);
+        hf_write_line(writer, "  * %s%s: %.*s", problems->item[i].node, problems->item[i].when,
+                      problems->item[i].message_length, problems->item[i].text);
         if (problems->item[i].hint != NULL)
             hf_write_line(writer, "    hint: %s", problems->item[i].hint);
     }
