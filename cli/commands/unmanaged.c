@@ -12,6 +12,7 @@
 #include "lib/print.h"
 #include "lib/xml.h"
 #include "lib/zone.h"
+#include "proto/attributes.h"
 #include "proto/node_lease.h"
 #include "setup/machine.h"
 #include "status/problems.h"
@@ -301,13 +302,32 @@ struct hf_error *unmanaged_check_restart(struct session *session, const char *id
 
 /* --- moves and nodes --- */
 
+static struct hf_error *unmanaged_check_followers(const xmlDoc *cib, const char *id, const char *node)
+{
+    struct sched_output *plan = unmanaged_schedule(cib);
+    int count = 0;
+    const struct sched_service *services = plan == NULL ? NULL : sched_services(plan, &count);
+    struct hf_error *error = NULL;
+
+    for (int i = 0; i < count && error == NULL; i++)
+        if (services[i].unmanaged_follower != NULL &&
+            resource_covers(resource_in(cib, id), services[i].primitive))
+            error =
+                hf_error_new(HF_REFUSED,
+                             "%s would stay on %s without '%s', because the cluster does not manage it now\n"
+                             "hint: 'holdfast explain %s' shows why; use --force to move the address anyway",
+                             services[i].unmanaged_follower, node, id, services[i].unmanaged_follower);
+    sched_output_free(plan);
+    return error;
+}
+
 struct hf_error *unmanaged_check_move(xmlDoc *cib, const char *id, const char *node)
 {
     HF_CLEANUP(hf_freep)
     char *found = unmanaged_find(cib, (struct search){.within = resource_in(cib, id), .node = node});
 
     if (*found == '\0')
-        return NULL;
+        return unmanaged_check_followers(cib, id, node);
     return hf_error_new(HF_REFUSED,
                         "'%s' cannot leave %s while the cluster does not manage it there\n"
                         "hint: 'holdfast explain %s' shows why",
@@ -385,6 +405,11 @@ void unmanaged_warn_of_stop(struct session *session)
             "hint: they may keep running on %s until you stop them; if this command waits for a "
             "resource that they need, let the cluster manage them again\n",
             found, self);
+    CIB_EACH_TRANSIENT (pair, cib_node_state(xmlDocGetRootElement(cib), self),
+                        NODE_TROUBLE_ATTRIBUTE NODE_STRAY_TROUBLE)
+        hf_print_message("holdfast: warning: %s was started on %s outside the cluster, and may keep running\n"
+                         "hint: unless it is gated, no other node can start or restart it until %s is back\n",
+                         pair.suffix, self, self);
 }
 
 void unmanaged_warn_of_standby(struct session *session, const char *node)

@@ -4,6 +4,8 @@
 . "$(dirname "$0")/../stories.sh"
 . "$top/tests/lab/units.sh"
 
+prints() { hf "${@:2}" >"$scratch/output" 2>&1; cat "$scratch/output"; grep -q -- "$1" "$scratch/output"; } # PATTERN NODE ARG...
+
 begin() { # STORY
     story "$1"
     check "maintenance begins" hf n1 --wait=60 maintenance on
@@ -16,10 +18,22 @@ units_cluster
 printf '[Service]\nExecStart=/bin/sleep infinity\n' | put_unit worker.service
 check "the unit starts on n1" hf n1 --wait=60 configure service worker with vip gated=false stop-timeout=3s
 
+story "the VIP of an unmanaged service"
+check "the service becomes unmanaged" hf n1 --wait=60 resource unmanage worker
+check "a move is refused" prints "worker would stay on n1" n1 resource move vip n2
+check "so is a ban" prints "worker would stay on n1" n1 resource ban vip n1
+check "the service is managed again" hf n1 --wait=60 resource manage worker
+
 begin "the node leaves the cluster"
-check "n2 stops" hf n2 cluster stop
+within 20 "explain does not say that it runs on n1" prints "now: last seen on n1" n1 explain worker
+within 20 "the brief status names the other instance" prints "worker.*started outside the cluster on n2" n1 status --brief
+check "a backup is made" on n1 sh -c 'echo correct horse battery >/tmp/pass && holdfast backup /tmp/backup --passphrase /tmp/pass'
+check "n2 stops with a warning" prints "worker was started on n2 outside the cluster" n2 cluster stop
+on n1 tar -C /tmp -c pass backup | on n2 tar -C /tmp -x
+check "a restore of the wrong node warns" prints "this machine is named n2" n2 --dry-run restore /tmp/backup --node n1 --passphrase /tmp/pass
 check "maintenance ends" hf n1 maintenance off
 within 30 "locate says that n1 does not run it" eval 'hf n1 resource locate worker 2>&1 | grep "not running on n1"'
+check "status does not present n2's report as current" status_lacks "n2: the unit"
 check "n2 starts" hf n2 --wait=60 cluster start
 within 30 "the unit returns to n1" unit_is n1 worker active
 check "the failures are cleared" hf n1 --wait=60 resource cleanup
