@@ -302,32 +302,13 @@ struct hf_error *unmanaged_check_restart(struct session *session, const char *id
 
 /* --- moves and nodes --- */
 
-static struct hf_error *unmanaged_check_followers(const xmlDoc *cib, const char *id, const char *node)
-{
-    struct sched_output *plan = unmanaged_schedule(cib);
-    int count = 0;
-    const struct sched_service *services = plan == NULL ? NULL : sched_services(plan, &count);
-    struct hf_error *error = NULL;
-
-    for (int i = 0; i < count && error == NULL; i++)
-        if (services[i].unmanaged_follower != NULL &&
-            resource_covers(resource_in(cib, id), services[i].primitive))
-            error =
-                hf_error_new(HF_REFUSED,
-                             "%s would stay on %s without '%s', because the cluster does not manage it now\n"
-                             "hint: 'holdfast explain %s' shows why; use --force to move the address anyway",
-                             services[i].unmanaged_follower, node, id, services[i].unmanaged_follower);
-    sched_output_free(plan);
-    return error;
-}
-
 struct hf_error *unmanaged_check_move(xmlDoc *cib, const char *id, const char *node)
 {
     HF_CLEANUP(hf_freep)
     char *found = unmanaged_find(cib, (struct search){.within = resource_in(cib, id), .node = node});
 
     if (*found == '\0')
-        return unmanaged_check_followers(cib, id, node);
+        return NULL;
     return hf_error_new(HF_REFUSED,
                         "'%s' cannot leave %s while the cluster does not manage it there\n"
                         "hint: 'holdfast explain %s' shows why",

@@ -17,7 +17,7 @@ void unmanaged_warn_of_request(struct session *session, char *const *ids, int co
 /* Returns HF_REFUSED if a part of the resource would keep running through a restart, or if anything that the
  * restart stops would stay stopped. */
 struct hf_error *unmanaged_check_restart(struct session *session, const char *id) HF_MUST_CHECK;
-/* Returns HF_REFUSED if the cluster would leave the VIP, or a resource that needs it, on this node. */
+/* Returns HF_REFUSED if the resource runs on this node, and the cluster would leave it there. */
 struct hf_error *unmanaged_check_move(xmlDoc *cib, const char *id, const char *node) HF_MUST_CHECK;
 /* Warns if the resource's last known node is out of reach, or a node reports another state. */
 void unmanaged_warn_of_location(const xmlDoc *cib, const xmlNode *resource);

@@ -458,8 +458,6 @@ static void add_service(struct run *run, struct resource *rsc, struct services *
             service.alone = stopped_follower(run, rsc, node);
         if (service.alone.cause == NULL)
             service.alone = stranded_follower(run, rsc, node, false);
-        if (service.alone.cause == NULL)
-            service.unmanaged_follower = stranded_follower(run, rsc, NULL, false).on;
         service.trailing = stranded_follower(run, rsc, node, true);
         service.no_spare = missing_spare(run, rsc, node);
     }

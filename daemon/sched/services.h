@@ -36,8 +36,6 @@ struct sched_service {
     struct sched_reason alone;
     /* For an address: the managed resource (on) that has yet to follow it from another node. */
     struct sched_reason trailing;
-    /* For an address: an unmanaged resource that needs it and runs on its node, or NULL. */
-    const char *unmanaged_follower;
 };
 
 /* Needs input->show_scores. The array belongs to the output. */

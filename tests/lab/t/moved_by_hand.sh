@@ -18,12 +18,6 @@ units_cluster
 printf '[Service]\nExecStart=/bin/sleep infinity\n' | put_unit worker.service
 check "the unit starts on n1" hf n1 --wait=60 configure service worker with vip gated=false stop-timeout=3s
 
-story "the VIP of an unmanaged service"
-check "the service becomes unmanaged" hf n1 --wait=60 resource unmanage worker
-check "a move is refused" prints "worker would stay on n1" n1 resource move vip n2
-check "so is a ban" prints "worker would stay on n1" n1 resource ban vip n1
-check "the service is managed again" hf n1 --wait=60 resource manage worker
-
 begin "the node leaves the cluster"
 within 20 "explain does not say that it runs on n1" prints "now: last seen on n1" n1 explain worker
 within 20 "the brief status names the other instance" prints "worker.*started outside the cluster on n2" n1 status --brief
