@@ -12,6 +12,23 @@ keepalived_pair() { hf n1 "$@" import /root/keepalived.conf --id n1 --peer /root
 lock_token() { on "$1" holdfast-guard --status --json | jq -r '.locks[] | select((.lock | startswith("vip/")) and .state == "owning") | .token'; }
 takeovers() { lab log "$1" | grep -c 'the guard took over this VIP'; }
 took_over() { [ "$(takeovers "$1")" -gt "$2" ]; } # NODE COUNT
+demotions() { lab log n1 | grep -c 'demote of web: done'; }
+offer_ended() { took_over n1 "$1" || [ "$(demotions)" -gt "$2" ]; } # TAKEOVERS DEMOTIONS
+
+# The coordinator may demote the owner before it learns of the offer.  The owner then does not ask for the lock again.
+miss_turn() {
+    local taken demoted
+    for _ in 1 2 3; do
+        taken=$(takeovers n1) demoted=$(demotions)
+        on n2 pkill -STOP -x holdfast-guard
+        on n1 touch /tmp/fail
+        await 20 offer_ended "$taken" "$demoted" || return
+        took_over n1 "$taken" && return
+        on n2 pkill -CONT -x holdfast-guard
+        await 20 only_on n2 n1 && on n1 rm /tmp/fail && await 20 only_on n1 n2 || return
+    done
+    return 1
+}
 
 story "two machines and an arbiter"
 check "the lab is up" lab up --nodes 2 --arbiter --lease 2000 --token 1000
@@ -79,10 +96,7 @@ within 20 "it recovers: the address comes back" only_on n1 n2
 
 # The coordinator promotes the standby after one second, and the owner takes its lock back after one lease.
 story "the standby misses its turn"
-before=$(takeovers n1)
-on n2 pkill -STOP -x holdfast-guard
-on n1 touch /tmp/fail
-within 20 "the owner offers its lock, and takes it back" took_over n1 "$before"
+check "the owner offers its lock, and takes it back" miss_turn
 on n2 pkill -CONT -x holdfast-guard
 within 5 "the address still moves, long before the promotion times out" only_on n2 n1
 on n1 rm /tmp/fail
