@@ -147,7 +147,7 @@ static void node_farewell(struct node *node)
     struct hf_buf update = {0};
     char id[12];
 
-    if (node->farewell || parking_delays_farewell(node))
+    if (node->farewell || units_delay_farewell(node) || parking_delays_farewell(node))
         return;
     node->farewell = true;
     node_id_text(node->self, id);

@@ -182,6 +182,8 @@ int64_t failed_stops_deadline(const struct node *node);
 void units_changed(struct node *node, const char *resource, bool active, bool is_starting);
 /* At the end of each step. */
 void units_settle(struct node *node);
+/* Whether a daemon that is about to exit should first wait for the stop of a stray. */
+bool units_delay_farewell(const struct node *node);
 int64_t units_deadline(const struct node *node);
 
 /* --- vip.c --- */

@@ -467,6 +467,9 @@ static void units_handle(struct node *node, struct unit *unit, const xmlNode *pr
 
         units_report(node, unit, text);
         units_look_by(node->local->units, node->now + SOLE_GRACE_MS); /* a maintenance may expire */
+    } else if (node->dismissed) { /* nobody will order a probe, or start the unit here */
+        unit->handled = true;
+        stray_stop(node, primitive);
     } else if (node->now < due) {
         units_look_by(node->local->units, due);
     } else if (verdict != STRAY_SECOND && node->local->executor.batching.n_running > 0) {
@@ -578,6 +581,16 @@ static bool units_can_look(const struct node *node)
            cib_replica_in_sync(node->replica);
 }
 
+bool units_delay_farewell(const struct node *node)
+{
+    const struct units *units = node->local->units;
+
+    for (size_t i = 0; units_can_look(node) && i < units->count; i++)
+        if (units->at[i].stop_since != 0)
+            return true;
+    return false;
+}
+
 void units_changed(struct node *node, const char *resource, bool active, bool is_starting)
 {
     struct unit *unit;
@@ -615,7 +628,7 @@ void units_settle(struct node *node)
     if (version != units->status_version && units->count > 0)
         units_look_by(units, node->now + LOOK_MS);
     units->status_version = version;
-    if (node->now < units->look_at)
+    if (node->now < units->look_at && !node->dismissed)
         return;
     units->look_at = INT64_MAX;
     units_write_list(node, units);

@@ -18,6 +18,13 @@ units_cluster
 printf '[Service]\nExecStart=/bin/sleep infinity\n' | put_unit worker.service
 check "the unit starts on n1" hf n1 --wait=60 configure service worker with vip gated=false stop-timeout=3s
 
+story "the backup node leaves just after a start by hand"
+owner=$(invocation n1 worker)
+check "n2 starts the unit and stops" on n2 sh -c 'systemctl start worker && holdfast cluster stop'
+check "it has stopped the unit" is_down n2 worker
+check "n2 starts" hf n2 --wait=60 cluster start
+equal "the owner's instance is undisturbed" "$owner" "$(invocation n1 worker)"
+
 begin "the node leaves the cluster"
 within 20 "explain does not say that it runs on n1" prints "now: last seen on n1" n1 explain worker
 within 20 "the brief status names the other instance" prints "worker.*started outside the cluster on n2" n1 status --brief
