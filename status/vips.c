@@ -68,6 +68,19 @@ static const struct status_vip_node *owner_of(const struct status_vip *vip)
     return owner != NULL && !owner->guard_down ? owner : NULL;
 }
 
+/* A node whose daemons hang or have stopped cannot report that it has lost the lock. */
+static void mark_deposed(struct status_vip_node *nodes, int count)
+{
+    int64_t latest = 0;
+
+    for (int i = 0; i < count; i++)
+        if (nodes[i].online && nodes[i].master && nodes[i].has_right && nodes[i].term > latest)
+            latest = nodes[i].term;
+    for (int i = 0; i < count; i++)
+        nodes[i].is_deposed =
+            nodes[i].master && strcmp(nodes[i].right, "lock") == 0 && nodes[i].term < latest;
+}
+
 static void read_nodes(struct hf_arena *arena, const xmlNode *cib, const struct status_model *model,
                        const bool *guard_down, struct status_vip *vip)
 {
@@ -93,6 +106,7 @@ static void read_nodes(struct hf_arena *arena, const xmlNode *cib, const struct 
             fitness != NULL && strncmp(fitness, HISTORY_UNFIT_NO, strlen(HISTORY_UNFIT_NO)) == 0;
         node->guard_down = guard_down[i];
     }
+    mark_deposed(nodes, vip->n_nodes);
     vip->owner = owner_of(vip);
 }
 

@@ -14,6 +14,7 @@ struct status_vip_node {
     const char *node;
     bool online;       /* otherwise the rest is out of date */
     bool guard_down;   /* the guard is stopped or hung, so the rest is its last report */
+    bool is_deposed;   /* it last reported as master, but another node has had the lock since */
     const char *state; /* the VRRP state */
     const char *right; /* what decides ownership: "lock", "quorum" or "none" */
     const char *vrid, *interface, *fault;

@@ -315,12 +315,21 @@ struct hf_error *unmanaged_check_move(xmlDoc *cib, const char *id, const char *n
                         id, node, id);
 }
 
-static void unmanaged_warn_of_absent(const struct status_resource *list, int count, const xmlNode *within)
+static bool unmanaged_has_left(const struct status_model *model, const char *node)
+{
+    for (int i = 0; i < model->n_nodes; i++)
+        if (strcmp(model->nodes[i].name, node) == 0)
+            return model->nodes[i].has_left || !model->nodes[i].online;
+    return false;
+}
+
+static void unmanaged_warn_of_absent(const struct status_model *model, const struct status_resource *list,
+                                     int count, const xmlNode *within)
 {
     for (const struct status_resource *one = list; one < list + count; one++) {
-        unmanaged_warn_of_absent(one->children, one->n_children, within);
+        unmanaged_warn_of_absent(model, one->children, one->n_children, within);
         if (one->agent != NULL && one->n_nodes == 1 &&
-            (one->waiting || one->unmonitored || one->node_unclean) && resource_covers(within, one->id))
+            (one->waiting || unmanaged_has_left(model, one->nodes[0])) && resource_covers(within, one->id))
             hf_print_message("holdfast: warning: the cluster cannot tell whether %s still runs on %s\n",
                              one->id, one->nodes[0]);
         if (one->n_nodes > 0 && one->caveat != NULL && resource_covers(within, one->id))
@@ -336,7 +345,8 @@ void unmanaged_warn_of_location(const xmlDoc *cib, const xmlNode *resource)
         sched_run(cib, &(struct sched_input){.now = time(NULL), .status_only = true}, &plan);
 
     if (error == NULL)
-        unmanaged_warn_of_absent(sched_status(plan)->resources, sched_status(plan)->n_resources, resource);
+        unmanaged_warn_of_absent(sched_status(plan), sched_status(plan)->resources,
+                                 sched_status(plan)->n_resources, resource);
     sched_output_free(plan);
 }
 

@@ -20,7 +20,7 @@ static const char *node_state(const struct node *node)
         return node->online ? "UNCLEAN (online)" : node->pending ? "UNCLEAN (pending)" : "UNCLEAN (offline)";
     if (node->pending)
         return "pending";
-    if (is_unmonitored(node))
+    if (node->has_left)
         return "not monitored";
     if (node->standby_onfail && node->online)
         return "standby (on-fail)";

@@ -57,6 +57,12 @@ bool evidence_daemon_is_silent(const struct status_report *report, const struct 
     return hf_xml_get(hf_xml_child_by_id(report->input.node, "member", node->id), "silent") != NULL;
 }
 
+bool evidence_is_stale(const struct status_report *report, const struct status_node *node)
+{
+    return !node->online || evidence_is_unreachable(report, node) || evidence_daemon_is_gone(report, node) ||
+           evidence_daemon_is_silent(report, node);
+}
+
 bool evidence_is_joining(const struct status_report *report, const struct status_node *node)
 {
     return node->pending ||

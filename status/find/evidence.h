@@ -16,6 +16,8 @@ bool evidence_is_in_minority(const struct status_report *report);
 bool evidence_daemons_are_stalled(const struct status_report *report);
 /* Whether the node's holdfastd is still a member of the group, but has stopped sending messages. */
 bool evidence_daemon_is_silent(const struct status_report *report, const struct status_node *node);
+/* Whether the node cannot update its reports in the CIB, for any reason. */
+bool evidence_is_stale(const struct status_report *report, const struct status_node *node);
 /* Whether the node's holdfastd runs, but has not reported its resources yet. */
 bool evidence_is_joining(const struct status_report *report, const struct status_node *node);
 /* The other node that holds the lock according to a majority of the lock servers, or NULL. */

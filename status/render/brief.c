@@ -67,7 +67,7 @@ static void add_finding(struct brief *brief, const struct status_report *report,
 
 struct places {
     const char *caveat;
-    struct hf_buf promoted, promoting, other, ineligible, unseen;
+    struct hf_buf promoted, promoting, other, ineligible, unseen, stale;
     const char *pending, *pending_on;
     const char *absent_owner; /* a node that has the VIP, but no holdfastd that could record it */
     bool is_promotable, failed, blocked, waiting, unmonitored, is_coming;
@@ -102,7 +102,10 @@ static struct hf_buf *list_for(const struct status_report *report, const struct 
     if (status_vips_find(&report->vips, resource->id) != NULL &&
         findings_find(&report->findings, FINDING_DAEMON_NOT_RUNNING, "holdfast-guard", node) != NULL)
         return &places->ineligible;
-    return vip != NULL && (vip->ineligible || vip->guard_down) ? &places->ineligible : &places->other;
+    if (vip != NULL && (vip->ineligible || vip->guard_down || vip->is_deposed))
+        return &places->ineligible;
+    return places->is_promotable && host != NULL && evidence_is_stale(report, host) ? &places->stale
+                                                                                    : &places->other;
 }
 
 static void find_places(const struct status_report *report, const struct status_resource *resource,
@@ -153,6 +156,8 @@ static void describe_places(const struct status_resource *resource, const struct
     if (places->ineligible.length > 0)
         hf_buf_printf(says, "%snot ready on %s", says->length > 0 ? ", " : "",
                       hf_buf_text(&places->ineligible));
+    if (places->stale.length > 0)
+        hf_buf_printf(says, "%sunknown on %s", says->length > 0 ? ", " : "", hf_buf_text(&places->stale));
     if (!resource->promotable && places->unseen.length > 0)
         hf_buf_printf(says, "%smay run on %s", says->length > 0 ? ", " : "", hf_buf_text(&places->unseen));
 }
@@ -185,7 +190,7 @@ static void add_resource(struct brief *brief, const struct status_report *report
 
     find_places(report, resource, &places);
     runs = places.promoted.length + places.promoting.length + places.other.length + places.ineligible.length +
-               places.unseen.length >
+               places.unseen.length + places.stale.length >
            0;
     if (runs)
         describe_places(resource, &places, report->model->have_quorum, &says);
@@ -234,9 +239,20 @@ static void add_resource(struct brief *brief, const struct status_report *report
     hf_buf_free(&places.other);
     hf_buf_free(&places.ineligible);
     hf_buf_free(&places.unseen);
+    hf_buf_free(&places.stale);
 }
 
 /* --- the list --- */
+
+/* A node without holdfastd counts as online while its corosync is reachable. */
+static int count_unmonitored(const struct status_report *report)
+{
+    int count = 0;
+
+    for (int i = 0; i < report->model->n_nodes; i++)
+        count += report->model->nodes[i].online && report->model->nodes[i].has_left;
+    return count;
+}
 
 struct brief brief_of(const struct status_report *report)
 {
@@ -252,6 +268,8 @@ struct brief brief_of(const struct status_report *report)
     hf_buf_printf(&summary, "%s: %s, coordinator %s, %d of %d nodes online", brief.well ? "Well" : "TROUBLE",
                   report->has_quorum ? "quorum" : "NO quorum", model->dc != NULL ? model->dc : "none",
                   report->n_online, model->n_nodes);
+    if (count_unmonitored(report) > 0)
+        hf_buf_printf(&summary, ", %d not monitored", count_unmonitored(report));
     if (!brief.well)
         hf_buf_printf(&summary, " (%s)", verdict_name(report->verdict));
     brief.summary = hf_buf_take(&summary);

@@ -14,7 +14,7 @@ static void write_node_json(struct hf_writer *writer, const struct status_vip_no
     hf_write_string(writer, "state", NULL, node->state);
     hf_write_int(writer, "priority", NULL, node->priority);
     hf_write_string(writer, "right", NULL, node->right);
-    hf_write_bool(writer, "has-right", NULL, node->has_right);
+    hf_write_bool(writer, "has-right", NULL, node->has_right && !node->is_deposed);
     hf_write_int(writer, "term", NULL, node->term);
     hf_write_string(writer, "interface", NULL, node->interface);
     hf_write_bool(writer, "contested", NULL, node->contested);
@@ -24,17 +24,18 @@ static void write_node_json(struct hf_writer *writer, const struct status_vip_no
     hf_write_end(writer);
 }
 
-static void write_node_text(struct hf_writer *writer, const struct status_vip_node *node)
+static void write_node_text(struct hf_writer *writer, const struct status_vip_node *node, bool is_stale)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf line = {0}, lease = {0};
 
-    hf_buf_printf(&line, "    * %s: %s on %s, priority %" PRId64, node->node, node->state,
+    hf_buf_printf(&line, "    * %s: %s%s on %s, priority %" PRId64, node->node,
+                  is_stale || node->is_deposed ? "last reported " : "", node->state,
                   strcmp(node->interface, "?") == 0 ? "no interface" : node->interface, node->priority);
     if (node->priority == 0)
         hf_buf_puts(&line, " (no automatic takeover)");
     if (node->master && node->guard_down)
         hf_buf_puts(&line, ", NOT SERVING: the guard is down");
-    else if (node->master && !node->has_right)
+    else if (node->master && (!node->has_right || node->is_deposed))
         hf_buf_printf(&line, ", NOT SERVING: no %s", node->right);
     if (node->contested)
         hf_buf_puts(&line, ", CONTESTED: another router also advertises this address");
@@ -100,7 +101,8 @@ static void write_vip(struct hf_writer *writer, const struct status_report *repo
     bool with_netmask = vip->netmask != NULL && (shown == NULL || strchr(shown, '/') == NULL);
 
     for (int i = 0; i < vip->n_nodes; i++)
-        if (vip->nodes[i].master && !vip->nodes[i].guard_down && (vip->nodes[i].online || !vip->is_anycast))
+        if (vip->nodes[i].master && !vip->nodes[i].guard_down && !vip->nodes[i].is_deposed &&
+            (vip->nodes[i].online || !vip->is_anycast))
             hf_buf_printf(&owners, "%s%s", owners.length > 0 ? " " : "", vip->nodes[i].node);
     if (owners.length == 0 && holder != NULL)
         hf_buf_puts(&owners, holder->name);
@@ -116,7 +118,11 @@ static void write_vip(struct hf_writer *writer, const struct status_report *repo
     hf_write_list(writer, "nodes");
     for (int i = 0; i < vip->n_nodes; i++) {
         write_node_json(writer, &vip->nodes[i]);
-        (vip->is_anycast ? write_anycast_node : write_node_text)(writer, &vip->nodes[i]);
+        if (vip->is_anycast)
+            write_anycast_node(writer, &vip->nodes[i]);
+        else
+            write_node_text(writer, &vip->nodes[i],
+                            evidence_is_stale(report, status_report_node(report, vip->nodes[i].node)));
     }
     hf_write_end(writer);
     hf_write_end(writer);

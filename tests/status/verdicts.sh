@@ -219,6 +219,16 @@ situation "no arbiter" 'degraded no-arbiter' 'guard n1 MASTER quorum && guard n2
 situation "the owner has only its guard" 'degraded daemon-not-running' 'left_alone n1'
 sed -i /n1-guard/d cib.xml
 same "its VIP has a lease even without a report" 1 "$(holdfast status protection | grep -c 'lease and gate.* vip')"
+situation "the backup has left during a maintenance" 'degraded daemon-not-running' \
+    'left_alone n2 && sed -i "/<node_state id=\"2\"/s/expected=\"member/expected=\"down/" cib.xml'
+says "promoted on n1, unknown on n2"
+says "2 of 2 nodes online, 1 not monitored"
+same "the node is not in maintenance" 1 "$(holdfast status | grep -c 'Node n2: not monitored')"
+guard n1 MASTER 'lock term=2' && guard n2 MASTER 'lock term=1'
+same "its last report does not make it an owner" n1 "$(holdfast --json status | jq -r '.vips[0].owner')"
+same "that report is marked" 1 "$(holdfast status | grep -c 'n2: last reported MASTER.*NOT SERVING')"
+holdfast configure property maintenance-mode=true >/dev/null
+same "locate warns in maintenance too" 1 "$(holdfast resource locate app 2>&1 | grep -c 'cannot tell')"
 situation "a resource is on a node without its daemon" 'degraded daemon-not-running' 'left_alone n2'
 says "n2, not monitored"
 same "it is not said to be in maintenance" "" "$(grep 'in maintenance' <<<"$brief")"
