@@ -99,3 +99,21 @@ const char *status_stray_node(const xmlNode *cib, const char *id)
             return hf_xml_get(state, "uname");
     return NULL;
 }
+
+bool status_is_partial(const xmlNode *cib)
+{
+    bool has_quorum = true;
+
+    hf_parse_bool(hf_xml_get(cib, "have-quorum"), &has_quorum);
+    return !has_quorum && hf_xml_child(hf_xml_child(cib, "status"), "node_state") != NULL;
+}
+
+const char *status_limited_nowhere(const xmlNode *cib)
+{
+    if (status_is_partial(cib))
+        return "nowhere in this partition";
+    HF_XML_EACH (state, hf_xml_child(cib, "status"), "node_state")
+        if (cib_transient(state, HISTORY_LEASE_AWAITED) != NULL)
+            return "on no online node";
+    return NULL;
+}

@@ -31,5 +31,9 @@ bool status_fencing_is_open(const xmlNode *event);
 const char *status_fencing_remark(const xmlNode *event);
 /* Returns a node that reports an instance of the primitive which the cluster has not started, or NULL. */
 const char *status_stray_node(const xmlNode *cib, const char *id);
+/* Whether the CIB comes from a running node without quorum, which cannot see what the other nodes run. */
+bool status_is_partial(const xmlNode *cib);
+/* Returns the words to use instead of "nowhere" if an unseen node may be running resources, or else NULL. */
+const char *status_limited_nowhere(const xmlNode *cib);
 
 #endif

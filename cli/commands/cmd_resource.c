@@ -12,7 +12,6 @@
 #include "cli/config/resources.h"
 #include "cli/config/statements.h"
 #include "daemon/cib/query.h"
-#include "daemon/sched/history.h"
 #include "status/find/evidence.h"
 #include "status/render/status.h"
 #include "lib/print.h"
@@ -491,20 +490,13 @@ static void locate_absent_owner(struct session *session, const xmlNode *resource
     snapshot_clear(&snapshot);
 }
 
-static bool is_lease_awaited(const xmlDoc *cib)
-{
-    HF_XML_EACH (state, hf_xml_child(xmlDocGetRootElement(cib), "status"), "node_state")
-        if (cib_transient(state, HISTORY_LEASE_AWAITED) != NULL)
-            return true;
-    return false;
-}
-
 /* A VIP runs on every node; where it is promoted, there is the address. */
 static struct hf_error *locate(struct session *session, const xmlDoc *cib, const char *id)
 {
     const xmlNode *resource = resource_in(cib, id);
     bool promotable = resource_promotable(resource) != NULL, vip = resource_is_vip(resource);
     const char *stray = status_stray_node(xmlDocGetRootElement(cib), id);
+    const char *scope = status_limited_nowhere(xmlDocGetRootElement(cib));
     char **nodes = NULL, **promoted = NULL;
     int count = 0, n_promoted = 0;
     struct hf_error *error = status_locate(cib, id, false, &nodes, &count);
@@ -526,14 +518,15 @@ static struct hf_error *locate(struct session *session, const xmlDoc *cib, const
     for (int i = 0; i < (vip ? n_promoted : count); i++)
         hf_write_line(session->writer, "%s", vip ? promoted[i] : nodes[i]);
     if (vip && n_promoted == 0 && count > 0)
-        hf_write_line(session->writer, "'%s' is promoted nowhere: no node has the address.", id);
+        hf_write_line(session->writer, "'%s' is promoted %s.", id,
+                      scope != NULL ? scope : "nowhere: no node has the address");
     if (count == 0 && n_promoted == 0 && stray == NULL && unmanaged_awaits_probe(cib, resource))
         hf_write_line(session->writer, "'%s' is being probed, and may be running.", id);
     else if (count == 0 && n_promoted == 0)
         hf_write_line(session->writer, "'%s' runs %s.", id,
-                      stray != NULL           ? "nowhere under the cluster's control"
-                      : is_lease_awaited(cib) ? "on no online node"
-                                              : "nowhere");
+                      stray != NULL   ? "nowhere under the cluster's control"
+                      : scope != NULL ? scope
+                                      : "nowhere");
     if (stray != NULL && count == 0)
         hf_print_message("holdfast: warning: %s was started on %s, but not by the cluster\n", id, stray);
     free_nodes(nodes, count);
@@ -564,6 +557,8 @@ static struct hf_error *run_status(struct session *session, int argc, char **arg
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
     struct hf_error *error = session_cib(session, &cib);
 
+    if (error == NULL && status_is_partial(xmlDocGetRootElement(cib)))
+        hf_print_message("holdfast: warning: this node has no quorum, so it shows only its own partition\n");
     if (error != NULL || argc <= 2)
         return error != NULL ? error
                              : status_write_resources(session->writer, cib, argc > 1 ? argv[1] : NULL);

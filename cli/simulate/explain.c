@@ -13,6 +13,7 @@
 #include "lib/zone.h"
 #include "cli/session/why_locks.h"
 #include "status/finding.h"
+#include "status/problems.h"
 
 enum { MUST = 1000000 };
 
@@ -101,17 +102,18 @@ static const struct status_resource *promotable(const struct status_model *model
 }
 
 /* "promoted on n1, which has the address; unpromoted on n2" */
-static void write_promotion(struct hf_writer *writer, const struct status_resource *clone)
+static void write_promotion(struct hf_writer *writer, const xmlNode *cib, const struct status_resource *clone)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf promoted = {0}, others = {0};
+    const char *scope = status_limited_nowhere(cib);
 
     add_promoted(clone, &promoted);
     for (int i = 0; i < clone->n_nodes; i++)
         if (!is_promoted_on(clone, clone->nodes[i]))
             hf_buf_printf(&others, "%s%s", others.length > 0 ? ", " : "", clone->nodes[i]);
     hf_write_string(writer, "promoted", NULL, promoted.length > 0 ? hf_buf_text(&promoted) : NULL);
-    hf_write_line(writer, "  now: promoted %s%s%s%s%s", promoted.length > 0 ? "on " : "nowhere",
-                  hf_buf_text(&promoted),
+    hf_write_line(writer, "  now: promoted %s%s%s%s%s",
+                  promoted.length > 0 ? "on " : scope != NULL ? scope : "nowhere", hf_buf_text(&promoted),
                   promoted.length > 0 && is_vip(clone) ? ", which has the address" : "",
                   others.length > 0 ? "; unpromoted on " : "", hf_buf_text(&others));
 }
@@ -151,7 +153,8 @@ static const char *caveat_of(const struct status_resource *rsc)
 }
 
 /* Where it is now. */
-static void write_state(struct hf_writer *writer, const struct status_model *model, const char *resource)
+static void write_state(struct hf_writer *writer, const xmlNode *cib, const struct status_model *model,
+                        const char *resource)
 {
     const struct status_resource *rsc = find(model->resources, model->n_resources, resource);
     const struct status_resource *clone = promotable(model, resource);
@@ -159,7 +162,7 @@ static void write_state(struct hf_writer *writer, const struct status_model *mod
     bool is_certain = true;
 
     if (clone != NULL)
-        write_promotion(writer, clone);
+        write_promotion(writer, cib, clone);
     hf_write_list(writer, "nodes");
     for (int i = 0; rsc != NULL && i < rsc->n_nodes; i++) {
         hf_write_string(writer, NULL, NULL, rsc->nodes[i]);
@@ -171,7 +174,7 @@ static void write_state(struct hf_writer *writer, const struct status_model *mod
         hf_write_line(writer, "  now: %s on %s", !is_certain ? "may run" : doubtful_state(rsc) != NULL ? doubtful_state(rsc) : "runs",
                       hf_buf_text(&nodes));
     else if (clone == NULL && caveat_of(rsc) == NULL)
-        hf_write_line(writer, "  now: stopped");
+        hf_write_line(writer, "  now: stopped%s", status_is_partial(cib) ? " in this partition" : "");
     if (caveat_of(rsc) != NULL)
         hf_write_line(writer, "  now: %s", caveat_of(rsc));
 }
@@ -246,7 +249,7 @@ struct hf_error *explain_write(struct hf_writer *writer, const xmlDoc *cib, cons
         return hf_error_new(HF_REFUSED, "resource '%s' does not exist", resource);
     }
     hf_write_line(writer, "%s%s%s:", resource, node != NULL ? " on " : "", node != NULL ? node : "");
-    write_state(writer, sched_status(output), resource);
+    write_state(writer, xmlDocGetRootElement(cib), sched_status(output), resource);
     write_changes(writer, output, resource);
     for (int i = 0; i < count && live; i++)
         if (reasons[i].rank == SCHED_RANK_QUORUM) {

@@ -76,20 +76,25 @@ static void find_no_spare(const struct sched_service *service, const char *subje
 }
 
 /* A resource normally follows its address in a moment, but needs the daemons of its node for that. */
-static bool find_stuck_follower(const struct sched_service *service, const char *subject, const char *name,
-                                struct findings *findings)
+static bool find_stuck_follower(const struct sched_service *service, const struct status_vip *vip,
+                                const char *subject, const char *name, struct findings *findings)
 {
     const char *node = service->trailing.node;
+    const struct status_vip_node *former;
     struct finding *finding;
+    bool lacks_daemon;
 
-    if (node == NULL ||
-        (findings_find(findings, FINDING_DAEMON_NOT_RUNNING, "holdfastd", node) == NULL &&
-         findings_find(findings, FINDING_DAEMON_NOT_RUNNING, "holdfast-runner", node) == NULL))
+    if (node == NULL)
+        return false;
+    former = status_vip_on(vip, node);
+    lacks_daemon = findings_find(findings, FINDING_DAEMON_NOT_RUNNING, "holdfastd", node) != NULL ||
+                   findings_find(findings, FINDING_DAEMON_NOT_RUNNING, "holdfast-runner", node) != NULL;
+    if (!lacks_daemon && (former == NULL || !former->is_deposed))
         return false;
     finding = findings_add(findings, FINDING_VIP_WITHOUT_SERVICE, SEVERITY_DOWN, subject, service->node,
                            "%s is on %s, where %s is not running: its stop on %s waits for a daemon", name,
                            service->node, service->trailing.on, node);
-    finding->cause = FINDING_DAEMON_NOT_RUNNING;
+    finding->cause = lacks_daemon ? FINDING_DAEMON_NOT_RUNNING : FINDING_NONE;
     finding_set_remedy(finding, "run 'holdfast check' on %s", node);
     return true;
 }
@@ -103,7 +108,7 @@ static void find_for_service(const struct status_report *report, const struct sc
     find_failed_instance(report, service, findings);
     if (vip != NULL && findings_find(findings, FINDING_VIP_NOT_SERVED, vip->id, NULL) != NULL)
         return;
-    if (service->alone.cause == NULL && find_stuck_follower(service, subject, name, findings))
+    if (service->alone.cause == NULL && find_stuck_follower(service, vip, subject, name, findings))
         return;
     if (service->alone.cause != NULL)
         evidence_explain(findings,

@@ -671,7 +671,7 @@ static void find_outage(const struct status_report *report, const struct sched_s
         if (reason.cause == NULL && service->is_coming)
             reason.cause = start_obstacle(report, service);
         else if (reason.cause == NULL && vip != NULL)
-            reason.cause = service->is_promotable || vip->is_anycast ? "no node's guard owns the address"
+            reason.cause = service->is_promotable || vip->is_anycast ? "no reachable node owns the address"
                                                                      : "the VIP is not in a promotable clone";
         finding = add_outage(report, findings, service, vip, &reason);
         if (is_for_lack_of_quorum(report, vip, &reason))

@@ -98,6 +98,7 @@ static void write_vip(struct hf_writer *writer, const struct status_report *repo
     const struct status_node *holder = evidence_unmonitored_owner(report, vip);
     HF_CLEANUP(hf_buf_free) struct hf_buf owners = {0};
     const char *shown = vip->kept != NULL ? vip->kept : vip->ip;
+    const char *scope = status_limited_nowhere(report->root);
     bool with_netmask = vip->netmask != NULL && (shown == NULL || strchr(shown, '/') == NULL);
 
     for (int i = 0; i < vip->n_nodes; i++)
@@ -113,7 +114,7 @@ static void write_vip(struct hf_writer *writer, const struct status_report *repo
     hf_write_string(writer, "owner", NULL, owners.length > 0 ? hf_buf_text(&owners) : NULL);
     hf_write_line(writer, "  * %s (%s%s%s): %s", vip->id, shown == NULL ? "no address" : shown,
                   with_netmask ? "/" : "", with_netmask ? vip->netmask : "",
-                  owners.length > 0 ? hf_buf_text(&owners) : "nowhere");
+                  owners.length > 0 ? hf_buf_text(&owners) : scope != NULL ? scope : "nowhere");
     write_ownership(writer, vip);
     hf_write_list(writer, "nodes");
     for (int i = 0; i < vip->n_nodes; i++) {

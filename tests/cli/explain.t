@@ -168,7 +168,7 @@ big on n1:
              hint: holdfast configure property stonith-enabled=false  # or configure a fence device
 $ with 's/have-quorum="1"/have-quorum="0"/' explain big@n1
 big on n1:
-  now: stopped
+  now: stopped in this partition
   next: no change
   -INFINITY  this partition has no quorum (no-quorum-policy=stop)
              hint: if the missing machines are destroyed, run 'holdfast cluster serve-alone' (split-brain if they still run)
@@ -176,7 +176,7 @@ big on n1:
              hint: holdfast node utilization n1 set cpu 5
 $ with 's/have-quorum="1"/have-quorum="0"/; s|<nvpair id="o1"|<nvpair id="o9" name="no-quorum-policy" value="freeze"/>&|' explain big@n1
 big on n1:
-  now: stopped
+  now: stopped in this partition
   next: no change
           0  this partition has no quorum (no-quorum-policy=freeze), so no resource is started or moved
              hint: if the missing machines are destroyed, run 'holdfast cluster serve-alone' (split-brain if they still run)

@@ -142,6 +142,9 @@ situation "no quorum" 'down no-quorum vip-not-served resource-stopped resource-s
     'offline n1 && settle --quorum false'
 says "app is not running in this partition"
 says "stopped in this partition"
+same "locate speaks only of this partition" 2 "$(holdfast resource locate app vip | grep -c 'nowhere in this partition')"
+same "so does explain" 2 "$({ holdfast explain app && holdfast explain vip; } | grep -c 'now: .*in this partition')"
+same "resource status warns" 1 "$(holdfast resource status 2>&1 | grep -c 'only its own partition')"
 situation "a member of a group is stopped" 'healthy (resource-disabled)' 'holdfast resource stop app && settle'
 says "n2, partly stopped"
 situation "one node is in standby, and the other in maintenance" 'degraded node-maintenance (node-standby)' \
@@ -341,6 +344,8 @@ situation "that node has lost its daemon instead" 'down vip-without-service daem
 same "no maintenance is blamed" "" "$(grep maintenance <<<"$brief")"
 situation "or its agent runner" 'down vip-without-service daemon-not-running' \
     'fact n2 runner daemon holdfast-runner stopped && holdfast configure colocation with inf: shop vip-clone:Promoted'
+situation "or has not even reported the loss of the VIP" 'down vip-without-service' \
+    'guard n1 MASTER "lock term=2" && guard n2 MASTER "lock term=1" && holdfast configure colocation with inf: shop vip-clone:Promoted'
 situation "another follower is stopped" 'healthy (resource-disabled)' \
     'follower ocf:heartbeat:MailTo && holdfast configure group site ip lb && holdfast resource stop lb && settle'
 situation "the address is stopping with its proxy" healthy \
