@@ -110,7 +110,12 @@ struct hf_error *lease_change(uint32_t lease_ms)
     error = lease_ask_all(conf, GUARD_LEASE_PREPARE, lease_ms);
     if (error == NULL)
         error = lease_complete(conf, lease_ms, previous.longest_ms);
-    return error == NULL ? NULL : lease_undo(conf, lease_ms, previous.lease_ms, error);
+    if (error != NULL)
+        return lease_undo(conf, lease_ms, previous.lease_ms, error);
+    /* The servers never take back time, so the last renewal with the old lease would delay a failover. */
+    if (previous.longest_ms > lease_ms)
+        hf_sleep_ms(previous.longest_ms - lease_ms);
+    return NULL;
 }
 
 /* --- each node --- */
