@@ -282,6 +282,7 @@ void sc_schedule_probes(struct run *run);
 void sc_order_probes(struct run *run);
 /* Whether the node had started the resource when it last lost history. */
 bool sc_was_started_on(const struct resource *rsc, const struct node *node);
+bool sc_is_unit(const struct resource *rsc);
 /* Whether the node reports this problem with the unit, such as NODE_STRAY_TROUBLE. */
 bool sc_reports_unit(const struct node *node, const struct resource *rsc, const char *trouble);
 void sc_order_removed(struct run *run);
@@ -423,6 +424,10 @@ void sc_find_lease_terms(struct run *run);
 void sc_ban_new_role(struct run *run, const char *id, struct resource *rsc, struct node *node, bool promoted);
 /* Like sc_ban_new_role(), but the ban also applies if the resource already has that role on the node. */
 void sc_ban_role(struct run *run, const char *id, struct resource *rsc, struct node *node, bool promoted);
+
+/* --- duplicates.c --- */
+
+void sc_resolve_duplicates(struct run *run, const struct resources *list);
 
 /* --- own_locks.c --- */
 /* Bans resources with requires=lease from nodes without a guard, and from nodes that have lost the lock to a

@@ -56,26 +56,8 @@ static void ban(struct run *run, struct resource *rsc, struct node *node)
         sc_ban_new_role(run, SC_NO_GUARD, rsc, node, promoted);
 }
 
-/* After a short pause, the old owner of a gated resource stops its silent instance by itself.  The successor
- * has the lock, and there is no reason to restart its instance. */
-static void keep_successors(struct run *run, const struct resources *list)
-{
-    for (int i = 0; i < list->n; i++) {
-        struct resource *rsc = list->at[i];
-
-        if (rsc->kind == KIND_GROUP)
-            keep_successors(run, &rsc->children);
-        if (rsc->active.n < 2 || rsc->stopping_on == NULL || !sc_is_gated(rsc) ||
-            sc_attr(&rsc->meta, "multiple-active") != NULL)
-            continue;
-        rsc->multiply = MULTI_UNEXPECTED;
-        sc_ban_role(run, SC_LOCK_LOST, rsc, rsc->stopping_on, false);
-    }
-}
-
 void sc_apply_own_locks(struct run *run)
 {
-    keep_successors(run, &run->resources);
     for (int n = 0; n < run->nodes.n; n++) {
         struct node *node = run->nodes.at[n];
 

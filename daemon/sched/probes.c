@@ -30,11 +30,16 @@ bool sc_was_started_on(const struct resource *rsc, const struct node *node)
     return sc_is_listed(list, rsc->id) || sc_is_listed(list, rsc->xml_id);
 }
 
+bool sc_is_unit(const struct resource *rsc)
+{
+    return sc_eq(rsc->class_, "systemd") || sc_eq(rsc->class_, "service");
+}
+
 bool sc_reports_unit(const struct node *node, const struct resource *rsc, const char *trouble)
 {
     HF_CLEANUP(hf_freep) char *name = NULL;
 
-    if (!sc_eq(rsc->class_, "systemd") && !sc_eq(rsc->class_, "service"))
+    if (!sc_is_unit(rsc))
         return false;
     name = hf_asprintf(NODE_TROUBLE_ATTRIBUTE "%s%s", trouble, rsc->id);
     return sc_attr(&node->attrs, name) != NULL;

@@ -41,6 +41,7 @@ static void decide(struct run *run)
     sc_apply_health(run);
     sc_apply_files(run);
     sc_apply_node_leases(run);
+    sc_resolve_duplicates(run, &run->resources);
     sc_apply_own_locks(run);
     sc_find_sync_groups(run);
     sc_unpack_constraints(run);

@@ -163,6 +163,12 @@ static void find_duplicates(const struct status_resource *list, int count, struc
                 "stop one instance by hand, then run 'holdfast resource cleanup %s'", resource->id);
             continue;
         }
+        if (resource->pending != NULL && strcmp(resource->pending, "stop") == 0) {
+            findings_add(findings, FINDING_RESOURCE_DUPLICATED, SEVERITY_DEGRADED, resource->id, NULL,
+                         "%s is active on both %s and %s, and one instance is being stopped", resource->id,
+                         resource->nodes[0], resource->nodes[1]);
+            continue;
+        }
         finding =
             findings_add(findings, FINDING_RESOURCE_DUPLICATED, SEVERITY_DEGRADED, resource->id, NULL,
                          "%s was last seen active on both %s and %s, and the cluster stops neither instance "

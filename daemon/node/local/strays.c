@@ -53,7 +53,8 @@ bool stray_is_gated(const xmlNode *primitive)
 /* --- the other nodes --- */
 
 /* Returns a member that runs the resource or is changing its state, or 0.  *started says whether the cluster
- * started it there, as opposed to a probe having found it. */
+ * started it there, as opposed to a probe having found it.  An instance that is being stopped may be either.
+ */
 static uint32_t stray_owner(const struct node *node, const char *resource, bool *started)
 {
     for (size_t i = 0; i < node->n_members; i++) {
@@ -66,7 +67,7 @@ static uint32_t stray_owner(const struct node *node, const char *resource, bool 
         if (node->members[i].id == node->self || last == NULL)
             continue;
         hf_parse_int64(hf_xml_get(last, "rc-code"), &rc);
-        *started = strcmp(task, "monitor") != 0;
+        *started = strcmp(task, "monitor") != 0 && (strcmp(task, "stop") != 0 || rc != RUNNER_OCF_PENDING);
         if (strcmp(task, "stop") == 0 ? rc != RUNNER_OCF_OK
                                       : rc == RUNNER_OCF_OK || (*started && rc == RUNNER_OCF_PENDING))
             return node->members[i].id;
