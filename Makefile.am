@@ -4,7 +4,7 @@ AM_CFLAGS = $(HF_CFLAGS)
 # All programs share these flags, so that a source file used by several of them is compiled once.
 AM_CPPFLAGS = -D_GNU_SOURCE -I$(srcdir) -I$(builddir) $(QB_CFLAGS) $(XML_CFLAGS) $(SSL_CFLAGS) $(MD_CFLAGS) \
     $(EDIT_CFLAGS) $(CURL_CFLAGS) $(SYSTEMD_CFLAGS) $(BPF_CFLAGS) $(WEB_CFLAGS) $(JANSSON_CFLAGS) \
-    $(NL_CFLAGS) $(PCRE2_CFLAGS) $(CMOCKA_CFLAGS) -DHF_WITH_WEB=$(WITH_WEB) -DHF_WITH_IPVS=$(WITH_IPVS) \
+    $(NL_CFLAGS) $(PCRE2_CFLAGS) $(PQ_CFLAGS) $(CMOCKA_CFLAGS) -DHF_WITH_WEB=$(WITH_WEB) -DHF_WITH_IPVS=$(WITH_IPVS) \
     -DHF_BINDIR='"$(bindir)"' -DHF_WEBDIR='"$(pkgdatadir)/web"' \
     -DHF_SBINDIR='"$(sbindir)"' -DHF_LIBEXECDIR='"$(libexecdir)/holdfast"' \
     -DHF_SCHEMADIR='"$(pkgdatadir)/schema"' -DHF_STATEDIR='"$(localstatedir)/lib/holdfast"' \

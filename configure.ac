@@ -75,6 +75,7 @@ AS_IF([test "x$enable_arbiter_only" != xyes], [
     PKG_CHECK_MODULES([COROSYNC], [libcpg >= 3.1 libquorum >= 3.1 libcmap >= 3.1 libcfg >= 3.1 libvotequorum >= 3.1])
     PKG_CHECK_MODULES([EDIT], [libedit])
     PKG_CHECK_MODULES([CURL], [libcurl >= 7.74])
+    PKG_CHECK_MODULES([PQ], [libpq >= 13])
     PKG_CHECK_MODULES([SYSTEMD], [libsystemd >= 240])
     PKG_CHECK_MODULES([BPF], [libbpf >= 0.5])
     AC_CHECK_PROGS([BPF_CLANG], [clang clang-19 clang-16 clang-15 clang-14])

@@ -38,6 +38,7 @@ BuildRequires:  pkgconfig(libcmap) >= 3.1
 BuildRequires:  pkgconfig(libcpg) >= 3.1
 BuildRequires:  pkgconfig(libcrypto) >= 3.0
 BuildRequires:  pkgconfig(libcurl)
+BuildRequires:  pkgconfig(libpq)
 BuildRequires:  pkgconfig(libedit)
 BuildRequires:  pkgconfig(libmicrohttpd)
 BuildRequires:  pkgconfig(libnl-genl-3.0)

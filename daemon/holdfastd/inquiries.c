@@ -27,6 +27,8 @@ static const struct answer {
                {"reload-proxy", HF_LIBEXECDIR "/holdfast-facts", "reload-proxy"},
                {"write-proxy-file", HF_LIBEXECDIR "/holdfast-facts", "write-proxy-file"},
                {"unit", HF_LIBEXECDIR "/holdfast-units", "inspect"},
+               {"postgres", HF_LIBEXECDIR "/holdfast-postgres", "ask"},
+               {"write-postgres", HF_LIBEXECDIR "/holdfast-postgres", "change"},
                {"write-drill", HF_LIBEXECDIR "/holdfast-drill", NULL},
                {"write-files", HF_LIBEXECDIR "/holdfast-filesync", "answer"},
                {"servers", HF_SBINDIR "/holdfast-webd", "--servers"},

@@ -21,7 +21,7 @@ const char *facts_attribute(enum fact_source source)
         [FACTS_DAEMONS] = FACTS_ATTRIBUTE "daemons", [FACTS_PATHS] = FACTS_ATTRIBUTE "paths",
         [FACTS_LINKS] = FACTS_ATTRIBUTE "links",     [FACTS_BACKENDS] = FACTS_ATTRIBUTE "backends",
         [FACTS_SERVERS] = FACTS_ATTRIBUTE "servers", [FACTS_MACHINE] = FACTS_ATTRIBUTE "machine",
-        [FACTS_PROXIES] = FACTS_ATTRIBUTE "proxies",
+        [FACTS_PROXIES] = FACTS_ATTRIBUTE "proxies", [FACTS_DATABASES] = FACTS_ATTRIBUTE "databases",
     };
 
     return names[source];

@@ -27,6 +27,7 @@ enum fact_source {
     FACTS_SERVERS,
     FACTS_MACHINE,
     FACTS_PROXIES,
+    FACTS_DATABASES,
     FACTS_SOURCE_COUNT
 };
 
@@ -46,6 +47,9 @@ enum fact_source {
     X(COROSYNC, "corosync", 0)                                                                               \
     X(COROSYNC_CONF, "corosync.conf", 1)                                                                     \
     X(DAEMON, "daemon", 1)                                                                                   \
+    X(DATABASE, "database", 0)                                                                               \
+    X(DATABASE_PROBLEM, "database-problem", 2)                                                               \
+    X(DATABASE_STANDBY, "database-standby", 0)                                                               \
     X(DELAYS, "delays", 0)                                                                                   \
     X(FILE, "file", 2)                                                                                       \
     X(FILE_MODIFIED, "file-modified", 1)                                                                     \

@@ -5,6 +5,7 @@
 #include <poll.h>
 #include <signal.h>
 #include <stdlib.h>
+#include <string.h>
 #include <unistd.h>
 
 #include "lib/child.h"
@@ -13,7 +14,6 @@
 /* Times are in ticks. Each run costs credit and each tick earns some, so that something that changes all the
  * time causes only one run in RUN_COST ticks. */
 enum {
-    REFRESH_TICKS = 300,
     RETRY_TICKS = 30, /* after a fault whose repair may not touch a watched file */
     TIMEOUT_TICKS = 120,
     RUN_COST = 10,
@@ -23,7 +23,7 @@ enum {
 
 struct collector {
     qb_loop_t *loop;
-    const char *query;
+    struct collector_task task;
     collector_done *done;
     void *context;
     struct cib_digest configuration;
@@ -36,6 +36,11 @@ struct collector {
 static bool collector_is_running(const struct collector *collector)
 {
     return collector->child.pidfd >= 0;
+}
+
+static int collector_at_most(const struct collector *collector, int ticks)
+{
+    return ticks < collector->task.refresh_ticks ? ticks : collector->task.refresh_ticks;
 }
 
 static void collector_close(struct collector *collector, int *fd)
@@ -59,11 +64,13 @@ static void collector_release_child(struct collector *collector)
 static void collector_fail(struct collector *collector)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf text = {0};
+    HF_CLEANUP(hf_freep)
+    char *reason = hf_asprintf("%s failed or timed out", strrchr(collector->task.program, '/') + 1);
 
-    collector->due = ++collector->failures > 1 ? RETRY_TICKS : 2;
+    collector->due = ++collector->failures > 1 ? collector_at_most(collector, RETRY_TICKS) : 2;
     if (collector->failures == 1)
         return;
-    FACT_WRITE(&text, FACT_UNOBSERVED, collector->query, "holdfast-facts failed or timed out");
+    FACT_WRITE(&text, FACT_UNOBSERVED, collector->task.query, reason);
     collector->done(collector->context, text.data, "");
 }
 
@@ -73,7 +80,7 @@ static void collector_deliver(struct collector *collector)
     HF_CLEANUP(hf_buf_free) struct hf_buf text = {0}, watches = {0};
 
     collector->failures = 0;
-    collector->due = REFRESH_TICKS;
+    collector->due = collector->task.refresh_ticks;
     facts_parse(&facts, collector->output.data);
     for (size_t i = 0; i < facts.count; i++) {
         enum fact_kind kind = facts.item[i].kind;
@@ -127,12 +134,12 @@ static int32_t collector_on_exit(int32_t fd, int32_t revents, void *data)
 
 static void collector_start(struct collector *collector)
 {
-    char *argv[] = {(char *)HF_LIBEXECDIR "/holdfast-facts", (char *)collector->query, NULL};
+    char *argv[] = {(char *)collector->task.program, (char *)collector->task.query, NULL};
     struct hf_child child;
 
     if (collector_is_running(collector) || collector->credit < RUN_COST)
         return;
-    collector->credit -= RUN_COST;
+    collector->credit -= collector_at_most(collector, RUN_COST);
     collector->age = 0;
     collector->reconfigured = false;
     if (hf_child_start(&(struct hf_child_spec){.path = argv[0], .argv = argv}, &child) != 0) {
@@ -167,10 +174,11 @@ void collector_invalidate(struct collector *collector)
     collector_start(collector);
 }
 
-struct collector *collector_new(qb_loop_t *loop, const char *query, collector_done *done, void *context)
+struct collector *collector_new(qb_loop_t *loop, struct collector_task task, collector_done *done,
+                                void *context)
 {
     const struct collector collector = {.loop = loop,
-                                        .query = query,
+                                        .task = task,
                                         .done = done,
                                         .context = context,
                                         .credit = CREDIT_LIMIT,

@@ -6,6 +6,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "daemon/cib/databases.h"
 #include "daemon/cib/query.h"
 #include "daemon/cib/replica.h"
 #include "daemon/holdfastd/observe/backends.h"
@@ -18,12 +19,17 @@
 #include "lib/clock.h"
 #include "lib/worker.h"
 #include "proto/checkd/client.h"
+#include "proto/database.h"
 #include "proto/facts/facts.h"
 #include "proto/facts/guard.h"
 #include "proto/facts/watch.h"
 #include "proto/guard/client.h"
 
 enum { TICK_MS = 1000, WATCHES_PER_TICK = 200, PATH_TICKS = 2, NO_PATH_TICKS = 60, STUCK_TICKS = 10 };
+
+static const struct collector_task machine_task = {HF_LIBEXECDIR "/holdfast-facts", "observe-machine", 300},
+                                   proxies_task = {HF_LIBEXECDIR "/holdfast-facts", "observe-proxies", 300},
+                                   databases_task = {DATABASE_HELPER, "observe-databases", 2};
 
 /* One query of holdfast-facts. The thread owns the last three members while a poll is under way. */
 struct collection {
@@ -58,6 +64,7 @@ struct observer {
 
     struct cib_digest configuration;
     struct collection machine, proxies;
+    struct collector *databases; /* NULL if there are none */
     struct daemon_probes probes;
     struct corosync_node *peers; /* the other nodes that have several links */
     size_t peer_count;
@@ -171,7 +178,23 @@ static void observer_read_configuration(struct observer *observer, const xmlNode
         collector_free(HF_STEAL(proxies->collector));
         collection_done(proxies, "", "");
     } else if (proxies->collector == NULL) {
-        proxies->collector = collector_new(observer->loop, "observe-proxies", collection_done, proxies);
+        proxies->collector = collector_new(observer->loop, proxies_task, collection_done, proxies);
+    }
+}
+
+static void observer_send_databases(void *context, const char *facts, const char *watches)
+{
+    observer_send(context, FACTS_DATABASES, facts);
+}
+
+static void observer_find_databases(struct observer *observer, const xmlNode *cib)
+{
+    if (cib_next_database(cib, NULL) == NULL) {
+        collector_free(HF_STEAL(observer->databases));
+        observer_send(observer, FACTS_DATABASES, "");
+    } else if (observer->databases == NULL) {
+        observer->databases =
+            collector_new(observer->loop, databases_task, observer_send_databases, observer);
     }
 }
 
@@ -185,7 +208,10 @@ static void observer_collect(struct observer *observer)
     if (!cib_digest_equal(observer->configuration, cib_document_configuration_digest(document))) {
         observer->configuration = cib_document_configuration_digest(document);
         observer_read_configuration(observer, cib_document_root(document));
+        observer_find_databases(observer, cib_document_root(cib_replica_document(replica)));
     }
+    if (observer->databases != NULL)
+        collector_tick(observer->databases, observer->machine.configuration);
     collector_tick(observer->machine.collector, observer->machine.configuration);
     if (observer->proxies.collector != NULL)
         collector_tick(observer->proxies.collector, observer->proxies.configuration);
@@ -368,7 +394,7 @@ struct observer *observer_start(qb_loop_t *loop, const struct node *node, const 
                                   .path_ticks = PATH_TICKS,
                                   .netlink = -1};
     daemon_probes_init(&observer->probes);
-    observer->machine.collector = collector_new(loop, "observe-machine", collection_done, &observer->machine);
+    observer->machine.collector = collector_new(loop, machine_task, collection_done, &observer->machine);
     observer->worker = hf_worker_start(loop, QB_LOOP_MED, &hooks, observer);
     observer->timer = timer_new(loop, QB_LOOP_MED, observer_tick, observer);
     timer_set(observer->timer, hf_boottime_ms() + TICK_MS);
@@ -382,6 +408,7 @@ void observer_stop(struct observer *observer)
     timer_free(observer->timer);
     collector_free(observer->machine.collector);
     collector_free(observer->proxies.collector);
+    collector_free(observer->databases);
     guard_client_free(observer->path_query);
     daemon_probes_close(&observer->probes);
     /* A thread that is stuck in a call must not keep the daemon from exiting. It keeps its memory. */

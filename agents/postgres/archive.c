@@ -1,0 +1,171 @@
+/* archive.c - see archive.h. */
+#include "agents/postgres/archive.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "agents/postgres/files.h"
+#include "agents/postgres/settings.h"
+#include "lib/buf.h"
+
+#define SPOOL "to-archive"
+#define REFUSED "refused-by-archive"
+#define SCRATCH "archiving"
+
+/* A promotion gives the archiver a history file, so this does not wait for a full segment. */
+static bool archive_works(struct sql *primary)
+{
+    return SQL_HOLDS(primary,
+                     "SELECT last_archived_time > coalesce(last_failed_time, '-infinity') "
+                     "AND left(last_archived_wal, 8) = left(pg_walfile_name(pg_current_wal_lsn()), 8) "
+                     "OR last_archived_wal LIKE '%%.partial' AND last_archived_time > "
+                     "coalesce(last_failed_time, '-infinity') "
+                     "FROM pg_catalog.pg_stat_archiver");
+}
+
+/* The server passes a path that is relative to the data directory, and some commands depend on that. */
+static bool archive_offer(const struct instance *pg, const char *command, const char *path)
+{
+    const char *pgdata = files_resolve(pg, pg->pgdata),
+               *relative = TEXT(pg, "../%s%s", files_name(pgdata), path + strlen(pgdata));
+    HF_CLEANUP(hf_buf_free) struct hf_buf script = {0};
+    HF_CLEANUP(hf_error_freep) struct hf_error *error = NULL;
+
+    hf_buf_puts(&script, "cd -P \"$0\" || exit\n");
+    for (const char *at = command; *at != '\0'; at++) {
+        if (*at != '%' || at[1] == '\0' || strchr("pf%", at[1]) == NULL)
+            hf_buf_putc(&script, *at);
+        else if (*++at == '%')
+            hf_buf_putc(&script, '%');
+        else
+            hf_buf_puts(&script, *at == 'p' ? relative : files_name(path));
+    }
+    error = INSTANCE_RUN(pg, NULL, "/bin/sh", "-c", script.data, pgdata);
+    return error == NULL;
+}
+
+static const char *archive_status_file(const struct instance *pg, const char *name, const char *status)
+{
+    return TEXT(pg, "%s/pg_wal/archive_status/%s.%s", pg->pgdata, name, status);
+}
+
+/* Whether the file is a history file, or a complete segment of this history that ends before the limit. */
+static bool archive_needs(const struct wal *wal, const char *name, uint64_t limit)
+{
+    const char *suffix = strchr(name, '.');
+    struct timeline segment;
+
+    if (suffix != NULL)
+        return same(suffix, ".history") &&
+               strtoul(name, NULL, 16) <= history_timeline_at(&wal->history, limit - 1);
+    return wal_parse_name(wal, name, &segment) && segment.begin + wal->segment_size <= limit &&
+           history_timeline_at(&wal->history, segment.begin + wal->segment_size - 1) == segment.id;
+}
+
+/* The server may recycle a segment at any time, so the command gets a copy.  Returns false if the archive
+ * does not work. */
+static bool archive_offer_copy(struct sql *sql, const char *command, const char *path)
+{
+    const struct instance *pg = sql->pg;
+    const char *copy = files_annex(pg, pg->pgdata, TEXT(pg, SCRATCH "/%s", files_name(path)));
+    HF_CLEANUP(hf_error_freep)
+    struct hf_error *error = files_make_directory(pg, files_parent(pg, copy), 0700);
+    bool is_settled;
+
+    if (error == NULL)
+        error = files_copy(pg, path, copy);
+    is_settled =
+        !files_exist(path) || (error == NULL && (archive_offer(pg, command, copy) || archive_works(sql)));
+    files_remove(files_parent(pg, copy));
+    return is_settled;
+}
+
+bool archive_inherited(struct sql *sql)
+{
+    const struct instance *pg = sql->pg;
+    const char *command;
+    bool has_library;
+    struct wal wal;
+
+    if (!wal_open(&wal, pg->arena, pg->pgdata) ||
+        !sql_run(sql, "SELECT current_setting('archive_mode') = 'on', current_setting('archive_command'), "
+                      "current_setting('archive_library', true) <> ''"))
+        return false;
+    if (!sql_flag(sql, 0, 0) || wal.history.count < 2)
+        return true;
+    command = sql_text(sql, 0, 1);
+    has_library = sql_flag(sql, 0, 2);
+    if (!has_library && !archive_works(sql))
+        return false;
+    EACH_PATH (path, pg, instance_path(pg, "pg_wal/*")) {
+        const char *name = files_name(path);
+
+        if (!archive_needs(&wal, name, wal.history.at[wal.history.count - 1].begin) ||
+            files_exist(archive_status_file(pg, name, "ready")))
+            continue;
+        /* Only the server can call an archive module, and a module must accept a file that it already has. */
+        if (has_library)
+            rename(archive_status_file(pg, name, "done"), archive_status_file(pg, name, "ready"));
+        else if (!archive_offer_copy(sql, command, path))
+            return false;
+    }
+    return true;
+}
+
+/* A full disk is a common result of a failing archive, so the segments that no recovery needs are moved
+ * rather than copied. */
+struct hf_error *archive_spool_pending(const struct instance *pg, const struct wal *wal, uint64_t fork)
+{
+    const char *spool = files_annex(pg, pg->pgdata, SPOOL);
+
+    EACH_PATH (status, pg, archive_status_file(pg, "*", "ready")) {
+        const char *name =
+            hf_arena_strndup(pg->arena, files_name(status), strlen(files_name(status)) - strlen(".ready"));
+        const char *path = TEXT(pg, "%s/pg_wal/%s", pg->pgdata, name),
+                   *saved = TEXT(pg, "%s/%s", spool, name);
+        bool is_spare = strchr(name, '.') == NULL && wal->control.checkpoint < fork &&
+                        archive_needs(wal, name, wal->control.redo);
+        struct hf_error *error;
+
+        if (fork == 0 || !archive_needs(wal, name, fork) || !files_exist(path))
+            continue;
+        error = files_make_directory(pg, spool, 0700);
+        if (error == NULL)
+            error = is_spare ? files_move(pg, path, saved) : files_copy(pg, path, saved);
+        if (error != NULL)
+            return hf_error_wrap(error, "%s cannot save the WAL that is not archived yet", pg->node);
+        if (is_spare)
+            unlink(status);
+        else
+            rename(status, archive_status_file(pg, name, "done"));
+    }
+    return NULL;
+}
+
+bool archive_has_spool(const struct instance *pg)
+{
+    return *files_match(pg, files_annex(pg, pg->pgdata, SPOOL "/[0-9A-F]*")) != NULL;
+}
+
+void archive_drain_spool(struct sql *primary)
+{
+    const struct instance *pg = primary->pg;
+    const char *refused = files_annex(pg, pg->pgdata, REFUSED), *command;
+
+    if (!archive_has_spool(pg) || !archive_works(primary))
+        return;
+    command = settings_lookup(pg, "archive_command");
+    EACH_PATH (path, pg, files_annex(pg, pg->pgdata, SPOOL "/[0-9A-F]*")) {
+        if (*command != '\0' && archive_offer(pg, command, path)) {
+            unlink(path);
+            continue;
+        }
+        if (!archive_works(primary))
+            return;
+        instance_log("the archive refuses %s, probably because it has that file; it is kept in %s",
+                     files_name(path), refused);
+        instance_warn(files_make_directory(pg, refused, 0700));
+        instance_warn(files_move(pg, path, TEXT(pg, "%s/%s", refused, files_name(path))));
+    }
+}

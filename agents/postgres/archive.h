@@ -1,0 +1,24 @@
+/* archive.h - keeps a failover from leaving a hole in the WAL archive.
+ *
+ * A promoted standby archives only what it writes itself, so the segments that the former primary had yet to
+ * archive would be missing.  Both nodes therefore offer them to archive_command.  Many such commands fail for
+ * a file that is already in the archive, so a failure is final if the primary's own archiver works. */
+#ifndef HF_AGENTS_POSTGRES_ARCHIVE_H
+#define HF_AGENTS_POSTGRES_ARCHIVE_H
+
+#include "agents/postgres/sql.h"
+#include "agents/postgres/wal.h"
+
+/* Archives the segments that the local primary received as a standby.  Returns false if it must be called
+ * again. */
+bool archive_inherited(struct sql *sql);
+
+/* Saves the segments before the fork that a former primary has not archived, because a rewind or a checkpoint
+ * would remove them. */
+struct hf_error *archive_spool_pending(const struct instance *pg, const struct wal *wal,
+                                       uint64_t fork) HF_MUST_CHECK;
+bool archive_has_spool(const struct instance *pg);
+/* Archives the saved segments.  The connection leads to the current primary. */
+void archive_drain_spool(struct sql *primary);
+
+#endif

@@ -1,0 +1,179 @@
+/* candidacy.c - see candidacy.h. */
+#include "agents/postgres/candidacy.h"
+
+#include "agents/postgres/notes.h"
+#include "agents/postgres/server.h"
+
+static bool candidacy_lacks(const struct copy *copy, struct mark mark)
+{
+    if (mark.system != copy->wal.control.system)
+        return false;
+    /* A mark without a checksum is only a position. */
+    if (mark.checksum == 0)
+        return mark.timeline > history_current(&copy->wal.history) ||
+               mark.position > copy_last(copy).position;
+    return !wal_has(&copy->wal, mark);
+}
+
+static struct testimony candidacy_compare(const struct copy *copy, const struct witness *witness)
+{
+    bool is_same = data_is_database(witness->kind) && witness->last.system == copy->wal.control.system;
+    bool was_same = witness->recorded_system == copy->wal.control.system;
+    uint32_t own = history_current(&copy->wal.history), theirs = is_same ? witness->timeline : 0;
+
+    if (was_same && witness->reached.timeline > theirs)
+        theirs = witness->reached.timeline;
+    return (struct testimony){
+        .is_present = witness->is_present,
+        .kind = witness->kind,
+        .recorded = was_same ? witness->recorded : DATA_NONE,
+        .proof = witness->proof,
+        .is_same_database = is_same,
+        .is_obsolete = witness->proof == PROOF_VALID
+                           ? theirs < own || !witness->has_floor
+                           : witness->reached.timeline<own, .was_promoted = theirs> own,
+        .has_more = !witness->is_old && ((is_same && candidacy_lacks(copy, witness->last)) ||
+                                         candidacy_lacks(copy, witness->reached)),
+        .has_more_acknowledged = candidacy_lacks(copy, witness->acknowledged),
+    };
+}
+
+/* Returns the node that was last known to be the primary, in words that fit a hint. */
+static const char *candidacy_last_primary(const struct cluster *cluster)
+{
+    EACH_PEER (peer, cluster->pg)
+        if (cluster_floor(cluster, peer->name).mark.timeline != 0)
+            return TEXT(cluster->pg, "the last primary, %s", peer->name);
+    return cluster_granted_peer(cluster) != NULL
+               ? TEXT(cluster->pg, "the synchronous standby, %s", cluster_granted_peer(cluster))
+               : "the newest data";
+}
+
+static struct hf_error *candidacy_explain(const struct cluster *cluster, const struct copy *copy,
+                                          enum promotion verdict, const char *other)
+{
+    const struct instance *pg = cluster->pg;
+    const char *force = TEXT(pg, "or accept the loss of the commits that %s lacks with %s", pg->node,
+                             instance_command(pg, "promote", pg->node));
+    const char *wait = TEXT(pg, "bring back %s, %s", candidacy_last_primary(cluster), force);
+    const char *choose = TEXT(pg, "choose the node whose data is right with %s; the other data is kept",
+                              instance_command(pg, "promote", "NODE"));
+
+    switch (verdict) {
+    case PROMOTION_ALLOWED:
+        break;
+    case PROMOTION_NO_DATABASE:
+        return hf_error_new(HF_REFUSED,
+                            "%s\nhint: if the data should be there, check its file system and its owner",
+                            copy_describe_doubt(pg, copy));
+    case PROMOTION_UNRECOVERED:
+        return hf_error_new(HF_REFUSED,
+                            "%s on %s is a restored backup, which may lack acknowledged commits\nhint: bring "
+                            "back %s, or stop the resource, finish the recovery with pg_ctl and run %s",
+                            pg->pgdata, pg->node, candidacy_last_primary(cluster),
+                            instance_command(pg, "promote", pg->node));
+    case PROMOTION_UNPROVEN:
+        return hf_error_new(HF_REFUSED, "%s, so it may lack acknowledged commits\nhint: %s",
+                            copy_describe_doubt(pg, copy), wait);
+    case PROMOTION_NOT_GRANTED:
+        return hf_error_new(
+            HF_REFUSED, "%s was not the synchronous standby, so it may lack acknowledged commits\nhint: %s",
+            pg->node, wait);
+    case PROMOTION_BELOW_FLOOR:
+        return hf_error_new(
+            HF_REFUSED,
+            "the data on %s is older than the last primary's, so it may lack acknowledged commits\nhint: %s",
+            pg->node, wait);
+    case PROMOTION_OTHER_FORCED:
+        return hf_error_new(HF_REFUSED,
+                            "an administrator has chosen %s instead of %s\nhint: start the database on %s, "
+                            "or choose again with %s",
+                            other, pg->node, other, instance_command(pg, "promote", "NODE"));
+    case PROMOTION_OTHER_ABSENT:
+        return hf_error_new(HF_REFUSED,
+                            "%s waits for %s, which may have newer commits\nhint: start Holdfast on %s, %s",
+                            pg->node, other, other, force);
+    case PROMOTION_OTHER_PROMOTED:
+        return hf_error_new(HF_REFUSED,
+                            "%s has been promoted or recovered to a later timeline, and may have commits "
+                            "that %s lacks\nhint: let %s run the database, or %s",
+                            other, pg->node, other, choose);
+    case PROMOTION_OTHER_HAS_MORE:
+        return hf_error_new(HF_REFUSED,
+                            "%s lacks WAL that %s has written or received, which may contain commits\nhint: "
+                            "let %s run the database, %s",
+                            pg->node, other, other, force);
+    case PROMOTION_OTHER_DATABASE:
+        return hf_error_new(HF_REFUSED, "%s and %s have different databases in %s\nhint: %s", pg->node, other,
+                            pg->pgdata, choose);
+    }
+    return NULL;
+}
+
+struct hf_error *candidacy_check(const struct cluster *cluster, const struct copy *copy,
+                                 const struct witness *witnesses)
+{
+    const struct instance *pg = cluster->pg;
+    struct testimony testimonies[INSTANCE_NODES_MAX] = {0};
+    const char *names[INSTANCE_NODES_MAX] = {""};
+    struct candidate candidate = {
+        .kind = copy->kind,
+        .recorded = copy->record.kind,
+        .proof = copy->proof,
+        .is_granted = cluster_is_granted(cluster, pg->node),
+        .is_forced = cluster_is_forced(cluster, pg->node),
+        .is_first = cluster_is_new(cluster),
+        .has_floor = cluster_floors_are_in(cluster, &copy->wal),
+        .has_streamed = server_is_noted(pg, NOTE_STREAMED),
+        .witnesses = testimonies,
+    };
+    enum promotion verdict;
+    size_t other = 0;
+
+    if (cluster->cib == NULL)
+        return hf_error_new(HF_FAILED, "holdfastd does not answer on %s", pg->node);
+    EACH_PEER (peer, pg) {
+        struct testimony *testimony = &testimonies[candidate.witness_count];
+
+        if (!cluster_has_node(cluster, peer->name))
+            continue;
+        if (witnesses != NULL)
+            *testimony = candidacy_compare(copy, &witnesses[peer - pg->nodes]);
+        testimony->is_forced = cluster_is_forced(cluster, peer->name);
+        testimony->is_successor =
+            same(copy->record.successor, peer->name) || cluster_is_granted(cluster, peer->name);
+        names[candidate.witness_count++] = peer->name;
+    }
+    verdict = rules_promote(&candidate, &other);
+    return candidacy_explain(cluster, copy, verdict, names[other]);
+}
+
+static struct hf_error *candidacy_decline(const struct cluster *cluster)
+{
+    return cluster_override(cluster, same(cluster_score(cluster, cluster->pg->node), DATABASE_INELIGIBLE)
+                                         ? NULL
+                                         : DATABASE_INELIGIBLE);
+}
+
+/* A claim has the same score as a grant, so one that is out of date cannot displace a running primary. */
+struct hf_error *candidacy_publish(const struct cluster *cluster, const struct copy *copy,
+                                   const char *refusal)
+{
+    const char *node = cluster->pg->node;
+    bool has_score =
+        cluster_is_forced(cluster, node) || (copy->kind == DATA_STANDBY && cluster_is_granted(cluster, node));
+
+    note_report(cluster->pg, NOTE_REFUSAL, refusal);
+    return refusal != NULL ? candidacy_decline(cluster)
+                           : cluster_override(cluster, has_score ? NULL : DATABASE_ELIGIBLE);
+}
+
+struct hf_error *candidacy_yield(const struct cluster *cluster, const struct copy *copy)
+{
+    const struct instance *pg = cluster->pg;
+
+    if (cluster_is_granted(cluster, pg->node) && copy->kind == DATA_STANDBY && server_pid(pg) != 0)
+        return candidacy_publish(cluster, copy, instance_reason(pg, candidacy_check(cluster, copy, NULL)));
+    note_set(pg, NOTE_REFUSAL, NULL);
+    return candidacy_decline(cluster);
+}

@@ -1,0 +1,17 @@
+/* candidacy.h - collects the evidence on whether this node may be promoted, and explains a refusal. */
+#ifndef HF_AGENTS_POSTGRES_CANDIDACY_H
+#define HF_AGENTS_POSTGRES_CANDIDACY_H
+
+#include "agents/postgres/witness.h"
+
+/* Returns why this node may not be promoted, or NULL.  witnesses is NULL if no node was asked.  The answer is
+ * final only while this node holds the lock. */
+struct hf_error *candidacy_check(const struct cluster *cluster, const struct copy *copy,
+                                 const struct witness *witnesses) HF_MUST_CHECK;
+/* Makes this node's promotion score agree with a verdict.  refusal is the reason, or NULL. */
+struct hf_error *candidacy_publish(const struct cluster *cluster, const struct copy *copy,
+                                   const char *refusal) HF_MUST_CHECK;
+/* Gives up a claim.  The node keeps the use of its grant only if it could be promoted. */
+struct hf_error *candidacy_yield(const struct cluster *cluster, const struct copy *copy) HF_MUST_CHECK;
+
+#endif

@@ -1,0 +1,124 @@
+/* follow.c - see follow.h. */
+#include "agents/postgres/follow.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <unistd.h>
+
+#include "agents/postgres/access.h"
+#include "agents/postgres/files.h"
+#include "agents/postgres/launch.h"
+#include "agents/postgres/notes.h"
+#include "agents/postgres/replay.h"
+#include "agents/postgres/server.h"
+#include "agents/postgres/settings.h"
+#include "agents/postgres/slots.h"
+#include "lib/durable.h"
+
+enum { START_MS = 3000, STREAM_MS = 3000 };
+
+/* A server that the agent starts has its name in the environment.  Any other server needs it here.
+ * target_session_attrs keeps a standby from streaming from a former primary. */
+static const char *follow_conninfo(const struct instance *pg, const struct instance_node *primary)
+{
+    bool has_name = server_pid(pg) == 0 || server_is_noted(pg, NOTE_LAUNCHED);
+
+    if (primary == NULL)
+        return "";
+    return TEXT(pg, "%s%s target_session_attrs=primary", peer_conninfo(pg, primary),
+                has_name ? "" : TEXT(pg, " application_name=%s", pg->node));
+}
+
+struct hf_error *follow_configure(const struct instance *pg, const struct instance_node *primary)
+{
+    struct hf_error *error = settings_write_common(pg, SETTINGS_NO_STANDBY);
+
+    return error != NULL ? error : SETTINGS_WRITE(pg, {"primary_conninfo", follow_conninfo(pg, primary)});
+}
+
+struct hf_error *follow_nobody(const struct instance *pg, struct copy *copy)
+{
+    struct hf_error *error = copy_bind(pg, copy, copy->record.kind, copy->record.successor);
+
+    if (error == NULL)
+        error = follow_configure(pg, NULL);
+    return error != NULL ? error : launch_standby(pg, history_current(&copy->wal.history), START_MS);
+}
+
+struct hf_error *follow_restart(const struct instance *pg, struct copy *copy)
+{
+    struct hf_error *error = settings_check(pg, NULL);
+
+    if (error == NULL)
+        error = server_stop(pg, SERVER_FAST);
+    return error != NULL ? error : follow_nobody(pg, copy);
+}
+
+/* The signal file comes first, so that an interruption cannot leave something that looks like a primary. */
+static struct hf_error *follow_convert(const struct instance *pg, struct copy *copy)
+{
+    struct hf_error *error = server_stop(pg, SERVER_FAST);
+
+    if (error == NULL && copy->kind == DATA_PRIMARY)
+        rename(instance_path(pg, "backup_label"), instance_path(pg, "backup_label.old"));
+    if (error == NULL)
+        error = files_write(pg, instance_path(pg, "standby.signal"), "");
+    if (error != NULL)
+        return error;
+    unlink(instance_path(pg, "recovery.signal"));
+    slots_discard(pg);
+    copy->kind = DATA_STANDBY;
+    return NULL;
+}
+
+static struct hf_error *follow_launch(const struct instance *pg, struct copy *copy,
+                                      const struct peer *primary)
+{
+    uint32_t timeline = history_current(&primary->history);
+    struct hf_error *error = copy_bind(pg, copy, DATA_STANDBY, NULL);
+
+    if (error == NULL && timeline > 1)
+        error = files_write(pg, TEXT(pg, "%s/pg_wal/%08" PRIX32 ".history", pg->pgdata, timeline),
+                            primary->history_file);
+    return error != NULL ? error : launch_standby(pg, timeline, START_MS);
+}
+
+static struct hf_error *follow_await(const struct instance *pg, const struct peer *primary)
+{
+    HF_CLEANUP(sql_close) struct sql sql = server_connect(pg, SQL_SHORT_MS);
+    struct replay replay;
+
+    if (server_is(pg, "starting"))
+        return hf_error_new(
+            HF_FAILED,
+            "%s is replaying WAL, and accepts no connections yet\nhint: if %s shows no progress, run %s",
+            pg->node, pg->logfile, instance_command(pg, "reinit", pg->node));
+    if (sql.connection == NULL)
+        return hf_error_wrap(sql_failure(&sql), "cannot query the standby on %s", pg->node);
+    instance_warn(settings_verify(&sql, "primary_conninfo", follow_conninfo(pg, primary->node)));
+    POLL_FOR (STREAM_MS) {
+        if (replay_read(&sql, &replay) && replay.upstream == primary->node) {
+            note_set(pg, NOTE_STREAMED, TEXT(pg, "%d", server_pid(pg)));
+            return NULL;
+        }
+    }
+    return hf_error_new(HF_FAILED, "%s does not stream from %s: %s", pg->node, primary->node->name,
+                        replay.is_paused ? "its replay is paused" : server_last_error(pg));
+}
+
+struct hf_error *follow_primary(const struct instance *pg, struct copy *copy, const struct peer *primary)
+{
+    struct hf_error *error = NULL;
+
+    if (!copy_is_proven(copy, DATA_STANDBY))
+        error = follow_convert(pg, copy);
+    else if (!launch_permits_timeline(pg, history_current(&primary->history)))
+        error = server_stop(pg, SERVER_FAST);
+    if (error == NULL)
+        error = slots_detach(pg);
+    if (error == NULL)
+        error = follow_configure(pg, primary->node);
+    if (error == NULL && server_pid(pg) == 0)
+        error = follow_launch(pg, copy, primary);
+    return error != NULL ? error : follow_await(pg, primary);
+}

@@ -1,0 +1,19 @@
+/* follow.h - configures and starts the local server as a standby. */
+#ifndef HF_AGENTS_POSTGRES_FOLLOW_H
+#define HF_AGENTS_POSTGRES_FOLLOW_H
+
+#include "agents/postgres/copy.h"
+#include "agents/postgres/peer.h"
+
+/* Writes a standby's settings.  primary may be NULL. */
+struct hf_error *follow_configure(const struct instance *pg,
+                                  const struct instance_node *primary) HF_MUST_CHECK;
+/* Starts a proven standby without a primary, so that it receives nothing before its WAL has been compared. */
+struct hf_error *follow_nobody(const struct instance *pg, struct copy *copy) HF_MUST_CHECK;
+/* Makes a copy that has not diverged stream from the primary. */
+struct hf_error *follow_primary(const struct instance *pg, struct copy *copy,
+                                const struct peer *primary) HF_MUST_CHECK;
+/* Restarts a standby, unless its configuration is invalid. */
+struct hf_error *follow_restart(const struct instance *pg, struct copy *copy) HF_MUST_CHECK;
+
+#endif

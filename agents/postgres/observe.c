@@ -1,0 +1,290 @@
+/* observe.c - see observe.h. */
+#include "agents/postgres/observe.h"
+
+#include <inttypes.h>
+
+#include "agents/postgres/files.h"
+#include "agents/postgres/job.h"
+#include "agents/postgres/notes.h"
+#include "agents/postgres/replay.h"
+#include "agents/postgres/senders.h"
+#include "agents/postgres/server.h"
+#include "agents/postgres/settings.h"
+#include "proto/facts/facts.h"
+
+enum { MEGABYTE = 1 << 20, LAG_BYTES = 64 * MEGABYTE, LAG_MS = 10000, WAIT_MS = 1500 };
+
+struct observation {
+    const struct instance *pg;
+    const struct cluster *cluster;
+    struct copy copy;
+    struct sql *sql;
+    bool is_for_cib;
+    struct hf_buf *facts;
+};
+
+#define PROBLEM(seen, problem, ...)                                                                          \
+    FACT_WRITE((seen)->facts, FACT_DATABASE_PROBLEM, (seen)->pg->id, database_problem_name(problem),         \
+               TEXT((seen)->pg, __VA_ARGS__))
+
+static uint64_t observe_distance(const struct observation *seen, uint64_t from, uint64_t to)
+{
+    uint64_t bytes = to > from ? to - from : 0;
+
+    if (!seen->is_for_cib)
+        return bytes;
+    return bytes < MEGABYTE ? 0 : UINT64_C(1) << (63 - __builtin_clzll(bytes));
+}
+
+/* --- a primary --- */
+
+/* A standby lags if it has not reached the position that the primary had some time ago. */
+static bool observe_lag(const struct instance *pg, const char *node, const struct sender *sender,
+                        uint64_t flushed)
+{
+    const char *note = TEXT(pg, "goal-%s", node), *goal = note_get(pg, note);
+
+    if (goal == NULL || sender->count == 0 || sender->replayed >= strtoull(goal, NULL, 10))
+        note_set(pg, note, TEXT(pg, "%" PRIu64, flushed));
+    return sender->count > 0 && sender->replayed > 0 &&
+           (flushed > sender->replayed + LAG_BYTES || (goal != NULL && note_age_ms(pg, note) > LAG_MS));
+}
+
+static void observe_standbys(struct observation *seen, const struct senders *senders)
+{
+    const struct instance *pg = seen->pg;
+
+    EACH_PEER (peer, pg) {
+        const struct sender *sender = &senders->of[peer - pg->nodes];
+        uint64_t lag = observe_distance(seen, sender->flushed, senders->flushed),
+                 replay_lag = observe_distance(seen, sender->replayed, senders->flushed);
+
+        if (observe_lag(pg, peer->name, sender, senders->flushed))
+            PROBLEM(seen, DATABASE_LAG,
+                    "the replay on %s lags behind the primary%s, which would delay a failover; hint: check "
+                    "its disk, its network and long queries",
+                    peer->name,
+                    replay_lag >= MEGABYTE ? TEXT(pg, " by at least %" PRIu64 " MB", replay_lag / MEGABYTE)
+                                           : "");
+        if (sender->count > 1)
+            PROBLEM(seen, DATABASE_NOT_VERIFIED,
+                    "%d servers stream under the name %s, from %s; hint: stop the copy, or change "
+                    "application_name in its primary_conninfo",
+                    sender->count, peer->name, sender->addresses);
+        if (sender->count > 0 && sender->flushed > 0)
+            FACT_WRITE(seen->facts, FACT_DATABASE_STANDBY, pg->id, peer->name, sender->state,
+                       sender->is_synchronous ? "sync" : "async", FACT_NUMBER(lag), FACT_NUMBER(replay_lag));
+    }
+}
+
+static bool observe_commits_wait(struct observation *seen)
+{
+    struct sql *sql = seen->sql;
+    int64_t stalled_ms;
+
+    sql_run(sql, "SELECT current_setting('synchronous_standby_names') <> '' AND count(*) = 0, "
+                 "EXISTS (SELECT FROM pg_stat_activity WHERE wait_event = 'SyncRep'), min(flush_lsn) "
+                 "FROM pg_stat_replication WHERE sync_state IN ('sync', 'quorum')");
+    stalled_ms = note_lasted_ms(seen->pg, "waiting", sql_flag(sql, 0, 1) ? sql_text(sql, 0, 2) : NULL);
+    return sql_flag(sql, 0, 0) || stalled_ms >= WAIT_MS;
+}
+
+static void observe_primary(struct observation *seen, const struct senders *senders)
+{
+    const struct instance *pg = seen->pg;
+    const char *problem = note_get(pg, NOTE_PROBLEM);
+    struct sql *sql = seen->sql;
+
+    observe_standbys(seen, senders);
+    if (observe_commits_wait(seen))
+        PROBLEM(seen, DATABASE_COMMITS_WAITING, "commits on %s are waiting for a standby%s", pg->node,
+                problem != NULL ? TEXT(pg, ": %s", problem)
+                : pg->is_strict ? TEXT(pg,
+                                       ", because strict is set; hint: bring a standby back, or run "
+                                       "'holdfast resource param %s set strict false'",
+                                       pg->id)
+                                : "");
+    else if (problem != NULL)
+        PROBLEM(seen, DATABASE_NOT_VERIFIED, "%s", problem);
+    if (SQL_HOLDS(sql, "SELECT current_setting('archive_mode') <> 'off' AND last_failed_time > "
+                       "coalesce(last_archived_time, '-infinity') "
+                       "AND pg_stat_file('pg_wal/archive_status/' || last_failed_wal || '.ready', true) IS "
+                       "DISTINCT FROM NULL FROM pg_stat_archiver"))
+        PROBLEM(seen, DATABASE_ARCHIVE_FAILING,
+                "%s cannot archive its WAL, which will fill the disk; hint: see the server's log for the "
+                "errors of archive_command",
+                pg->node);
+}
+
+/* --- either role --- */
+
+static void observe_slots(struct observation *seen)
+{
+    struct sql *sql = seen->sql;
+
+    sql_run(
+        sql,
+        "SELECT slot_name, bytes FROM pg_replication_slots, pg_wal_lsn_diff(CASE WHEN pg_is_in_recovery() "
+        "THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END, restart_lsn) AS bytes "
+        "WHERE NOT temporary AND bytes > least(pg_size_bytes(current_setting('wal_keep_size')), "
+        "CASE WHEN NOT active AND NOT pg_is_in_recovery() THEN %d END) ORDER BY bytes DESC",
+        LAG_BYTES);
+    if (sql_count(sql) > 0)
+        PROBLEM(seen, DATABASE_SLOT_RETAINS_WAL,
+                "the replication slot %s retains at least %" PRIu64
+                " MB of WAL on %s; hint: start its consumer, or drop it with pg_drop_replication_slot()",
+                sql_text(sql, 0, 0), observe_distance(seen, 0, (uint64_t)sql_number(sql, 0, 1)) / MEGABYTE,
+                seen->pg->node);
+}
+
+/* This session has its own synchronous_commit, so the configured value comes from the files. */
+static void observe_durability(struct observation *seen)
+{
+    struct sql *sql = seen->sql;
+
+    sql_run(sql, "SELECT setting FROM ("
+                 "SELECT 'fsync=' || current_setting('fsync') "
+                 "UNION ALL (SELECT 'synchronous_commit=' || setting FROM pg_file_settings WHERE lower(name) "
+                 "= 'synchronous_commit' ORDER BY seqno DESC LIMIT 1) "
+                 "UNION ALL SELECT unnest(setconfig) || ' for a role or database' FROM pg_db_role_setting) "
+                 "AS settings (setting) "
+                 "WHERE setting ~* '^(fsync|synchronous_commit)=(off|false|no|0|local|remote_write)'");
+    if (sql_count(sql) > 0)
+        PROBLEM(seen, DATABASE_UNSAFE_SETTING,
+                "%s has %s, so a failure can lose acknowledged commits; hint: set it to on, and turn "
+                "synchronous_commit off only in sessions that can afford that",
+                seen->pg->node, sql_text(sql, 0, 0));
+}
+
+/* Reading pg_file_settings also updates pending_restart, which tells a valid change from an invalid one. */
+static void observe_configuration(struct observation *seen)
+{
+    const struct instance *pg = seen->pg;
+    struct sql *sql = seen->sql;
+
+    sql_run(
+        sql,
+        "SELECT FROM pg_file_settings; "
+        "SELECT concat('line ' || sourceline || ' of ' || sourcefile || ': ', error) FROM pg_file_settings "
+        "WHERE error IS NOT NULL AND sourcefile IS NOT NULL "
+        "AND NOT EXISTS (SELECT FROM pg_settings WHERE pending_restart AND lower(pg_settings.name) = "
+        "lower(pg_file_settings.name)) "
+        "UNION ALL SELECT 'line ' || line_number || ' of pg_hba.conf: ' || error FROM pg_hba_file_rules "
+        "WHERE error IS NOT NULL AND type IS NULL "
+        "UNION ALL SELECT file || ' has a line that begins with \"" SETTINGS_DISABLED "\"' "
+        "FROM (SELECT DISTINCT sourcefile FROM pg_file_settings) AS files (file) "
+        "WHERE position('" SETTINGS_DISABLED "'::bytea IN pg_read_binary_file(file, 0, 1000000, true)) > 0");
+    if (sql_count(sql) > 0)
+        PROBLEM(seen, DATABASE_CONFIG_ERROR,
+                "PostgreSQL's configuration on %s has an error: %s; hint: correct or remove that line before "
+                "the next restart",
+                pg->node, sql_text(sql, 0, 0));
+}
+
+/* Leaves a row with the settings that need a restart, and "raised" or "lowered" if a limit is among them. */
+static void observe_pending(struct sql *sql)
+{
+    sql_run(sql,
+            "SELECT string_agg(name, ', ' ORDER BY name), max(CASE WHEN change > 0 THEN 'raised' WHEN change "
+            "< 0 THEN 'lowered' END) "
+            "FROM pg_settings, LATERAL (SELECT CASE WHEN name IN " SETTINGS_LIMITS_SQL " THEN coalesce(("
+            "SELECT file.setting FROM pg_file_settings AS file WHERE lower(file.name) = pg_settings.name "
+            "AND file.setting ~ '^[0-9]+$' ORDER BY seqno DESC LIMIT 1), boot_val)::numeric - "
+            "setting::numeric END) AS limits (change) "
+            "WHERE CASE WHEN source = 'command line' THEN change <> 0 ELSE pending_restart AND name <> "
+            "'data_directory' END");
+}
+
+static void observe_promoted(struct observation *seen)
+{
+    const struct instance *pg = seen->pg;
+    struct senders senders;
+
+    if (senders_read(seen->sql, &senders))
+        observe_primary(seen, &senders);
+    else if (seen->sql->connection == NULL && server_ping(seen->sql) == PQPING_OK)
+        PROBLEM(
+            seen, DATABASE_NO_CONNECTION,
+            "the agent cannot connect to PostgreSQL on %s: %s; hint: allow local connections for the user %s",
+            pg->node, seen->sql->error, pg->user);
+    else
+        PROBLEM(seen, DATABASE_NOT_SERVING, "the primary on %s accepts no writes: %s; hint: see %s", pg->node,
+                seen->sql->connection != NULL ? "it is in recovery" : seen->sql->error, pg->logfile);
+    if (seen->copy.proof != PROOF_VALID && !cluster_is_forced(seen->cluster, pg->node))
+        PROBLEM(
+            seen, DATABASE_NOT_VERIFIED,
+            "%s, so the cluster will demote it; hint: if this data is to replace all other copies, run %s",
+            copy_describe_doubt(pg, &seen->copy), instance_command(pg, "promote", pg->node));
+}
+
+static void observe_unpromoted(struct observation *seen)
+{
+    const struct instance *pg = seen->pg;
+    const char *problem = note_get(pg, NOTE_PROBLEM), *refusal = note_get(pg, NOTE_REFUSAL);
+    struct replay replay;
+    bool answers = replay_read(seen->sql, &replay);
+
+    if (refusal != NULL)
+        PROBLEM(seen, DATABASE_NOT_PROMOTABLE, "%s", refusal);
+    if (replay.is_paused)
+        PROBLEM(seen, DATABASE_REPLAY_PAUSED,
+                "the replay is paused on %s, so WAL piles up there; hint: run 'SELECT "
+                "pg_wal_replay_resume()' on %s",
+                pg->node, pg->node);
+    if (replay.upstream != NULL && seen->copy.proof == PROOF_VALID)
+        return;
+    if (problem == NULL && !copy_is_proven(&seen->copy, seen->copy.kind))
+        problem = copy_describe_doubt(pg, &seen->copy);
+    if (problem == NULL)
+        problem = answers || server_pid(pg) == 0
+                      ? TEXT(pg, "%s is not streaming from the primary", pg->node)
+                      : TEXT(pg, "cannot query the standby on %s: %s", pg->node, seen->sql->error);
+    PROBLEM(seen, DATABASE_NOT_REPLICATING, "%s", problem);
+}
+
+static const char *observe_role(const struct observation *seen)
+{
+    const char *in_recovery = PQparameterStatus(seen->sql->connection, "in_hot_standby");
+
+    if (server_pid(seen->pg) == 0)
+        return data_is_database(seen->copy.kind) ? "stopped" : "empty";
+    return (in_recovery != NULL ? same(in_recovery, "off") : seen->copy.kind == DATA_PRIMARY) ? "primary"
+                                                                                              : "standby";
+}
+
+void observe_instance(const struct cluster *cluster, bool is_for_cib, struct hf_buf *facts)
+{
+    const struct instance *pg = cluster->pg;
+    HF_CLEANUP(sql_close) struct sql sql = server_connect(pg, SQL_SHORT_MS);
+    struct observation seen = {pg, cluster, copy_inspect(pg), &sql, is_for_cib, facts};
+    const char *role = observe_role(&seen), *old = *files_match(pg, files_annex(pg, pg->pgdata, "old-*")),
+               *invalid = note_get(pg, NOTE_INVALID);
+    bool is_promoted = note_exists(pg, NOTE_PROMOTED), is_started = note_exists(pg, NOTE_STARTED);
+
+    if (is_promoted)
+        observe_promoted(&seen);
+    else if (same(role, "primary"))
+        PROBLEM(&seen, DATABASE_SECOND_PRIMARY,
+                "PostgreSQL runs as a primary on %s, although the cluster has not promoted it; hint: stop it "
+                "with pg_ctl, and keep clients away from it",
+                pg->node);
+    else if (is_started)
+        observe_unpromoted(&seen);
+    if (invalid != NULL)
+        PROBLEM(&seen, DATABASE_CONFIG_ERROR,
+                "the old parameters stay in effect on %s, and its next start will fail: %s", pg->node,
+                invalid);
+    if (old != NULL)
+        PROBLEM(&seen, DATABASE_OLD_DATA,
+                "%s on %s has the data from before a new copy; hint: remove it when you no longer need it",
+                old, pg->node);
+    observe_slots(&seen);
+    observe_durability(&seen);
+    observe_configuration(&seen);
+    observe_pending(&sql);
+    FACT_WRITE(facts, FACT_DATABASE, pg->id, role, FACT_NUMBER(history_current(&seen.copy.wal.history)),
+               is_promoted  ? "promoted"
+               : is_started ? "started"
+                            : "stopped",
+               sql_text(&sql, 0, 0), sql_text(&sql, 0, 1));
+}

@@ -1,0 +1,262 @@
+/* primary.c - see primary.h. */
+#include "agents/postgres/primary.h"
+
+#include <signal.h>
+#include <unistd.h>
+
+#include "agents/postgres/access.h"
+#include "agents/postgres/archive.h"
+#include "agents/postgres/candidacy.h"
+#include "agents/postgres/files.h"
+#include "agents/postgres/grant.h"
+#include "agents/postgres/job.h"
+#include "agents/postgres/launch.h"
+#include "agents/postgres/notes.h"
+#include "agents/postgres/replay.h"
+#include "agents/postgres/server.h"
+#include "agents/postgres/settings.h"
+#include "lib/clock.h"
+
+enum {
+    FRESH_MS = 15000,    /* a standby that has streamed this recently needs no witness */
+    RECOVERY_MS = 15000, /* how long a server may reject all clients if a standby could take over */
+    BLIND_MS = 1000,     /* a single refused connection may be the beginning of a shutdown */
+    CHECKPOINT_DELAY_MS = 500,
+};
+
+/* --- promotion --- */
+
+/* The witnesses cannot be asked while corosync is waiting for a lost node, and a failover must not wait for
+ * that. */
+static struct hf_error *primary_check_right(const struct cluster *cluster, const struct copy *copy)
+{
+    const struct instance *pg = cluster->pg;
+    bool is_fresh = copy_is_proven(copy, DATA_STANDBY) && server_is_noted(pg, NOTE_STREAMED) &&
+                    note_age_ms(pg, NOTE_STREAMED) < FRESH_MS;
+    struct witness witnesses[INSTANCE_NODES_MAX];
+
+    if (is_fresh)
+        return candidacy_check(cluster, copy, NULL);
+    instance_warn(witness_hear(pg, NULL, WITNESS_PATIENT_MS, witnesses));
+    return candidacy_check(cluster, copy, witnesses);
+}
+
+/* Commits wait for a node that still has a grant, until a monitor has withdrawn it. */
+static struct hf_error *primary_take_role(const struct cluster *cluster, struct copy *copy)
+{
+    const char *successor = cluster_granted_peer(cluster);
+    struct hf_error *error;
+
+    if (successor == NULL && copy_is_proven(copy, DATA_PRIMARY))
+        successor = copy->record.successor;
+    error = copy_bind(cluster->pg, copy, DATA_PRIMARY, successor);
+    return error != NULL ? error : settings_write_common(cluster->pg, grant_awaited(cluster->pg, copy));
+}
+
+static struct hf_error *primary_end_recovery(const struct cluster *cluster, struct copy *copy)
+{
+    const struct instance *pg = cluster->pg;
+    HF_CLEANUP(sql_close) struct sql sql = server_connect(pg, SQL_PATIENT_MS);
+    struct hf_error *error = replay_finish(&sql, copy);
+
+    if (error == NULL)
+        error = primary_take_role(cluster, copy);
+    if (error != NULL)
+        return error;
+    sql_run(&sql, "SELECT pg_promote(wait => false)");
+    POLL_FOR (pg->timeout_ms) {
+        if (SQL_HOLDS(&sql, "SELECT NOT pg_is_in_recovery()")) {
+            instance_warn(settings_verify(&sql, "synchronous_standby_names",
+                                          settings_standby_names(pg, grant_awaited(pg, copy))));
+            return NULL;
+        }
+        if (sql.error != NULL)
+            break;
+    }
+    return hf_error_new(HF_FAILED, "PostgreSQL did not become the primary: %s", server_last_error(pg));
+}
+
+struct hf_error *primary_promote(const struct instance *pg, const char *token)
+{
+    HF_CLEANUP(cluster_clear) struct cluster cluster = {0};
+    struct hf_error *error;
+    struct copy copy;
+
+    if (note_exists(pg, NOTE_PROMOTED) && server_pid(pg) != 0 && copy_inspect(pg).kind == DATA_PRIMARY)
+        return NULL;
+    POLL_FOR (FRESH_MS)
+        if ((cluster = cluster_read(pg)).cib != NULL)
+            break;
+    job_end(pg);
+    copy = copy_inspect(pg);
+    error = primary_check_right(&cluster, &copy);
+    if (error != NULL)
+        return error;
+    if (!note_set(pg, NOTE_PROMOTED, token))
+        return hf_error_new(HF_FAILED, "cannot write to %s", pg->notes);
+    note_set(pg, NOTE_PROBLEM, NULL);
+    note_set(pg, NOTE_REFUSAL, NULL);
+    note_set(pg, NOTE_REINIT, NULL);
+    note_set(pg, NOTE_ACCESS, "");
+    note_set(pg, NOTE_CHECKPOINT, "");
+    if (copy.kind == DATA_STANDBY) {
+        note_set(pg, NOTE_ARCHIVE, "");
+        return primary_end_recovery(&cluster, &copy);
+    }
+    error = primary_take_role(&cluster, &copy);
+    return error != NULL ? error : launch_primary(pg);
+}
+
+/* --- demotion --- */
+
+static void primary_record_last_commits(const struct instance *pg)
+{
+    HF_CLEANUP(sql_close) struct sql sql = server_connect(pg, SQL_SHORT_MS / 2);
+    struct copy copy = copy_inspect(pg);
+    struct senders senders;
+
+    if (senders_read(&sql, &senders))
+        senders_record(pg, &senders, &copy);
+}
+
+/* The successor compares its data with this floor when it is promoted. */
+static void primary_hand_over(const struct instance *pg, const struct copy *copy, bool has_tenure)
+{
+    HF_CLEANUP(cluster_clear) struct cluster cluster = cluster_read(pg);
+    struct floor floor = {copy_acknowledged(pg, copy), cluster_forced_timeline(&cluster)};
+    bool is_proven = copy_is_proven(copy, DATA_PRIMARY);
+
+    if (has_tenure && is_proven && floor.mark.timeline != 0 && cluster_tenure(pg) == TENURE_HELD)
+        instance_warn(cluster_set_floor(&cluster, floor));
+    if (!is_proven || copy->record.successor != NULL)
+        instance_warn(candidacy_yield(&cluster, copy));
+}
+
+struct hf_error *primary_demote(const struct instance *pg)
+{
+    bool was_promoted = note_exists(pg, NOTE_PROMOTED),
+         has_tenure = was_promoted && cluster_tenure(pg) == TENURE_HELD;
+    struct hf_error *error;
+    struct copy copy;
+
+    if (!was_promoted && copy_inspect(pg).kind == DATA_STANDBY)
+        return NULL;
+    job_end(pg);
+    primary_record_last_commits(pg);
+    /* A clean shutdown sends the remaining WAL to the standby, which it cannot reach without the lease. */
+    error = server_stop(pg, has_tenure || !was_promoted ? SERVER_FAST : SERVER_IMMEDIATE);
+    if (error != NULL)
+        return error;
+    copy = copy_inspect(pg);
+    copy_seal(pg, &copy);
+    primary_hand_over(pg, &copy, has_tenure);
+    notes_remove(pg);
+    return NULL;
+}
+
+/* --- the monitor --- */
+
+/* A server that the agent started has kept its files open, so it proves its own identity. */
+static struct hf_error *primary_check_copy(const struct cluster *cluster, struct copy *copy)
+{
+    const struct instance *pg = cluster->pg;
+    bool is_ours = !note_exists(pg, NOTE_LAUNCHED) || server_is_noted(pg, NOTE_LAUNCHED);
+
+    if (copy_is_proven(copy, DATA_PRIMARY))
+        return NULL;
+    if (copy->kind == DATA_PRIMARY &&
+        ((is_ours && copy->proof == PROOF_NO_RECORD) || cluster_is_forced(cluster, pg->node)))
+        return cluster->cib != NULL ? primary_take_role(cluster, copy) : NULL;
+    return hf_error_new(HF_FAILED, "%s", copy_describe_doubt(pg, copy));
+}
+
+/* The standby keeps its grant while the server recovers from a crash, because that recovery may fail. */
+static struct hf_error *primary_monitor_blindly(const struct cluster *cluster, struct copy *copy,
+                                                const struct sql *sql, bool may_act)
+{
+    const struct instance *pg = cluster->pg;
+    PGPing ping = server_ping(sql);
+    int64_t lasted_ms = note_lasted_ms(pg, "blind", TEXT(pg, "%d", ping));
+
+    if (ping == PQPING_OK && may_act && lasted_ms >= BLIND_MS)
+        note_report(pg, NOTE_PROBLEM, instance_reason(pg, grant_maintain_blindly(cluster, copy)));
+    if (ping == PQPING_OK ||
+        (ping == PQPING_REJECT && (lasted_ms < RECOVERY_MS || copy->record.successor == NULL)))
+        return NULL;
+    return hf_error_new(HF_FAILED, "PostgreSQL accepts no connections: %s", sql->error);
+}
+
+static bool primary_has_work(const struct instance *pg)
+{
+    return note_exists(pg, NOTE_RESTART) || note_exists(pg, NOTE_CHECKPOINT) ||
+           (job_is_due(pg) &&
+            (note_exists(pg, NOTE_ACCESS) || note_exists(pg, NOTE_ARCHIVE) || archive_has_spool(pg)));
+}
+
+struct hf_error *primary_monitor(const struct instance *pg, bool is_probe)
+{
+    HF_CLEANUP(cluster_clear) struct cluster cluster = {0};
+    HF_CLEANUP(sql_close) struct sql sql = {0};
+    struct senders senders;
+    struct hf_error *error;
+    enum tenure tenure;
+    struct copy copy;
+
+    if (job_is_restarting(pg))
+        return NULL;
+    if (server_pid(pg) == 0 || server_is(pg, "stopping"))
+        return hf_error_new(HF_FAILED, "PostgreSQL has exited\nhint: see %s", pg->logfile);
+    cluster = cluster_read(pg);
+    copy = copy_inspect(pg);
+    error = primary_check_copy(&cluster, &copy);
+    if (error != NULL || copy.proof != PROOF_VALID)
+        return error;
+    tenure = is_probe ? TENURE_LOST : cluster_tenure(pg);
+    if (tenure == TENURE_INTERRUPTED)
+        return hf_error_new(HF_FAILED, "the lease of %s was interrupted", pg->node);
+    if (is_probe)
+        instance_warn(cluster_override(&cluster, DATABASE_ELIGIBLE));
+    sql = server_connect(pg, SQL_PATIENT_MS);
+    if (!senders_read(&sql, &senders))
+        return primary_monitor_blindly(&cluster, &copy, &sql, tenure == TENURE_HELD);
+    note_set(pg, "blind", NULL);
+    senders_record(pg, &senders, &copy);
+    if (tenure != TENURE_HELD)
+        return NULL;
+    note_report(pg, NOTE_PROBLEM, instance_reason(pg, grant_maintain(&cluster, &copy, &sql, &senders)));
+    if (primary_has_work(pg))
+        job_start(pg, note_exists(pg, NOTE_RESTART));
+    return NULL;
+}
+
+/* --- the background job --- */
+
+void primary_work(const struct instance *pg)
+{
+    HF_CLEANUP(sql_close) struct sql sql = {0};
+
+    if (note_exists(pg, NOTE_RESTARTING)) {
+        struct hf_error *error = settings_check(pg, NULL);
+
+        job_finish_restart(pg, error != NULL ? error : launch_primary(pg));
+    }
+    sql = server_connect(pg, SQL_PATIENT_MS);
+    if (note_exists(pg, NOTE_ACCESS)) {
+        struct hf_error *error = access_grant(&sql);
+
+        if (error == NULL)
+            note_set(pg, NOTE_ACCESS, NULL);
+        instance_warn(error);
+    }
+    /* Before version 16, pg_rewind takes the primary's timeline from its last checkpoint.  Waiting clients go
+     * first. */
+    if (note_exists(pg, NOTE_CHECKPOINT)) {
+        note_set(pg, NOTE_CHECKPOINT, NULL);
+        hf_sleep_ms(CHECKPOINT_DELAY_MS);
+        sql.limit_ms = SQL_ENDLESS_MS;
+        sql_run(&sql, "CHECKPOINT");
+    }
+    if (note_exists(pg, NOTE_ARCHIVE) && archive_inherited(&sql))
+        note_set(pg, NOTE_ARCHIVE, NULL);
+    archive_drain_spool(&sql);
+}

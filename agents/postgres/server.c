@@ -1,0 +1,230 @@
+/* server.c - see server.h. */
+#include "agents/postgres/server.h"
+
+#include <dirent.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "agents/postgres/files.h"
+#include "agents/postgres/notes.h"
+#include "agents/postgres/wal.h"
+#include "lib/clock.h"
+#include "lib/file.h"
+
+/* The lines of postmaster.pid. */
+enum { LINE_PID = 1, LINE_PORT = 4, LINE_SOCKETS = 5, LINE_STATE = 8 };
+
+enum { LOG_TAIL = 4096, LINGER_MS = 2000, QUIT_MS = 2000, INODE_TEXT = 48 };
+
+/* Settings of a role or a database must not affect the agent's statements. */
+#define SESSION_OPTIONS                                                                                      \
+    "-csearch_path=pg_catalog -cstatement_timeout=0 -cidle_session_timeout=0 "                               \
+    "-cdefault_transaction_read_only=off -cdefault_transaction_isolation=read\\\\ committed "                \
+    "-csynchronous_commit=local -clog_statement=none -cjit=off"
+
+static const char *server_line(const struct instance *pg, int number)
+{
+    char *rest = files_read(pg, instance_path(pg, "postmaster.pid"));
+    const char *line = NULL;
+
+    for (int i = 0; i < number; i++)
+        line = strsep(&rest, "\n");
+    return line != NULL ? line : "";
+}
+
+static const char *inode_of(const char *path, char text[INODE_TEXT])
+{
+    struct stat status;
+
+    if (stat(path, &status) != 0)
+        return NULL;
+    snprintf(text, INODE_TEXT, "%" PRIu64 ":%" PRIu64, (uint64_t)status.st_dev, (uint64_t)status.st_ino);
+    return text;
+}
+
+/* Red Hat's units start versions before 16 through the link `postmaster'. */
+static bool works_in(pid_t pid, const char *directory)
+{
+    HF_CLEANUP(hf_freep)
+    char *cwd = hf_asprintf("/proc/%d/cwd", pid),
+         *comm = hf_asprintf("/proc/%d/comm", pid);
+    HF_CLEANUP(hf_buf_free) struct hf_buf name = {0};
+
+    return directory != NULL && same(inode_of(cwd, (char[INODE_TEXT]){0}), directory) &&
+           hf_read_file(comm, INODE_TEXT, &name) == 0 &&
+           (same(name.data, "postgres\n") || same(name.data, "postmaster\n"));
+}
+
+bool server_has_process(const struct instance *pg, pid_t pid)
+{
+    AS_ROOT;
+
+    return pid > 0 && works_in(pid, inode_of(pg->pgdata, (char[INODE_TEXT]){0}));
+}
+
+/* After a reboot, the number in postmaster.pid may belong to any process. */
+pid_t server_pid(const struct instance *pg)
+{
+    pid_t pid = (pid_t)strtol(server_line(pg, LINE_PID), NULL, 10);
+
+    return server_has_process(pg, pid) ? pid : 0;
+}
+
+/* Returns the number of processes.  The signal may be 0. */
+static int server_signal_all(const struct instance *pg, int signal)
+{
+    AS_ROOT;
+    const char *current = inode_of(pg->pgdata, (char[INODE_TEXT]){0}), *former = note_get(pg, NOTE_DIRECTORY);
+    DIR *processes = opendir("/proc");
+    int count = 0;
+
+    if (processes == NULL)
+        return 1;
+    for (const struct dirent *entry; (entry = readdir(processes)) != NULL;) {
+        pid_t pid = (pid_t)strtol(entry->d_name, NULL, 10);
+
+        if (pid > 0 && pid != getpid() &&
+            (works_in(pid, current) || (!same(former, current) && works_in(pid, former))))
+            count += kill(pid, signal) == 0;
+    }
+    closedir(processes);
+    return count;
+}
+
+bool server_is_gone(const struct instance *pg)
+{
+    return server_signal_all(pg, 0) == 0;
+}
+
+bool server_is_noted(const struct instance *pg, const char *note)
+{
+    pid_t pid = server_pid(pg);
+
+    return pid != 0 && same(note_get(pg, note), TEXT(pg, "%d", pid));
+}
+
+bool server_is(const struct instance *pg, const char *state)
+{
+    return server_pid(pg) != 0 && strncmp(server_line(pg, LINE_STATE), state, strlen(state)) == 0;
+}
+
+void server_note_launch(const struct instance *pg, pid_t pid)
+{
+    note_set(pg, NOTE_LAUNCHED, TEXT(pg, "%d", pid));
+    note_set(pg, NOTE_DIRECTORY, inode_of(pg->pgdata, (char[INODE_TEXT]){0}));
+}
+
+/* The result is only shown to people.  It omits the time, because the cluster records every change of a
+ * reason. */
+const char *server_last_error(const struct instance *pg)
+{
+    HF_CLEANUP(hf_buf_free) struct hf_buf tail = {0};
+    const char *last = TEXT(pg, "see %s", pg->logfile);
+    int fd = open(pg->logfile, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+
+    if (fd < 0)
+        return last;
+    lseek(fd, -LOG_TAIL, SEEK_END);
+    hf_read_all(fd, 2 * LOG_TAIL, &tail);
+    close(fd);
+    for (char *rest = tail.data, *line; (line = strsep(&rest, "\n")) != NULL;) {
+        const char *found =
+            strstr(line, "FATAL:  ") != NULL ? strstr(line, "FATAL:  ") : strstr(line, "PANIC:  ");
+
+        if (strstr(line, "starting PostgreSQL") != NULL)
+            last = TEXT(pg, "see %s", pg->logfile);
+        else if (found != NULL && strstr(found, "the database system is") == NULL &&
+                 strstr(found, "terminating") == NULL)
+            last = TEXT(pg, "%s", found + strlen("FATAL:  "));
+    }
+    return last;
+}
+
+/* --- connections --- */
+
+static const char *server_conninfo(const struct instance *pg)
+{
+    const char *sockets = server_line(pg, LINE_SOCKETS);
+
+    return TEXT(pg,
+                "host='%s' port='%s' user=%s dbname=postgres connect_timeout=2 options='" SESSION_OPTIONS "'",
+                *sockets != '\0' ? sockets : "localhost", server_line(pg, LINE_PORT), pg->user);
+}
+
+/* A replication connection to a database can run SQL, and does not count towards max_connections. */
+struct sql server_connect(const struct instance *pg, int64_t limit_ms)
+{
+    static const char *const fallbacks[] = {"replication=database", "dbname=template1"};
+    struct sql sql = {.pg = pg, .error = "the server is not running"};
+
+    if (server_pid(pg) == 0)
+        return sql;
+    sql = sql_connect(pg, server_conninfo(pg), limit_ms);
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(fallbacks) && sql.connection == NULL && !sql.has_timed_out &&
+                       server_is(pg, "ready");
+         i++) {
+        struct sql other = sql_connect(pg, TEXT(pg, "%s %s", server_conninfo(pg), fallbacks[i]), limit_ms);
+
+        if (other.connection != NULL || other.has_timed_out)
+            sql = other;
+    }
+    return sql;
+}
+
+PGPing server_ping(const struct sql *sql)
+{
+    if (server_is(sql->pg, "starting"))
+        return PQPING_REJECT;
+    return server_pid(sql->pg) == 0 ? PQPING_NO_RESPONSE : PQping(server_conninfo(sql->pg));
+}
+
+/* --- signals --- */
+
+void server_reload(const struct instance *pg)
+{
+    pid_t pid = server_pid(pg);
+
+    if (pid != 0)
+        kill(pid, SIGHUP);
+}
+
+/* After the last checkpoint, the server only waits for its archiver and its standbys, which may never finish.
+ */
+static void server_shut_down(const struct instance *pg, pid_t pid)
+{
+    struct wal_control control;
+
+    server_signal_all(pg, SIGCONT);
+    kill(pid, SIGINT);
+    POLL_FOR (pg->timeout_ms / 4)
+        if (!server_has_process(pg, pid) || !wal_read_control(pg->pgdata, &control) ||
+            control.state == WAL_SHUT_DOWN)
+            break;
+    POLL_FOR (LINGER_MS)
+        if (!server_has_process(pg, pid))
+            break;
+}
+
+struct hf_error *server_stop(const struct instance *pg, enum server_shutdown mode)
+{
+    pid_t pid = server_pid(pg);
+    int64_t kill_at;
+
+    if (mode == SERVER_FAST && pid != 0)
+        server_shut_down(pg, pid);
+    kill_at = hf_monotonic_ms() + QUIT_MS;
+    if (server_signal_all(pg, SIGQUIT) > 0)
+        server_signal_all(pg, SIGCONT);
+    POLL_FOR (QUIT_MS + pg->timeout_ms / 2) {
+        if (server_signal_all(pg, hf_monotonic_ms() < kill_at ? 0 : SIGKILL) == 0) {
+            note_set(pg, NOTE_DIRECTORY, NULL);
+            note_set(pg, NOTE_STREAMED, NULL);
+            return NULL;
+        }
+    }
+    return hf_error_new(HF_FAILED, "PostgreSQL's processes survived SIGKILL");
+}

@@ -1,0 +1,35 @@
+/* server.h - finds, reaches and stops the processes of the local server.  launch.h starts them. */
+#ifndef HF_AGENTS_POSTGRES_SERVER_H
+#define HF_AGENTS_POSTGRES_SERVER_H
+
+#include <sys/types.h>
+
+#include "agents/postgres/sql.h"
+
+/* Returns the postmaster's pid, or 0 if it is not running. */
+pid_t server_pid(const struct instance *pg);
+/* Whether the pid is that of one of the server's processes. */
+bool server_has_process(const struct instance *pg, pid_t pid);
+bool server_is_gone(const struct instance *pg);
+/* Whether the note has the pid of the running server. */
+bool server_is_noted(const struct instance *pg, const char *note);
+/* Compares the state in postmaster.pid, which is "starting", "ready", "standby" or "stopping". */
+bool server_is(const struct instance *pg, const char *state);
+/* Notes the server's pid and directory. */
+void server_note_launch(const struct instance *pg, pid_t pid);
+/* Returns the last fatal error in the server's log, or else a pointer to the log. */
+const char *server_last_error(const struct instance *pg);
+
+/* Connects as the superuser.  This works even if all ordinary connections are in use. */
+struct sql server_connect(const struct instance *pg, int64_t limit_ms);
+/* Tells why there is no connection.  PQPING_OK means that the server may still be serving other clients. */
+PGPing server_ping(const struct sql *sql);
+
+void server_reload(const struct instance *pg);
+
+enum server_shutdown { SERVER_FAST, SERVER_IMMEDIATE };
+
+/* Uses harder means if the server does not stop in a quarter of the action's timeout. */
+struct hf_error *server_stop(const struct instance *pg, enum server_shutdown mode) HF_MUST_CHECK;
+
+#endif

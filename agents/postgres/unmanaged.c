@@ -1,0 +1,63 @@
+/* unmanaged.c - see unmanaged.h. */
+#include "agents/postgres/unmanaged.h"
+
+#include "agents/postgres/follow.h"
+#include "agents/postgres/grant.h"
+#include "agents/postgres/job.h"
+#include "agents/postgres/notes.h"
+#include "agents/postgres/replay.h"
+#include "agents/postgres/server.h"
+
+/* Each action rewrites NOTE_PARAMETERS. */
+enum { IDLE_MS = 3000 };
+
+/* The next monitor verifies the standby again, and renews the grant. */
+static void unmanaged_check_grant(const struct cluster *cluster, const struct copy *copy,
+                                  const struct senders *senders)
+{
+    const struct instance *pg = cluster->pg;
+    const struct instance_node *node = instance_find_node(pg, copy->record.successor);
+    const struct sender *sender = node != NULL ? &senders->of[node - pg->nodes] : NULL;
+    HF_CLEANUP(hf_error_freep) struct hf_error *error = NULL;
+
+    if (node == NULL || !cluster_is_granted(cluster, node->name))
+        return;
+    if (senders_protect_successor(pg, senders, copy)) {
+        if (!sender->is_streaming || same(note_get(pg, NOTE_VERIFIED), sender->pid))
+            return;
+        error = grant_check_identity(pg, node, sender, copy->record.acknowledged);
+        if (error == NULL) {
+            note_set(pg, NOTE_VERIFIED, sender->pid);
+            return;
+        }
+    }
+    note_set(pg, NOTE_VERIFIED, NULL);
+    instance_warn(cluster_set_score(cluster, node->name, DATABASE_INELIGIBLE));
+}
+
+void unmanaged_tend(const struct cluster *cluster)
+{
+    const struct instance *pg = cluster->pg;
+    HF_CLEANUP(sql_close) struct sql sql = {0};
+    struct senders senders;
+    struct replay replay;
+    struct copy copy;
+
+    if (note_age_ms(pg, NOTE_PARAMETERS) < IDLE_MS || job_is_running(pg))
+        return;
+    sql = server_connect(pg, SQL_SHORT_MS);
+    copy = copy_inspect(pg);
+    if (copy.proof != PROOF_VALID)
+        return;
+    if (copy.kind == DATA_PRIMARY && senders_read(&sql, &senders)) {
+        senders_record(pg, &senders, &copy);
+        if (note_exists(pg, NOTE_PROMOTED))
+            unmanaged_check_grant(cluster, &copy, &senders);
+    } else if (copy_is_proven(&copy, DATA_STANDBY) && replay_read(&sql, &replay) && replay.upstream != NULL) {
+        copy_advance(pg, &copy, replay.received, 0);
+        /* A standby that was restarted by hand has lost its name, and the primary's commits are waiting for
+         * that name. */
+        if (!replay.has_own_name && !note_exists(pg, NOTE_PROMOTED))
+            instance_warn(follow_configure(pg, replay.upstream));
+    }
+}
