@@ -173,7 +173,10 @@ struct failover failover_estimate(const struct failover_context *context,
     const struct status_report *report = context->report;
     const struct status_timing *timing = &context->nodes[node - report->model->nodes].timing;
     const struct status_vip *vip = status_vips_find(&report->vips, resource->id);
+    const struct status_database *database = status_databases_find(&report->databases, resource->id);
 
+    if (database != NULL && database->obstacle != NULL)
+        return (struct failover){.wait = FAILOVER_OPERATOR};
     if (strcmp(resource->agent, "ocf:holdfast:VIP") == 0 && is_moved_by_guards(report, resource, vip))
         return of_vip(vip, node, timing);
     if (report->model->fencing_enabled && !resource->outlasts_fencing)

@@ -86,6 +86,21 @@
     X(BGP_NO_SESSION, "bgp-no-session")                                                                      \
     X(BGP_NOT_EXPORTED, "bgp-not-exported")                                                                  \
     X(BGP_WRONG_MED, "bgp-wrong-med")                                                                        \
+    X(DATABASE_NOT_SERVING, "database-not-serving")                                                          \
+    X(DATABASE_COMMITS_WAITING, "database-commits-waiting")                                                  \
+    X(DATABASE_NOT_PROMOTABLE, "database-not-promotable")                                                    \
+    X(DATABASE_SECOND_PRIMARY, "database-second-primary")                                                    \
+    X(DATABASE_NOT_REPLICATING, "database-not-replicating")                                                  \
+    X(DATABASE_NOT_VERIFIED, "database-not-verified")                                                        \
+    X(DATABASE_REPLAY_PAUSED, "database-replay-paused")                                                      \
+    X(DATABASE_LAG, "database-lag")                                                                          \
+    X(DATABASE_SLOT_RETAINS_WAL, "database-slot-retains-wal")                                                \
+    X(DATABASE_ARCHIVE_FAILING, "database-archive-failing")                                                  \
+    X(DATABASE_CONFIG_ERROR, "database-config-error")                                                        \
+    X(DATABASE_UNSAFE_SETTING, "database-unsafe-setting")                                                    \
+    X(DATABASE_NO_CONNECTION, "database-no-connection")                                                      \
+    X(DATABASE_OLD_DATA, "database-old-data")                                                                \
+    X(DATABASE_RESTART_PENDING, "database-restart-pending")                                                  \
     X(VIP_FAULT, "vip-fault")                                                                                \
     X(VIP_CONTESTED, "vip-contested")                                                                        \
     X(VIP_ANYCAST, "vip-anycast")                                                                            \

@@ -25,6 +25,7 @@ static void (*const finders[])(const struct status_report *, struct findings *) 
     find_redundancy_problems,
     find_ungated_services,
     find_losses,
+    find_database_problems,
     find_observed_causes,
 };
 
@@ -42,6 +43,7 @@ static void read_state(struct status_report *report)
     report->has_quorum = report->model->have_quorum && !evidence_is_in_minority(report) &&
                          !evidence_daemons_are_stalled(report);
     report->vips = status_vips_read(report->arena, root, report->model);
+    report->databases = status_databases_read(report);
     report->problems = status_problems_read(root);
     report->protection = status_protection_read(root, report->model, &report->problems);
     report->fencing = hf_xml_child(hf_xml_child(root, "status"), "fence-history");
@@ -73,6 +75,7 @@ struct hf_error *status_report_build(const struct status_input *input, struct st
     for (size_t i = 0; i < HF_ARRAY_LENGTH(finders); i++)
         finders[i](report, &report->findings);
     findings_sort(&report->findings);
+    status_databases_conclude(report);
     report->verdict = findings_verdict(&report->findings);
     *result = report;
     return NULL;
@@ -85,6 +88,7 @@ void status_report_free(struct status_report *report)
     findings_clear(&report->findings);
     free(report->troubles);
     free(report->vips.item);
+    status_databases_clear(&report->databases);
     free(report->problems.item);
     free(report->protection.of_node);
     hf_arena_free(report->arena);

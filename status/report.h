@@ -11,6 +11,7 @@
 
 #include "daemon/sched/sched.h"
 #include "lib/error.h"
+#include "status/databases.h"
 #include "status/finding.h"
 #include "daemon/sched/services.h"
 #include "status/problems.h"
@@ -54,6 +55,7 @@ struct status_report {
     int n_online;
     bool has_quorum; /* the CIB says so, and the local daemon does not know better */
     struct status_vips vips;
+    struct status_databases databases;
     struct status_problems problems;
     struct status_protection protection;
     const xmlNode *fencing;   /* <fence-history>, or NULL */

@@ -15,6 +15,7 @@ void find_vip_problems(const struct status_report *report, struct findings *find
 void find_gateway_problems(const struct status_report *report, struct findings *findings);
 void find_redundancy_problems(const struct status_report *report, struct findings *findings);
 void find_ungated_services(const struct status_report *report, struct findings *findings);
+void find_database_problems(const struct status_report *report, struct findings *findings);
 void find_losses(const struct status_report *report, struct findings *findings);
 void find_resource_problems(const struct status_report *report, struct findings *findings);
 

@@ -286,11 +286,59 @@ static void put_guard(const struct guard_status *guard, int64_t now, struct hf_b
     number(out, "holdfast_gate_kernel", NULL, 0, guard->gate.kernel);
 }
 
+static void put_database_nodes(const struct status_databases *databases, struct hf_buf *out)
+{
+    static const struct {
+        const char *name, *help;
+    } gauges[] = {
+        {"holdfast_database_primary", "Whether the node's server runs as a primary"},
+        {"holdfast_database_standby", "Whether the node's server runs as a standby"},
+        {"holdfast_database_timeline", "The timeline of the node's data"},
+        {"holdfast_database_synchronous", "Whether commits wait for this standby"},
+        {"holdfast_database_lag_bytes", "WAL that the standby has not flushed, rounded down"},
+        {"holdfast_database_replay_lag_bytes", "WAL that the standby has not replayed, rounded down"},
+        {"holdfast_database_restart_pending", "Whether a changed setting needs a restart"},
+    };
+
+    for (size_t gauge = 0; gauge < HF_ARRAY_LENGTH(gauges); gauge++) {
+        head(out, gauges[gauge].name, "gauge", gauges[gauge].help);
+        for (size_t i = 0; i < databases->count; i++) {
+            for (size_t k = 0; k < databases->item[i].n_nodes; k++) {
+                const struct status_database_node *node = &databases->item[i].nodes[k];
+                const int64_t values[] = {strcmp(node->role, "primary") == 0,
+                                          strcmp(node->role, "standby") == 0,
+                                          node->timeline > 0 ? node->timeline : -1,
+                                          node->is_synchronous,
+                                          node->replication != NULL ? node->lag_bytes : -1,
+                                          node->replication != NULL ? node->replay_lag_bytes : -1,
+                                          node->pending != NULL};
+
+                if (values[gauge] >= 0)
+                    number(out, gauges[gauge].name,
+                           LABELS({"resource", databases->item[i].id}, {"node", node->node->name}),
+                           values[gauge]);
+            }
+        }
+    }
+}
+
+static void put_databases(const struct status_databases *databases, struct hf_buf *out)
+{
+    if (databases->count == 0)
+        return;
+    head(out, "holdfast_database_failover_possible", "gauge", "Whether a standby could take over now");
+    for (size_t i = 0; i < databases->count; i++)
+        number(out, "holdfast_database_failover_possible", LABELS({"resource", databases->item[i].id}),
+               databases->item[i].obstacle == NULL);
+    put_database_nodes(databases, out);
+}
+
 void metrics_write(const struct metrics_input *input, struct hf_buf *out)
 {
     if (input->report != NULL) {
         put_cluster(input->report, out);
         put_health(input->report, out);
+        put_databases(&input->report->databases, out);
     }
     head(out, "holdfast_up", "gauge", "Whether holdfastd answers on this node");
     number(out, "holdfast_up", NULL, 0, input->report != NULL);

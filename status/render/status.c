@@ -9,6 +9,7 @@
 #include "status/render/vips.h"
 #include "daemon/sched/sched.h"
 #include "lib/xml.h"
+#include "status/render/databases.h"
 #include "status/render/findings.h"
 #include "proto/guard/client.h"
 #include "status/observed/observed.h"
@@ -347,6 +348,8 @@ void status_write(struct hf_writer *writer, const struct status_report *report, 
     write_troubles(writer, &report->problems);
     write_fencing_section(writer, report->input.cib);
     vip_status_write(writer, report);
+    if (report->databases.count > 0)
+        databases_write_json(writer, report, NULL);
     findings_write_json(writer, &report->findings);
     hf_buf_free(&text);
 }

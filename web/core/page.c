@@ -267,6 +267,42 @@ static void page_servers(struct hf_buf *out, const json_t *services)
     html(out, "</table></div></section>");
 }
 
+/* --- databases --- */
+
+static void page_database_node(struct hf_buf *out, const json_t *node)
+{
+    const char *replication = js_text(node, "replication");
+
+    html(out, "<tr><th scope=row>%s<td>%s<td>", js_text(node, "node"), js_text(node, "role"));
+    if (js_number(node, "timeline") > 0)
+        html(out, "%lld", js_number(node, "timeline"));
+    html(out, "<td>%s<td>", js_flag(node, "synchronous") ? "synchronous" : replication);
+    if (*replication != '\0')
+        html(out, "%lld MB", js_number(node, "replay-lag-bytes") >> 20);
+    html(out, "<td>");
+    JS_EACH (name, json_object_get(node, "pending-restart"))
+        html(out, "%s ", json_is_string(name) ? json_string_value(name) : "");
+    html(out, "</tr>");
+}
+
+static void page_databases(struct hf_buf *out, const json_t *databases)
+{
+    html(out, "<section id=databases%s><h2>Databases</h2><div class=scroll><table>",
+         json_array_size(databases) > 0 ? "" : " hidden");
+    html(out, "<thead><tr><th>Node<th>Role<th>Timeline<th>Replication<th>Lag<th>Pending restart</thead>");
+    JS_EACH (database, databases) {
+        bool is_possible = js_flag(database, "failover-possible");
+
+        html(out, "<tbody><tr><th scope=rowgroup colspan=6>%s <span>%s %s</span></th></tr>",
+             js_text(database, "id"), is_possible ? "can fail over to" : "cannot fail over, because",
+             js_text(database, is_possible ? "failover-to" : "failover-obstacle"));
+        JS_EACH (node, json_object_get(database, "nodes"))
+            page_database_node(out, node);
+        html(out, "</tbody>");
+    }
+    html(out, "</table></div></section>");
+}
+
 /* --- the timeline --- */
 
 /* Lists the events, newest first. */
@@ -299,6 +335,7 @@ const char *page_write(struct hf_buf *out, const struct page *page)
     verdict_write_findings(out, page->status);
     page_vips(out, json_object_get(page->status, "vips"));
     page_matrix(out, page);
+    page_databases(out, json_object_get(page->status, "databases"));
     page_servers(out, page->services);
     page_story(out, page->story);
     return verdict;
