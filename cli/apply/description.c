@@ -22,6 +22,7 @@ enum stage {
     STAGE_GROUPS,
     STAGE_CLONES,
     STAGE_VIPS,
+    STAGE_DATABASES,
     STAGE_IPVS,
     STAGE_SERVICES,
     STAGE_MONITORS,
@@ -131,11 +132,9 @@ static struct hf_error *reserve_ids(struct description *description, const xmlNo
 
 static enum stage stage_of(const struct entry *entry)
 {
-    static const enum stage of_form[] = {[SHORT_VIP] = STAGE_VIPS,
-                                         [SHORT_HAPROXY] = STAGE_VIPS,
-                                         [SHORT_GATEWAY] = STAGE_VIPS,
-                                         [SHORT_IPVS] = STAGE_IPVS,
-                                         [SHORT_SERVICE] = STAGE_SERVICES};
+    static const enum stage of_form[] = {
+        [SHORT_VIP] = STAGE_VIPS,           [SHORT_HAPROXY] = STAGE_VIPS, [SHORT_GATEWAY] = STAGE_VIPS,
+        [SHORT_POSTGRES] = STAGE_DATABASES, [SHORT_IPVS] = STAGE_IPVS,    [SHORT_SERVICE] = STAGE_SERVICES};
 
     if (entry->form.kind != SHORT_NONE)
         return of_form[entry->form.kind];

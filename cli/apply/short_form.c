@@ -14,11 +14,9 @@
 
 static enum short_kind kind_of(const struct crm_word *word)
 {
-    static const char *const names[] = {[SHORT_VIP] = "vip",
-                                        [SHORT_HAPROXY] = "haproxy",
-                                        [SHORT_IPVS] = "ipvs",
-                                        [SHORT_SERVICE] = "service",
-                                        [SHORT_GATEWAY] = "gateway"};
+    static const char *const names[] = {
+        [SHORT_VIP] = "vip",         [SHORT_HAPROXY] = "haproxy", [SHORT_IPVS] = "ipvs",
+        [SHORT_SERVICE] = "service", [SHORT_GATEWAY] = "gateway", [SHORT_POSTGRES] = "postgres"};
 
     for (size_t i = SHORT_VIP; i < HF_ARRAY_LENGTH(names) && !word->quoted; i++)
         if (strcmp(word->text, names[i]) == 0)
@@ -43,6 +41,17 @@ static struct hf_error *read_gateway(struct short_form *form, const struct crm_w
     return error;
 }
 
+static struct hf_error *read_postgres(struct short_form *form, const struct crm_words *words)
+{
+    struct hf_error *error;
+
+    for (size_t i = 1; i < words->count; i++)
+        form->words[form->count++] = hf_strdup(words->word[i].text);
+    error = postgres_form_read(&form->postgres, form->count, form->words);
+    form->id = hf_strdup(form->postgres.id);
+    return error;
+}
+
 struct hf_error *short_form_read(struct short_form *form, const struct crm_words *words)
 {
     HF_CLEANUP(hf_freep) char *address = NULL;
@@ -54,6 +63,8 @@ struct hf_error *short_form_read(struct short_form *form, const struct crm_words
     form->words = hf_calloc(words->count + 1, sizeof(*form->words)); /* with room for id= */
     if (form->kind == SHORT_GATEWAY)
         return read_gateway(form, words);
+    if (form->kind == SHORT_POSTGRES)
+        return read_postgres(form, words);
     for (size_t i = 1; i < words->count; i++) {
         const char *word = words->word[i].text;
 
@@ -200,6 +211,8 @@ struct hf_error *short_form_expand(struct short_form *form, struct crm_edit *edi
         return unit_service_edit(edit, &form->service);
     if (form->kind == SHORT_GATEWAY)
         return gateway_edit(edit, &form->gateway);
+    if (form->kind == SHORT_POSTGRES)
+        return postgres_form_edit(edit, &form->postgres);
     if (form->kind != SHORT_IPVS)
         return expand_vip(form, edit, reserved);
     choose_id(&form->id, "ipvs", edit, reserved);

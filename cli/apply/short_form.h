@@ -1,5 +1,5 @@
-/* short_form.h - expands the statements vip, haproxy, ipvs, service and gateway, with the generators of the
- * `configure' commands of the same names. */
+/* short_form.h - expands the statements vip, haproxy, ipvs, service, gateway and postgres, with the
+ * generators of the `configure' commands of the same names. */
 #ifndef HF_CLI_APPLY_SHORT_FORM_H
 #define HF_CLI_APPLY_SHORT_FORM_H
 
@@ -9,8 +9,17 @@
 #include "cli/config/gateways.h"
 #include "cli/config/services.h"
 #include "cli/crm/edit.h"
+#include "cli/postgres/form.h"
 
-enum short_kind { SHORT_NONE, SHORT_VIP, SHORT_HAPROXY, SHORT_IPVS, SHORT_SERVICE, SHORT_GATEWAY };
+enum short_kind {
+    SHORT_NONE,
+    SHORT_VIP,
+    SHORT_HAPROXY,
+    SHORT_IPVS,
+    SHORT_SERVICE,
+    SHORT_GATEWAY,
+    SHORT_POSTGRES
+};
 
 struct short_form {
     enum short_kind kind;
@@ -20,6 +29,7 @@ struct short_form {
     struct balancer balancer;
     struct unit_service service;
     struct gateway gateway;
+    struct postgres_form postgres;
 };
 
 /* Sets kind to SHORT_NONE if the words are another statement.  The caller clears the form, even after an

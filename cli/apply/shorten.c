@@ -280,6 +280,7 @@ static void shorten_resources(struct shortening *shortening, xmlNode *resources)
 {
     shorten_type(shortening, resources, NULL, propose_service);
     shorten_type(shortening, resources, "IPVS", propose_ipvs);
+    shorten_type(shortening, resources, "postgres", postgres_form_propose);
     shorten_type(shortening, resources, "conntrackd", propose_gateway);
     shorten_type(shortening, resources, "VIP", propose_vip_or_haproxy);
 }

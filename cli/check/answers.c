@@ -9,11 +9,15 @@ enum { ASK_MS = 30000 };
 
 struct check_answers check_answers_ask(struct session *session, bool proxies_only)
 {
+    return check_answers_request(session,
+                                 proxies_only ? "<ask what=\"check proxies\"/>" : "<ask what=\"check\"/>");
+}
+
+struct check_answers check_answers_request(struct session *session, const char *request)
+{
     struct check_answers answers = {0};
 
-    hf_error_free(session_call(session,
-                               proxies_only ? "<ask what=\"check proxies\"/>" : "<ask what=\"check\"/>",
-                               ASK_MS, &answers.reply));
+    hf_error_free(session_call(session, request, ASK_MS, &answers.reply));
     HF_XML_EACH (node, xmlDocGetRootElement(answers.reply), "node") {
         const xmlNode *answer = hf_xml_child(node, "answer");
         bool member = false;

@@ -14,6 +14,8 @@ struct check_answers {
 };
 
 struct check_answers check_answers_ask(struct session *session, bool proxies_only);
+/* The same for any <ask> request whose answers are facts. */
+struct check_answers check_answers_request(struct session *session, const char *request);
 void check_answers_clear(struct check_answers *answers);
 
 #endif

@@ -17,6 +17,7 @@
 #include "lib/process/program.h"
 #include "proto/conf/guard_conf.h"
 #include "proto/conf/web_conf.h"
+#include "proto/database.h"
 #include "proto/guard/hooks_options.h"
 
 #define KEEPALIVED_CONF "/etc/keepalived/keepalived.conf"
@@ -248,6 +249,36 @@ static void look_at_file_system(struct survey *survey, const xmlNode *primitive)
     look_at_unit(survey, unit, hf_xml_get_or(primitive, "id", ""), "systemd");
 }
 
+/* Debian's unit `postgresql' starts each cluster unless its start.conf says otherwise. */
+static bool starts_with_all_clusters(struct survey *survey, const char *config)
+{
+    HF_CLEANUP(hf_freep)
+    char *text = NULL,
+         *path = hf_asprintf("%.*s/start.conf", (int)(strrchr(config, '/') - config), config);
+
+    survey_watch(survey, path);
+    hf_error_free(session_read_text(path, SESSION_TEXT_LIMIT, &text, &(size_t){0}));
+    for (char *rest = text, *line; (line = strsep(&rest, "\n")) != NULL;) {
+        line += strspn(line, " \t");
+        if (*line != '#' && *line != '\0')
+            return strncmp(line, "auto", strlen("auto")) == 0;
+    }
+    return access(config, F_OK) == 0;
+}
+
+static void look_at_database(struct survey *survey, const xmlNode *primitive)
+{
+    const char *id = hf_xml_get_or(primitive, "id", ""), *pgdata = cib_parameter(primitive, "pgdata"),
+               *config = cib_parameter(primitive, "config");
+    HF_CLEANUP(hf_freep) char *unit = pgdata != NULL ? database_distribution_unit(pgdata, config) : NULL;
+
+    if (unit == NULL)
+        return;
+    look_at_unit(survey, unit, id, "systemd");
+    if (strchr(unit, '@') != NULL && starts_with_all_clusters(survey, config) && !is_masked(unit))
+        look_at_unit(survey, "postgresql", id, "systemd");
+}
+
 static void look_at_resource(struct survey *survey, const xmlNode *primitive)
 {
     const xmlNode *agent = resource_agent(primitive);
@@ -262,6 +293,8 @@ static void look_at_resource(struct survey *survey, const xmlNode *primitive)
         look_at_settings(survey, type, id);
     if (strcmp(class_, "ocf") == 0 && strcmp(type, "Filesystem") == 0)
         look_at_file_system(survey, primitive);
+    if (own && strcmp(type, "postgres") == 0)
+        look_at_database(survey, primitive);
     if (own && strcmp(type, "IPVS") == 0 && is_masked("holdfast-checkd"))
         SURVEY_FACT(survey, FACT_BOOT, "holdfast-checkd", "masked", id);
     for (size_t i = 0; (unit = survey_distribution_unit(primitive, i, &same_file)) != NULL; i++) {

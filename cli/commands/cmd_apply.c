@@ -6,6 +6,7 @@
 #include "cli/apply/equivalence.h"
 #include "cli/apply/prediction.h"
 #include "cli/apply/rollback.h"
+#include "cli/postgres/setup.h"
 #include "cli/session/result.h"
 #include "cli/shell/command.h"
 #include "lib/print.h"
@@ -150,6 +151,8 @@ static struct hf_error *apply(struct session *session, const struct request *req
     after = xmlCopyDoc(before, 1);
     error = description_build(session, request->files, request->count, configuration_of(before),
                               configuration_of(after));
+    if (error == NULL && !request->check)
+        error = postgres_setup(session, configuration_of(before), configuration_of(after));
     if (error != NULL)
         return error;
     return request->check || session->dry_run ? check(session, request, before, after)

@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "cli/apply/operational.h"
+#include "cli/postgres/scores.h"
 #include "cli/session/changes.h"
 #include "cli/session/merge.h"
 #include "cli/session/outcome.h"
@@ -522,8 +523,10 @@ static struct hf_error *change_once(struct session *session, const struct sessio
         return error;
     after = hf_xml_copy_as_document(xmlDocGetRootElement(before));
     error = edit_copy(after, edit);
-    if (error == NULL && session->file == NULL)
+    if (error == NULL && session->file == NULL) {
         keep_files_property(before, after);
+        postgres_keep_scores(configuration_of(before), configuration_of(after), edit->anew || edit->restores);
+    }
     if (error == NULL)
         error = review_change(session, before, after);
     if (error != NULL)

@@ -24,7 +24,7 @@ const struct command_area *const *command_areas(size_t *count)
         &area_fence,   &area_ra,        &area_arbiter,  &area_lock_key,   &area_cib,
         &area_history, &area_corosync,  &area_site,     &area_maintenance,
         &area_ipvs,    &area_haproxy,   &area_web,      &area_alert,      &area_file,
-        &area_watchdog};
+        &area_watchdog, &area_postgres};
 
     *count = HF_ARRAY_LENGTH(areas);
     return areas;

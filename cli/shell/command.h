@@ -60,7 +60,7 @@ struct command_area {
 
 extern const struct command_area area_main, area_configure, area_resource, area_node, area_cluster, area_ra,
     area_fence, area_arbiter, area_lock_key, area_cib, area_history, area_corosync, area_site, area_alert,
-    area_maintenance, area_ipvs, area_haproxy, area_web, area_file, area_watchdog;
+    area_maintenance, area_ipvs, area_haproxy, area_web, area_file, area_watchdog, area_postgres;
 
 /* HF_REFUSED if this build lacks a feature that the flags (COMMAND_WEB, COMMAND_IPVS) ask for. */
 struct hf_error *command_check_features(unsigned flags) HF_MUST_CHECK;
@@ -101,6 +101,7 @@ command_function run_report;     /* cmd_report.c */
 command_function run_apply;      /* cmd_apply.c */
 command_function run_service;    /* `configure service', cmd_service.c */
 command_function run_gateway;    /* `configure gateway', cmd_gateway.c */
+command_function run_postgres;   /* `configure postgres', cmd_postgres.c */
 command_function run_check;      /* cmd_check.c */
 command_function run_import_foreign; /* cmd_import.c */
 command_function run_export;         /* cmd_export.c */

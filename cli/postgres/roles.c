@@ -1,0 +1,205 @@
+/* roles.c - `holdfast postgres switchover' and `promote'. */
+#include <string.h>
+
+#include "cli/postgres/helpers.h"
+#include "cli/postgres/operations.h"
+#include "cli/postgres/pause.h"
+#include "cli/session/result.h"
+#include "cli/shell/command.h"
+#include "daemon/cib/query.h"
+#include "lib/print.h"
+
+enum { GRANT_MS = 20000, PROMOTION_MS = 60000, REJOIN_MS = 30000, REPLAY_LAG_LIMIT = 256 << 20 };
+
+static struct hf_error *switchover_check_target(const struct postgres_view *view,
+                                                const struct status_database_node *target)
+{
+    static const enum database_problem obstacles[] = {DATABASE_NOT_REPLICATING, DATABASE_NOT_PROMOTABLE,
+                                                      DATABASE_REPLAY_PAUSED};
+    const char *name = target->node->name;
+
+    if (!target->node->online || target->node->standby || target->node->maintenance)
+        return hf_error_new(HF_REFUSED, "%s is offline, in standby or in maintenance", name);
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(obstacles); i++)
+        if (status_database_problem(view->database, target, obstacles[i]) != NULL)
+            return hf_error_new(HF_REFUSED, "%s cannot take over: %s", name,
+                                status_database_problem(view->database, target, obstacles[i]));
+    if (target->replication == NULL && target != view->database->successor)
+        return hf_error_new(
+            HF_REFUSED, "%s is not streaming from the primary\nhint: run 'holdfast postgres status'", name);
+    if (!view->session->force &&
+        (target->replay_lag_bytes > REPLAY_LAG_LIMIT ||
+         (target->replay_lag_bytes > 0 &&
+          status_database_problem(view->database, view->database->primary, DATABASE_LAG) != NULL &&
+          view->database->n_nodes == 2)))
+        return hf_error_new(HF_REFUSED,
+                            "refused (--force overrides): the replay on %s lags, and writes would stop until "
+                            "it has caught up",
+                            name);
+    return NULL;
+}
+
+/* Unlike `resource clear', this leaves the administrator's bans alone. */
+static struct hf_error *switchover_clear(struct crm_edit *edit, void *context)
+{
+    if (crm_edit_find(edit, context) != NULL)
+        crm_edit_remove(edit, crm_edit_find(edit, context));
+    return NULL;
+}
+
+/* The move expires, so an interrupted command leaves no preference behind. */
+static struct hf_error *switchover_move(struct postgres_view *view, char *target)
+{
+    HF_CLEANUP(hf_freep)
+    char *clone = hf_strdup(view->database->clone),
+         *constraint = hf_asprintf("cli-prefer-%s", clone);
+    char *move[] = {(char *)"move", clone, target, (char *)"--for", (char *)"10min", NULL};
+    struct session *session = view->session;
+    struct hf_writer *writer = session->writer;
+    struct hf_error *error, *cleared;
+    struct hf_child holder;
+    bool force = session->force;
+
+    error = postgres_pause(view, &holder);
+    if (error != NULL)
+        return error;
+    session->writer = hf_writer_new(HF_WRITER_TEXT);
+    session->force = false;
+    error = run_move(session, HF_ARRAY_LENGTH(move) - 1, move);
+    if (error == NULL)
+        error = postgres_view_await(view, target, POSTGRES_PRIMARY, PROMOTION_MS);
+    error = postgres_resume(&holder, error);
+    cleared = session_change(session,
+                             &(struct session_edit){.editor = switchover_clear, .context = constraint}, NULL);
+    hf_writer_free(session->writer);
+    session->writer = writer;
+    session->force = force;
+    result_forget(session);
+    if (error == NULL)
+        return cleared;
+    hf_error_free(cleared);
+    return error;
+}
+
+/* A preference for the old primary would move the database back as soon as that node has rejoined. */
+static struct hf_error *switchover_confirm(struct postgres_view *view, const char *former, const char *target)
+{
+    HF_CLEANUP(hf_error_freep)
+    struct hf_error *delay = postgres_view_await(view, former, POSTGRES_STREAMING, REJOIN_MS);
+    struct hf_error *error;
+
+    hf_error_free(session_settle(view->session, REJOIN_MS));
+    error = postgres_view_refresh(view);
+    if (error != NULL)
+        return error;
+    if (view->database->primary != status_database_node(view->database, target))
+        return hf_error_new(HF_FAILED,
+                            "%s was promoted, but is no longer the primary\nhint: 'holdfast explain %s' "
+                            "shows whether a constraint prefers another node",
+                            target, view->database->clone);
+    if (delay != NULL)
+        hf_print_message("holdfast: warning: %s\n", hf_error_text(delay));
+    hf_write_string(view->session->writer, "primary", NULL, target);
+    return result_add(view->session, NULL, "%s is now the primary of %s.", target, view->id);
+}
+
+struct hf_error *postgres_switchover(struct postgres_view *view, int count, char **words)
+{
+    const struct status_database_node *node = view->database->successor;
+    HF_CLEANUP(hf_freep) char *former = NULL, *target = NULL, *question = NULL;
+    struct hf_error *error = postgres_view_need_primary(view);
+
+    if (error == NULL && count > 0)
+        error = postgres_view_node(view, words[0], &node);
+    if (error != NULL)
+        return error;
+    if (node == NULL)
+        return hf_error_new(HF_REFUSED, "no standby can take over\nhint: run 'holdfast postgres status'");
+    if (node == view->database->primary)
+        return result_add(view->session, NULL, "%s is already the primary of %s.", node->node->name,
+                          view->id);
+    former = hf_strdup(view->database->primary->node->name);
+    target = hf_strdup(node->node->name);
+    question = hf_asprintf("prefer %s", target);
+    error = switchover_check_target(view, node);
+    if (error == NULL && view->database->primary->is_promoted)
+        error = helpers_ask(view->session, former, view->id, question, NULL, NULL);
+    if (error == NULL)
+        error = postgres_view_await(view, target, POSTGRES_SUCCESSOR, GRANT_MS);
+    if (error == NULL)
+        error = switchover_move(view, target);
+    return error != NULL ? error : switchover_confirm(view, former, target);
+}
+
+/* --- forcing a promotion --- */
+
+struct choice {
+    const char *attribute, *node;
+};
+
+static struct hf_error *promote_edit(struct crm_edit *edit, void *context)
+{
+    const struct choice *choice = context;
+
+    HF_XML_EACH (node, hf_xml_child(edit->configuration, "nodes"), "node") {
+        const char *score = cib_node_attribute(node, choice->attribute);
+
+        if (strcmp(hf_xml_get_or(node, "uname", ""), choice->node) == 0)
+            crm_edit_set_attribute(edit, node, CIB_ATTRIBUTES, choice->attribute, DATABASE_FORCED);
+        else if (score != NULL && strcmp(score, DATABASE_FORCED) == 0)
+            crm_edit_set_attribute(edit, node, CIB_ATTRIBUTES, choice->attribute, DATABASE_INELIGIBLE);
+    }
+    return NULL;
+}
+
+static struct hf_error *promote_check(const struct postgres_view *view,
+                                      const struct status_database_node *node)
+{
+    const struct status_database *database = view->database;
+
+    for (const struct status_database_node *other = database->nodes;
+         other < database->nodes + database->n_nodes; other++)
+        if (other != node && (other == database->primary || other->is_promoted) &&
+            strcmp(other->role, "stopped") != 0)
+            return hf_error_new(HF_REFUSED,
+                                "%s is the primary of %s\nhint: use 'holdfast postgres switchover %s'; to "
+                                "replace its data, run 'holdfast resource stop %s' first",
+                                other->node->name, view->id, node->node->name, database->clone);
+    if (!node->node->online || strcmp(node->role, "empty") == 0)
+        return hf_error_new(HF_REFUSED, "%s is offline or has no database", node->node->name);
+    return command_confirm(view->session, "Commits that %s lacks will be lost. Promote it anyway?",
+                           node->node->name);
+}
+
+struct hf_error *postgres_promote(struct postgres_view *view, int count, char **words)
+{
+    HF_CLEANUP(hf_freep) char *attribute = hf_asprintf(DATABASE_SCORE, view->id);
+    const struct sched_service *service = view->database->service;
+    struct session *session = view->session;
+    const struct status_database_node *node;
+    struct hf_error *error = postgres_view_node(view, words[0], &node);
+
+    if (error == NULL && node == view->database->primary && view->database->is_managed)
+        return result_add(session, NULL, "%s is already the primary of %s.", words[0], view->id);
+    if (error == NULL)
+        error = promote_check(view, node);
+    if (error == NULL)
+        error = session_change(
+            session,
+            &(struct session_edit){.editor = promote_edit, .context = &(struct choice){attribute, words[0]}},
+            NULL);
+    if (error != NULL)
+        return error;
+    result_forget(session);
+    hf_write_string(session->writer, "node", NULL, words[0]);
+    if (service == NULL || service->is_disabled || !view->database->is_managed || !node->is_started)
+        return result_add(session, NULL, "%s becomes the primary when the cluster next runs %s there.",
+                          words[0], view->database->clone);
+    if (service->lost_on != NULL)
+        return result_add(session, NULL,
+                          "%s becomes the primary when the wait for %s has ended. If that node is off, run "
+                          "'holdfast fence confirm %s'.",
+                          words[0], service->lost_on, service->lost_on);
+    return result_add(session, postgres_view_await(view, words[0], POSTGRES_PRIMARY, PROMOTION_MS),
+                      "%s is now the primary of %s.", words[0], view->id);
+}
