@@ -68,6 +68,16 @@ static struct hf_error *check_silent(const char *node)
                         node);
 }
 
+static bool has_quorum(struct session *session)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;
+    bool quorate = true;
+
+    hf_error_free(session_call(session, "<query what=\"node\"/>", SESSION_CALL_MS, &reply));
+    hf_parse_bool(hf_xml_get(hf_xml_child(xmlDocGetRootElement(reply), "node"), "quorate"), &quorate);
+    return quorate;
+}
+
 struct hf_error *run_confirm(struct session *session, int argc, char **argv)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;
@@ -85,6 +95,10 @@ struct hf_error *run_confirm(struct session *session, int argc, char **argv)
     hf_buf_puts(&request, "<confirm-off");
     put_attribute(&request, "node", argv[1]);
     hf_buf_puts(&request, "/>");
+    if (!has_quorum(session))
+        return result_add(session, session_call(session, hf_buf_text(&request), SESSION_CALL_MS, &reply),
+                          "Recorded that node %s is off. This node has no quorum yet, so confirm again if the "
+                          "cluster waits for %s later.", argv[1], argv[1]);
     return result_add(session, session_call(session, hf_buf_text(&request), SESSION_CALL_MS, &reply),
                       "Recorded that node %s is off. Other nodes may now take over its resources.", argv[1]);
 }

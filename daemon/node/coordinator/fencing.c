@@ -516,11 +516,6 @@ static void mark_fenced(struct node *node, const char *target, enum fence_action
         node_send(node, &hint);
         absent_confirmed(node, node_id_by_name(node, target));
         lost_confirmed(node, id, &update);
-        cib_status_set_node(&update, id, "in_ccm", "false");
-        cib_status_set_node(&update, id, "crmd", "offline");
-        cib_status_set_node(&update, id, "join", "down");
-        cib_status_set_node(&update, id, "expected", "down");
-        cib_status_remove_history(&update, id, NULL, NULL);
     }
     node_status_update(node, &update, client);
 }
@@ -568,8 +563,10 @@ static void answer(struct node *node, const struct fence_update *update)
         .text = (char *)or_empty(update->reason),
     };
 
-    if (update->done)
+    if (update->done) {
         mark_fenced(node, update->target, FENCE_OFF, 0);
+        lost_note_confirmation(node, node_id_by_name(node, update->target));
+    }
     node_send(node, &message);
 }
 

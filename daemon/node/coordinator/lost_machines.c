@@ -7,6 +7,8 @@
 #include "daemon/node/coordinator/private.h"
 #include "daemon/sched/history.h"
 
+enum { EARLY_CONFIRMATION_MS = 10000 };
+
 void lost_note(struct node *node, uint32_t id)
 {
     lost_forget(node, id);
@@ -86,6 +88,35 @@ void lost_confirmed(struct node *node, const char *id, struct hf_buf *update)
     lost_drop_attributes(node, id, update);
     for (size_t i = 0; i < HF_ARRAY_LENGTH(marks); i++)
         cib_status_set_attribute(update, id, marks[i], NULL);
+    cib_status_set_node(update, id, "in_ccm", "false");
+    cib_status_set_node(update, id, "crmd", "offline");
+    cib_status_set_node(update, id, "join", "down");
+    cib_status_set_node(update, id, "expected", "down");
+    cib_status_remove_history(update, id, NULL, NULL);
+}
+
+void lost_note_confirmation(struct node *node, uint32_t id)
+{
+    struct coordinator *coordinator = node->coordinator;
+
+    if (!cib_replica_quorate(node->replica) || copies_others_decided(node))
+        coordinator->early_confirmation = (struct early_confirmation){id, node->now + EARLY_CONFIRMATION_MS};
+}
+
+/* A node that has just started learns only with the cluster's lock that another partition has held it.  That
+ * news is older than a confirmation from a moment ago. */
+static bool repeat_confirmation(struct node *node, uint32_t number, struct hf_buf *update)
+{
+    struct early_confirmation *early = &node->coordinator->early_confirmation;
+    char id[12];
+
+    if (early->id == number && (node_is_heard(node, number) || node->now > early->until))
+        early->id = 0;
+    if (early->id != number || !copies_others_decided(node))
+        return false;
+    cib_status_set_node(update, node_id_text(number, id), "uname", node_name(node, number));
+    lost_confirmed(node, id, update);
+    return true;
 }
 
 /* words is the text after the times (history.h). */
@@ -267,6 +298,8 @@ void lost_mark_unknown(struct node *node, struct hf_buf *update)
         char id[12];
 
         state = cib_document_node_state(cib_replica_document(node->replica), node_id_text(number, id));
+        if (repeat_confirmation(node, number, update))
+            continue;
         restore_mark(node, number, state, update);
         if (node_is_member(node, number)) {
             mark_joining(node, &node->names[i], state, update);

@@ -55,6 +55,12 @@ struct lost_machine {
     struct sched_loss loss; /* for that record */
 };
 
+/* An operator has confirmed that a machine is off, before this node had quorum. */
+struct early_confirmation {
+    uint32_t id; /* or 0 */
+    int64_t until;
+};
+
 /* What the last plan said about stopping resources (deletions.c). */
 struct deletions {
     char *timeouts, *order; /* sched_stop_timeouts() and sched_stop_order(), or NULL */
@@ -91,6 +97,7 @@ struct coordinator {
     struct lost_machine *lost;
     size_t n_lost, lost_capacity;
     int64_t lost_tracked_since; /* ms: a missing machine without an entry was lost before this time */
+    struct early_confirmation early_confirmation;
     struct hf_buf peers;        /* the record of peers.c, as it is on disk */
     struct hf_buf leased_peers; /* its second record */
     struct hf_buf claims;       /* its third */
@@ -333,6 +340,7 @@ void lost_forget(struct node *node, uint32_t id);
 void lost_drop_attributes(struct node *node, const char *id, struct hf_buf *update);
 /* The same for a node that is known to be off. */
 void lost_confirmed(struct node *node, const char *id, struct hf_buf *update);
+void lost_note_confirmation(struct node *node, uint32_t id);
 /* Records in the CIB that the node may still run resources, unless fencing covers that. */
 void lost_mark(struct node *node, uint32_t id, const xmlNode *state, struct hf_buf *update);
 /* Whether the node's machine is reachable, but no member knows what it runs. */
