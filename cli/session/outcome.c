@@ -165,6 +165,17 @@ static bool runs(const struct sched_trouble *trouble)
            (trouble->kind == SCHED_TROUBLE_NO_INSTANCE && trouble->reason.kind != SCHED_CAUSE_FAILED);
 }
 
+/* An instance is meant to be missing on a node in standby, even if it has failed there earlier. */
+static bool is_in_standby(const struct view *view, const struct sched_trouble *trouble)
+{
+    const struct status_model *model = sched_status(view->output);
+
+    for (int i = 0; i < model->n_nodes && trouble->kind == SCHED_TROUBLE_NO_INSTANCE; i++)
+        if (strcmp(model->nodes[i].name, trouble->node) == 0)
+            return model->nodes[i].standby && !model->nodes[i].standby_onfail;
+    return false;
+}
+
 /* Whether the resource has stopped because the command has disabled one that it depends on. */
 static bool follows_stop(const struct view *before, const struct sched_trouble *trouble)
 {
@@ -225,7 +236,8 @@ static bool counts(const struct view *before, const struct view *now, const stru
 
     if (trouble->reason.kind == SCHED_CAUSE_DISABLED && is_started_in_vain(before, now, trouble))
         return true;
-    if (runs(trouble) || trouble->reason.rank == SCHED_RANK_WANTED || follows_stop(before, trouble))
+    if (runs(trouble) || is_in_standby(now, trouble) || trouble->reason.rank == SCHED_RANK_WANTED ||
+        follows_stop(before, trouble))
         return false;
     if (awaits_lost_node(trouble) && (concerned || is_in_maintenance(before)) && !is_in_maintenance(now))
         return true;
