@@ -100,6 +100,7 @@
     X(DATABASE_UNSAFE_SETTING, "database-unsafe-setting")                                                    \
     X(DATABASE_NO_CONNECTION, "database-no-connection")                                                      \
     X(DATABASE_OLD_DATA, "database-old-data")                                                                \
+    X(DATABASE_SETTINGS_DIFFER, "database-settings-differ")                                                  \
     X(DATABASE_RESTART_PENDING, "database-restart-pending")                                                  \
     X(VIP_FAULT, "vip-fault")                                                                                \
     X(VIP_CONTESTED, "vip-contested")                                                                        \

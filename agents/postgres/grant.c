@@ -35,7 +35,7 @@ static const char *grant_suspicion(const struct instance *pg, const struct insta
 }
 
 /* PostgreSQL's own timeout covers neither a WAL sender that hangs nor a standby that answers but does not
- * flush. */
+ * flush.  If several servers use one name, commits may be waiting for any of them. */
 static struct replica grant_assess(const struct instance *pg, const struct copy *copy,
                                    const struct senders *senders, const struct instance_node *node)
 {
@@ -47,7 +47,7 @@ static struct replica grant_assess(const struct instance *pg, const struct copy 
 
     return (struct replica){
         .is_connected = sender->is_streaming,
-        .keeps_up = stalled_ms < pg->replication_timeout_ms &&
+        .keeps_up = (sender->count == 1 || pg->is_strict) && stalled_ms < pg->replication_timeout_ms &&
                     (sender->is_synchronous || senders->flushed < sender->flushed + MAX_LAG_BYTES),
         .is_suspect = sender->count > 1 ||
                       (same(note_get(pg, suspicion), sender->pid) && note_age_ms(pg, suspicion) > SUSPECT_MS),

@@ -68,8 +68,8 @@ static void observe_standbys(struct observation *seen, const struct senders *sen
                                            : "");
         if (sender->count > 1)
             PROBLEM(seen, DATABASE_NOT_VERIFIED,
-                    "%d servers stream under the name %s, from %s; hint: stop the copy, or change "
-                    "application_name in its primary_conninfo",
+                    "%d servers stream under the name %s, from %s; hint: stop the copy, or look for a WAL "
+                    "sender that hangs if the addresses are equal",
                     sender->count, peer->name, sender->addresses);
         if (sender->count > 0 && sender->flushed > 0)
             FACT_WRITE(seen->facts, FACT_DATABASE_STANDBY, pg->id, peer->name, sender->state,
@@ -96,6 +96,11 @@ static void observe_primary(struct observation *seen, const struct senders *send
     struct sql *sql = seen->sql;
 
     observe_standbys(seen, senders);
+    if (!server_is_public(sql))
+        PROBLEM(
+            seen, DATABASE_NOT_SERVING,
+            "the primary on %s listens on the wrong port or address; hint: check port and listen_addresses",
+            pg->node);
     if (observe_commits_wait(seen))
         PROBLEM(seen, DATABASE_COMMITS_WAITING, "commits on %s are waiting for a standby%s", pg->node,
                 problem != NULL ? TEXT(pg, ": %s", problem)
@@ -179,6 +184,23 @@ static void observe_configuration(struct observation *seen)
                 "PostgreSQL's configuration on %s has an error: %s; hint: correct or remove that line before "
                 "the next restart",
                 pg->node, sql_text(sql, 0, 0));
+}
+
+/* Reports digests of what clients and backups depend on, so that the report can compare the nodes. */
+static void observe_shared_settings(struct observation *seen)
+{
+    if (sql_run(seen->sql,
+                "SELECT string_agg(name || '=' || left(md5(value), 4), ' ' ORDER BY name) FROM ("
+                "SELECT name, current_setting(name) FROM unnest('{archive_command, archive_mode, "
+                "shared_preload_libraries, ssl, wal_level}'::text[]) AS name "
+                "UNION ALL SELECT 'listen_addresses', (current_setting('listen_addresses') ~ "
+                "'[*]|0.0.0.0')::text "
+                "UNION ALL SELECT 'pg_hba.conf', coalesce(string_agg(DISTINCT (type, database, user_name, "
+                "address, netmask, auth_method)::text, ''), '') "
+                "FROM pg_hba_file_rules WHERE type <> 'local' AND NOT database <@ '{replication}' AND "
+                "user_name <> '{\"%s\"}') AS settings (name, value)",
+                seen->pg->replication_user))
+        FACT_WRITE(seen->facts, FACT_DATABASE_SETTINGS, seen->pg->id, sql_text(seen->sql, 0, 0));
 }
 
 /* Leaves a row with the settings that need a restart, and "raised" or "lowered" if a limit is among them. */
@@ -281,6 +303,7 @@ void observe_instance(const struct cluster *cluster, bool is_for_cib, struct hf_
     observe_slots(&seen);
     observe_durability(&seen);
     observe_configuration(&seen);
+    observe_shared_settings(&seen);
     observe_pending(&sql);
     FACT_WRITE(facts, FACT_DATABASE, pg->id, role, FACT_NUMBER(history_current(&seen.copy.wal.history)),
                is_promoted  ? "promoted"

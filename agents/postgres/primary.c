@@ -223,6 +223,8 @@ struct hf_error *primary_monitor(const struct instance *pg, bool is_probe)
     senders_record(pg, &senders, &copy);
     if (tenure != TENURE_HELD)
         return NULL;
+    if (!server_is_noted(pg, NOTE_LAUNCHED) && !server_is_public(&sql))
+        return hf_error_new(HF_FAILED, "another program has started PostgreSQL on the wrong port or address");
     note_report(pg, NOTE_PROBLEM, instance_reason(pg, grant_maintain(&cluster, &copy, &sql, &senders)));
     if (primary_has_work(pg))
         job_start(pg, note_exists(pg, NOTE_RESTART));

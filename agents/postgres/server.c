@@ -182,6 +182,11 @@ PGPing server_ping(const struct sql *sql)
     return server_pid(sql->pg) == 0 ? PQPING_NO_RESPONSE : PQping(server_conninfo(sql->pg));
 }
 
+bool server_is_public(struct sql *sql)
+{
+    return sql->pg->node_count == 1 || !SQL_HOLDS(sql, "SELECT current_setting('port')::int <> %s OR current_setting('listen_addresses') ~ '^(localhost|127.0.0.1|::1|[, ])*$'", sql->pg->port);
+}
+
 /* --- signals --- */
 
 void server_reload(const struct instance *pg)

@@ -25,6 +25,9 @@ struct sql server_connect(const struct instance *pg, int64_t limit_ms);
 /* Tells why there is no connection.  PQPING_OK means that the server may still be serving other clients. */
 PGPing server_ping(const struct sql *sql);
 
+/* Whether the server has the resource's port, and listens on more than the loopback interface. */
+bool server_is_public(struct sql *sql);
+
 void server_reload(const struct instance *pg);
 
 enum server_shutdown { SERVER_FAST, SERVER_IMMEDIATE };

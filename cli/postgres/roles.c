@@ -24,7 +24,9 @@ static struct hf_error *switchover_check_target(const struct postgres_view *view
         if (status_database_problem(view->database, target, obstacles[i]) != NULL)
             return hf_error_new(HF_REFUSED, "%s cannot take over: %s", name,
                                 status_database_problem(view->database, target, obstacles[i]));
-    if (target->replication == NULL && target != view->database->successor)
+    if (target == view->database->successor && view->database->service->no_spare.cause != NULL && view->database->service->no_spare.kind == SCHED_CAUSE_NODE_JOINING)
+return hf_error_new(HF_REFUSED, "%s cannot take over yet: %s", name, view->database->service->no_spare.cause);
+if (target->replication == NULL && target != view->database->successor)
         return hf_error_new(
             HF_REFUSED, "%s is not streaming from the primary\nhint: run 'holdfast postgres status'", name);
     if (!view->session->force &&

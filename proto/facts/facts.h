@@ -49,6 +49,7 @@ enum fact_source {
     X(DAEMON, "daemon", 1)                                                                                   \
     X(DATABASE, "database", 0)                                                                               \
     X(DATABASE_PROBLEM, "database-problem", 2)                                                               \
+    X(DATABASE_SETTINGS, "database-settings", 2)                                                             \
     X(DATABASE_STANDBY, "database-standby", 0)                                                               \
     X(DELAYS, "delays", 0)                                                                                   \
     X(FILE, "file", 2)                                                                                       \

@@ -68,6 +68,33 @@ static void find_on_node(const struct status_database *database, const struct st
                            "holdfast postgres restart id=%s", database->id);
 }
 
+/* A setting that awaits a restart is reported as that. */
+static void find_differences(const struct status_database *database,
+                             const struct status_database_node *standby, struct findings *findings)
+{
+    const struct status_database_node *primary = database->primary;
+    const struct fact *own = facts_find(&standby->facts, FACT_DATABASE_SETTINGS, database->id, NULL),
+                      *wanted = facts_find(&primary->facts, FACT_DATABASE_SETTINGS, database->id, NULL);
+    HF_CLEANUP(hf_freep) char *list = own != NULL && wanted != NULL ? hf_strdup(own->field[1]) : NULL;
+    HF_CLEANUP(hf_buf_free) struct hf_buf names = {0};
+
+    for (char *rest = list, *digest; wanted != NULL && (digest = strsep(&rest, " ")) != NULL;) {
+        const char *name = strstr(wanted->field[1], digest) == NULL ? strsep(&digest, "=") : NULL;
+
+        if (name != NULL && (primary->pending == NULL || strstr(primary->pending, name) == NULL) &&
+            (standby->pending == NULL || strstr(standby->pending, name) == NULL))
+            hf_buf_printf(&names, "%s%s", names.length > 0 ? ", " : "", name);
+    }
+    if (names.length > 0)
+        finding_set_remedy(
+            findings_add(
+                findings, FINDING_DATABASE_SETTINGS_DIFFER, SEVERITY_DEGRADED, database->id,
+                standby->node->name,
+                "%s: %s differs from the primary in %s, so clients or backups may fail after a failover",
+                database->id, standby->node->name, names.data),
+            "use 'holdfast postgres set' for settings, and edit pg_hba.conf on all nodes");
+}
+
 /* The scheduler knows only that no instance has a score. */
 static void explain_scheduler(const struct status_database *database, struct findings *findings)
 {
@@ -89,8 +116,11 @@ void find_database_problems(const struct status_report *report, struct findings 
     for (size_t i = 0; i < report->databases.count && !evidence_quorum_is_elsewhere(report); i++) {
         const struct status_database *database = &report->databases.item[i];
 
-        for (size_t k = 0; k < database->n_nodes; k++)
+        for (size_t k = 0; k < database->n_nodes; k++) {
             find_on_node(database, &database->nodes[k], findings);
+            if (database->primary != NULL)
+                find_differences(database, &database->nodes[k], findings);
+        }
         explain_scheduler(database, findings);
     }
 }
