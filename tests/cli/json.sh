@@ -48,6 +48,13 @@ table() {
 2 json watchdog on
 2 json watchdog off
 2 json watchdog status
+2 json configure postgres strict=true
+3 json postgres status
+2 json postgres switchover
+2 json postgres set work_mem=8MB
+2 json postgres restart
+2 json postgres reinit n2
+2 json postgres promote n2
 2 json web on
 2 json web off
 2 json web status
@@ -316,7 +323,7 @@ done < <(table)
 
 # Whether each command has its line.
 table | sed 's/^[0-9]* [a-z]* //; s/^--force //' >commands
-for area in "" configure resource node cluster cib history corosync site maintenance fence ra arbiter lock-key web watchdog; do
+for area in "" configure resource node cluster cib history corosync site maintenance fence ra arbiter lock-key web watchdog postgres; do
     for name in $("$program" help $area --json | sed -n 's/^ *"name": "\(.*\)",$/\1/p'); do
         grep -qE -- "^${area:+$area }$name( |\$)" commands && continue
         # Without an area, areas are listed too.

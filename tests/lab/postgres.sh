@@ -2,7 +2,7 @@
 # shellcheck shell=bash
 # shellcheck source=tests/lab/stories.sh
 . "$(dirname "${BASH_SOURCE[0]}")/stories.sh"
-bin=$(postgres_programs) data=/var/lib/postgresql/ha
+bin=${POSTGRES_BINDIR:-$(postgres_programs)} data=/var/lib/postgresql/ha
 need "$bin/postgres"
 servers=(n1 n2)
 
@@ -18,13 +18,15 @@ first_database() { # NODE
     on "$1" install -d -o postgres /var/lib/postgresql /var/run/postgresql &&
         as_postgres "$1" "$bin/initdb -N -A trust --wal-segsize=1 -D $data >/dev/null && cd $data &&
             printf 'host %s all 10.77.0.0/24 trust\n' all replication >>pg_hba.conf &&
-            printf '%s\n' \"listen_addresses = '*'\" 'shared_buffers = 16MB' >>postgresql.conf &&
+            printf '%s\n' \"listen_addresses = '*'\" 'shared_buffers = 16MB' 'max_wal_size = 32MB' 'min_wal_size = 4MB' >>postgresql.conf &&
             echo 'create table rows (id text primary key)' | $bin/postgres --single -D . postgres >/dev/null"
 }
 
 # --- ocf:holdfast:postgres ---
 
-# The configuration of doc/postgres.md.
+adopt() { hf "$1" --wait=120 configure postgres "$vip/24" pgdata="$data" bindir="$bin" wal_keep_size=32MB "${@:2}"; } # NODE [OPTION...]
+
+# The configuration that the manual of version 0.3.0 gave.
 configure_gated() { # NODE
     put "$1" /root/postgres.crm <<CRM
 property stonith-enabled=false
@@ -98,4 +100,61 @@ none_lost() { # NODE
     sql "$1" 'select id from rows' | sort | comm -23 "$scratch/acked" - >"$scratch/lost"
     [ -s "$scratch/acked" ] || { echo "no row was acknowledged"; return 1; }
     [ ! -s "$scratch/lost" ] || { echo "$(wc -l <"$scratch/lost") of $(wc -l <"$scratch/acked") lost: $(head -5 "$scratch/lost" | xargs)"; return 1; }
+}
+
+# --- what an administrator does ---
+
+pg_ctl_on() { as_postgres "$1" "$bin/pg_ctl -s -t 30 -D $data -l /tmp/by-hand.log ${*:2} </dev/null"; } # NODE ARGUMENT...
+signal_server() { on "$1" sh -c "kill -$2 \$(head -n 1 $data/postmaster.pid)"; }                        # NODE SIGNAL
+signal_child() { on "$1" sh -c "pkill -$2 -P \$(head -n 1 $data/postmaster.pid) -f '$3'"; }             # NODE SIGNAL TITLE
+back_up() { as_postgres "$1" "rm -rf $data.backup && $bin/pg_basebackup -h $2 -c fast -D $data.backup"; } # NODE SOURCE
+restore() { as_postgres "$1" "rm -r $data && mv $data.backup $data"; }                                  # NODE
+
+take_snapshot() { # NODE: of the data and of the agent's record
+    on "$1" sh -c "server=\$(head -n 1 $data/postmaster.pid); kill -STOP \$server; pkill -STOP -P \$server
+        rm -rf $data.snapshot; cp -a $data $data.snapshot; cp /var/lib/holdfast/postgres/db /root/record 2>/dev/null
+        pkill -CONT -P \$server; kill -CONT \$server; rm $data.snapshot/postmaster.pid"
+}
+
+# Like a rollback of the block device, this keeps the identity of the control file.
+roll_back() { # NODE data|machine
+    on "$1" sh -ec "cat $data.snapshot/global/pg_control >$data/global/pg_control; mv $data/global/pg_control $data.snapshot/global
+        rm -r $data; mv $data.snapshot $data
+        [ $2 = data ] || [ ! -e /root/record ] || cp /root/record /var/lib/holdfast/postgres/db"
+}
+
+# Starts a copy of a standby on the client's machine.
+start_clone() { # STANDBY [OPTIONS]
+    on client install -d -o postgres /var/lib/postgresql /var/run/postgresql && on client rm -rf "$data" &&
+        as_postgres client "$bin/pg_basebackup -h $1 -c fast -D $data" && pg_ctl_on client start "${2:+-o \"$2\"}"
+}
+
+write_wal() { # PRIMARY SEGMENTS
+    sql "$1" "set synchronous_commit = local; select pg_logical_emit_message(true, 'filler', repeat('x', $2 << 20))" >/dev/null
+}
+
+# --- checks ---
+
+finds() { hf "$1" --json status | jq -e ".findings[] | select(.code == \"$2\") | .message"; } # NODE CODE
+writes() { await 60 first_ack vip "$(now)"; }
+reports() { hf "$1" status | grep -E "$2"; } # NODE PATTERN
+has_no_primary() { settled "$1" && ! primary; }
+has_no_server() { ! on "$1" pgrep -x postgres; }
+has_setting() { [ "$(sql "$1" "show $2")" = "$3" ]; } # NODE NAME VALUE
+inode() { on "$1" stat -c %i "$data/PG_VERSION"; }    # NODE
+
+serves() { # PRIMARY [STANDBY]
+    if [ $# = 2 ]; then
+        within 90 "$1 is the primary, and $2 its synchronous standby" protected "$1" "$2"
+    else
+        within 90 "$1 is the primary" is_primary "$1"
+    fi
+    check "  clients write" writes
+    check "  no acknowledged row is lost" none_lost "$1"
+    [ "$failed" = 0 ] || { hf "$1" status; stop_clients; finish; }
+}
+
+start_clients() {
+    start_client vip "$vip" 2 0.05
+    start_direct_clients 0.05
 }

@@ -5,37 +5,10 @@
 # shellcheck source=tests/lab/postgres.sh
 . "$(dirname "$0")/../postgres.sh"
 
-writes() { await 60 first_ack vip "$(now)"; }
-reports() { hf "$1" status | grep -E "$2"; } # NODE PATTERN
-has_no_primary() { settled "$1" && ! primary; }
-has_no_server() { ! on "$1" pgrep -x postgres; }
-has_setting() { [ "$(sql "$1" "show $2")" = "$3" ]; } # NODE NAME VALUE
-inode() { on "$1" stat -c %i "$data/PG_VERSION"; }    # NODE
-
-serves() { # PRIMARY [STANDBY]
-    if [ $# = 2 ]; then
-        within 90 "$1 is the primary, and $2 its synchronous standby" protected "$1" "$2"
-    else
-        within 90 "$1 is the primary" is_primary "$1"
-    fi
-    check "  clients write" writes
-    check "  no acknowledged row is lost" none_lost "$1"
-    [ "$failed" = 0 ] || { hf "$1" status; stop_clients; finish; }
-}
-
-start_clients() {
-    start_client vip "$vip" 2 0.05
-    start_direct_clients 0.05
-}
-
-new_copy() { # ASKED NODE: as the agent's hint says
-    hf "$1" node standby "$2" && settled "$1" && on "$2" mv "$data" "$data.$RANDOM" && hf "$1" node online "$2"
-}
-
 two_nodes() {
     arbiter=yes
     story "setup"
-    check "the lab is up" lab up --nodes 2 --arbiter --disk 900 --lease 3000 --token 3000
+    check "the lab is up" lab up --nodes 2 --arbiter --disk 900 --lease 3000 --token 3000 --max-hold 10000
     check "a database on n1" first_database n1
     check "the recipe" configure_gated n1
     start_clients
@@ -79,9 +52,10 @@ two_nodes() {
     lab off n2 >/dev/null
     serves n1
     within 30 "status says that the cluster is degraded" reports n1 '^Health: degraded'
+    within 30 "and promises no failover" reports n1 'no automatic failover: \[ db \]'
     lab off n1 >/dev/null
     lab on n2
-    within 90 "n2 is a standby without a primary" reports n2 'n2 finds no primary'
+    within 90 "status says why n2 is not promoted" reports n2 'n2 was not the synchronous standby'
     check "the cluster need not wait for n1" hf n2 --force fence confirm n1
     check "a constraint demands n2" hf n2 configure location demand db-clone role=Promoted inf: n2
     check "n2 is not promoted" has_no_primary n2
@@ -138,7 +112,8 @@ two_nodes() {
     check "n1 is in standby" hf n1 node standby n1
     check "n2 is not promoted" has_no_primary n1
     check "n1 is online" hf n1 node online n1
-    check "the hint is followed" new_copy n1 n2
+    within 60 "n1 is the primary again" is_primary n1
+    within 30 "the hint is followed" hf n1 postgres reinit n2
     serves n1 n2
 
     story "an operator forces a promotion"
@@ -147,13 +122,13 @@ two_nodes() {
     stop_clients
     lab off n1 >/dev/null
     lab on n2
-    within 90 "n2 is a standby without a primary" reports n2 'n2 finds no primary'
-    check "the cluster need not wait for n1" hf n2 --force fence confirm n1
+    within 30 "n1 is confirmed to be off, as early as possible" hf n2 --force fence confirm n1
+    within 90 "status says why n2 is not promoted" reports n2 'n2 was not the synchronous standby'
     check "n2 is forced" hf n2 node attribute n2 set master-db INFINITY
-    within 90 "n2 is the primary" is_primary n2
+    within 30 "n2 is the primary" is_primary n2
     lab on n1
     within 90 "the commits that only n1 has are not discarded" reports n2 'may have commits that the primary n2 lacks'
-    check "the hint is followed" new_copy n2 n1
+    check "the hint is followed" hf n2 postgres reinit n1
     within 90 "n1 is the synchronous standby" protected n2 n1
 
     story "removal"
@@ -173,7 +148,7 @@ has_row() { sql "$1" "select id from rows where id = '$2'" | grep .; } # NODE ID
 three_nodes() {
     servers=(n1 n2 n3)
     story "setup"
-    check "the lab is up" lab up --nodes 3 --guard --disk 600 --lease 3000 --token 3000
+    check "the lab is up" lab up --nodes 3 --guard --disk 600 --lease 3000 --token 3000 --max-hold 10000
     check "a database on n1" first_database n1
     check "the recipe" configure_gated n1
     start_clients
@@ -209,6 +184,10 @@ three_nodes() {
     refute "n2 has discarded the row" has_row n2 ahead
     lab on n3
     serves n1 n3
+
+    story "a switchover to the asynchronous standby"
+    check "switchover" hf n1 postgres switchover n2
+    serves n2 n3
     stop_clients
 }
 

@@ -1,0 +1,270 @@
+#!/bin/bash
+# postgres_admin.sh PART... - administration of ocf:holdfast:postgres, on two nodes and an arbiter, while clients write.
+#
+# The parts are the functions below.  tests/campaign/database has the restores, rollbacks and restarts by hand.
+# shellcheck source=tests/lab/postgres.sh
+. "$(dirname "$0")/../postgres.sh"
+
+started_before() { [ "$(sql "$1" "select pg_postmaster_start_time() < '$(sql "$2" 'select pg_postmaster_start_time()')'")" = t ]; } # NODE NODE
+is_healthy() { reports "$1" '^Health: healthy' || { hf "$1" status; false; }; }
+is_silent() { local began; began=$(now); sleep 3; ! first_ack vip "$began"; }
+prints() { "${@:2}" | grep -E -- "$1"; } # PATTERN COMMAND...
+
+# Each part begins and ends with n1 as the primary.
+back_to_n1() {
+    serves n2 n1
+    check "switchover" hf n1 postgres switchover n1
+    serves n1 n2
+}
+
+commands() {
+    story "the setup"
+    equal "the role is no superuser" "f|t" "$(sql n1 "select rolsuper, rolreplication from pg_roles where rolname = 'holdfast_replication'")"
+    equal "the standby uses it" holdfast_replication "$(sql n1 'select usename from pg_stat_replication')"
+    check "the short form" prints "^postgres $vip/24 pgdata=$data" hf n1 configure show --short
+    check "it describes the cluster" on n2 sh -c 'holdfast configure show --short >/root/all.crm && holdfast apply --check /root/all.crm'
+    within 30 "the metrics" prints '^holdfast_database_synchronous.*node="n2"} 1' hf n1 metrics
+
+    story "settings"
+    check "an unknown name is refused" says unrecognized hf n1 postgres set wrok_mem=8MB
+    check "an invalid value is refused" says 'invalid value' hf n1 postgres set work_mem=much
+    check "a setting of the agent is refused" says controls hf n1 postgres set Synchronous_Standby_Names=
+    check "text stays text" hf n1 postgres set "shop.motto=it's \\ <b>" max_connections=120
+    check "  on the standby, too" has_setting n2 shop.motto "it's \\ <b>"
+    check "a restart is pending" prints 'n2 .*max_connections' hf n1 postgres status
+    check "restart" hf n1 postgres restart
+    check "a raised limit reaches the standby first" started_before n2 n1
+    check "a lower limit" hf n1 postgres set max_connections=30
+    check "restart" hf n1 postgres restart
+    check "it reaches the primary first" started_before n1 n2
+    check "  and then the standby" has_setting n2 max_connections 30
+
+    story "a restored standby is not promoted"
+    check "a backup" back_up n2 n1
+    write_wal n1 1 && writes
+    check "stop" hf n1 --wait=60 resource stop db-clone
+    check "the restore" restore n2
+    check "start" hf n1 --wait=60 resource start db-clone
+    serves n1 n2
+    check "switchover" hf n1 postgres switchover
+    back_to_n1
+}
+
+settings() {
+    story "a setting that keeps the server from starting stops at the standby"
+    check "set" hf n1 postgres set shared_preload_libraries=missing
+    check "restart" says 'could not access file' hf n1 postgres restart
+    check "a second attempt is refused" says 'no standby' hf n1 postgres restart
+    check "the setting is removed" hf n1 postgres set shared_preload_libraries=DEFAULT
+    serves n1 n2
+
+    story "a lowered limit does not keep the clone from starting"
+    check "set" hf n1 postgres set max_connections=20
+    check "n2 must not be promoted" hf n1 configure location not-n2 db-clone role=Promoted -inf: n2
+    check "restart" hf n1 --wait=90 resource restart db-clone
+    serves n1 n2
+    check "the constraint is deleted" hf n1 configure delete not-n2
+
+    story "waiting commits occupy all connections"
+    lab off n2 >/dev/null
+    on client sh -c "for i in \$(seq 30); do timeout 5 $bin/psql -h $vip -U postgres -c \"insert into rows values ('burst\$i')\" & done; wait" >/dev/null 2>&1
+    serves n1
+    lab on n2
+    serves n1 n2
+
+    story "the server refuses the agent"
+    as_postgres n1 "sed -i '1i local all all reject' $data/pg_hba.conf" && signal_server n1 HUP
+    within 30 "status says so" finds n1 database-no-connection
+    check "the standby stops" hf n1 --wait=60 node standby n2
+    check "the commits are released" writes
+    as_postgres n1 "sed -i /reject\$/d $data/pg_hba.conf" && signal_server n1 HUP
+
+    story "an old configuration does not bring back a grant"
+    check "the standby starts" hf n1 node online n2
+    serves n1 n2
+    check "the configuration is saved" hf n1 configure save /root/old.crm
+    check "the standby stops" hf n1 --wait=60 node standby n2
+    check "clients write" writes
+    check "the primary stops" hf n1 --wait=60 node standby n1
+    check "the configuration is restored" hf n1 --force configure load replace /root/old.crm
+    serves n1 n2
+
+    story "a standby whose configuration differs"
+    sql n2 "alter system set listen_addresses = 'localhost'"
+    as_postgres n2 "echo 'host all nobody all reject' >>$data/pg_hba.conf"
+    within 30 "the client rules are reported" finds n1 database-settings-differ
+    as_postgres n2 "sed -i /nobody/d $data/pg_hba.conf"
+    check "restart" hf n1 postgres restart
+    check "it still serves clients after a switchover" hf n1 postgres switchover
+    back_to_n1
+
+    story "the replication password is changed by hand"
+    sql n1 "alter role holdfast_replication password 'other'; select pg_terminate_backend(pid) from pg_stat_replication" >/dev/null
+    serves n1 n2
+
+    story "an invalid parameter does not stop the database"
+    check "set" hf n1 --force resource param db set wal_keep_size 1gb
+    within 30 "status reports it" finds n1 database-config-error
+    serves n1 n2
+    check "it is corrected" hf n1 resource param db set wal_keep_size 32MB
+}
+
+findings() {
+    story "strict mode"
+    check "on" hf n1 --wait=60 resource param db set strict true
+    check "the standby stops" hf n1 --wait=60 node standby n2
+    within 30 "status reports waiting commits" finds n1 database-commits-waiting
+    check "nothing is acknowledged" is_silent
+    check "off" hf n1 resource param db set strict false
+    serves n1
+    check "the standby starts" hf n1 node online n2
+    serves n1 n2
+
+    story "maintenance"
+    check "on" hf n1 --wait=60 resource maintenance db-clone on
+    check "the standby is stopped by hand" pg_ctl_on n2 stop
+    within 30 "status reports waiting commits" finds n1 database-commits-waiting
+    sql n1 "alter system set synchronous_standby_names = ''" && signal_server n1 HUP
+    within 30 "releasing them by hand ends the grant" exits 1 is_granted n1 n2
+    check "off" hf n1 resource maintenance db-clone off
+    serves n1 n2
+
+    story "paused replay"
+    sql n2 'select pg_wal_replay_pause()' >/dev/null
+    within 30 "is reported" finds n1 database-replay-paused
+    within 60 "and so is the lag" finds n1 database-lag
+    check "a switchover is refused" says paused hf n1 postgres switchover
+    sql n2 'select pg_wal_replay_resume()' >/dev/null
+
+    story "another server uses the standby's name"
+    sql n1 checkpoint
+    check "a copy starts" start_clone n2 "--primary_conninfo='host=n1 application_name=n2'"
+    within 30 "status reports it" reports n1 '2 servers stream under the name n2'
+    refute "n2 has lost its grant" is_granted n1 n2
+    check "the real standby stops" hf n1 --wait=60 node standby n2
+    within 30 "status reports the copy" reports n1 'n2 does not confirm'
+    refute "the copy does not earn the grant" is_granted n1 n2
+    check "the copy stops" pg_ctl_on client stop
+    check "the standby starts" hf n1 node online n2
+    serves n1 n2
+
+    story "slots"
+    sql n1 "select pg_create_physical_replication_slot('forgotten', true)" >/dev/null
+    write_wal n1 20 && write_wal n1 20
+    within 30 "a slot that retains WAL is reported" finds n1 database-slot-retains-wal
+    within 30 "switchover" hf n1 postgres switchover
+    equal "the former primary has dropped it" 0 "$(sql n1 'select count(*) from pg_replication_slots')"
+    back_to_n1
+    within 30 "status says healthy" is_healthy n1
+}
+
+# The numbers of the archived segments are consecutive, whatever their timelines.
+archive_is_complete() { # NODE LAST-SEGMENT
+    on "$1" ls /mnt/wal | grep -E '^[0-9A-F]{24}$' | cut -c 17- | sort -u >"$scratch/archived"
+    [[ ! $(tail -n 1 "$scratch/archived") < ${2:16} ]] &&
+        (($(wc -l <"$scratch/archived") == 16#$(tail -n 1 "$scratch/archived") - 16#$(head -n 1 "$scratch/archived") + 1))
+}
+
+break_archive() { # PRIMARY SEGMENTS
+    local i
+    on "$1" touch /tmp/no-archive
+    for ((i = 0; i < $2; i += 4)); do write_wal "$1" 4 && writes; done
+    sql "$1" checkpoint && writes && sql "$(other "$1")" checkpoint
+    within 30 "the failing archive is reported" finds "$1" database-archive-failing
+    last=$(sql "$1" 'select pg_walfile_name(pg_switch_wal())')
+    writes && await 30 protected "$1" && settled "$1" >/dev/null
+}
+
+archive() {
+    story "the new primary closes a hole in the archive"
+    on n1 install -d -o postgres /mnt/wal
+    check "set" hf n1 postgres set archive_mode=on restore_command='cp /mnt/wal/%f %p' \
+        archive_command='test ! -e /tmp/no-archive -a ! -e /mnt/wal/%f && cp %p /mnt/wal/%f'
+    check "restart" hf n1 postgres restart
+    write_wal n1 2
+    within 30 "archiving works" prints '^0' on n1 ls /mnt/wal
+    break_archive n1 4
+    lab off n1 >/dev/null
+    serves n2
+    within 60 "the archive is complete" archive_is_complete n2 "$last"
+    lab on n1
+    serves n2 n1
+
+    story "the former primary adds a backlog beyond wal_keep_size"
+    break_archive n2 48
+    lab off n2 >/dev/null
+    serves n1
+    lab on n2
+    serves n1 n2
+    within 60 "the archive is complete" archive_is_complete n1 "$last"
+
+    story "a stray timeline in the archive does not mislead the standby"
+    check "the standby is promoted by hand" pg_ctl_on n2 promote
+    within 30 "it has archived its timeline" exits 1 is_primary n2
+    serves n1 n2
+    check "the archive is turned off" hf n1 postgres set archive_command=true restore_command=DEFAULT
+}
+
+# The row is in the primary's WAL, but reaches no other node.
+diverge() { # PRIMARY
+    settled "$1" && lab cut "$1" "$(other "$1")" && sql "$1" "set synchronous_commit = local; insert into rows values ('only-$RANDOM')" &&
+        lab off "$1" && lab heal
+}
+
+# Counts the rows of the table `spaced' in the newest copy that was set aside.
+old_copy_starts() { # NODE
+    as_postgres "$1" "cd \$(ls -d $data.holdfast/old-* | tail -n 1) && rm -f standby.signal &&
+        echo 'select count(*) from spaced' | $bin/postgres --single -D . postgres | grep 'count = \"1\"'"
+}
+
+copies() {
+    local n before
+    story "a rewind with a read-only file"
+    for n in n1 n2; do as_postgres $n "echo $n >$data/server.key && chmod 400 $data/server.key && mkdir $data.space"; done
+    sql n1 "create tablespace space location '$data.space'" && sql n1 'create table spaced tablespace space as select 1'
+    before=$(inode n1)
+    check "n1 fails with WAL of its own" diverge n1
+    serves n2
+    lab on n1
+    serves n2 n1
+    equal "the data was not copied again" "$before" "$(inode n1)"
+    equal "the file is unchanged" n1 "$(on n1 cat "$data/server.key")"
+    check "the discarded WAL is kept" on n1 sh -c "grep -q only- $data.holdfast/discarded-wal-*/*"
+
+    story "a former primary that has missed too much WAL is not rewound"
+    check "n2 fails with WAL of its own" diverge n2
+    serves n1
+    write_wal n1 40 && sql n1 checkpoint && sql n1 checkpoint
+    lab on n2
+    serves n1 n2
+    equal "the new copy has the tablespace" 1 "$(sql n2 'select count(*) from spaced')"
+    check "the old copy still starts" old_copy_starts n2
+
+    story "a directory that is moved back after a failed copy stays"
+    check "the standby stops" hf n1 --wait=60 node standby n2
+    as_postgres n2 "mv $data $data.old && touch $data.old/mark"
+    check "it starts without data" hf n1 node online n2
+    within 30 "the tablespace is in the way" reports n1 'files of another copy'
+    check "the standby stops" hf n1 --wait=60 node standby n2
+    as_postgres n2 "rmdir $data && mv $data.old $data && mv $data/pg_wal $data.wal && ln -s $data.wal $data/pg_wal"
+    check "it starts with its old data" hf n1 node online n2
+    serves n1 n2
+    check "that data is still there" on n2 test -e "$data/mark"
+
+    story "reinit"
+    check "the primary is refused" says 'is the primary' hf n1 postgres reinit n1
+    check "the standby" hf n1 postgres reinit n2
+    serves n1 n2
+    equal "pg_wal is still separate" "$data.wal" "$(on n2 readlink "$data/pg_wal")"
+    check "the old copy still starts" old_copy_starts n2
+}
+
+story "setup"
+check "the lab is up" lab up --nodes 2 --arbiter --disk 900 --lease 3000 --token 3000 --max-hold 10000
+check "a database on n1" first_database n1
+check "the cluster adopts it" adopt n1
+start_client vip "$vip" 2 0.05
+serves n1 n2
+for part; do "$part"; done
+stop_clients
+finish
