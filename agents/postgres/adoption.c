@@ -13,7 +13,7 @@
 #include "agents/postgres/settings.h"
 #include "proto/database.h"
 
-enum { FIRST_USER_OID = 16384, OLDEST_VERSION = 14, SYSTEMCTL_MS = 120000 };
+enum { INITIAL_DATABASES = 3, OLDEST_VERSION = 14, SYSTEMCTL_MS = 120000 };
 
 /* --- discovery --- */
 
@@ -102,13 +102,21 @@ struct hf_error *adoption_discover(struct instance *pg, const char *given, struc
 
 /* --- inspection --- */
 
-/* Every table, database and tablespace that a user creates gets a file with a high number. */
+/* initdb creates three databases with the same tables, and nobody can connect to one of them. */
 static bool adoption_is_unused(const struct instance *pg)
 {
-    EACH_PATH (path, pg, instance_path(pg, "{base/[1-9]*,base/[1-9]*/[1-9]*,pg_tblspc/[1-9]*}"))
-        if (strtoul(files_name(path), NULL, 10) >= FIRST_USER_OID)
+    size_t databases = 0, expected = 0;
+
+    EACH_PATH (database, pg, instance_path(pg, "base/[1-9]*")) {
+        size_t tables = 0;
+
+        EACH_PATH (table, pg, TEXT(pg, "%s/[1-9]*[0-9]", database))
+            tables++;
+        if (databases++ > 0 && tables != expected)
             return false;
-    return true;
+        expected = tables;
+    }
+    return databases == INITIAL_DATABASES && *files_match(pg, instance_path(pg, "pg_tblspc/*")) == NULL;
 }
 
 static struct hf_error *adoption_check_settings(const struct instance *pg)

@@ -11,6 +11,7 @@
 
 #define SPOOL "to-archive"
 #define REFUSED "refused-by-archive"
+#define ABANDONED "abandoned-timelines"
 #define SCRATCH "archiving"
 
 /* A promotion gives the archiver a history file, so this does not wait for a full segment. */
@@ -81,6 +82,23 @@ static bool archive_offer_copy(struct sql *sql, const char *command, const char 
     return is_settled;
 }
 
+static bool archive_is_inherited(const struct wal *wal, const char *path)
+{
+    return archive_needs(wal, files_name(path), wal->history.at[wal->history.count - 1].begin);
+}
+
+static void archive_mark_inherited(const struct instance *pg, const struct wal *wal, const char *old,
+                                   const char *new)
+{
+    EACH_PATH (path, pg, instance_path(pg, "pg_wal/*")) {
+        const char *status = archive_status_file(pg, files_name(path), new);
+
+        if (archive_is_inherited(wal, path) &&
+            rename(archive_status_file(pg, files_name(path), old), status) != 0 && !files_exist(status))
+            instance_warn(files_write(pg, status, ""));
+    }
+}
+
 bool archive_inherited(struct sql *sql)
 {
     const struct instance *pg = sql->pg;
@@ -96,20 +114,14 @@ bool archive_inherited(struct sql *sql)
         return true;
     command = sql_text(sql, 0, 1);
     has_library = sql_flag(sql, 0, 2);
-    if (!has_library && !archive_works(sql))
-        return false;
-    EACH_PATH (path, pg, instance_path(pg, "pg_wal/*")) {
-        const char *name = files_name(path);
-
-        if (!archive_needs(&wal, name, wal.history.at[wal.history.count - 1].begin) ||
-            files_exist(archive_status_file(pg, name, "ready")))
-            continue;
-        /* Only the server can call an archive module, and a module must accept a file that it already has. */
-        if (has_library)
-            rename(archive_status_file(pg, name, "done"), archive_status_file(pg, name, "ready"));
-        else if (!archive_offer_copy(sql, command, path))
+    /* Only the server can call an archive module, and a module must accept a file that it already has.  A
+     * command need not, and the server would retry it forever. */
+    archive_mark_inherited(pg, &wal, has_library ? "done" : "ready", has_library ? "ready" : "done");
+    if (has_library || !archive_works(sql))
+        return has_library;
+    EACH_PATH (path, pg, instance_path(pg, "pg_wal/*"))
+        if (archive_is_inherited(&wal, path) && !archive_offer_copy(sql, command, path))
             return false;
-    }
     return true;
 }
 
@@ -168,4 +180,25 @@ void archive_drain_spool(struct sql *primary)
         instance_warn(files_make_directory(pg, refused, 0700));
         instance_warn(files_move(pg, path, TEXT(pg, "%s/%s", refused, files_name(path))));
     }
+}
+
+static void archive_copy_timelines(const struct instance *pg, const char *from, const char *to,
+                                   uint32_t current)
+{
+    EACH_PATH (path, pg, TEXT(pg, "%s/*.history", from)) {
+        if (strtoul(files_name(path), NULL, 16) <= current)
+            continue;
+        instance_warn(files_make_directory(pg, to, 0700));
+        instance_warn(files_copy(pg, path, TEXT(pg, "%s/%s", to, files_name(path))));
+    }
+}
+
+void archive_remember_timelines(const struct instance *pg, uint32_t current)
+{
+    archive_copy_timelines(pg, instance_path(pg, "pg_wal"), files_annex(pg, pg->pgdata, ABANDONED), current);
+}
+
+void archive_reserve_timelines(const struct instance *pg, uint32_t current)
+{
+    archive_copy_timelines(pg, files_annex(pg, pg->pgdata, ABANDONED), instance_path(pg, "pg_wal"), current);
 }

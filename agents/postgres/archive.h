@@ -21,4 +21,9 @@ bool archive_has_spool(const struct instance *pg);
 /* Archives the saved segments.  The connection leads to the current primary. */
 void archive_drain_spool(struct sql *primary);
 
+/* A standby that was promoted by hand may have archived its timeline.  The first function remembers the
+ * timelines after the primary's, and the second makes the coming promotion skip their numbers. */
+void archive_remember_timelines(const struct instance *pg, uint32_t current);
+void archive_reserve_timelines(const struct instance *pg, uint32_t current);
+
 #endif

@@ -222,8 +222,9 @@ struct hf_error *launch_standby(const struct instance *pg, uint32_t timeline, in
     static const char *const options[] = {
         "--recovery-target=",      "--recovery-target-lsn=", "--recovery-target-name=",
         "--recovery-target-time=", "--recovery-target-xid=", "--recovery-min-apply-delay=0"};
-    const char *target =
-        *settings_lookup(pg, "restore_command") != '\0' ? TEXT(pg, "%" PRIu32, timeline) : NULL;
+    bool may_stray = *settings_lookup(pg, "restore_command") != '\0' ||
+                     files_exist(TEXT(pg, "%s/pg_wal/%08" PRIX32 ".history", pg->pgdata, timeline + 1));
+    const char *target = may_stray ? TEXT(pg, "%" PRIu32, timeline) : NULL;
     long required[HF_ARRAY_LENGTH(limits)];
     struct command_line line = {0};
     struct hf_error *error = launch_prepare(pg, NULL, &line);

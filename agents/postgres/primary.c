@@ -63,6 +63,7 @@ static struct hf_error *primary_end_recovery(const struct cluster *cluster, stru
         error = primary_take_role(cluster, copy);
     if (error != NULL)
         return error;
+    archive_reserve_timelines(pg, history_current(&copy->wal.history));
     sql_run(&sql, "SELECT pg_promote(wait => false)");
     POLL_FOR (pg->timeout_ms) {
         if (SQL_HOLDS(&sql, "SELECT NOT pg_is_in_recovery()")) {

@@ -176,6 +176,8 @@ static struct hf_error *rejoin_change_data(const struct cluster *cluster, struct
         error = archive_spool_pending(pg, &copy->wal, fork);
     if (error != NULL || verdict == REJOIN_FOLLOW)
         return error;
+    if (copy->wal.control.system == primary->system)
+        archive_remember_timelines(pg, history_current(&primary->history));
     error = verdict == REJOIN_REWIND ? rejoin_by_rewind(pg, copy, primary, fork)
                                      : rejoin_by_copy(pg, copy, primary, note_exists(pg, NOTE_REINIT));
     if (error != NULL)

@@ -161,6 +161,7 @@ findings() {
 # The numbers of the archived segments are consecutive, whatever their timelines.
 archive_is_complete() { # NODE LAST-SEGMENT
     on "$1" ls /mnt/wal | grep -E '^[0-9A-F]{24}$' | cut -c 17- | sort -u >"$scratch/archived"
+    xargs <"$scratch/archived"
     [[ ! $(tail -n 1 "$scratch/archived") < ${2:16} ]] &&
         (($(wc -l <"$scratch/archived") == 16#$(tail -n 1 "$scratch/archived") - 16#$(head -n 1 "$scratch/archived") + 1))
 }
@@ -202,7 +203,12 @@ archive() {
     check "the standby is promoted by hand" pg_ctl_on n2 promote
     within 30 "it has archived its timeline" exits 1 is_primary n2
     serves n1 n2
-    check "the archive is turned off" hf n1 postgres set archive_command=true restore_command=DEFAULT
+    check "the archive cannot be read any more" hf n1 postgres set restore_command=DEFAULT
+    write_wal n1 2
+    within 30 "switchover" hf n1 postgres switchover
+    within 30 "the new timeline has an unused number" archive_is_complete n2 "$(sql n2 'select pg_walfile_name(pg_switch_wal())')"
+    back_to_n1
+    check "the archive is turned off" hf n1 postgres set archive_command=true
 }
 
 # The row is in the primary's WAL, but reaches no other node.

@@ -21,6 +21,8 @@ create() {
     check "a database on n1" first_database n1
     as_postgres n1 "printf '%s\n' wal_level=logical \"unix_socket_directories='/var/run/postgresql'\" >>$data/postgresql.conf"
     check "the cluster finds and adopts it" hf n1 --wait=120 configure postgres "$vip/24" wal_keep_size=32MB
+    # pg_upgrade omits a table that was created in single-user mode.
+    sql n1 'drop table rows; create table rows (id text primary key)'
     start_client vip "$vip" 2 0.05
 }
 
