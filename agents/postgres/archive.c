@@ -10,7 +10,6 @@
 #include "lib/buf.h"
 
 #define SPOOL "to-archive"
-#define REFUSED "refused-by-archive"
 #define ABANDONED "abandoned-timelines"
 #define SCRATCH "archiving"
 
@@ -25,8 +24,9 @@ static bool archive_works(struct sql *primary)
                      "FROM pg_catalog.pg_stat_archiver");
 }
 
-/* The server passes a path that is relative to the data directory, and some commands depend on that. */
-static bool archive_offer(const struct instance *pg, const char *command, const char *path)
+/* The server passes a path that is relative to the data directory, and some commands depend on that.  In its
+ * own session, the command can finish even if the job is killed. */
+static bool archive_run(const struct instance *pg, const char *command, const char *path)
 {
     const char *pgdata = files_resolve(pg, pg->pgdata),
                *relative = TEXT(pg, "../%s%s", files_name(pgdata), path + strlen(pgdata));
@@ -42,7 +42,7 @@ static bool archive_offer(const struct instance *pg, const char *command, const 
         else
             hf_buf_puts(&script, *at == 'p' ? relative : files_name(path));
     }
-    error = INSTANCE_RUN(pg, NULL, "/bin/sh", "-c", script.data, pgdata);
+    error = INSTANCE_RUN(pg, NULL, "/usr/bin/setsid", "--wait", "/bin/sh", "-c", script.data, pgdata);
     return error == NULL;
 }
 
@@ -77,7 +77,7 @@ static bool archive_offer_copy(struct sql *sql, const char *command, const char 
     if (error == NULL)
         error = files_copy(pg, path, copy);
     is_settled =
-        !files_exist(path) || (error == NULL && (archive_offer(pg, command, copy) || archive_works(sql)));
+        !files_exist(path) || (error == NULL && (archive_run(pg, command, copy) || archive_works(sql)));
     files_remove(files_parent(pg, copy));
     return is_settled;
 }
@@ -160,23 +160,35 @@ bool archive_has_spool(const struct instance *pg)
     return *files_match(pg, files_annex(pg, pg->pgdata, SPOOL "/[0-9A-F]*")) != NULL;
 }
 
+static bool archive_returns(const struct instance *pg, const char *path)
+{
+    const char *command = settings_lookup(pg, "restore_command"),
+               *copy = files_annex(pg, pg->pgdata, TEXT(pg, SCRATCH "/%s", files_name(path)));
+    HF_CLEANUP(hf_error_freep)
+    struct hf_error *error = files_make_directory(pg, files_parent(pg, copy), 0700);
+    bool is_equal = error == NULL && *command != '\0' && archive_run(pg, command, copy) &&
+                    (error = INSTANCE_RUN(pg, NULL, "/usr/bin/cmp", path, copy)) == NULL;
+
+    files_remove(files_parent(pg, copy));
+    return is_equal;
+}
+
 void archive_drain_spool(struct sql *primary)
 {
     const struct instance *pg = primary->pg;
-    const char *refused = files_annex(pg, pg->pgdata, REFUSED), *command;
+    const char *refused = files_annex(pg, pg->pgdata, ARCHIVE_REFUSED), *command;
 
     if (!archive_has_spool(pg) || !archive_works(primary))
         return;
     command = settings_lookup(pg, "archive_command");
     EACH_PATH (path, pg, files_annex(pg, pg->pgdata, SPOOL "/[0-9A-F]*")) {
-        if (*command != '\0' && archive_offer(pg, command, path)) {
+        if ((*command != '\0' && archive_run(pg, command, path)) || archive_returns(pg, path)) {
             unlink(path);
             continue;
         }
         if (!archive_works(primary))
             return;
-        instance_log("the archive refuses %s, probably because it has that file; it is kept in %s",
-                     files_name(path), refused);
+        instance_log("the archive refuses %s, which is kept in %s", files_name(path), refused);
         instance_warn(files_make_directory(pg, refused, 0700));
         instance_warn(files_move(pg, path, TEXT(pg, "%s/%s", refused, files_name(path))));
     }

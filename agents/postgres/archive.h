@@ -9,6 +9,9 @@
 #include "agents/postgres/sql.h"
 #include "agents/postgres/wal.h"
 
+/* The directory for the saved segments that the archive neither accepts nor returns intact. */
+#define ARCHIVE_REFUSED "refused-by-archive"
+
 /* Archives the segments that the local primary received as a standby.  Returns false if it must be called
  * again. */
 bool archive_inherited(struct sql *sql);

@@ -13,9 +13,9 @@
 #include "agents/postgres/server.h"
 #include "agents/postgres/settings.h"
 #include "agents/postgres/slots.h"
-#include "lib/durable.h"
+#include "lib/clock.h"
 
-enum { START_MS = 3000, STREAM_MS = 3000 };
+enum { START_MS = 3000, STREAM_MS = 3000, WAKE_MS = 300 };
 
 /* A server that the agent starts has its name in the environment.  Any other server needs it here.
  * target_session_attrs keeps a standby from streaming from a former primary. */
@@ -86,6 +86,7 @@ static struct hf_error *follow_launch(const struct instance *pg, struct copy *co
 static struct hf_error *follow_await(const struct instance *pg, const struct peer *primary)
 {
     HF_CLEANUP(sql_close) struct sql sql = server_connect(pg, SQL_SHORT_MS);
+    int64_t wake_at = hf_monotonic_ms() + WAKE_MS;
     struct replay replay;
 
     if (server_is(pg, "starting"))
@@ -100,6 +101,10 @@ static struct hf_error *follow_await(const struct instance *pg, const struct pee
         if (replay_read(&sql, &replay) && replay.upstream == primary->node) {
             note_set(pg, NOTE_STREAMED, TEXT(pg, "%d", server_pid(pg)));
             return NULL;
+        }
+        if (hf_monotonic_ms() >= wake_at) {
+            server_reload(pg);
+            wake_at = hf_monotonic_ms() + WAKE_MS;
         }
     }
     return hf_error_new(HF_FAILED, "%s does not stream from %s: %s", pg->node, primary->node->name,

@@ -15,7 +15,7 @@ enum {
         16 << 20,        /* a standby that is further behind would stall commits if it became synchronous */
     RECONNECT_MS = 3000, /* after a restart, which may be the first of several crashes */
     VERIFY_MS = 1000,
-    ASK_MS = 3000,
+    ASK_MS = 7000,
     SUSPECT_MS = 10000,
     PREFERENCE_MS = 120000,
 };

@@ -3,6 +3,7 @@
 
 #include <inttypes.h>
 
+#include "agents/postgres/archive.h"
 #include "agents/postgres/files.h"
 #include "agents/postgres/job.h"
 #include "agents/postgres/notes.h"
@@ -122,6 +123,23 @@ static void observe_primary(struct observation *seen, const struct senders *send
 }
 
 /* --- either role --- */
+
+static void observe_annex(struct observation *seen)
+{
+    const struct instance *pg = seen->pg;
+    const char *old = *files_match(pg, files_annex(pg, pg->pgdata, "old-*"));
+    const char *refused = *files_match(pg, files_annex(pg, pg->pgdata, ARCHIVE_REFUSED "/*"));
+
+    if (old != NULL)
+        PROBLEM(seen, DATABASE_OLD_DATA,
+                "%s on %s has the data from before a new copy; hint: remove it when you no longer need it",
+                old, pg->node);
+    if (refused != NULL)
+        PROBLEM(seen, DATABASE_ARCHIVE_FAILING,
+                "the archive has refused %s on %s, and may lack it or have a truncated copy; hint: compare "
+                "the files in that directory with the archive, and then remove them",
+                refused, pg->node);
+}
 
 static void observe_slots(struct observation *seen)
 {
@@ -279,8 +297,7 @@ void observe_instance(const struct cluster *cluster, bool is_for_cib, struct hf_
     const struct instance *pg = cluster->pg;
     HF_CLEANUP(sql_close) struct sql sql = server_connect(pg, SQL_SHORT_MS);
     struct observation seen = {pg, cluster, copy_inspect(pg), &sql, is_for_cib, facts};
-    const char *role = observe_role(&seen), *old = *files_match(pg, files_annex(pg, pg->pgdata, "old-*")),
-               *invalid = note_get(pg, NOTE_INVALID);
+    const char *role = observe_role(&seen), *invalid = note_get(pg, NOTE_INVALID);
     bool is_promoted = note_exists(pg, NOTE_PROMOTED), is_started = note_exists(pg, NOTE_STARTED);
 
     if (is_promoted)
@@ -296,10 +313,7 @@ void observe_instance(const struct cluster *cluster, bool is_for_cib, struct hf_
         PROBLEM(&seen, DATABASE_CONFIG_ERROR,
                 "the old parameters stay in effect on %s, and its next start will fail: %s", pg->node,
                 invalid);
-    if (old != NULL)
-        PROBLEM(&seen, DATABASE_OLD_DATA,
-                "%s on %s has the data from before a new copy; hint: remove it when you no longer need it",
-                old, pg->node);
+    observe_annex(&seen);
     observe_slots(&seen);
     observe_durability(&seen);
     observe_configuration(&seen);

@@ -22,6 +22,7 @@ enum {
     RECOVERY_MS = 15000, /* how long a server may reject all clients if a standby could take over */
     BLIND_MS = 1000,     /* a single refused connection may be the beginning of a shutdown */
     CHECKPOINT_DELAY_MS = 500,
+    POLLS_PER_WAKE = 10,
 };
 
 /* --- promotion --- */
@@ -58,6 +59,7 @@ static struct hf_error *primary_end_recovery(const struct cluster *cluster, stru
     const struct instance *pg = cluster->pg;
     HF_CLEANUP(sql_close) struct sql sql = server_connect(pg, SQL_PATIENT_MS);
     struct hf_error *error = replay_finish(&sql, copy);
+    int polls = 0;
 
     if (error == NULL)
         error = primary_take_role(cluster, copy);
@@ -73,6 +75,9 @@ static struct hf_error *primary_end_recovery(const struct cluster *cluster, stru
         }
         if (sql.error != NULL)
             break;
+        /* A standby that has just lost its primary pauses before it looks at the request. */
+        if (++polls % POLLS_PER_WAKE == 0)
+            server_reload(pg);
     }
     return hf_error_new(HF_FAILED, "PostgreSQL did not become the primary: %s", server_last_error(pg));
 }

@@ -230,19 +230,22 @@ struct hf_error *rejoin_primary(const struct cluster *cluster, struct copy *copy
     return error != NULL ? error : follow_primary(pg, copy, &primary);
 }
 
-bool rejoin_resume(const struct cluster *cluster, struct copy *copy, const struct instance_node *node)
+bool rejoin_finds_same_primary(const struct cluster *cluster, const struct copy *copy, struct peer *primary)
 {
-    HF_CLEANUP(hf_error_freep) struct hf_error *error = NULL;
-    struct comparison comparison;
-    struct peer primary;
+    EACH_PEER (node, cluster->pg) {
+        HF_CLEANUP(hf_error_freep) struct hf_error *error = NULL;
+        struct comparison comparison;
 
-    if (!copy_is_proven(copy, DATA_STANDBY) || (error = peer_describe(cluster->pg, node, &primary)) != NULL ||
-        !primary.is_primary)
-        return false;
-    error = rejoin_compare(cluster, copy, &primary, &comparison);
-    if (error != NULL || comparison.fork != HISTORY_OPEN_END ||
-        rules_rejoin(&comparison.follower) != REJOIN_FOLLOW)
-        return false;
-    error = follow_primary(cluster->pg, copy, &primary);
-    return error == NULL;
+        if (!copy_is_proven(copy, DATA_STANDBY) || (cluster_floor(cluster, node->name).mark.timeline == 0 &&
+                                                    !cluster_has_claim(cluster, node->name)))
+            continue;
+        error = peer_describe(cluster->pg, node, primary);
+        if (error != NULL || !primary->is_primary)
+            continue;
+        error = rejoin_compare(cluster, copy, primary, &comparison);
+        if (error == NULL && comparison.fork == HISTORY_OPEN_END &&
+            rules_rejoin(&comparison.follower) == REJOIN_FOLLOW)
+            return true;
+    }
+    return false;
 }

@@ -4,12 +4,13 @@
 
 #include "agents/postgres/cluster.h"
 #include "agents/postgres/copy.h"
+#include "agents/postgres/peer.h"
 
 /* The node must be the one that the cluster has promoted. */
 struct hf_error *rejoin_primary(const struct cluster *cluster, struct copy *copy,
                                 const struct instance_node *node) HF_MUST_CHECK;
-/* Lets a proven standby stream from a node that cannot testify, if that is the primary of the standby's own
- * timeline. */
-bool rejoin_resume(const struct cluster *cluster, struct copy *copy, const struct instance_node *node);
+/* Whether the last primary still runs on the timeline of this proven standby, and has all of its WAL.  It
+ * needs no witness. */
+bool rejoin_finds_same_primary(const struct cluster *cluster, const struct copy *copy, struct peer *primary);
 
 #endif

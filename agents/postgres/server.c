@@ -197,21 +197,40 @@ void server_reload(const struct instance *pg)
         kill(pid, SIGHUP);
 }
 
-/* After the last checkpoint, the server only waits for its archiver and its standbys, which may never finish.
- */
+
+
+/* The archiver leads the session in which its command runs. */
+static bool server_runs_command(const struct instance *pg)
+{
+    DIR *processes = opendir("/proc");
+    bool is_found = false;
+
+    if (processes == NULL)
+        return false;
+    for (const struct dirent *entry; !is_found && (entry = readdir(processes)) != NULL;) {
+        pid_t pid = (pid_t)strtol(entry->d_name, NULL, 10);
+
+        is_found = pid > 0 && getsid(pid) != pid && server_has_process(pg, getsid(pid));
+    }
+    closedir(processes);
+    return is_found;
+}
+
+/* After the last checkpoint, the server waits for its standbys and its archiver, which may never finish.  An archive command is
+ * given time, because it may leave a truncated file if it is killed. */
 static void server_shut_down(const struct instance *pg, pid_t pid)
 {
+    int64_t busy_at = hf_monotonic_ms();
     struct wal_control control;
 
     server_signal_all(pg, SIGCONT);
     kill(pid, SIGINT);
-    POLL_FOR (pg->timeout_ms / 4)
-        if (!server_has_process(pg, pid) || !wal_read_control(pg->pgdata, &control) ||
-            control.state == WAL_SHUT_DOWN)
+    POLL_FOR (pg->timeout_ms / 4) {
+        if (wal_read_control(pg->pgdata, &control) && (control.state != WAL_SHUT_DOWN || server_runs_command(pg)))
+            busy_at = hf_monotonic_ms();
+        if (!server_has_process(pg, pid) || hf_monotonic_ms() > busy_at + LINGER_MS)
             break;
-    POLL_FOR (LINGER_MS)
-        if (!server_has_process(pg, pid))
-            break;
+    }
 }
 
 struct hf_error *server_stop(const struct instance *pg, enum server_shutdown mode)

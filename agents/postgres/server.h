@@ -28,6 +28,7 @@ PGPing server_ping(const struct sql *sql);
 /* Whether the server has the resource's port, and listens on more than the loopback interface. */
 bool server_is_public(struct sql *sql);
 
+/* This also ends a standby's pause between two attempts to get WAL. */
 void server_reload(const struct instance *pg);
 
 enum server_shutdown { SERVER_FAST, SERVER_IMMEDIATE };

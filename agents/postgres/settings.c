@@ -92,12 +92,13 @@ const char *settings_standby_names(const struct instance *pg, const char *awaite
     return awaited != NULL ? TEXT(pg, "\"%s\"", awaited) : "";
 }
 
+/* The interval between a standby's attempts to connect leaves the agent time to detach it (follow.h). */
 struct hf_error *settings_write_common(const struct instance *pg, const char *awaited)
 {
     const char *timeout = TEXT(pg, "%" PRId64, pg->replication_timeout_ms);
 
     return SETTINGS_WRITE(pg, {"wal_log_hints", "on"}, {"wal_keep_size", pg->wal_keep_size},
-                          {"hot_standby", "on"}, {"wal_retrieve_retry_interval", "1s"},
+                          {"hot_standby", "on"}, {"wal_retrieve_retry_interval", "5s"},
                           {"wal_sender_timeout", timeout}, {"wal_receiver_timeout", timeout},
                           {"synchronous_standby_names", settings_standby_names(pg, awaited)});
 }

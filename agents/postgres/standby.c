@@ -143,6 +143,8 @@ struct hf_error *standby_monitor(const struct instance *pg, bool is_probe)
         instance_warn(candidacy_yield(&cluster, &copy));
     if (is_probe)
         return NULL;
+    if (is_idle && replay.replayed != 0 && replay.upstream == NULL)
+        instance_warn(follow_configure(pg, NULL));
     restarts = standby_needs_restart(&sql, &copy, &replay);
     if (!is_following || restarts || note_exists(pg, NOTE_REINIT) ||
         (job_is_due(pg) && (!cluster_has_claim(&cluster, replay.upstream->name) || archive_has_spool(pg) ||
@@ -177,6 +179,7 @@ static struct hf_error *standby_seek_primary(const struct instance *pg, struct c
     struct hf_error *error = standby_stop_stray(pg, copy);
     const struct instance_node *primary;
     const char *obstacle;
+    struct peer former;
 
     if (error == NULL)
         error = witness_hear(pg, NULL, WITNESS_PATIENT_MS, witnesses);
@@ -194,10 +197,8 @@ static struct hf_error *standby_seek_primary(const struct instance *pg, struct c
     if (primary != NULL)
         return rejoin_primary(&cluster, copy, primary);
     /* A primary may be running without holdfastd, with commits that wait for this node. */
-    EACH_PEER (peer, pg)
-        if (!witnesses[peer - pg->nodes].is_present &&
-            cluster_floor(&cluster, peer->name).mark.timeline != 0 && rejoin_resume(&cluster, copy, peer))
-            return NULL;
+    if (rejoin_finds_same_primary(&cluster, copy, &former) && !witnesses[former.node - pg->nodes].is_present)
+        return follow_primary(pg, copy, &former);
     return hf_error_new(HF_FAILED, "%s finds no primary", pg->node);
 }
 

@@ -5,6 +5,7 @@
 #include "agents/postgres/grant.h"
 #include "agents/postgres/job.h"
 #include "agents/postgres/notes.h"
+#include "agents/postgres/rejoin.h"
 #include "agents/postgres/replay.h"
 #include "agents/postgres/server.h"
 
@@ -35,12 +36,29 @@ static void unmanaged_check_grant(const struct cluster *cluster, const struct co
     instance_warn(cluster_set_score(cluster, node->name, DATABASE_INELIGIBLE));
 }
 
+/* A standby that was restarted by hand also gets its name back here. */
+static void unmanaged_tend_standby(const struct cluster *cluster, struct copy *copy, struct sql *sql)
+{
+    const struct instance *pg = cluster->pg;
+    struct peer primary = {0};
+    struct replay replay;
+
+    if (replay_read(sql, &replay))
+        copy_advance(pg, copy, replay.received, 0);
+    if (replay.upstream != NULL)
+        primary.node = replay.upstream;
+    else if (server_pid(pg) == 0 || !rejoin_finds_same_primary(cluster, copy, &primary))
+        primary.node = NULL;
+    /* The comparison can take long, and the cluster may have begun to promote this node. */
+    if (note_age_ms(pg, NOTE_PARAMETERS) >= IDLE_MS)
+        instance_warn(follow_configure(pg, primary.node));
+}
+
 void unmanaged_tend(const struct cluster *cluster)
 {
     const struct instance *pg = cluster->pg;
     HF_CLEANUP(sql_close) struct sql sql = {0};
     struct senders senders;
-    struct replay replay;
     struct copy copy;
 
     if (note_age_ms(pg, NOTE_PARAMETERS) < IDLE_MS || job_is_running(pg))
@@ -53,11 +71,8 @@ void unmanaged_tend(const struct cluster *cluster)
         senders_record(pg, &senders, &copy);
         if (note_exists(pg, NOTE_PROMOTED))
             unmanaged_check_grant(cluster, &copy, &senders);
-    } else if (copy_is_proven(&copy, DATA_STANDBY) && replay_read(&sql, &replay) && replay.upstream != NULL) {
-        copy_advance(pg, &copy, replay.received, 0);
-        /* A standby that was restarted by hand has lost its name, and the primary's commits are waiting for
-         * that name. */
-        if (!replay.has_own_name && !note_exists(pg, NOTE_PROMOTED))
-            instance_warn(follow_configure(pg, replay.upstream));
+    } else if (copy_is_proven(&copy, DATA_STANDBY) && note_exists(pg, NOTE_STARTED) &&
+               !note_exists(pg, NOTE_PROMOTED)) {
+        unmanaged_tend_standby(cluster, &copy, &sql);
     }
 }

@@ -86,16 +86,22 @@ struct hf_error *postgres_set(struct postgres_view *view, int count, char **word
 
 /* --- orders that the node's agent carries out --- */
 
-static struct hf_error *order_and_wait(struct postgres_view *view, const char *node, const char *order)
+static void hurry_monitors(const struct postgres_view *view)
 {
     HF_CLEANUP(hf_freep) char *hurry = hf_asprintf("<hurry resource=\"%s\"/>", view->id);
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;
+
+hf_error_free(session_call(view->session, hurry, SESSION_CALL_MS, &reply));
+}
+
+static struct hf_error *order_and_wait(struct postgres_view *view, const char *node, const char *order)
+{
     int64_t deadline = hf_monotonic_ms() + (view->session->wait_ms > 0 ? view->session->wait_ms : ORDER_MS);
     struct hf_error *error = helpers_ask(view->session, node, view->id, order, NULL, NULL);
 
     if (error != NULL)
         return error;
-    hf_error_free(session_call(view->session, hurry, SESSION_CALL_MS, &reply));
+    hurry_monitors(view);
     while (hf_monotonic_ms() < deadline) {
         HF_CLEANUP(hf_freep) char *answer = NULL;
 
@@ -119,6 +125,7 @@ static struct hf_error *restart_node(struct postgres_view *view, const struct st
     if (error != NULL)
         return error;
     error = postgres_resume(&holder, order_and_wait(view, name, "restart"));
+hurry_monitors(view);
     if (error == NULL)
         error =
             postgres_view_await(view, name, is_primary ? POSTGRES_PRIMARY : POSTGRES_STREAMING, STREAM_MS);

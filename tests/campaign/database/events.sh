@@ -9,7 +9,7 @@ events=(
     standby_is_restored primary_is_restored standby_is_rolled_back primary_is_rolled_back machine_is_rolled_back
     standby_is_cloned recovery_target_is_left limit_is_changed limit_is_raised_on_primary configuration_has_typo
     replay_is_paused primary_is_restarted standby_is_restarted standby_is_promoted packages_are_upgraded maintenance
-    standby_misses_wal
+    rollback_in_maintenance standby_misses_wal
 )
 
 is_written_by() { await 90 first_ack "quick-$1" "$(now)" || { echo "$1 accepts no writes"; false; }; } # NODE
@@ -102,6 +102,13 @@ packages_are_upgraded() {
 maintenance() {
     set_maintenance "$1" on && pg_ctl_on "$2" restart && is_written_by "$1" && pg_ctl_on "$1" restart && is_written_by "$1"
     finally set_maintenance "$1" off && await 90 is_whole && regain_control "$(primary)"
+}
+
+# The standby must neither confirm the old data's commits nor overwrite its own WAL.  The old data then needs a new copy.
+rollback_in_maintenance() {
+    set_maintenance "$1" on && take_snapshot "$1" && sleep 4 && pg_ctl_on "$1" stop && roll_back "$1" data && pg_ctl_on "$1" start &&
+        write_wal "$1" 1 && sleep 8
+    finally set_maintenance "$1" off && is_written_by "$2" && await 30 reinitialize "$2" "$1"
 }
 
 standby_misses_wal() {

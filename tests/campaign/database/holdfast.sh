@@ -14,6 +14,7 @@ stop_database() { hf "$1" --wait=60 resource stop db-clone; }                 # 
 set_maintenance() { hf "$1" --wait=60 resource maintenance db-clone "$2"; }   # NODE on|off
 restart_primary() { hf "$1" postgres restart; }                               # PRIMARY
 change_setting() { hf "$1" postgres set "$2=$3" && hf "$1" postgres restart; } # PRIMARY NAME VALUE
+reinitialize() { hf "$1" postgres reinit "$2"; }                              # PRIMARY NODE
 
 start_database() { # FIRST
     stop_node "$(other "$1")" && hf "$1" resource start db-clone && settled "$1" && sleep 1

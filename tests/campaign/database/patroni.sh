@@ -61,6 +61,7 @@ status_is_true() { is_whole; }
 denies_failover() { [[ $(members "$1") != *sync_standby* ]]; }
 
 switchover() { patronictl_on "$1" switchover --candidate "$2" --force && is_written_by "$2"; }
+reinitialize() { patronictl_on "$1" reinit db "$2" --force; }
 restart_primary() { patronictl_on "$1" restart db "$1" --force; }
 let_take_over() { sleep 35; }
 set_maintenance() { if [ "$2" = on ]; then patronictl_on "$1" pause --wait; else patronictl_on "$1" resume --wait; fi; }

@@ -160,7 +160,7 @@ findings() {
 
 # The numbers of the archived segments are consecutive, whatever their timelines.
 archive_is_complete() { # NODE LAST-SEGMENT
-    on "$1" ls /mnt/wal | grep -E '^[0-9A-F]{24}$' | cut -c 17- | sort -u >"$scratch/archived"
+    on "$1" ls /mnt/wal | grep -E '^[0-9A-F]{24}$' | cut -c 17- | sort -u | sed -n "/${first:16}/,\$p" >"$scratch/archived"
     xargs <"$scratch/archived"
     [[ ! $(tail -n 1 "$scratch/archived") < ${2:16} ]] &&
         (($(wc -l <"$scratch/archived") == 16#$(tail -n 1 "$scratch/archived") - 16#$(head -n 1 "$scratch/archived") + 1))
@@ -182,6 +182,7 @@ archive() {
     check "set" hf n1 postgres set archive_mode=on restore_command='cp /mnt/wal/%f %p' \
         archive_command='test ! -e /tmp/no-archive -a ! -e /mnt/wal/%f && cp %p /mnt/wal/%f'
     check "restart" hf n1 postgres restart
+    first=$(sql n1 'select pg_walfile_name(pg_current_wal_lsn())')
     write_wal n1 2
     within 30 "archiving works" prints '^0' on n1 ls /mnt/wal
     break_archive n1 4
@@ -207,7 +208,12 @@ archive() {
     write_wal n1 2
     within 30 "switchover" hf n1 postgres switchover
     within 30 "the new timeline has an unused number" archive_is_complete n2 "$(sql n2 'select pg_walfile_name(pg_switch_wal())')"
+
+    story "a switchover lets a slow archive command finish"
+    check "set" hf n1 postgres set archive_command='test ! -e /mnt/wal/%f && { sleep 4; cat %p; } >/mnt/wal/%f'
+    last=$(sql n2 'select pg_walfile_name(pg_current_wal_lsn())')
     back_to_n1
+    check "the last segment is complete" on n1 test -s "/mnt/wal/$last"
     check "the archive is turned off" hf n1 postgres set archive_command=true
 }
 
