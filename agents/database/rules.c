@@ -21,6 +21,17 @@ enum proof rules_prove(const struct proof_evidence *evidence)
 
 /* --- promotion --- */
 
+static bool is_reliable(const struct testimony *witness)
+{
+    return witness->is_present && witness->proof == PROOF_VALID && witness->kind == witness->recorded &&
+           !witness->is_obsolete;
+}
+
+bool rules_contradict_primary(const struct testimony *witness)
+{
+    return is_reliable(witness) && witness->has_more;
+}
+
 typedef enum promotion hearing(const struct candidate *candidate, const struct testimony *witness);
 
 /* A standby with the grant needs no witness, but yields to a former primary that contradicts it. */
@@ -39,12 +50,9 @@ static enum promotion hear_for_standby(const struct candidate *candidate, const 
 /* A promotion writes nothing to the cluster, so only the successor knows whether it has taken over. */
 static enum promotion hear_for_primary(const struct candidate *candidate, const struct testimony *witness)
 {
-    bool is_reliable =
-        witness->proof == PROOF_VALID && witness->kind == witness->recorded && !witness->is_obsolete;
-
     if (!witness->is_present)
         return witness->is_successor ? PROMOTION_OTHER_ABSENT : PROMOTION_ALLOWED;
-    if (!witness->is_successor && !is_reliable)
+    if (!witness->is_successor && !is_reliable(witness))
         return PROMOTION_ALLOWED;
     if (witness->was_promoted || (witness->recorded == DATA_PRIMARY && witness->proof != PROOF_VALID))
         return PROMOTION_OTHER_PROMOTED;

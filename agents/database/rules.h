@@ -89,6 +89,8 @@ enum promotion {
 
 /* Sets *witness to the index of the witness that the verdict is about, if any. */
 enum promotion rules_promote(const struct candidate *candidate, size_t *witness);
+/* Whether the witness shows that a primary which someone has restarted runs on older data. */
+bool rules_contradict_primary(const struct testimony *witness);
 
 /* --- how does this node become a standby of the primary? --- */
 

@@ -166,11 +166,13 @@ static bool archive_returns(const struct instance *pg, const char *path)
                *copy = files_annex(pg, pg->pgdata, TEXT(pg, SCRATCH "/%s", files_name(path)));
     HF_CLEANUP(hf_error_freep)
     struct hf_error *error = files_make_directory(pg, files_parent(pg, copy), 0700);
-    bool is_equal = error == NULL && *command != '\0' && archive_run(pg, command, copy) &&
-                    (error = INSTANCE_RUN(pg, NULL, "/usr/bin/cmp", path, copy)) == NULL;
+    bool is_restored = error == NULL && *command != '\0' && archive_run(pg, command, copy);
+
+    if (is_restored)
+        error = INSTANCE_RUN(pg, NULL, "/usr/bin/cmp", path, copy);
 
     files_remove(files_parent(pg, copy));
-    return is_equal;
+    return is_restored && error == NULL;
 }
 
 void archive_drain_spool(struct sql *primary)

@@ -148,6 +148,18 @@ struct hf_error *candidacy_check(const struct cluster *cluster, const struct cop
     return candidacy_explain(cluster, copy, verdict, names[other]);
 }
 
+const char *candidacy_find_objector(const struct instance *pg, const struct copy *copy,
+                                    const struct witness *witnesses)
+{
+    EACH_PEER (peer, pg) {
+        struct testimony testimony = candidacy_compare(copy, &witnesses[peer - pg->nodes]);
+
+        if (rules_contradict_primary(&testimony))
+            return peer->name;
+    }
+    return NULL;
+}
+
 static struct hf_error *candidacy_decline(const struct cluster *cluster)
 {
     return cluster_override(cluster, same(cluster_score(cluster, cluster->pg->node), DATABASE_INELIGIBLE)

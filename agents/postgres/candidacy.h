@@ -8,6 +8,9 @@
  * final only while this node holds the lock. */
 struct hf_error *candidacy_check(const struct cluster *cluster, const struct copy *copy,
                                  const struct witness *witnesses) HF_MUST_CHECK;
+/* Returns a standby that has WAL which this running primary lacks, or NULL. */
+const char *candidacy_find_objector(const struct instance *pg, const struct copy *copy,
+                                    const struct witness *witnesses);
 /* Makes this node's promotion score agree with a verdict.  refusal is the reason, or NULL. */
 struct hf_error *candidacy_publish(const struct cluster *cluster, const struct copy *copy,
                                    const char *refusal) HF_MUST_CHECK;

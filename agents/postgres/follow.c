@@ -87,7 +87,7 @@ static struct hf_error *follow_await(const struct instance *pg, const struct pee
 {
     HF_CLEANUP(sql_close) struct sql sql = server_connect(pg, SQL_SHORT_MS);
     int64_t wake_at = hf_monotonic_ms() + WAKE_MS;
-    struct replay replay;
+    struct replay replay = {0};
 
     if (server_is(pg, "starting"))
         return hf_error_new(

@@ -41,18 +41,6 @@ static void add(struct command_line *line, const char *argument)
     line->argv[line->count++] = argument;
 }
 
-/* ALTER SYSTEM RESET ALL or a new configuration file brings back PostgreSQL's default, with which no client
- * could connect. */
-static bool launch_would_hide(const struct instance *pg)
-{
-    for (char *rest = TEXT(pg, "%s", settings_lookup(pg, "listen_addresses")), *address;
-         (address = strsep(&rest, ", ")) != NULL;)
-        if (*address != '\0' && !same(address, "localhost") && !same(address, "127.0.0.1") &&
-            !same(address, "::1"))
-            return false;
-    return pg->node_count > 1;
-}
-
 /* Does what the distribution's unit would do before a start.  mode is the first argument, or NULL. */
 static struct hf_error *launch_prepare(const struct instance *pg, const char *mode, struct command_line *line)
 {
@@ -76,7 +64,7 @@ static struct hf_error *launch_prepare(const struct instance *pg, const char *mo
     add(line, TEXT(pg, "--data-directory=%s", pg->pgdata));
     add(line, TEXT(pg, "--config-file=%s", pg->config));
     add(line, TEXT(pg, "--port=%s", pg->port));
-    if (launch_would_hide(pg))
+    if (server_would_hide(pg, settings_lookup(pg, "listen_addresses")))
         add(line, "--listen-addresses=*");
     return NULL;
 }

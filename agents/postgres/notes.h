@@ -14,6 +14,7 @@
 #define NOTE_PARAMETERS "parameters" /* for the helper, which cannot evaluate rules */
 #define NOTE_INVALID "invalid"       /* why the newest parameters are not in effect */
 #define NOTE_LAUNCHED "launched"     /* the pid of the last server that the agent started */
+#define NOTE_ACCEPTED "accepted"     /* the pid of a verified primary that someone else has started */
 #define NOTE_DIRECTORY "directory"   /* the inode of that server's data directory, which someone may rename */
 #define NOTE_STREAMED                                                                                        \
     "streamed" /* the pid of the standby's server, rewritten whenever it is seen streaming */

@@ -15,6 +15,11 @@
 
 enum { MEGABYTE = 1 << 20, LAG_BYTES = 64 * MEGABYTE, LAG_MS = 10000, WAIT_MS = 1500 };
 
+/* The agent's session overrides this setting, so its value comes from the files. */
+#define IS_READ_ONLY                                                                                         \
+    "coalesce((SELECT setting ~* '^(on|t|y|1)' FROM pg_file_settings WHERE lower(name) = "                   \
+    "'default_transaction_read_only' ORDER BY seqno DESC LIMIT 1), false)"
+
 struct observation {
     const struct instance *pg;
     const struct cluster *cluster;
@@ -102,6 +107,9 @@ static void observe_primary(struct observation *seen, const struct senders *send
             seen, DATABASE_NOT_SERVING,
             "the primary on %s listens on the wrong port or address; hint: check port and listen_addresses",
             pg->node);
+    else if (SQL_HOLDS(sql, "SELECT " IS_READ_ONLY))
+        PROBLEM(seen, DATABASE_NOT_SERVING, "the primary on %s is configured to be read-only; hint: run %s",
+                pg->node, instance_command(pg, "set", "default_transaction_read_only=off"));
     if (observe_commits_wait(seen))
         PROBLEM(seen, DATABASE_COMMITS_WAITING, "commits on %s are waiting for a standby%s", pg->node,
                 problem != NULL ? TEXT(pg, ": %s", problem)
@@ -213,6 +221,7 @@ static void observe_shared_settings(struct observation *seen)
                 "shared_preload_libraries, ssl, wal_level}'::text[]) AS name "
                 "UNION ALL SELECT 'listen_addresses', (current_setting('listen_addresses') ~ "
                 "'[*]|0.0.0.0')::text "
+                "UNION ALL SELECT 'default_transaction_read_only', " IS_READ_ONLY "::text "
                 "UNION ALL SELECT 'pg_hba.conf', coalesce(string_agg(DISTINCT (type, database, user_name, "
                 "address, netmask, auth_method)::text, ''), '') "
                 "FROM pg_hba_file_rules WHERE type <> 'local' AND NOT database <@ '{replication}' AND "

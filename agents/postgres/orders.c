@@ -46,8 +46,7 @@ static bool breaks_replication(const struct instance *pg, const struct setting *
     if (strcasecmp(setting->name, "max_wal_senders") == 0)
         return strtoul(setting->value, NULL, 10) <= pg->node_count;
     if (strcasecmp(setting->name, "listen_addresses") == 0)
-        return strchr(setting->value, '*') == NULL && strstr(setting->value, "0.0.0.0") == NULL &&
-               !same(setting->value, "::");
+        return server_would_hide(pg, setting->value);
     return strcasecmp(setting->name, "wal_level") == 0 && strcasecmp(setting->value, "minimal") == 0;
 }
 

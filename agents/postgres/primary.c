@@ -84,7 +84,7 @@ static struct hf_error *primary_end_recovery(const struct cluster *cluster, stru
 
 struct hf_error *primary_promote(const struct instance *pg, const char *token)
 {
-    HF_CLEANUP(cluster_clear) struct cluster cluster = {0};
+    HF_CLEANUP(cluster_clear) struct cluster cluster = {.pg = pg};
     struct hf_error *error;
     struct copy copy;
 
@@ -192,6 +192,35 @@ static struct hf_error *primary_monitor_blindly(const struct cluster *cluster, s
     return hf_error_new(HF_FAILED, "PostgreSQL accepts no connections: %s", sql->error);
 }
 
+static bool primary_knows_server(const struct instance *pg)
+{
+    return server_is_noted(pg, NOTE_LAUNCHED) || server_is_noted(pg, NOTE_ACCEPTED);
+}
+
+/* Whoever has restarted the server may have rolled its data back to a point after the last recorded position.
+ * Its commits keep waiting until the witnesses have been asked. */
+static struct hf_error *primary_accept_server(const struct cluster *cluster, const struct copy *copy,
+                                              struct sql *sql)
+{
+    const struct instance *pg = cluster->pg;
+    HF_CLEANUP(hf_error_freep) struct hf_error *silence = NULL;
+    struct witness witnesses[INSTANCE_NODES_MAX];
+    const char *objector;
+
+    if (primary_knows_server(pg))
+        return NULL;
+    if (note_exists(pg, NOTE_LAUNCHED) && !server_is_public(sql))
+        return hf_error_new(HF_FAILED, "another program has started PostgreSQL on the wrong port or address");
+    silence = witness_hear(pg, NULL, WITNESS_PATIENT_MS, witnesses);
+    objector = cluster_is_forced(cluster, pg->node) ? NULL : candidacy_find_objector(pg, copy, witnesses);
+    if (objector != NULL)
+        return hf_error_new(HF_FAILED, "PostgreSQL was restarted with older data, and lacks WAL that %s has",
+                            objector);
+    if (silence == NULL)
+        note_set(pg, NOTE_ACCEPTED, TEXT(pg, "%d", server_pid(pg)));
+    return NULL;
+}
+
 static bool primary_has_work(const struct instance *pg)
 {
     return note_exists(pg, NOTE_RESTART) || note_exists(pg, NOTE_CHECKPOINT) ||
@@ -206,6 +235,7 @@ struct hf_error *primary_monitor(const struct instance *pg, bool is_probe)
     struct senders senders;
     struct hf_error *error;
     enum tenure tenure;
+    bool may_act;
     struct copy copy;
 
     if (job_is_restarting(pg))
@@ -223,14 +253,16 @@ struct hf_error *primary_monitor(const struct instance *pg, bool is_probe)
     if (is_probe)
         instance_warn(cluster_override(&cluster, DATABASE_ELIGIBLE));
     sql = server_connect(pg, SQL_PATIENT_MS);
+    error = is_probe ? NULL : primary_accept_server(&cluster, &copy, &sql);
+    if (error != NULL)
+        return error;
+    may_act = tenure == TENURE_HELD && primary_knows_server(pg);
     if (!senders_read(&sql, &senders))
-        return primary_monitor_blindly(&cluster, &copy, &sql, tenure == TENURE_HELD);
+        return primary_monitor_blindly(&cluster, &copy, &sql, may_act);
     note_set(pg, "blind", NULL);
     senders_record(pg, &senders, &copy);
-    if (tenure != TENURE_HELD)
+    if (!may_act)
         return NULL;
-    if (!server_is_noted(pg, NOTE_LAUNCHED) && !server_is_public(&sql))
-        return hf_error_new(HF_FAILED, "another program has started PostgreSQL on the wrong port or address");
     note_report(pg, NOTE_PROBLEM, instance_reason(pg, grant_maintain(&cluster, &copy, &sql, &senders)));
     if (primary_has_work(pg))
         job_start(pg, note_exists(pg, NOTE_RESTART));

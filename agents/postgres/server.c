@@ -50,8 +50,7 @@ static const char *inode_of(const char *path, char text[INODE_TEXT])
 static bool works_in(pid_t pid, const char *directory)
 {
     HF_CLEANUP(hf_freep)
-    char *cwd = hf_asprintf("/proc/%d/cwd", pid),
-         *comm = hf_asprintf("/proc/%d/comm", pid);
+    char *cwd = hf_asprintf("/proc/%d/cwd", pid), *comm = hf_asprintf("/proc/%d/comm", pid);
     HF_CLEANUP(hf_buf_free) struct hf_buf name = {0};
 
     return directory != NULL && same(inode_of(cwd, (char[INODE_TEXT]){0}), directory) &&
@@ -182,9 +181,25 @@ PGPing server_ping(const struct sql *sql)
     return server_pid(sql->pg) == 0 ? PQPING_NO_RESPONSE : PQping(server_conninfo(sql->pg));
 }
 
+/* Whoever manages the connections by hand may have listed the VIP. */
+bool server_would_hide(const struct instance *pg, const char *addresses)
+{
+    for (char *rest = TEXT(pg, "%s", addresses), *address; (address = strsep(&rest, ", ")) != NULL;) {
+        bool is_local = *address == '\0' || same(address, "localhost") || same(address, "127.0.0.1") ||
+                        same(address, "::1");
+
+        if (same(address, "*") || same(address, "0.0.0.0") || same(address, "::") ||
+            (!is_local && *pg->replication_user == '\0'))
+            return false;
+    }
+    return pg->node_count > 1;
+}
+
 bool server_is_public(struct sql *sql)
 {
-    return sql->pg->node_count == 1 || !SQL_HOLDS(sql, "SELECT current_setting('port')::int <> %s OR current_setting('listen_addresses') ~ '^(localhost|127.0.0.1|::1|[, ])*$'", sql->pg->port);
+    return !sql_run(sql, "SELECT current_setting('port')::int = %s, current_setting('listen_addresses')",
+                    sql->pg->port) ||
+           (sql_flag(sql, 0, 0) && !server_would_hide(sql->pg, sql_text(sql, 0, 1)));
 }
 
 /* --- signals --- */
@@ -196,8 +211,6 @@ void server_reload(const struct instance *pg)
     if (pid != 0)
         kill(pid, SIGHUP);
 }
-
-
 
 /* The archiver leads the session in which its command runs. */
 static bool server_runs_command(const struct instance *pg)
@@ -216,8 +229,8 @@ static bool server_runs_command(const struct instance *pg)
     return is_found;
 }
 
-/* After the last checkpoint, the server waits for its standbys and its archiver, which may never finish.  An archive command is
- * given time, because it may leave a truncated file if it is killed. */
+/* After the last checkpoint, the server waits for its standbys and its archiver, which may never finish.  An
+ * archive command is given time, because it may leave a truncated file if it is killed. */
 static void server_shut_down(const struct instance *pg, pid_t pid)
 {
     int64_t busy_at = hf_monotonic_ms();
@@ -226,7 +239,8 @@ static void server_shut_down(const struct instance *pg, pid_t pid)
     server_signal_all(pg, SIGCONT);
     kill(pid, SIGINT);
     POLL_FOR (pg->timeout_ms / 4) {
-        if (wal_read_control(pg->pgdata, &control) && (control.state != WAL_SHUT_DOWN || server_runs_command(pg)))
+        if (wal_read_control(pg->pgdata, &control) &&
+            (control.state != WAL_SHUT_DOWN || server_runs_command(pg)))
             busy_at = hf_monotonic_ms();
         if (!server_has_process(pg, pid) || hf_monotonic_ms() > busy_at + LINGER_MS)
             break;

@@ -25,7 +25,9 @@ struct sql server_connect(const struct instance *pg, int64_t limit_ms);
 /* Tells why there is no connection.  PQPING_OK means that the server may still be serving other clients. */
 PGPing server_ping(const struct sql *sql);
 
-/* Whether the server has the resource's port, and listens on more than the loopback interface. */
+/* Whether this value of listen_addresses would keep standbys or the VIP's clients from connecting. */
+bool server_would_hide(const struct instance *pg, const char *addresses);
+/* Whether the running server has the right port and addresses. */
 bool server_is_public(struct sql *sql);
 
 /* This also ends a standby's pause between two attempts to get WAL. */

@@ -44,8 +44,7 @@ struct hf_error *helpers_ask(struct session *session, const char *node, const ch
                              const char *text, char **answer)
 {
     HF_CLEANUP(hf_freep)
-    char *whole = helpers_question(question, text),
-         *request = database_request(true, node, id, whole);
+    char *whole = helpers_question(question, text), *request = database_request(true, node, id, whole);
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;
     struct hf_error *error = session_call(session, request, SESSION_CALL_MS, &reply);
     const xmlNode *found = NULL;
@@ -64,8 +63,7 @@ struct hf_error *helpers_ask(struct session *session, const char *node, const ch
 struct hf_error *helpers_ask_local(const char *id, const char *question, const char *text, char **answer)
 {
     HF_CLEANUP(hf_freep)
-    char *whole = helpers_question(question, text),
-         *input = hf_asprintf("* %s %s", id, whole);
+    char *whole = helpers_question(question, text), *input = hf_asprintf("* %s %s", id, whole);
     HF_CLEANUP(program_result_free) struct program_result result = {0};
     char *argv[] = {(char *)DATABASE_HELPER, (char *)"change", NULL};
     struct hf_error *error =

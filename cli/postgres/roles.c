@@ -24,9 +24,11 @@ static struct hf_error *switchover_check_target(const struct postgres_view *view
         if (status_database_problem(view->database, target, obstacles[i]) != NULL)
             return hf_error_new(HF_REFUSED, "%s cannot take over: %s", name,
                                 status_database_problem(view->database, target, obstacles[i]));
-    if (target == view->database->successor && view->database->service->no_spare.cause != NULL && view->database->service->no_spare.kind == SCHED_CAUSE_NODE_JOINING)
-return hf_error_new(HF_REFUSED, "%s cannot take over yet: %s", name, view->database->service->no_spare.cause);
-if (target->replication == NULL && target != view->database->successor)
+    if (target == view->database->successor && view->database->service->no_spare.cause != NULL &&
+        view->database->service->no_spare.kind == SCHED_CAUSE_NODE_JOINING)
+        return hf_error_new(HF_REFUSED, "%s cannot take over yet: %s", name,
+                            view->database->service->no_spare.cause);
+    if (target->replication == NULL && target != view->database->successor)
         return hf_error_new(
             HF_REFUSED, "%s is not streaming from the primary\nhint: run 'holdfast postgres status'", name);
     if (!view->session->force &&
@@ -53,8 +55,7 @@ static struct hf_error *switchover_clear(struct crm_edit *edit, void *context)
 static struct hf_error *switchover_move(struct postgres_view *view, char *target)
 {
     HF_CLEANUP(hf_freep)
-    char *clone = hf_strdup(view->database->clone),
-         *constraint = hf_asprintf("cli-prefer-%s", clone);
+    char *clone = hf_strdup(view->database->clone), *constraint = hf_asprintf("cli-prefer-%s", clone);
     char *move[] = {(char *)"move", clone, target, (char *)"--for", (char *)"10min", NULL};
     struct session *session = view->session;
     struct hf_writer *writer = session->writer;

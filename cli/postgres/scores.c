@@ -28,8 +28,7 @@ void postgres_keep_scores(const xmlNode *before, xmlNode *after, bool replaces)
     CIB_EACH_DATABASE (primitive, after) {
         const char *id = hf_xml_get_or(primitive, "id", "");
         HF_CLEANUP(hf_freep)
-        char *score = hf_asprintf(DATABASE_SCORE, id),
-             *floor = hf_asprintf(DATABASE_FLOOR, id);
+        char *score = hf_asprintf(DATABASE_SCORE, id), *floor = hf_asprintf(DATABASE_FLOOR, id);
         struct crm_edit edit;
 
         if (!replaces && !changes_attribute(before, after, floor))

@@ -91,7 +91,7 @@ static void hurry_monitors(const struct postgres_view *view)
     HF_CLEANUP(hf_freep) char *hurry = hf_asprintf("<hurry resource=\"%s\"/>", view->id);
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;
 
-hf_error_free(session_call(view->session, hurry, SESSION_CALL_MS, &reply));
+    hf_error_free(session_call(view->session, hurry, SESSION_CALL_MS, &reply));
 }
 
 static struct hf_error *order_and_wait(struct postgres_view *view, const char *node, const char *order)
@@ -125,7 +125,7 @@ static struct hf_error *restart_node(struct postgres_view *view, const struct st
     if (error != NULL)
         return error;
     error = postgres_resume(&holder, order_and_wait(view, name, "restart"));
-hurry_monitors(view);
+    hurry_monitors(view);
     if (error == NULL)
         error =
             postgres_view_await(view, name, is_primary ? POSTGRES_PRIMARY : POSTGRES_STREAMING, STREAM_MS);
@@ -177,7 +177,7 @@ struct hf_error *postgres_restart(struct postgres_view *view, int count, char **
     for (size_t i = 0; error == NULL && i < view->database->n_nodes; i++) {
         const struct status_database_node *node = &view->database->nodes[i];
 
-        if (is_running_standby(node) && node->replication != NULL &&
+        if (is_running_standby(node) && node->replication != NULL && view->database->successor != NULL &&
             !(node->lowers_limit && strchr(node->pending, ',') == NULL))
             error = restart_node(view, node);
     }
@@ -211,8 +211,8 @@ struct hf_error *postgres_reinit(struct postgres_view *view, int count, char **w
                             words[0]);
     if (!node->is_started || node->node->maintenance)
         return hf_error_new(HF_REFUSED,
-                            "the cluster is not running %s on %s\nhint: run 'holdfast explain %s'",
-                            view->id, words[0], view->database->clone);
+                            "the cluster is not running %s on %s\nhint: run 'holdfast explain %s'", view->id,
+                            words[0], view->database->clone);
     error = command_confirm(view->session, "Replace the data on %s with a copy from %s?", words[0],
                             view->database->primary->node->name);
     if (error == NULL)

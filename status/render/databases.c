@@ -114,7 +114,10 @@ void database_write_text(struct hf_writer *writer, const struct status_report *r
                       node->pending != NULL ? node->pending : "-");
     if (database->obstacle == NULL)
         hf_write_line(
-            writer, "Failover: possible, to %s%s", name_of(database->successor),
+            writer, "Failover: possible, to %s%s%s", name_of(database->successor),
+            findings_find(&report->findings, FINDING_NOT_GATED, database->id, NULL) != NULL
+                ? " (only after a long wait, because the primary is not gated)"
+                : "",
             database->is_strict && database->n_nodes == 2 ? ", whose commits would wait for a standby" : "");
     else
         hf_write_line(writer, "Failover: not possible, because %s", database->obstacle);

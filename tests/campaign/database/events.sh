@@ -45,7 +45,7 @@ machine_is_rolled_back() { take_snapshot "$2" && while_stopped "$1" "$2" roll_ba
 
 # The copy runs while the real standby is off, and the primary then fails.
 standby_is_cloned() {
-    sql "$1" checkpoint && start_clone "$2" && lab off "$2" && is_written_by "$1" && sleep 2 && lab off "$1" && boot "$2" &&
+    sql "$1" checkpoint && start_clone "$2" "--max_locks_per_transaction=200 --max_connections=120" && lab off "$2" && is_written_by "$1" && sleep 2 && lab off "$1" && boot "$2" &&
         let_take_over "$2" "$1" && boot "$1"
     finally pg_ctl_on client stop -m immediate
 }
@@ -104,11 +104,11 @@ maintenance() {
     finally set_maintenance "$1" off && await 90 is_whole && regain_control "$(primary)"
 }
 
-# The standby must neither confirm the old data's commits nor overwrite its own WAL.  The old data then needs a new copy.
+# The standby must neither confirm the old data's commits nor overwrite its own WAL.  The old data may then need a new copy.
 rollback_in_maintenance() {
-    set_maintenance "$1" on && take_snapshot "$1" && sleep 4 && pg_ctl_on "$1" stop && roll_back "$1" data && pg_ctl_on "$1" start &&
+    set_maintenance "$1" on && take_snapshot "$1" && sleep 4 && pg_ctl_on "$1" stop && roll_back "$1" machine && pg_ctl_on "$1" start &&
         write_wal "$1" 1 && sleep 8
-    finally set_maintenance "$1" off && is_written_by "$2" && await 30 reinitialize "$2" "$1"
+    finally set_maintenance "$1" off && is_written_by "$2" && { await 15 is_whole || reinitialize "$2" "$1"; }
 }
 
 standby_misses_wal() {

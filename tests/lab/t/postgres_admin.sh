@@ -90,13 +90,18 @@ settings() {
     serves n1 n2
 
     story "a standby whose configuration differs"
-    sql n2 "alter system set listen_addresses = 'localhost'"
+    sql n2 "alter system set listen_addresses = 'localhost, n2'"
     as_postgres n2 "echo 'host all nobody all reject' >>$data/pg_hba.conf"
     within 30 "the client rules are reported" finds n1 database-settings-differ
     as_postgres n2 "sed -i /nobody/d $data/pg_hba.conf"
     check "restart" hf n1 postgres restart
     check "it still serves clients after a switchover" hf n1 postgres switchover
     back_to_n1
+
+    story "a read-only primary"
+    check "set" hf n1 postgres set default_transaction_read_only=on
+    within 30 "is reported" finds n1 database-not-serving
+    check "reset" hf n1 postgres set default_transaction_read_only=DEFAULT
 
     story "the replication password is changed by hand"
     sql n1 "alter role holdfast_replication password 'other'; select pg_terminate_backend(pid) from pg_stat_replication" >/dev/null
