@@ -69,7 +69,10 @@ limit_is_changed() {
 
 limit_is_raised_on_primary() {
     sql "$1" "alter system set max_locks_per_transaction = $(($(sql "$2" 'show max_locks_per_transaction') + 1))" &&
-        restart_primary "$1" && await 90 is_whole && await 60 status_is_true && primary_loses_power "$1" "$2"
+        restart_primary "$1" || return
+    # A standby cannot take over while it restarts for the new limit, which only Holdfast does by itself.
+    await 20 has_setting "$2" max_locks_per_transaction "$(sql "$1" 'show max_locks_per_transaction')"
+    await 90 is_whole && await 60 status_is_true && primary_loses_power "$1" "$2"
 }
 
 configuration_has_typo() {
