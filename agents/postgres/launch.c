@@ -223,6 +223,10 @@ struct hf_error *launch_standby(const struct instance *pg, uint32_t timeline, in
         add(&line, options[i]);
     add(&line, TEXT(pg, "--recovery-target-timeline=%s", target != NULL ? target : "latest"));
     note_set(pg, NOTE_TIMELINE, target);
+    /* A server that must be restarted for its promotion may have been waiting for the archive, which it does
+     * not need. */
+    if (note_exists(pg, NOTE_PROMOTED))
+        add(&line, "--restore-command=");
     launch_read_limits(pg, required);
     for (size_t i = 0; i < HF_ARRAY_LENGTH(limits); i++)
         if (strtol(settings_lookup(pg, limits[i].name), NULL, 10) < required[i])

@@ -107,6 +107,9 @@ static void observe_primary(struct observation *seen, const struct senders *send
             seen, DATABASE_NOT_SERVING,
             "the primary on %s listens on the wrong port or address; hint: check port and listen_addresses",
             pg->node);
+    else if (sql->refusal != NULL)
+        PROBLEM(seen, DATABASE_NOT_SERVING, "the primary on %s refuses new connections: %s", pg->node,
+                sql->refusal);
     else if (SQL_HOLDS(sql, "SELECT " IS_READ_ONLY))
         PROBLEM(seen, DATABASE_NOT_SERVING, "the primary on %s is configured to be read-only; hint: run %s",
                 pg->node, instance_command(pg, "set", "default_transaction_read_only=off"));

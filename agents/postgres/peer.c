@@ -23,9 +23,14 @@ const char *peer_conninfo(const struct instance *pg, const struct instance_node 
                 node->host, pg->port, login, *pg->conninfo != '\0' ? " " : "", pg->conninfo);
 }
 
+/* In strict mode, commits that wait for this very node can occupy all ordinary connections. */
 struct sql peer_connect(const struct instance *pg, const struct instance_node *node)
 {
-    return sql_connect(pg, peer_conninfo(pg, node), SQL_PATIENT_MS);
+    struct sql sql = sql_connect(pg, peer_conninfo(pg, node), SQL_PATIENT_MS);
+
+    if (sql.connection != NULL || sql.has_timed_out)
+        return sql;
+    return sql_connect(pg, TEXT(pg, "%s replication=database", peer_conninfo(pg, node)), SQL_PATIENT_MS);
 }
 
 /* The name of the database selects the line in ~/.pgpass, as it does for a standby. */

@@ -22,6 +22,7 @@ enum {
     RECOVERY_MS = 15000, /* how long a server may reject all clients if a standby could take over */
     BLIND_MS = 1000,     /* a single refused connection may be the beginning of a shutdown */
     CHECKPOINT_DELAY_MS = 500,
+    ARCHIVE_MS = 10000,
     POLLS_PER_WAKE = 10,
 };
 
@@ -54,32 +55,64 @@ static struct hf_error *primary_take_role(const struct cluster *cluster, struct 
     return error != NULL ? error : settings_write_common(cluster->pg, grant_awaited(cluster->pg, copy));
 }
 
+/* HF_TIMED_OUT means that the server is still waiting for a shell command after patience_ms. */
+static struct hf_error *primary_request_promotion(struct sql *sql, int64_t patience_ms)
+{
+    const struct instance *pg = sql->pg;
+    int64_t began = hf_monotonic_ms();
+    int polls = 0;
+
+    sql_run(sql, "SELECT pg_promote(wait => false)");
+    POLL_FOR (pg->timeout_ms) {
+        if (SQL_HOLDS(sql, "SELECT NOT pg_is_in_recovery()"))
+            return NULL;
+        if (sql->error != NULL)
+            break;
+        if (hf_monotonic_ms() > began + patience_ms && server_runs_command(pg))
+            return hf_error_new(HF_TIMED_OUT, "the promotion is waiting for the archive");
+        /* A standby that has just lost its primary pauses before it looks at the request. */
+        if (++polls % POLLS_PER_WAKE == 0)
+            server_reload(pg);
+    }
+    return hf_error_new(HF_FAILED, "PostgreSQL did not become the primary: %s", server_last_error(pg));
+}
+
+/* The server may already have removed its signal file, and begun a timeline. */
+static struct hf_error *primary_promote_without_archive(struct sql *sql, struct copy *copy)
+{
+    const struct instance *pg = sql->pg;
+    struct hf_error *error = server_stop(pg, SERVER_IMMEDIATE);
+
+    if (error == NULL)
+        error = files_write(pg, instance_path(pg, "standby.signal"), "");
+    *copy = copy_inspect(pg);
+    if (error == NULL)
+        error = replay_finish(sql, copy);
+    return error != NULL ? error : primary_request_promotion(sql, pg->timeout_ms);
+}
+
+/* A forced standby may get commits from the archive that it lacks. */
 static struct hf_error *primary_end_recovery(const struct cluster *cluster, struct copy *copy)
 {
     const struct instance *pg = cluster->pg;
     HF_CLEANUP(sql_close) struct sql sql = server_connect(pg, SQL_PATIENT_MS);
     struct hf_error *error = replay_finish(&sql, copy);
-    int polls = 0;
 
     if (error == NULL)
         error = primary_take_role(cluster, copy);
     if (error != NULL)
         return error;
     archive_reserve_timelines(pg, history_current(&copy->wal.history));
-    sql_run(&sql, "SELECT pg_promote(wait => false)");
-    POLL_FOR (pg->timeout_ms) {
-        if (SQL_HOLDS(&sql, "SELECT NOT pg_is_in_recovery()")) {
-            instance_warn(settings_verify(&sql, "synchronous_standby_names",
-                                          settings_standby_names(pg, grant_awaited(pg, copy))));
-            return NULL;
-        }
-        if (sql.error != NULL)
-            break;
-        /* A standby that has just lost its primary pauses before it looks at the request. */
-        if (++polls % POLLS_PER_WAKE == 0)
-            server_reload(pg);
+    error = primary_request_promotion(&sql,
+                                      cluster_is_forced(cluster, pg->node) ? pg->timeout_ms / 2 : ARCHIVE_MS);
+    if (hf_error_kind(error) == HF_TIMED_OUT) {
+        instance_warn(error);
+        error = primary_promote_without_archive(&sql, copy);
     }
-    return hf_error_new(HF_FAILED, "PostgreSQL did not become the primary: %s", server_last_error(pg));
+    if (error == NULL)
+        instance_warn(settings_verify(&sql, "synchronous_standby_names",
+                                      settings_standby_names(pg, grant_awaited(pg, copy))));
+    return error;
 }
 
 struct hf_error *primary_promote(const struct instance *pg, const char *token)

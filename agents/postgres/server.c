@@ -168,6 +168,7 @@ struct sql server_connect(const struct instance *pg, int64_t limit_ms)
          i++) {
         struct sql other = sql_connect(pg, TEXT(pg, "%s %s", server_conninfo(pg), fallbacks[i]), limit_ms);
 
+        other.refusal = i == 0 ? sql.error : NULL;
         if (other.connection != NULL || other.has_timed_out)
             sql = other;
     }
@@ -212,8 +213,8 @@ void server_reload(const struct instance *pg)
         kill(pid, SIGHUP);
 }
 
-/* The archiver leads the session in which its command runs. */
-static bool server_runs_command(const struct instance *pg)
+/* Each of the server's processes leads the session in which its commands run. */
+bool server_runs_command(const struct instance *pg)
 {
     DIR *processes = opendir("/proc");
     bool is_found = false;

@@ -11,6 +11,8 @@ pid_t server_pid(const struct instance *pg);
 /* Whether the pid is that of one of the server's processes. */
 bool server_has_process(const struct instance *pg, pid_t pid);
 bool server_is_gone(const struct instance *pg);
+/* Whether the server is running a shell command, such as archive_command or restore_command. */
+bool server_runs_command(const struct instance *pg);
 /* Whether the note has the pid of the running server. */
 bool server_is_noted(const struct instance *pg, const char *note);
 /* Compares the state in postmaster.pid, which is "starting", "ready", "standby" or "stopping". */

@@ -10,10 +10,11 @@ enum { SQL_SHORT_MS = 2000, SQL_PATIENT_MS = 8000, SQL_ENDLESS_MS = 24 * 3600 * 
 
 struct sql {
     const struct instance *pg;
-    PGconn *connection; /* NULL if there is none, or if it has timed out */
-    int64_t limit_ms;   /* for each call */
-    PGresult *rows;     /* of the last statement */
-    const char *error;  /* why the last call failed */
+    PGconn *connection;  /* NULL if there is none, or if it has timed out */
+    int64_t limit_ms;    /* for each call */
+    PGresult *rows;      /* of the last statement */
+    const char *error;   /* why the last call failed */
+    const char *refusal; /* why an ordinary connection failed, if this one is a substitute */
     bool has_timed_out;
 };
 

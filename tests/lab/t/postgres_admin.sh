@@ -10,7 +10,7 @@ is_healthy() { reports "$1" '^Health: healthy' || { hf "$1" status; false; }; }
 is_silent() { local began; began=$(now); sleep 3; ! first_ack vip "$began"; }
 prints() { "${@:2}" | grep -E -- "$1"; } # PATTERN COMMAND...
 
-# Each part begins and ends with n1 as the primary.
+# Each part begins with n1 as the primary, and all but `deadlock' end that way.
 back_to_n1() {
     serves n2 n1
     check "switchover" hf n1 postgres switchover n1
@@ -163,6 +163,23 @@ findings() {
     within 30 "status says healthy" is_healthy n1
 }
 
+obstacles() {
+    story "a primary that refuses new connections"
+    check "set" hf n1 postgres set session_preload_libraries=missing
+    within 30 "is reported" finds n1 database-not-serving
+    check "reset" hf n1 postgres set session_preload_libraries=DEFAULT
+
+    story "a restore_command that hangs does not block a failover"
+    check "set" hf n1 postgres set restore_command='sleep 300'
+    settled n1 >/dev/null
+    arbiter=yes inject partition n1
+    serves n2
+    as_postgres n1 "sed -i /restore_command/d $data/postgresql.auto.conf"
+    repair partition n1
+    within 60 "reset" hf n2 postgres set restore_command=DEFAULT
+    back_to_n1
+}
+
 # The numbers of the archived segments are consecutive, whatever their timelines.
 archive_is_complete() { # NODE LAST-SEGMENT
     on "$1" ls /mnt/wal | grep -E '^[0-9A-F]{24}$' | cut -c 17- | sort -u | sed -n "/${first:16}/,\$p" >"$scratch/archived"
@@ -226,6 +243,20 @@ archive() {
 diverge() { # PRIMARY
     settled "$1" && lab cut "$1" "$(other "$1")" && sql "$1" "set synchronous_commit = local; insert into rows values ('only-$RANDOM')" &&
         lab off "$1" && lab heal
+}
+
+deadlock() {
+    story "in strict mode, waiting commits occupy the connections that a rewind needs"
+    check "few connections" hf n1 postgres set max_connections=12
+    check "restart" hf n1 postgres restart
+    check "strict mode" hf n1 --wait=60 resource param db set strict true
+    within 30 "status says healthy" is_healthy n1
+    check "n1 fails with WAL of its own" diverge n1
+    within 60 "n2 is the primary" is_primary n2
+    within 90 "the client's attempts fill the server" finds n2 database-not-serving
+    lab on n1
+    within 120 "n1 rejoins" protected n2 n1
+    serves n2 n1
 }
 
 # Counts the rows of the table `spaced' in the newest copy that was set aside.
