@@ -105,13 +105,15 @@ struct hf_error *grant_check_identity(const struct instance *pg, const struct in
  */
 static bool grant_commits_wait(struct sql *sql, const struct sender *sender)
 {
+    const char *query = TEXT(
+        sql->pg,
+        "SELECT pid FROM pg_stat_activity WHERE wait_event IN ('CheckpointerMain', 'CheckpointWriteDelay') "
+        "AND EXISTS (SELECT FROM pg_stat_replication WHERE pid = %s AND sync_state = 'sync')",
+        sender->pid);
+
     POLL_FOR (VERIFY_MS)
-        if (SQL_HOLDS(
-                sql,
-                "SELECT EXISTS (SELECT FROM pg_stat_replication WHERE pid = %s AND sync_state = 'sync') "
-                "AND EXISTS (SELECT FROM pg_stat_activity WHERE wait_event IN ('CheckpointerMain', "
-                "'CheckpointWriteDelay'))",
-                sender->pid))
+        if (sql_run(sql, "%s", query) && server_has_seen_reload(sql->pg, (pid_t)sql_number(sql, 0, 0)) &&
+            sql_run(sql, "%s", query) && sql_count(sql) > 0)
             return true;
     return false;
 }

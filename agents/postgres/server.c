@@ -213,6 +213,16 @@ void server_reload(const struct instance *pg)
         kill(pid, SIGHUP);
 }
 
+bool server_has_seen_reload(const struct instance *pg, pid_t pid)
+{
+    static const char label[] = "\nShdPnd:";
+    const char *status = files_read(pg, TEXT(pg, "/proc/%d/status", pid));
+    const char *pending = status != NULL ? strstr(status, label) : NULL;
+
+    return pending != NULL && strstr(status, "\nState:\tS") != NULL &&
+           !(strtoull(pending + strlen(label), NULL, 16) & 1U << (SIGHUP - 1));
+}
+
 /* Each of the server's processes leads the session in which its commands run. */
 bool server_runs_command(const struct instance *pg)
 {

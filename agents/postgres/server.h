@@ -34,6 +34,8 @@ bool server_is_public(struct sql *sql);
 
 /* This also ends a standby's pause between two attempts to get WAL. */
 void server_reload(const struct instance *pg);
+/* Whether a process of the server has taken the signal for a reload, and has gone to sleep since. */
+bool server_has_seen_reload(const struct instance *pg, pid_t pid);
 
 enum server_shutdown { SERVER_FAST, SERVER_IMMEDIATE };
 

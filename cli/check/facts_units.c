@@ -253,8 +253,7 @@ static void look_at_file_system(struct survey *survey, const xmlNode *primitive)
 static bool starts_with_all_clusters(struct survey *survey, const char *config)
 {
     HF_CLEANUP(hf_freep)
-    char *text = NULL,
-         *path = hf_asprintf("%.*s/start.conf", (int)(strrchr(config, '/') - config), config);
+    char *text = NULL, *path = hf_asprintf("%.*s/start.conf", (int)(strrchr(config, '/') - config), config);
 
     survey_watch(survey, path);
     hf_error_free(session_read_text(path, SESSION_TEXT_LIMIT, &text, &(size_t){0}));

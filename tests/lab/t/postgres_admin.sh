@@ -163,6 +163,18 @@ findings() {
     within 30 "status says healthy" is_healthy n1
 }
 
+checkpointer() {
+    story "commits do not wait while the checkpointer is stalled"
+    check "the standby stops" hf n1 --wait=60 node standby n2
+    check "clients write" writes
+    signal_child n1 STOP checkpointer
+    check "the standby starts" hf n1 node online n2
+    within 30 "status says why it cannot take over" reports n1 'commits do not wait for it'
+    refute "it has no grant" is_granted n1 n2
+    signal_child n1 CONT checkpointer
+    serves n1 n2
+}
+
 obstacles() {
     story "a primary that refuses new connections"
     check "set" hf n1 postgres set session_preload_libraries=missing
