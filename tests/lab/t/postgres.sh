@@ -52,7 +52,7 @@ two_nodes() {
     lab off n2 >/dev/null
     serves n1
     within 30 "status says that the cluster is degraded" reports n1 '^Health: degraded'
-    within 30 "and promises no failover" reports n1 'no automatic failover: \[ db \]'
+    within 30 "and promises no failover" exits 1 reports n1 '^ +\* [0-9.]+ s .*\[.* db '
     lab off n1 >/dev/null
     lab on n2
     within 90 "status says why n2 is not promoted" reports n2 'n2 was not the synchronous standby'
