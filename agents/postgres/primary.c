@@ -230,7 +230,7 @@ static bool primary_knows_server(const struct instance *pg)
     return server_is_noted(pg, NOTE_LAUNCHED) || server_is_noted(pg, NOTE_ACCEPTED);
 }
 
-/* Whoever has restarted the server may have rolled its data back to a point after the last recorded position.
+/* A server that was restarted by hand may have been rolled back to a point after the last recorded position.
  * Its commits keep waiting until the witnesses have been asked. */
 static struct hf_error *primary_accept_server(const struct cluster *cluster, const struct copy *copy,
                                               struct sql *sql)

@@ -182,7 +182,7 @@ PGPing server_ping(const struct sql *sql)
     return server_pid(sql->pg) == 0 ? PQPING_NO_RESPONSE : PQping(server_conninfo(sql->pg));
 }
 
-/* Whoever manages the connections by hand may have listed the VIP. */
+/* Without replication_user, the administrator's list may include the VIP. */
 bool server_would_hide(const struct instance *pg, const char *addresses)
 {
     for (char *rest = TEXT(pg, "%s", addresses), *address; (address = strsep(&rest, ", ")) != NULL;) {
