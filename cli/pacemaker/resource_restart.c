@@ -2,16 +2,14 @@
  *
  * A restart changes the configuration so that the resource stops, and then undoes that change. The change is
  * also undone after a failure, a timeout or a signal. */
-#include <signal.h>
 #include <string.h>
 #include <strings.h>
 
 #include "cli/pacemaker/resource.h"
 #include "lib/clock.h"
+#include "lib/process/interrupts.h"
 
 enum { DEFAULT_TIMEOUT_MS = 60 * 60 * 1000, SIGNAL_CHECK_MS = 2000 };
-
-static const int ending_signals[] = {SIGHUP, SIGINT, SIGQUIT, SIGTERM, SIGPIPE};
 
 struct restart {
     const char *resource;
@@ -90,21 +88,6 @@ static void plan_roles(const struct restart *restart, const xmlNode *resource, b
 
 /* --- carrying it out --- */
 
-static bool is_interrupted(void)
-{
-    sigset_t pending;
-
-    sigpending(&pending);
-    for (size_t i = 0; i < HF_ARRAY_LENGTH(ending_signals); i++) {
-        struct sigaction action;
-
-        if (sigismember(&pending, ending_signals[i]) && sigaction(ending_signals[i], NULL, &action) == 0 &&
-            action.sa_handler != SIG_IGN)
-            return true;
-    }
-    return false;
-}
-
 /* Waits until the cluster is idle, and reads its state again into compat->state. */
 static int await_idle(struct compat *compat, int64_t deadline)
 {
@@ -117,7 +100,8 @@ static int await_idle(struct compat *compat, int64_t deadline)
         hf_error_free(error);
         compat_forget(compat);
         error = compat_settle(compat, left < 0 ? 0 : left < SIGNAL_CHECK_MS ? left : SIGNAL_CHECK_MS);
-    } while (hf_error_kind(error) == HF_TIMED_OUT && hf_monotonic_ms() < deadline && !is_interrupted());
+    } while (hf_error_kind(error) == HF_TIMED_OUT && hf_monotonic_ms() < deadline &&
+             !interrupts_are_pending());
     if (error == NULL)
         error = compat_state(compat, &state);
     return error != NULL ? compat_fail_error(compat, error) : COMPAT_OK;
@@ -144,14 +128,10 @@ static int stop_and_undo(struct compat *compat, const struct restart *restart)
 static int carry_out(struct compat *compat, const struct restart *restart)
 {
     int active = compat_count_active(compat->state, restart->resource, NULL), code;
-    sigset_t blocked, before;
+    sigset_t signals = interrupts_defer();
 
-    sigemptyset(&blocked);
-    for (size_t i = 0; i < HF_ARRAY_LENGTH(ending_signals); i++)
-        sigaddset(&blocked, ending_signals[i]);
-    sigprocmask(SIG_BLOCK, &blocked, &before);
     code = stop_and_undo(compat, restart);
-    sigprocmask(SIG_SETMASK, &before, NULL);
+    interrupts_allow(&signals);
     if (code == COMPAT_OK)
         code = await_idle(compat, restart->deadline);
     if (code == COMPAT_OK && compat_count_active(compat->state, restart->resource, NULL) < active)
