@@ -35,6 +35,7 @@
     X(CONFIG_ERROR, "config-error")                                                                          \
     X(UNSAFE_SETTING, "unsafe-setting")                                                                      \
     X(NO_CONNECTION, "no-connection")                                                                        \
+    X(DISK_FULL, "disk-full")                                                                                \
     X(OLD_DATA, "old-data")
 
 enum database_problem {

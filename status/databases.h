@@ -30,6 +30,7 @@ struct status_database {
     const char *id, *clone;
     const xmlNode *primitive;
     const struct sched_service *service; /* may be NULL */
+    const struct sched_service *address; /* the first clone that is promoted with it, or NULL */
     bool is_strict, is_managed;
     struct status_database_node *nodes;
     size_t n_nodes;

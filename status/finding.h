@@ -99,6 +99,7 @@
     X(DATABASE_CONFIG_ERROR, "database-config-error")                                                        \
     X(DATABASE_UNSAFE_SETTING, "database-unsafe-setting")                                                    \
     X(DATABASE_NO_CONNECTION, "database-no-connection")                                                      \
+    X(DATABASE_DISK_FULL, "database-disk-full")                                                              \
     X(DATABASE_OLD_DATA, "database-old-data")                                                                \
     X(DATABASE_SETTINGS_DIFFER, "database-settings-differ")                                                  \
     X(DATABASE_RESTART_PENDING, "database-restart-pending")                                                  \

@@ -58,12 +58,14 @@ static struct hf_error *access_create_role(struct sql *sql, const char *password
     verifier = PQencryptPasswordConn(sql->connection, password, role, "scram-sha-256");
     is_done =
         verifier != NULL &&
-        sql_run(sql,
-                "%s ROLE \"%s\" LOGIN REPLICATION PASSWORD '%s' VALID UNTIL 'infinity'; "
-                "GRANT CONNECT ON DATABASE postgres TO \"%s\"; "
-                "GRANT EXECUTE ON FUNCTION pg_ls_dir(text, boolean, boolean), pg_stat_file(text, boolean), "
-                "pg_read_binary_file(text), pg_read_binary_file(text, bigint, bigint, boolean) TO \"%s\"",
-                sql_count(sql) > 0 ? "ALTER" : "CREATE", role, verifier, role, role);
+        sql_run(
+            sql,
+            "%s ROLE \"%s\" LOGIN REPLICATION CONNECTION LIMIT -1 PASSWORD '%s' VALID UNTIL 'infinity'; "
+            "ALTER ROLE \"%s\" SET statement_timeout = 0; ALTER ROLE \"%s\" SET idle_session_timeout = 0; "
+            "GRANT CONNECT ON DATABASE postgres TO \"%s\"; "
+            "GRANT EXECUTE ON FUNCTION pg_ls_dir(text, boolean, boolean), pg_stat_file(text, boolean), "
+            "pg_read_binary_file(text), pg_read_binary_file(text, bigint, bigint, boolean) TO \"%s\"",
+            sql_count(sql) > 0 ? "ALTER" : "CREATE", role, verifier, role, role, role, role);
     PQfreemem(verifier);
     return is_done ? NULL : hf_error_wrap(sql_failure(sql), "cannot set up the role %s", role);
 }

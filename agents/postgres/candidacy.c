@@ -29,9 +29,9 @@ static struct testimony candidacy_compare(const struct copy *copy, const struct 
         .recorded = was_same ? witness->recorded : DATA_NONE,
         .proof = witness->proof,
         .is_same_database = is_same,
-        .is_obsolete = witness->proof == PROOF_VALID
-                           ? theirs < own || !witness->has_floor
-                           : witness->reached.timeline<own, .was_promoted = theirs> own,
+        .is_obsolete = witness->proof == PROOF_VALID ? theirs < own || !witness->has_floor
+                                                     : own > witness->reached.timeline,
+        .was_promoted = theirs > own,
         .has_more = !witness->is_old && ((is_same && candidacy_lacks(copy, witness->last)) ||
                                          candidacy_lacks(copy, witness->reached)),
         .has_more_acknowledged = candidacy_lacks(copy, witness->acknowledged),

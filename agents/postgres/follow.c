@@ -15,7 +15,7 @@
 #include "agents/postgres/slots.h"
 #include "lib/clock.h"
 
-enum { START_MS = 3000, STREAM_MS = 3000, WAKE_MS = 300 };
+enum { START_MS = 3000, STREAM_MS = 3000, WAKE_MS = 300, ARCHIVE_MS = 10000 };
 
 /* A server that the agent starts has its name in the environment.  Any other server needs it here.
  * target_session_attrs keeps a standby from streaming from a former primary. */
@@ -89,6 +89,8 @@ static struct hf_error *follow_await(const struct instance *pg, const struct pee
     int64_t wake_at = hf_monotonic_ms() + WAKE_MS;
     struct replay replay = {0};
 
+    if (server_is(pg, "starting") && server_runs_command(pg))
+        return hf_error_new(HF_FAILED, "%s is waiting for restore_command", pg->node);
     if (server_is(pg, "starting"))
         return hf_error_new(
             HF_FAILED,
@@ -108,7 +110,20 @@ static struct hf_error *follow_await(const struct instance *pg, const struct pee
         }
     }
     return hf_error_new(HF_FAILED, "%s does not stream from %s: %s", pg->node, primary->node->name,
-                        replay.is_paused ? "its replay is paused" : server_last_error(pg));
+                        replay.is_paused          ? "its replay is paused"
+                        : server_runs_command(pg) ? "it is waiting for restore_command"
+                                                  : server_last_error(pg));
+}
+
+/* A standby tries the archive before it connects to the primary. */
+static bool follow_hangs_in_archive(const struct instance *pg)
+{
+    pid_t command = server_signal_commands(pg, 0, 0);
+
+    if (note_lasted_ms(pg, "command", command != 0 ? TEXT(pg, "%d", command) : NULL) < ARCHIVE_MS)
+        return false;
+    instance_log("restarting the standby on %s without restore_command, which hangs", pg->node);
+    return note_set(pg, NOTE_ARCHIVE_HANGS, "");
 }
 
 struct hf_error *follow_primary(const struct instance *pg, struct copy *copy, const struct peer *primary)
@@ -117,6 +132,8 @@ struct hf_error *follow_primary(const struct instance *pg, struct copy *copy, co
 
     if (!copy_is_proven(copy, DATA_STANDBY))
         error = follow_convert(pg, copy);
+    else if (follow_hangs_in_archive(pg))
+        error = server_stop(pg, SERVER_IMMEDIATE);
     else if (!launch_permits_timeline(pg, history_current(&primary->history)))
         error = server_stop(pg, SERVER_FAST);
     if (error == NULL)

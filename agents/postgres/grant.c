@@ -4,6 +4,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+#include "agents/postgres/checkpointer.h"
 #include "agents/postgres/notes.h"
 #include "agents/postgres/server.h"
 #include "agents/postgres/settings.h"
@@ -11,9 +12,8 @@
 #include "agents/postgres/witness.h"
 
 enum {
-    MAX_LAG_BYTES =
-        16 << 20,        /* a standby that is further behind would stall commits if it became synchronous */
-    RECONNECT_MS = 3000, /* after a restart, which may be the first of several crashes */
+    MAX_LAG_BYTES = 16 << 20, /* commits would stall if they waited for a standby with more lag */
+    RECONNECT_MS = 3000,      /* after a restart, which may be the first of several crashes */
     VERIFY_MS = 1000,
     ASK_MS = 7000,
     SUSPECT_MS = 10000,
@@ -101,20 +101,11 @@ struct hf_error *grant_check_identity(const struct instance *pg, const struct in
     return NULL;
 }
 
-/* Commits begin to wait only when the checkpointer has read the new setting, which it does before it sleeps.
- */
 static bool grant_commits_wait(struct sql *sql, const struct sender *sender)
 {
-    const char *query = TEXT(
-        sql->pg,
-        "SELECT pid FROM pg_stat_activity WHERE wait_event IN ('CheckpointerMain', 'CheckpointWriteDelay') "
-        "AND EXISTS (SELECT FROM pg_stat_replication WHERE pid = %s AND sync_state = 'sync')",
-        sender->pid);
-
     POLL_FOR (VERIFY_MS)
-        if (sql_run(sql, "%s", query) && server_has_seen_reload(sql->pg, (pid_t)sql_number(sql, 0, 0)) &&
-            sql_run(sql, "%s", query) && sql_count(sql) > 0)
-            return true;
+        if (SQL_HOLDS(sql, "SELECT sync_state = 'sync' FROM pg_stat_replication WHERE pid = %s", sender->pid))
+            return checkpointer_await(sql, VERIFY_MS);
     return false;
 }
 
@@ -237,13 +228,19 @@ static struct hf_error *grant_give(const struct cluster *cluster, struct copy *c
     return error;
 }
 
-static struct hf_error *grant_make_commits_wait(struct sql *sql, const char *awaited)
+struct hf_error *grant_apply(struct sql *sql, const char *awaited)
 {
-    struct hf_error *error = settings_write_common(sql->pg, awaited);
+    const struct instance *pg = sql->pg;
+    const char *names = settings_standby_names(pg, awaited);
+    struct hf_error *error = settings_write_common(pg, awaited);
 
-    return error != NULL
-               ? error
-               : settings_verify(sql, "synchronous_standby_names", settings_standby_names(sql->pg, awaited));
+    if (error == NULL)
+        error = settings_verify(sql, "synchronous_standby_names", names);
+    if (error != NULL || same(note_get(pg, NOTE_APPLIED), names))
+        return error;
+    checkpointer_unblock(sql);
+    note_set(pg, NOTE_APPLIED, checkpointer_await(sql, 0) ? names : NULL);
+    return NULL;
 }
 
 struct hf_error *grant_maintain(const struct cluster *cluster, struct copy *copy, struct sql *sql,
@@ -260,7 +257,7 @@ struct hf_error *grant_maintain(const struct cluster *cluster, struct copy *copy
         instance_warn(settings_write_common(pg, copy->record.successor));
         return error;
     }
-    error = grant_make_commits_wait(sql, chosen != NULL ? chosen->name : grant_awaited(pg, copy));
+    error = grant_apply(sql, chosen != NULL ? chosen->name : grant_awaited(pg, copy));
     if (must_withdraw && chosen == NULL && !pg->is_strict)
         copy_advance(pg, copy, 0, senders->flushed);
     if (error == NULL)

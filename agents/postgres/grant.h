@@ -15,6 +15,8 @@ struct hf_error *grant_maintain(const struct cluster *cluster, struct copy *copy
 struct hf_error *grant_maintain_blindly(const struct cluster *cluster, struct copy *copy) HF_MUST_CHECK;
 /* Returns the standby that commits must wait for if there is no other choice, or NULL. */
 const char *grant_awaited(const struct instance *pg, const struct copy *copy);
+/* Makes commits wait for this standby, or for none if it is NULL. */
+struct hf_error *grant_apply(struct sql *sql, const char *awaited) HF_MUST_CHECK;
 /* Whether the one server that streams under a node's name is that node's proven copy.  `recent' is a record
  * that it has flushed. */
 struct hf_error *grant_check_identity(const struct instance *pg, const struct instance_node *node,

@@ -3,7 +3,7 @@
  *
  *   holdfast-postgres observe-databases    prints the facts that holdfastd publishes
  *   holdfast-postgres ask|change           answers "NODE ID VERB ARGUMENT" from standard input
- * (proto/database.h) holdfast-postgres pause ID             pauses PgBouncer (pgbouncer.h) */
+ *   holdfast-postgres pause ID             pauses PgBouncer (pgbouncer.h) */
 #include <stdio.h>
 #include <unistd.h>
 
@@ -60,6 +60,7 @@ static const struct question {
     {"testify", false, answer_testify, NULL},
     {"observe", false, answer_observe, NULL},
     {"progress", false, order_progress, NULL},
+    {"idle", false, order_idle, NULL},
     {"password", true, answer_password, NULL},
     {"configuration", true, answer_configuration, NULL},
     {"check", true, order_check, NULL},

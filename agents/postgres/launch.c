@@ -225,8 +225,9 @@ struct hf_error *launch_standby(const struct instance *pg, uint32_t timeline, in
     note_set(pg, NOTE_TIMELINE, target);
     /* A server that must be restarted for its promotion may have been waiting for the archive, which it does
      * not need. */
-    if (note_exists(pg, NOTE_PROMOTED))
+    if (note_exists(pg, NOTE_PROMOTED) || note_exists(pg, NOTE_ARCHIVE_HANGS))
         add(&line, "--restore-command=");
+    note_set(pg, NOTE_ARCHIVE_HANGS, NULL);
     launch_read_limits(pg, required);
     for (size_t i = 0; i < HF_ARRAY_LENGTH(limits); i++)
         if (strtol(settings_lookup(pg, limits[i].name), NULL, 10) < required[i])

@@ -16,12 +16,12 @@
 #define NOTE_LAUNCHED "launched"     /* the pid of the last server that the agent started */
 #define NOTE_ACCEPTED "accepted"     /* the pid of a verified primary that someone else has started */
 #define NOTE_DIRECTORY "directory"   /* the inode of that server's data directory, which someone may rename */
-#define NOTE_STREAMED                                                                                        \
-    "streamed" /* the pid of the standby's server, rewritten whenever it is seen streaming */
-#define NOTE_VERIFIED                                                                                        \
-    "verified" /* the pid of the WAL sender that is known to serve the synchronous standby */
-#define NOTE_RESTARTING "restarting" /* the background job is restarting the server */
-#define NOTE_FAILURE "failure"       /* why the last order or the last new copy failed */
+#define NOTE_STREAMED "streamed"     /* the standby's pid, rewritten whenever it is seen streaming */
+#define NOTE_VERIFIED "verified"     /* the pid of the synchronous standby's verified WAL sender */
+#define NOTE_APPLIED "applied"       /* the synchronous_standby_names that the checkpointer has read */
+#define NOTE_ARCHIVE_HANGS "archive-hangs" /* the next standby starts without restore_command */
+#define NOTE_RESTARTING "restarting"       /* the background job is restarting the server */
+#define NOTE_FAILURE "failure"             /* why the last order or the last new copy failed */
 
 /* These are tasks for the background job.  The helper can order the first two. */
 #define NOTE_RESTART "restart"

@@ -2,8 +2,10 @@
 #include "agents/postgres/observe.h"
 
 #include <inttypes.h>
+#include <sys/statvfs.h>
 
 #include "agents/postgres/archive.h"
+#include "agents/postgres/checkpointer.h"
 #include "agents/postgres/files.h"
 #include "agents/postgres/job.h"
 #include "agents/postgres/notes.h"
@@ -13,7 +15,14 @@
 #include "agents/postgres/settings.h"
 #include "proto/facts/facts.h"
 
-enum { MEGABYTE = 1 << 20, LAG_BYTES = 64 * MEGABYTE, LAG_MS = 10000, WAIT_MS = 1500 };
+enum {
+    MEGABYTE = 1 << 20,
+    LAG_BYTES = 64 * MEGABYTE,
+    LAG_MS = 10000,
+    WAIT_MS = 1500,
+    ARCHIVE_MS = 30000,
+    SPARE_BYTES = 32 * MEGABYTE
+};
 
 /* The agent's session overrides this setting, so its value comes from the files. */
 #define IS_READ_ONLY                                                                                         \
@@ -83,54 +92,95 @@ static void observe_standbys(struct observation *seen, const struct senders *sen
     }
 }
 
-static bool observe_commits_wait(struct observation *seen)
-{
-    struct sql *sql = seen->sql;
-    int64_t stalled_ms;
-
-    sql_run(sql, "SELECT current_setting('synchronous_standby_names') <> '' AND count(*) = 0, "
-                 "EXISTS (SELECT FROM pg_stat_activity WHERE wait_event = 'SyncRep'), min(flush_lsn) "
-                 "FROM pg_stat_replication WHERE sync_state IN ('sync', 'quorum')");
-    stalled_ms = note_lasted_ms(seen->pg, "waiting", sql_flag(sql, 0, 1) ? sql_text(sql, 0, 2) : NULL);
-    return sql_flag(sql, 0, 0) || stalled_ms >= WAIT_MS;
-}
-
-static void observe_primary(struct observation *seen, const struct senders *senders)
+/* Returns false if commits are not waiting. */
+static bool observe_commits(struct observation *seen, const struct senders *senders)
 {
     const struct instance *pg = seen->pg;
     const char *problem = note_get(pg, NOTE_PROBLEM);
     struct sql *sql = seen->sql;
+    bool lacks_standby, is_stalled;
 
-    observe_standbys(seen, senders);
+    sql_run(sql, "SELECT count(*) = 0, "
+                 "EXISTS (SELECT FROM pg_stat_activity WHERE wait_event = 'SyncRep'), min(flush_lsn) "
+                 "FROM pg_stat_replication WHERE sync_state IN ('sync', 'quorum')");
+    lacks_standby = *senders->setting != '\0' && sql_flag(sql, 0, 0);
+    is_stalled = note_lasted_ms(pg, "waiting", sql_flag(sql, 0, 1) ? sql_text(sql, 0, 2) : NULL) >= WAIT_MS;
+    if (pg->is_strict && !sql_flag(sql, 0, 1) &&
+        (*senders->setting == '\0' || (!note_exists(pg, NOTE_APPLIED) && !checkpointer_await(sql, 0)))) {
+        PROBLEM(seen, DATABASE_UNSAFE_SETTING, "strict mode has not taken effect on %s yet", pg->node);
+        return false;
+    }
+    if (!lacks_standby && !is_stalled)
+        return false;
+    PROBLEM(seen, DATABASE_COMMITS_WAITING, "commits on %s are waiting for %s", pg->node,
+            *senders->setting == '\0' ? "a checkpoint to finish; hint: check the disk"
+            : problem != NULL         ? TEXT(pg, "a standby: %s", problem)
+            : pg->is_strict           ? TEXT(pg,
+                                             "a standby, because strict is set; hint: bring a standby back, or run "
+                                                       "'holdfast resource param %s set strict false'",
+                                             pg->id)
+                                      : "a standby");
+    return true;
+}
+
+/* The agent's own connections can use the slots that are reserved for superusers. */
+static void observe_service(struct observation *seen, const struct senders *senders)
+{
+    const struct instance *pg = seen->pg;
+    struct sql *sql = seen->sql;
+
     if (!server_is_public(sql))
         PROBLEM(
             seen, DATABASE_NOT_SERVING,
             "the primary on %s listens on the wrong port or address; hint: check port and listen_addresses",
             pg->node);
+    else if (senders->stalled_ms >= WAIT_MS)
+        PROBLEM(seen, DATABASE_NOT_SERVING, "the primary on %s cannot write its WAL; hint: check its disk",
+                pg->node);
     else if (sql->refusal != NULL)
         PROBLEM(seen, DATABASE_NOT_SERVING, "the primary on %s refuses new connections: %s", pg->node,
                 sql->refusal);
+    else if (SQL_HOLDS(sql, "SELECT count(*) >= current_setting('max_connections')::int - "
+                            "current_setting('superuser_reserved_connections')::int - "
+                            "coalesce(current_setting('reserved_connections', true)::int, 0) "
+                            "FROM pg_stat_activity WHERE backend_type = 'client backend' "
+                            "AND application_name <> 'holdfast-agent'"))
+        PROBLEM(seen, DATABASE_NOT_SERVING,
+                "the primary on %s has no free connection for ordinary users; hint: see pg_stat_activity",
+                pg->node);
     else if (SQL_HOLDS(sql, "SELECT " IS_READ_ONLY))
         PROBLEM(seen, DATABASE_NOT_SERVING, "the primary on %s is configured to be read-only; hint: run %s",
                 pg->node, instance_command(pg, "set", "default_transaction_read_only=off"));
-    if (observe_commits_wait(seen))
-        PROBLEM(seen, DATABASE_COMMITS_WAITING, "commits on %s are waiting for a standby%s", pg->node,
-                problem != NULL ? TEXT(pg, ": %s", problem)
-                : pg->is_strict ? TEXT(pg,
-                                       ", because strict is set; hint: bring a standby back, or run "
-                                       "'holdfast resource param %s set strict false'",
-                                       pg->id)
-                                : "");
-    else if (problem != NULL)
-        PROBLEM(seen, DATABASE_NOT_VERIFIED, "%s", problem);
-    if (SQL_HOLDS(sql, "SELECT current_setting('archive_mode') <> 'off' AND last_failed_time > "
-                       "coalesce(last_archived_time, '-infinity') "
-                       "AND pg_stat_file('pg_wal/archive_status/' || last_failed_wal || '.ready', true) IS "
-                       "DISTINCT FROM NULL FROM pg_stat_archiver"))
+}
+
+/* The server counts no failure if the command hangs, is killed or does not exist. */
+static void observe_archive(struct observation *seen)
+{
+    const struct instance *pg = seen->pg;
+    const char *oldest = SQL_HOLDS(seen->sql, "SELECT current_setting('archive_mode') <> 'off'")
+                             ? *files_match(pg, instance_path(pg, "pg_wal/archive_status/*.ready"))
+                             : NULL;
+
+    if (note_lasted_ms(pg, "unarchived", oldest) > ARCHIVE_MS ||
+        (oldest != NULL &&
+         SQL_HOLDS(
+             seen->sql,
+             "SELECT last_failed_time > coalesce(last_archived_time, '-infinity') FROM pg_stat_archiver")))
         PROBLEM(seen, DATABASE_ARCHIVE_FAILING,
-                "%s cannot archive its WAL, which will fill the disk; hint: see the server's log for the "
-                "errors of archive_command",
+                "%s cannot archive its WAL, which will fill the disk; hint: see whether archive_command "
+                "hangs, or logs errors",
                 pg->node);
+}
+
+static void observe_primary(struct observation *seen, const struct senders *senders)
+{
+    const char *problem = note_get(seen->pg, NOTE_PROBLEM);
+
+    observe_standbys(seen, senders);
+    observe_service(seen, senders);
+    if (!observe_commits(seen, senders) && problem != NULL)
+        PROBLEM(seen, DATABASE_NOT_VERIFIED, "%s", problem);
+    observe_archive(seen);
 }
 
 /* --- either role --- */
@@ -150,6 +200,23 @@ static void observe_annex(struct observation *seen)
                 "the archive has refused %s on %s, and may lack it or have a truncated copy; hint: compare "
                 "the files in that directory with the archive, and then remove them",
                 refused, pg->node);
+}
+
+static void observe_disks(struct observation *seen)
+{
+    const struct instance *pg = seen->pg;
+    struct statvfs space;
+
+    EACH_PATH (path, pg, instance_path(pg, "{base,pg_wal,pg_tblspc/*}")) {
+        bool is_usable = statvfs(path, &space) == 0 && !(space.f_flag & ST_RDONLY);
+
+        if (is_usable && (uint64_t)space.f_bavail * space.f_frsize >= SPARE_BYTES)
+            continue;
+        PROBLEM(seen, DATABASE_DISK_FULL, "the file system of %s on %s is %s, so writes can fail",
+                files_resolve(pg, path), pg->node,
+                is_usable ? "full or nearly full" : "missing or read-only");
+        return;
+    }
 }
 
 static void observe_slots(struct observation *seen)
@@ -278,6 +345,9 @@ static void observe_unpromoted(struct observation *seen)
 
     if (refusal != NULL)
         PROBLEM(seen, DATABASE_NOT_PROMOTABLE, "%s", refusal);
+    if (seen->sql->refusal != NULL)
+        PROBLEM(seen, DATABASE_NOT_SERVING, "the standby on %s refuses new connections: %s", pg->node,
+                seen->sql->refusal);
     if (replay.is_paused)
         PROBLEM(seen, DATABASE_REPLAY_PAUSED,
                 "the replay is paused on %s, so WAL piles up there; hint: run 'SELECT "
@@ -326,6 +396,7 @@ void observe_instance(const struct cluster *cluster, bool is_for_cib, struct hf_
                 "the old parameters stay in effect on %s, and its next start will fail: %s", pg->node,
                 invalid);
     observe_annex(&seen);
+    observe_disks(&seen);
     observe_slots(&seen);
     observe_durability(&seen);
     observe_configuration(&seen);

@@ -50,6 +50,44 @@ static bool breaks_replication(const struct instance *pg, const struct setting *
     return strcasecmp(setting->name, "wal_level") == 0 && strcasecmp(setting->value, "minimal") == 0;
 }
 
+/* A library may refuse to be loaded into a session, so only a missing file counts. */
+static struct hf_error *check_library(const struct instance *pg, const char *name)
+{
+    HF_CLEANUP(sql_close) struct sql sql = server_connect(pg, SQL_SHORT_MS);
+    char *literal = PQescapeLiteral(sql.connection, name, strlen(name));
+
+    if (literal != NULL)
+        sql_run(&sql, "LOAD %s", literal);
+    PQfreemem(literal);
+    return sql_failed_with(&sql, SQL_UNDEFINED_FILE) ? sql_failure(&sql) : NULL;
+}
+
+static struct hf_error *check_libraries(const struct instance *pg, const struct setting *setting)
+{
+    const char *directory =
+        strcasecmp(setting->name, "local_preload_libraries") == 0 ? "$libdir/plugins/" : "";
+    struct hf_error *error = NULL;
+
+    if (strcasestr(setting->name, "_preload_libraries") == NULL &&
+        strcasecmp(setting->name, "archive_library") != 0)
+        return NULL;
+    for (char *rest = TEXT(pg, "%s", setting->value), *name;
+         error == NULL && (name = strsep(&rest, ", \"")) != NULL;)
+        if (*name != '\0')
+            error = check_library(pg, TEXT(pg, "%s%s", strchr(name, '/') == NULL ? directory : "", name));
+    return hf_error_wrap(error, "%s", setting->name);
+}
+
+static struct hf_error *check_value(const struct instance *pg, const struct setting *setting)
+{
+    struct hf_error *error = settings_check(pg, TEXT(pg, "%s=%s", setting->name, setting->value));
+
+    if (error == NULL && breaks_replication(pg, setting))
+        return hf_error_new(HF_REFUSED, "%s=%s would keep standbys or clients from connecting", setting->name,
+                            setting->value);
+    return error != NULL ? error : check_libraries(pg, setting);
+}
+
 struct hf_error *order_check(const struct cluster *cluster, const char *argument, struct hf_buf *answer)
 {
     const struct instance *pg = cluster->pg;
@@ -59,14 +97,9 @@ struct hf_error *order_check(const struct cluster *cluster, const char *argument
     if (error == NULL && !data_is_database(copy_inspect(pg).kind))
         return hf_error_new(HF_REFUSED,
                             "there is no database yet\nhint: try again when the copy has finished");
-    for (const struct setting *setting = list.at; setting < list.at + list.count && error == NULL;
-         setting++) {
-        if (setting->value != NULL)
-            error = settings_check(pg, TEXT(pg, "%s=%s", setting->name, setting->value));
-        if (setting->value != NULL && error == NULL && breaks_replication(pg, setting))
-            error = hf_error_new(HF_REFUSED, "%s=%s would keep standbys or clients from connecting",
-                                 setting->name, setting->value);
-    }
+    for (size_t i = 0; i < list.count && error == NULL; i++)
+        if (list.at[i].value != NULL)
+            error = check_value(pg, &list.at[i]);
     return error;
 }
 
@@ -123,10 +156,15 @@ struct hf_error *order_reinit(const struct cluster *cluster, const char *argumen
                                                    : order_place(cluster->pg, NOTE_REINIT);
 }
 
+static bool order_is_open(const struct instance *pg)
+{
+    return note_exists(pg, NOTE_RESTART) || note_exists(pg, NOTE_REINIT);
+}
+
 struct hf_error *order_progress(const struct cluster *cluster, const char *argument, struct hf_buf *answer)
 {
     const struct instance *pg = cluster->pg;
-    bool is_open = note_exists(pg, NOTE_RESTART) || note_exists(pg, NOTE_REINIT);
+    bool is_open = order_is_open(pg);
     const char *failure = note_get(pg, NOTE_FAILURE);
 
     if (is_open)
@@ -136,9 +174,17 @@ struct hf_error *order_progress(const struct cluster *cluster, const char *argum
     return is_open || failure == NULL ? NULL : hf_error_new(HF_FAILED, "%s", failure);
 }
 
+struct hf_error *order_idle(const struct cluster *cluster, const char *argument, struct hf_buf *answer)
+{
+    return order_is_open(cluster->pg)
+               ? hf_error_new(HF_REFUSED,
+                              "a restart or a new copy is in progress\nhint: try again when it has finished")
+               : NULL;
+}
+
 struct hf_error *order_prefer(const struct cluster *cluster, const char *argument, struct hf_buf *answer)
 {
     note_set(cluster->pg, NOTE_PREFERRED, argument);
     order_checkpoint(cluster->pg);
-    return NULL;
+    return order_idle(cluster, argument, answer);
 }

@@ -14,6 +14,8 @@ order_function order_check, order_set;
 order_function order_restart, order_reinit;
 /* Tells whether such an order is still open, or has failed. */
 order_function order_progress;
+/* Fails if such an order is open. */
+order_function order_idle;
 /* Prepares a switchover to the node in the argument. */
 order_function order_prefer;
 

@@ -6,8 +6,6 @@
 
 #include "agents/postgres/access.h"
 
-#define UNDEFINED_FILE "58P01"
-
 /* The header of the replication protocol's message XLogData. */
 enum { WAL_MESSAGE = 'w', WAL_MESSAGE_HEADER = 25, KEEPALIVES_MAX = 4 };
 
@@ -91,5 +89,5 @@ struct hf_error *peer_compare(const struct instance *pg, const struct peer *peer
         return NULL;
     }
     *result = PEER_WAL_REMOVED;
-    return sql_failed_with(&sql, UNDEFINED_FILE) ? NULL : sql_failure(&sql);
+    return sql_failed_with(&sql, SQL_UNDEFINED_FILE) ? NULL : sql_failure(&sql);
 }

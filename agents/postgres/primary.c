@@ -19,7 +19,7 @@
 
 enum {
     FRESH_MS = 15000,    /* a standby that has streamed this recently needs no witness */
-    RECOVERY_MS = 15000, /* how long a server may reject all clients if a standby could take over */
+    RECOVERY_MS = 15000, /* how long a server may serve no client if a standby could take over */
     BLIND_MS = 1000,     /* a single refused connection may be the beginning of a shutdown */
     CHECKPOINT_DELAY_MS = 500,
     ARCHIVE_MS = 10000,
@@ -110,8 +110,7 @@ static struct hf_error *primary_end_recovery(const struct cluster *cluster, stru
         error = primary_promote_without_archive(&sql, copy);
     }
     if (error == NULL)
-        instance_warn(settings_verify(&sql, "synchronous_standby_names",
-                                      settings_standby_names(pg, grant_awaited(pg, copy))));
+        instance_warn(grant_apply(&sql, grant_awaited(pg, copy)));
     return error;
 }
 
@@ -293,6 +292,8 @@ struct hf_error *primary_monitor(const struct instance *pg, bool is_probe)
     if (!senders_read(&sql, &senders))
         return primary_monitor_blindly(&cluster, &copy, &sql, may_act);
     note_set(pg, "blind", NULL);
+    if (senders.stalled_ms > RECOVERY_MS && copy.record.successor != NULL)
+        return hf_error_new(HF_FAILED, "PostgreSQL cannot write its WAL\nhint: check the disk");
     senders_record(pg, &senders, &copy);
     if (!may_act)
         return NULL;

@@ -3,6 +3,7 @@
 
 #include <strings.h>
 
+#include "agents/postgres/notes.h"
 #include "agents/postgres/settings.h"
 
 bool senders_read(struct sql *sql, struct senders *senders)
@@ -14,12 +15,15 @@ bool senders_read(struct sql *sql, struct senders *senders)
                       "(SELECT 1000 * abs(extract(epoch FROM now() - backend_start)) "
                       "FROM pg_stat_activity WHERE backend_type = 'walwriter'), "
                       "application_name, pid, state, coalesce(host(client_addr), 'a local socket'), "
-                      "sync_state = 'sync', flush_lsn, replay_lsn "
+                      "sync_state = 'sync', flush_lsn, replay_lsn, "
+                      "EXISTS (SELECT FROM pg_stat_activity WHERE wait_event ~* "
+                      "'^WAL(Write|Sync|Insert|BufMapping|Init.*)$') "
                       "FROM (SELECT) AS one LEFT JOIN pg_stat_replication ON true ORDER BY pid"))
         return false;
     senders->setting = sql_text(sql, 0, 0);
     senders->flushed = sql_position(sql, 0, 1);
     senders->uptime_ms = sql_number(sql, 0, 2);
+    senders->stalled_ms = note_lasted_ms(pg, "writing", sql_flag(sql, 0, 10) ? sql_text(sql, 0, 1) : NULL);
     for (int row = 0; row < sql_count(sql); row++) {
         EACH_PEER (peer, pg) {
             struct sender *sender = &senders->of[peer - pg->nodes];

@@ -18,6 +18,7 @@ struct senders {
     const char *setting;                  /* synchronous_standby_names, as it is in effect */
     uint64_t flushed;                     /* by the primary */
     int64_t uptime_ms;                    /* since the start or the last crash */
+    int64_t stalled_ms;                   /* for how long processes have waited in vain to write WAL */
 };
 
 /* Returns false if the server does not answer or is no primary. */

@@ -213,31 +213,28 @@ void server_reload(const struct instance *pg)
         kill(pid, SIGHUP);
 }
 
-bool server_has_seen_reload(const struct instance *pg, pid_t pid)
-{
-    static const char label[] = "\nShdPnd:";
-    const char *status = files_read(pg, TEXT(pg, "/proc/%d/status", pid));
-    const char *pending = status != NULL ? strstr(status, label) : NULL;
-
-    return pending != NULL && strstr(status, "\nState:\tS") != NULL &&
-           !(strtoull(pending + strlen(label), NULL, 16) & 1U << (SIGHUP - 1));
-}
-
 /* Each of the server's processes leads the session in which its commands run. */
-bool server_runs_command(const struct instance *pg)
+pid_t server_signal_commands(const struct instance *pg, pid_t parent, int signal)
 {
     DIR *processes = opendir("/proc");
-    bool is_found = false;
+    pid_t first = 0;
 
     if (processes == NULL)
-        return false;
-    for (const struct dirent *entry; !is_found && (entry = readdir(processes)) != NULL;) {
-        pid_t pid = (pid_t)strtol(entry->d_name, NULL, 10);
+        return 0;
+    for (const struct dirent *entry; (entry = readdir(processes)) != NULL;) {
+        pid_t pid = (pid_t)strtol(entry->d_name, NULL, 10), leader = pid > 0 ? getsid(pid) : pid;
 
-        is_found = pid > 0 && getsid(pid) != pid && server_has_process(pg, getsid(pid));
+        if (leader != pid && (parent != 0 ? leader == parent : server_has_process(pg, leader)) &&
+            kill(pid, signal) == 0 && first == 0)
+            first = pid;
     }
     closedir(processes);
-    return is_found;
+    return first;
+}
+
+bool server_runs_command(const struct instance *pg)
+{
+    return server_signal_commands(pg, 0, 0) != 0;
 }
 
 /* After the last checkpoint, the server waits for its standbys and its archiver, which may never finish.  An

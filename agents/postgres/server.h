@@ -34,8 +34,9 @@ bool server_is_public(struct sql *sql);
 
 /* This also ends a standby's pause between two attempts to get WAL. */
 void server_reload(const struct instance *pg);
-/* Whether a process of the server has taken the signal for a reload, and has gone to sleep since. */
-bool server_has_seen_reload(const struct instance *pg, pid_t pid);
+/* Signals the shell commands of one of the server's processes, or of all if parent is 0.  Returns the lowest
+ * pid, or 0. */
+pid_t server_signal_commands(const struct instance *pg, pid_t parent, int signal);
 
 enum server_shutdown { SERVER_FAST, SERVER_IMMEDIATE };
 

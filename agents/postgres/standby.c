@@ -14,6 +14,8 @@
 #include "agents/postgres/settings.h"
 #include "agents/postgres/slots.h"
 
+enum { HEAD_START_MS = 5000 };
+
 /* Stops a server that someone has started or promoted by hand.  Its commits were waiting for a standby. */
 static struct hf_error *standby_stop_stray(const struct instance *pg, struct copy *copy)
 {
@@ -50,6 +52,16 @@ static bool standby_sees_promotion(const struct instance *pg, const struct witne
     return false;
 }
 
+/* A primary that has just failed would otherwise tie with its standby, and might fail again. */
+static bool standby_gives_head_start(const struct cluster *cluster, const struct witness *witnesses)
+{
+    const struct instance *pg = cluster->pg;
+    const struct instance_node *successor = instance_find_node(pg, cluster_granted_peer(cluster));
+
+    return successor != NULL && witnesses[successor - pg->nodes].has_streamed &&
+           !cluster_is_forced(cluster, pg->node) && note_age_ms(pg, NOTE_STARTED) < HEAD_START_MS;
+}
+
 /* Offers this node for promotion if there is no primary and the evidence allows it. */
 static struct hf_error *standby_stand(const struct cluster *cluster, const struct copy *copy,
                                       const struct witness *witnesses, const char *obstacle)
@@ -57,7 +69,7 @@ static struct hf_error *standby_stand(const struct cluster *cluster, const struc
     const struct instance *pg = cluster->pg;
     const char *refusal;
 
-    if (standby_sees_promotion(pg, witnesses))
+    if (standby_sees_promotion(pg, witnesses) || standby_gives_head_start(cluster, witnesses))
         return candidacy_yield(cluster, copy);
     refusal = instance_reason(pg, candidacy_check(cluster, copy, witnesses));
     return candidacy_publish(cluster, copy, refusal != NULL ? refusal : obstacle);

@@ -31,6 +31,7 @@ void witness_testify(const struct cluster *cluster, struct hf_buf *answer)
     database_answer_put(answer, "acknowledged", "%s", MARK_FORMAT(copy_acknowledged(pg, &copy)));
     database_answer_put(answer, "has-floor", "%d", cluster_floors_are_in(cluster, &copy.wal));
     database_answer_put(answer, "promoted", "%d", note_exists(pg, NOTE_PROMOTED));
+    database_answer_put(answer, "streamed", "%d", server_is_noted(pg, NOTE_STREAMED));
     database_answer_put(answer, "kind", "%d", copy.kind);
 }
 
@@ -60,6 +61,7 @@ static struct witness witness_parse(const struct instance *pg, const char *answe
         .acknowledged = mark_parse(witness_text(pg, answer, "acknowledged")),
         .has_floor = witness_number(pg, answer, "has-floor") != 0,
         .is_promoted = witness_number(pg, answer, "promoted") != 0,
+        .has_streamed = witness_number(pg, answer, "streamed") != 0,
         .upstream = witness_text(pg, answer, "upstream"),
     };
 }

@@ -19,6 +19,7 @@ struct witness {
     struct mark last, reached, acknowledged;
     bool has_floor;
     bool is_promoted;
+    bool has_streamed;    /* its running server has followed a primary */
     const char *upstream; /* the node from which it streams under its own name, or NULL */
 };
 

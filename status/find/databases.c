@@ -23,6 +23,9 @@ static bool weigh(const struct status_database *database, const struct status_da
     *severity = SEVERITY_DEGRADED;
     switch (problem) {
     case DATABASE_NOT_SERVING:
+        if (node == database->primary)
+            *severity = outage;
+        return node == database->primary || node == database->successor;
     case DATABASE_COMMITS_WAITING:
         *severity = outage;
         return node == database->primary;

@@ -111,11 +111,13 @@ static void find_for_service(const struct status_report *report, const struct sc
     if (service->alone.cause == NULL && find_stuck_follower(service, vip, subject, name, findings))
         return;
     if (service->alone.cause != NULL)
-        evidence_explain(findings,
-                         findings_add(findings, FINDING_VIP_WITHOUT_SERVICE, SEVERITY_DOWN, subject,
-                                      service->node, "%s is on %s, where %s is not running", name,
-                                      service->node, service->alone.on),
-                         &service->alone);
+        evidence_explain(
+            findings,
+            findings_add(findings, FINDING_VIP_WITHOUT_SERVICE, SEVERITY_DOWN, subject, service->node,
+                         "%s is on %s, where %s is not %s", name, service->node, service->alone.on,
+                         status_databases_find(&report->databases, service->alone.on) != NULL ? "promoted"
+                                                                                              : "running"),
+            &service->alone);
     else if (service->unmanaged.cause != NULL)
         evidence_explain(findings,
                          findings_add(findings, FINDING_RESOURCE_UNMANAGED,

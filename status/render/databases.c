@@ -13,6 +13,10 @@ static const char *name_of(const struct status_database_node *node)
 
 static bool concerns(const struct finding *finding, const struct status_database *database)
 {
+    if (database->primary != NULL && database->address != NULL &&
+        strcmp(finding->subject, database->address->primitive) == 0)
+        return finding->severity == SEVERITY_DOWN ||
+               (finding->code == FINDING_NO_FAILOVER && database->obstacle == NULL);
     return finding->code != FINDING_NO_FAILOVER && finding->code != FINDING_OPERATION_FAILED &&
            finding->cause != FINDING_DATABASE_NOT_PROMOTABLE &&
            (strcmp(finding->subject, database->id) == 0 || strcmp(finding->subject, database->clone) == 0);
@@ -121,6 +125,8 @@ void database_write_text(struct hf_writer *writer, const struct status_report *r
             database->is_strict && database->n_nodes == 2 ? ", whose commits would wait for a standby" : "");
     else
         hf_write_line(writer, "Failover: not possible, because %s", database->obstacle);
+    if (database->primary != NULL && database->address != NULL && database->address->is_disabled)
+        hf_write_line(writer, "  * %s is configured to be stopped", database->address->id);
     for (size_t i = 0; i < report->findings.count; i++) {
         const struct finding *finding = &report->findings.item[i];
 
