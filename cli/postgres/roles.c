@@ -8,6 +8,7 @@
 #include "cli/shell/command.h"
 #include "daemon/cib/query.h"
 #include "lib/print.h"
+#include "lib/process/interrupts.h"
 
 enum { GRANT_MS = 20000, PROMOTION_MS = 60000, REJOIN_MS = 30000, REPLAY_LAG_LIMIT = 256 << 20 };
 
@@ -15,8 +16,10 @@ static struct hf_error *switchover_check_target(const struct postgres_view *view
                                                 const struct status_database_node *target)
 {
     static const enum database_problem obstacles[] = {DATABASE_NOT_REPLICATING, DATABASE_NOT_PROMOTABLE,
-                                                      DATABASE_REPLAY_PAUSED};
+                                                      DATABASE_REPLAY_PAUSED, DATABASE_NOT_SERVING};
     const char *name = target->node->name;
+    const struct finding *difference =
+        findings_find(&view->snapshot.report->findings, FINDING_DATABASE_SETTINGS_DIFFER, view->id, name);
 
     if (!target->node->online || target->node->standby || target->node->maintenance)
         return hf_error_new(HF_REFUSED, "%s is offline, in standby or in maintenance", name);
@@ -31,6 +34,9 @@ static struct hf_error *switchover_check_target(const struct postgres_view *view
     if (target->replication == NULL && target != view->database->successor)
         return hf_error_new(
             HF_REFUSED, "%s is not streaming from the primary\nhint: run 'holdfast postgres status'", name);
+    if (!view->session->force && difference != NULL)
+        return hf_error_new(HF_REFUSED, "refused (--force overrides): %s\nhint: %s", difference->message,
+                            difference->remedy);
     if (!view->session->force &&
         (target->replay_lag_bytes > REPLAY_LAG_LIMIT ||
          (target->replay_lag_bytes > 0 &&
@@ -51,29 +57,32 @@ static struct hf_error *switchover_clear(struct crm_edit *edit, void *context)
     return NULL;
 }
 
-/* The move expires, so an interrupted command leaves no preference behind. */
+/* The move expires, so even a command that is killed leaves no preference behind. */
 static struct hf_error *switchover_move(struct postgres_view *view, char *target)
 {
     HF_CLEANUP(hf_freep)
     char *clone = hf_strdup(view->database->clone), *constraint = hf_asprintf("cli-prefer-%s", clone);
-    char *move[] = {(char *)"move", clone, target, (char *)"--for", (char *)"10min", NULL};
+    char *move[] = {(char *)"move", clone, target, (char *)"--for", (char *)"30s", NULL};
     struct session *session = view->session;
     struct hf_writer *writer = session->writer;
     struct hf_error *error, *cleared;
     struct hf_child holder;
     bool force = session->force;
+    sigset_t signals;
 
     error = postgres_pause(view, &holder);
     if (error != NULL)
         return error;
     session->writer = hf_writer_new(HF_WRITER_TEXT);
     session->force = false;
+    signals = interrupts_defer();
     error = run_move(session, HF_ARRAY_LENGTH(move) - 1, move);
     if (error == NULL)
         error = postgres_view_await(view, target, POSTGRES_PRIMARY, PROMOTION_MS);
     error = postgres_resume(&holder, error);
     cleared = session_change(session,
                              &(struct session_edit){.editor = switchover_clear, .context = constraint}, NULL);
+    interrupts_allow(&signals);
     hf_writer_free(session->writer);
     session->writer = writer;
     session->force = force;
@@ -125,6 +134,8 @@ struct hf_error *postgres_switchover(struct postgres_view *view, int count, char
     target = hf_strdup(node->node->name);
     question = hf_asprintf("prefer %s", target);
     error = switchover_check_target(view, node);
+    if (error == NULL && node->is_started)
+        error = helpers_ask(view->session, target, view->id, "idle", NULL, NULL);
     if (error == NULL && view->database->primary->is_promoted)
         error = helpers_ask(view->session, former, view->id, question, NULL, NULL);
     if (error == NULL)

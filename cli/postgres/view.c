@@ -7,6 +7,7 @@
 #include "daemon/cib/databases.h"
 #include "lib/clock.h"
 #include "lib/error_hint.h"
+#include "lib/process/interrupts.h"
 
 enum { POLL_MS = 300 };
 
@@ -84,6 +85,13 @@ struct hf_error *postgres_view_need_primary(const struct postgres_view *view)
     return NULL;
 }
 
+/* Waiting does not help a primary that is read-only or has no free connection. */
+static bool view_primary_answers(const struct status_database *database)
+{
+    return strcmp(database->primary->role, "primary") == 0 &&
+           facts_find(&database->primary->facts, FACT_DATABASE_SETTINGS, database->id, NULL) != NULL;
+}
+
 static bool view_has_reached(const struct status_database *database, const struct status_database_node *node,
                              enum postgres_goal goal)
 {
@@ -91,7 +99,8 @@ static bool view_has_reached(const struct status_database *database, const struc
         return false;
     if (goal == POSTGRES_PRIMARY)
         return node == database->primary &&
-               status_database_problem(database, node, DATABASE_NOT_SERVING) == NULL;
+               (status_database_problem(database, node, DATABASE_NOT_SERVING) == NULL ||
+                view_primary_answers(database));
     if (goal == POSTGRES_SUCCESSOR || strcmp(database->primary->role, "unknown") == 0)
         return node == database->successor;
     return database->successor != NULL && node->replication != NULL &&
@@ -127,7 +136,7 @@ struct hf_error *postgres_view_await(struct postgres_view *view, const char *nod
         if (error != NULL ||
             view_has_reached(view->database, status_database_node(view->database, node), goal))
             return error;
-        if (hf_monotonic_ms() >= deadline)
+        if (hf_monotonic_ms() >= deadline || interrupts_are_pending())
             return view_explain_delay(view->database, node, goal);
     }
 }

@@ -10,6 +10,13 @@ is_healthy() { reports "$1" '^Health: healthy' || { hf "$1" status; false; }; }
 is_silent() { local began; began=$(now); sleep 3; ! first_ack vip "$began"; }
 prints() { "${@:2}" | grep -E -- "$1"; } # PATTERN COMMAND...
 
+# Delays a process of the server in a system call, as a hung disk would.
+stall_child() { # NODE TITLE CALL
+    on "$1" sh -c "pid=\$(pgrep -n -u postgres -f '$2') || exit
+        strace -o /dev/null -e inject=$3:delay_enter=120s -p \$pid >/dev/null 2>&1 & echo \$! >/run/stall"
+}
+end_stall() { on "$1" sh -c 'kill -KILL $(cat /run/stall)'; } # NODE
+
 # Each part begins with n1 as the primary, and all but `deadlock' end that way.
 back_to_n1() {
     serves n2 n1
@@ -28,6 +35,7 @@ commands() {
     story "settings"
     check "an unknown name is refused" says unrecognized hf n1 postgres set wrok_mem=8MB
     check "an invalid value is refused" says 'invalid value' hf n1 postgres set work_mem=much
+    check "a missing library is refused" says 'could not access' hf n1 postgres set 'shared_preload_libraries=auto_explain, missing'
     check "a setting of the agent is refused" says controls hf n1 postgres set Synchronous_Standby_Names=
     check "text stays text" hf n1 postgres set "shop.motto=it's \\ <b>" max_connections=120
     check "  on the standby, too" has_setting n2 shop.motto "it's \\ <b>"
@@ -52,10 +60,10 @@ commands() {
 
 settings() {
     story "a setting that keeps the server from starting stops at the standby"
-    check "set" hf n1 postgres set shared_preload_libraries=missing
-    check "restart" says 'could not access file' hf n1 postgres restart
+    check "set" hf n1 postgres set ssl=on
+    check "restart" says 'could not load server certificate' hf n1 postgres restart
     check "a second attempt is refused" says 'no standby' hf n1 postgres restart
-    check "the setting is removed" hf n1 postgres set shared_preload_libraries=DEFAULT
+    check "the setting is removed" hf n1 postgres set ssl=DEFAULT
     serves n1 n2
 
     story "a lowered limit does not keep the clone from starting"
@@ -93,6 +101,7 @@ settings() {
     sql n2 "alter system set listen_addresses = 'localhost, n2'"
     as_postgres n2 "echo 'host all nobody all reject' >>$data/pg_hba.conf"
     within 30 "the client rules are reported" finds n1 database-settings-differ
+    check "a switchover is refused" says differs hf n1 postgres switchover
     as_postgres n2 "sed -i /nobody/d $data/pg_hba.conf"
     check "restart" hf n1 postgres restart
     check "it still serves clients after a switchover" hf n1 postgres switchover
@@ -164,31 +173,86 @@ findings() {
 }
 
 checkpointer() {
-    story "commits do not wait while the checkpointer is stalled"
+    story "a stopped checkpointer does not keep commits waiting"
+    signal_child n1 STOP checkpointer
     check "the standby stops" hf n1 --wait=60 node standby n2
     check "clients write" writes
-    signal_child n1 STOP checkpointer
+
+    story "commits do not wait while the checkpointer is stalled"
+    check "it is stalled" stall_child n1 checkpointer all
+    check "strict mode" hf n1 --wait=60 resource param db set strict true
+    within 30 "status says that it is not in effect" reports n1 'strict mode has not taken effect'
+    check "no strict mode" hf n1 --wait=60 resource param db set strict false
     check "the standby starts" hf n1 node online n2
     within 30 "status says why it cannot take over" reports n1 'commits do not wait for it'
     refute "it has no grant" is_granted n1 n2
-    signal_child n1 CONT checkpointer
+    end_stall n1
     serves n1 n2
+
+    story "a slow archive_cleanup_command does not delay commits after a failover"
+    sql n2 "alter system set archive_cleanup_command = 'sleep 300'" && signal_server n2 HUP
+    sql n1 checkpoint && writes && { sql n2 checkpoint >/dev/null 2>&1 & }
+    within 30 "it runs" on n2 pgrep -u postgres -x sleep
+    settled n1 >/dev/null
+    arbiter=yes inject partition n1
+    serves n2
+    sql n2 'alter system reset archive_cleanup_command'
+    repair partition n1
+    back_to_n1
+}
+
+stalls() {
+    story "a primary that cannot write its WAL is replaced"
+    check "the client's session is stalled" stall_child n1 'postgres postgres 10' fdatasync
+    within 30 "status reports it" reports n1 'cannot write its WAL'
+    within 60 "the monitor fails" finds n1 operation-failed
+    end_stall n1
+    back_to_n1
+
+    story "an archive_command that hangs"
+    check "set" hf n1 postgres set archive_mode=on archive_command='while test -e /tmp/hang; do sleep 1; done'
+    check "restart" hf n1 postgres restart
+    on n1 touch /tmp/hang && write_wal n1 2
+    within 60 "is reported" finds n1 database-archive-failing
+    on n1 rm /tmp/hang
+
+    story "a disk that is nearly full"
+    on n2 sh -c "fallocate -l \$((\$(df -m --output=avail $data | tail -n 1) - 25))M $data.filler"
+    within 30 "is reported" finds n1 database-disk-full
+    on n2 rm "$data.filler"
+
+    story "an interrupted switchover leaves no preference"
+    on n1 sh -c 'holdfast postgres switchover & for i in $(seq 200); do holdfast configure show | grep -q cli-prefer && break; done; kill $!; wait'
+    refute "there is no constraint" prints cli-prefer hf n1 configure show
+    back_to_n1
 }
 
 obstacles() {
     story "a primary that refuses new connections"
-    check "set" hf n1 postgres set session_preload_libraries=missing
+    sql n1 'alter system set session_preload_libraries = missing' && signal_server n1 HUP
     within 30 "is reported" finds n1 database-not-serving
     check "reset" hf n1 postgres set session_preload_libraries=DEFAULT
 
-    story "a restore_command that hangs does not block a failover"
+    story "the VIP is away from the primary"
+    check "ban" hf n1 resource ban db-vip-clone n1
+    within 30 "that is reported" prints 'where db-clone is not promoted' hf n1 postgres status
+    check "clear" hf n1 --wait=60 resource clear db-vip-clone
+
+    story "only the reserved connections are free"
+    sql n1 'create user idler'
+    on client sh -c "for i in \$(seq $(sql n1 'show max_connections') -1 -5); do
+        $bin/psql -h $vip -U idler postgres -c 'select pg_sleep(60)' & sleep 0.1; done" >/dev/null 2>&1
+    within 30 "that is reported" finds n1 database-not-serving
+    within 10 "the sessions end" sql n1 "select pg_terminate_backend(pid) from pg_stat_activity where usename = 'idler'"
+
+    story "a restore_command that hangs blocks neither a failover nor a rejoin"
     check "set" hf n1 postgres set restore_command='sleep 300'
     settled n1 >/dev/null
     arbiter=yes inject partition n1
     serves n2
-    as_postgres n1 "sed -i /restore_command/d $data/postgresql.auto.conf"
     repair partition n1
-    within 60 "reset" hf n2 postgres set restore_command=DEFAULT
+    serves n2 n1
+    check "reset" hf n2 postgres set restore_command=DEFAULT
     back_to_n1
 }
 
