@@ -227,7 +227,8 @@ static void explain_on(struct run *run, struct resource *rsc, struct node *there
                                   .kind = SCHED_CAUSE_FAILED,
                                   .root_resource = rsc->xml_id};
     /* Something else prevents the restart, and is the better explanation. */
-    if (!banned && count > 0 && !can_start(rsc) && is_recoverable(rsc, there, last_failure(run, rsc, there)))
+    if (!banned && count > 0 && (!can_start(rsc) || (there->standby && !there->standby_onfail)) &&
+        is_recoverable(rsc, there, last_failure(run, rsc, there)))
         reason.rank = SCHED_RANK_SCORE;
     if (is_held_back_by_promotions(rsc, there)) {
         reason.rank = SCHED_RANK_FAILURE;

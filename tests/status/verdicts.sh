@@ -545,6 +545,24 @@ situation "holdfastd reports problems" \
     'degraded guard-not-configured too-few-daemons lock-servers-not-ready configuration-not-copied changes-discarded' \
     'for problem in guard daemons lock-servers copy given-up; do attribute n1 holdfast-trouble-$problem text; done'
 
+database() { # [NODE PROBLEM]: the primary is on n1
+    local n tab='\&#9;' line='\&#10;'
+    local -A facts=([n1]="database pg primary 1 promoted${line}database-standby pg n2 streaming sync 0 0" [n2]='database pg standby 1 started')
+    [ $# = 0 ] || facts[$1]+="${line}database-problem pg $2 text"
+    holdfast --force configure primitive pg ocf:holdfast:postgres params pgdata=/data nodes='n1 n2' &&
+        holdfast --force configure clone pgs pg meta promotable=true && attribute n1 master-pg 1000 && settle &&
+        holdfast node attribute n2 set master-pg 1000 && settle || return
+    for n in n1 n2; do attribute $n 'holdfast-private-#facts-databases' "${facts[$n]// /"$tab"}"; done
+}
+situation "a database with a synchronous standby" healthy database
+cp settled.xml cib.xml && { replicated Stateful && settle --op-inject sql_monitor_10000@n1=9 && holdfast node standby n1 &&
+    holdfast resource stop sqls && settle && holdfast resource start sqls; } >steps.log 2>&1
+same "a failure on a node in standby is not the cause" 0 "$(holdfast status --brief | grep -c 'sqls is not promoted.*monitor failed')"
+situation "its commits wait" 'down database-commits-waiting' 'database n1 commits-waiting'
+situation "its primary refuses connections" 'down database-not-serving' 'database n1 not-serving'
+situation "its standby refuses connections" 'degraded database-not-serving' 'database n2 not-serving'
+situation "its standby keeps old data" 'healthy (database-old-data)' 'database n2 old-data'
+
 name="Nagios"
 unknown() { local line; line=$(holdfast "$@" 2>&1); echo "$? ${line:0:16} $(wc -l <<<"$line")"; }
 same "an unreadable CIB" "3 HOLDFAST UNKNOWN 1" "$(unknown --file missing.xml status --nagios)"
