@@ -1109,6 +1109,23 @@ static void an_early_confirmation_ends_the_parking(struct report *report)
     expect_takeover(report, cluster, 0);
 }
 
+/* n1 learns only with the cluster's lock that n2 has run alone. */
+static void a_confirmation_may_precede_quorum(struct report *report)
+{
+    struct cluster *cluster =
+        make_with(report, (struct cluster_options){.configuration = UNFENCED(R("90s"))});
+
+    cluster_power_off(cluster, N1);
+    cluster_elapse(cluster, TAKEOVER_MS);
+    cluster_power_off(cluster, N2);
+    cluster_elapse(cluster, TAKEOVER_MS);
+    cluster_power_on(cluster, N1);
+    for (int i = 0; i < 100 && cluster_request(cluster, N1, "<confirm-off node='n2'/>", 20000) != HF_OK; i++)
+        cluster_elapse(cluster, LOOK_MS);
+    expect(report, time_until_on(cluster, N1) < 90000, "r starts without the timed wait");
+    expect_takeover(report, cluster, 0);
+}
+
 static void a_rollback_does_not_unpark_a_lost_node(struct report *report)
 {
     struct cluster *cluster = make(report, WATCHDOG_MS);
@@ -1711,6 +1728,7 @@ static const struct story stories[] = {
     STORY(what_an_unmanaged_resource_needs_keeps_running),
     STORY(the_record_outlasts_all_daemons),
     STORY(an_early_confirmation_ends_the_parking),
+    STORY(a_confirmation_may_precede_quorum),
     STORY(a_rollback_does_not_unpark_a_lost_node),
     STORY(a_parked_resource_waits_under_another_id_too),
     STORY(a_deleted_resource_stays_parked_while_its_node_looks_for_it),
