@@ -16,6 +16,7 @@
 /* The formats of a database's node attributes, and the values of its promotion score. */
 #define DATABASE_SCORE "master-%s"
 #define DATABASE_FLOOR "master-%s-floor"
+#define DATABASE_ANY_FLOOR "master-*-floor"
 #define DATABASE_ELIGIBLE "1000"
 #define DATABASE_INELIGIBLE "-INFINITY"
 #define DATABASE_FORCED "INFINITY"

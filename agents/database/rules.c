@@ -112,8 +112,10 @@ enum promotion rules_promote(const struct candidate *candidate, size_t *witness)
         return PROMOTION_BELOW_FLOOR;
     if (candidate->kind == DATA_STANDBY && candidate->is_granted)
         return hear_all(candidate, hear_for_standby, witness);
-    /* If the kinds differ, someone has changed the role by hand. */
-    return hear_all(candidate, candidate->kind == candidate->recorded ? hear_for_primary : hear_for_newcomer,
+    /* If the kinds differ, someone has changed the role by hand.  A new cluster has no floor to rely on. */
+    return hear_all(candidate,
+                    candidate->kind == candidate->recorded && !candidate->is_first ? hear_for_primary
+                                                                                   : hear_for_newcomer,
                     witness);
 }
 

@@ -94,6 +94,7 @@ static struct hf_error *note_start(const struct instance *pg)
 
     if (error != NULL || note_exists(pg, NOTE_STARTED))
         return error;
+    record_inherit(pg, copy_inspect(pg).files);
     if (note_set(pg, NOTE_LAUNCHED, "") && note_set(pg, NOTE_PARAMETERS, parameters_text(pg)) &&
         note_set(pg, NOTE_STARTED, ""))
         return NULL;

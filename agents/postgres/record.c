@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <sys/file.h>
 #include <unistd.h>
@@ -118,6 +119,26 @@ void record_update(const struct instance *pg, struct record *record)
     if (same(record_text(pg, fd), record->text) && pwrite(fd, text, RECORD_SIZE, 0) == RECORD_SIZE)
         record->text = text;
     close(fd);
+}
+
+void record_inherit(const struct instance *pg, const char *files)
+{
+    AS_ROOT;
+
+    EACH_PATH (path, pg, RECORD_DIRECTORY "/*") {
+        const char *text = same(path, record_path(pg)) ? NULL : files_read(pg, path);
+        struct record own = record_read(pg), other = record_parse(pg, text != NULL ? text : "");
+
+        if (!same(other.files, files))
+            continue;
+        if (same(own.files, files) &&
+            (own.reached.timeline != other.reached.timeline ? own.reached.timeline > other.reached.timeline
+                                                            : own.reached.position >= other.reached.position))
+            unlink(path);
+        else
+            rename(path, record_path(pg));
+        hf_sync_folder_of(path);
+    }
 }
 
 void record_remove(const struct instance *pg)

@@ -10,8 +10,7 @@
 #include "agents/postgres/instance.h"
 
 struct record {
-    enum data_kind
-        kind; /* DATA_NONE if there is no record, or else DATA_PRIMARY, DATA_STANDBY or DATA_UNFINISHED */
+    enum data_kind kind;   /* DATA_PRIMARY, DATA_STANDBY, DATA_UNFINISHED, or DATA_NONE without a record */
     bool is_old_copying;   /* version 0.3.0 began a copy, and may or may not have written anything */
     uint64_t system;       /* 0 if it is unknown */
     const char *successor; /* the only node that may have a grant from this primary, or NULL */
@@ -30,6 +29,8 @@ struct hf_error *record_write(const struct instance *pg, struct record *record) 
 /* Writes newer positions, unless another process has changed the record since it was read.  A power cut may
  * undo this. */
 void record_update(const struct instance *pg, struct record *record);
+/* Takes over the record that these files have under an earlier id of the resource. */
+void record_inherit(const struct instance *pg, const char *files);
 void record_remove(const struct instance *pg);
 
 #endif

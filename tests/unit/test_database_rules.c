@@ -128,6 +128,7 @@ static void test_promotion(void **state)
          {FIRST},
          {.is_present = true, .kind = DATA_PRIMARY},
          PROMOTION_OTHER_DATABASE},
+        {"a former primary under a new id", {PRIMARY, INTACT, .is_first = true}, {0}, PROMOTION_OTHER_ABSENT},
         {"an existing pair", {FIRST}, {ANSWERS, .kind = DATA_STANDBY}, PROMOTION_ALLOWED},
         {"the older of two copies",
          {FIRST},
