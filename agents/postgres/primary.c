@@ -98,6 +98,12 @@ static struct hf_error *primary_end_recovery(const struct cluster *cluster, stru
     HF_CLEANUP(sql_close) struct sql sql = server_connect(pg, SQL_PATIENT_MS);
     struct hf_error *error = replay_finish(&sql, copy);
 
+    if (hf_error_kind(error) == HF_REFUSED && cluster_is_forced(cluster, pg->node)) {
+        instance_warn(HF_STEAL(error));
+        copy->proof = PROOF_ROLLED_BACK; /* so that the record forgets the later positions */
+    }
+    if (hf_error_kind(error) == HF_REFUSED)
+        instance_warn(cluster_set_score(cluster, pg->node, DATABASE_INELIGIBLE));
     if (error == NULL)
         error = primary_take_role(cluster, copy);
     if (error != NULL)

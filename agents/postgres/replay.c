@@ -3,6 +3,7 @@
 
 #include <inttypes.h>
 
+#include "agents/postgres/files.h"
 #include "agents/postgres/launch.h"
 #include "agents/postgres/notes.h"
 #include "agents/postgres/server.h"
@@ -38,6 +39,20 @@ bool replay_read(struct sql *sql, struct replay *replay)
     return true;
 }
 
+bool replay_has_gap(const struct instance *pg, const struct copy *copy, const struct replay *replay)
+{
+    uint64_t reach = replay->replayed;
+    struct timeline segment;
+
+    if (replay->received <= reach)
+        return false;
+    EACH_PATH (path, pg, instance_path(pg, "pg_wal/*"))
+        if (wal_parse_name(&copy->wal, files_name(path), &segment) && segment.begin <= reach &&
+            reach < segment.begin + copy->wal.segment_size)
+            reach = segment.begin + copy->wal.segment_size;
+    return reach < replay->received;
+}
+
 bool replay_needs_restart(struct sql *sql, const struct replay *replay)
 {
     return replay->is_restricted ||
@@ -45,6 +60,12 @@ bool replay_needs_restart(struct sql *sql, const struct replay *replay)
                                            "SELECT bool_or(current_setting(name)::int < value) FROM (VALUES "
                                            "%s) AS required (name, value)",
                                            launch_required_limits(sql->pg)));
+}
+
+static bool replay_wants_wal(struct sql *sql)
+{
+    return SQL_HOLDS(sql, "SELECT wait_event = 'RecoveryRetrieveRetryInterval' FROM pg_stat_activity WHERE "
+                          "backend_type = 'startup'");
 }
 
 /* Returns false if the replay stops before it has passed the target. */
@@ -61,13 +82,14 @@ static bool replay_await(struct sql *sql, struct mark target, int64_t stuck_ms, 
         if (replay->replayed != before)
             progress_at = hf_monotonic_ms();
         before = replay->replayed;
-        if (hf_monotonic_ms() > progress_at + stuck_ms)
+        if (hf_monotonic_ms() > progress_at + stuck_ms ||
+            (hf_monotonic_ms() > progress_at + QUERIES_MS && replay_wants_wal(sql)))
             return false;
         if (replay->is_paused)
             sql_run(sql, "SELECT pg_wal_replay_resume()");
         else if (hf_monotonic_ms() > progress_at + QUERIES_MS)
             sql_run(sql, "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE backend_type = "
-                         "'client backend' AND pid <> pg_backend_pid()");
+                         "'client backend' AND application_name <> 'holdfast-agent'");
     }
     return false;
 }
@@ -99,6 +121,7 @@ struct hf_error *replay_finish(struct sql *sql, struct copy *copy)
         if (sql->connection == NULL)
             return hf_error_wrap(sql_failure(sql), "cannot verify the replay on %s", pg->node);
     }
-    return hf_error_new(HF_FAILED, "%s cannot replay its WAL beyond %" PRIX64 "/%" PRIX64 "\nhint: see %s",
-                        pg->node, replay.replayed >> 32, replay.replayed & UINT32_MAX, pg->logfile);
+    return hf_error_new(replay_wants_wal(sql) ? HF_REFUSED : HF_FAILED,
+                        "%s cannot replay its WAL beyond %" PRIX64 "/%" PRIX64 "\nhint: see %s", pg->node,
+                        replay.replayed >> 32, replay.replayed & UINT32_MAX, pg->logfile);
 }

@@ -117,6 +117,7 @@ static bool standby_needs_restart(struct sql *sql, const struct copy *copy, cons
 
     return copy_is_proven(copy, DATA_STANDBY) && server_pid(pg) != 0 &&
            (note_exists(pg, NOTE_RESTART) || replay_needs_restart(sql, replay) ||
+            (replay->upstream != NULL && replay_has_gap(pg, copy, replay)) ||
             (note_exists(pg, NOTE_LAUNCHED) && !server_is_noted(pg, NOTE_LAUNCHED)));
 }
 

@@ -31,6 +31,8 @@ commands() {
     check "the short form" prints "^postgres $vip/24 pgdata=$data" hf n1 configure show --short
     check "it describes the cluster" on n2 sh -c 'holdfast configure show --short >/root/all.crm && holdfast apply --check /root/all.crm'
     within 30 "the metrics" prints '^holdfast_database_synchronous.*node="n2"} 1' hf n1 metrics
+    check "the web page is switched on" hf n1 web on --listen all --public
+    within 30 "it shows the standby" prints 'can fail over to n2.*n2<td>standby<td>[0-9]+<td>synchronous' on client curl -ksm 5 https://n1:7480/
 
     story "settings"
     check "an unknown name is refused" says unrecognized hf n1 postgres set wrok_mem=8MB
@@ -254,6 +256,45 @@ obstacles() {
     serves n2 n1
     check "reset" hf n2 postgres set restore_command=DEFAULT
     back_to_n1
+}
+
+# Leaves several segments unreplayed on n2, and prints the path of one in the middle.
+unreplayed_segment() {
+    sql n2 'select pg_wal_replay_pause()' >/dev/null && write_wal n1 2 &&
+        echo "$data/pg_wal/$(sql n1 'select pg_walfile_name(pg_current_wal_lsn())')" && write_wal n1 3 && writes && sleep 3
+}
+
+gaps() {
+    local segment
+    story "a standby fetches a missing segment again"
+    segment=$(unreplayed_segment)
+    check "it is removed" on n2 rm "$segment"
+    within 30 "it is back" on n2 test -e "$segment"
+    within 60 "status says healthy" is_healthy n1
+
+    story "a standby with damaged WAL yields to the former primary"
+    segment=$(unreplayed_segment)
+    check "it is damaged" on n2 dd if=/dev/zero of="$segment" count=100 conv=notrunc
+    signal_server n1 KILL
+    within 60 "the promotion fails" reports n1 'cannot replay its WAL'
+    serves n1 n2
+}
+
+renames() {
+    story "an earlier id does not bring back its grant"
+    check "rename" hf n1 --wait=60 configure rename db shop
+    within 60 "n2 can take over" prints 'possible, to n2' hf n1 postgres status
+    check "the standby stops" hf n1 --wait=60 node standby n2
+    check "clients write" writes
+    check "the primary's node leaves" hf n1 --wait=60 node standby n1
+    lab off n1 >/dev/null
+    within 30 "the standby starts" hf n2 node online n2
+    within 60 "n1 is confirmed to be off" hf n2 --force fence confirm n1
+    check "rename it back" hf n2 configure rename shop db
+    within 60 "the standby is not promoted" finds n2 database-not-promotable
+    lab on n1
+    within 30 "the primary starts" hf n2 node online n1
+    serves n1 n2
 }
 
 # The numbers of the archived segments are consecutive, whatever their timelines.
