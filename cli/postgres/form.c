@@ -91,18 +91,26 @@ static char *form_node_address(const char *conf, const char *name)
     return NULL;
 }
 
-static char *form_all_nodes(const struct crm_edit *edit)
+/* Returns the value of the parameter `nodes' for the user's list, or for all nodes if that is NULL. */
+static char *form_nodes(const struct crm_edit *edit, const char *given)
 {
+    HF_CLEANUP(hf_buf_free) struct hf_buf names = {0};
     HF_CLEANUP(hf_freep) char *conf = NULL;
     struct hf_buf list = {0};
 
+    if (given != NULL)
+        hf_buf_puts(&names, given);
+    else
+        HF_XML_EACH (node,
+                     hf_xml_child(edit->previous != NULL ? edit->previous : edit->configuration, "nodes"),
+                     "node")
+            hf_buf_printf(&names, "%s ", hf_xml_get_or(node, "uname", ""));
     hf_error_free(session_read_text(COROSYNC_CONF, SESSION_TEXT_LIMIT, &conf, &(size_t){0}));
-    HF_XML_EACH (node, hf_xml_child(edit->previous != NULL ? edit->previous : edit->configuration, "nodes"),
-                 "node") {
-        const char *name = hf_xml_get_or(node, "uname", "");
+    for (char *rest = names.data, *name; (name = strsep(&rest, ", ")) != NULL;) {
         HF_CLEANUP(hf_freep) char *address = form_node_address(conf, name);
 
-        hf_buf_printf(&list, "%s%s", list.length > 0 ? " " : "", name);
+        if (*name != '\0')
+            hf_buf_printf(&list, "%s%s", list.length > 0 ? " " : "", name);
         if (address != NULL && strcmp(address, name) != 0)
             hf_buf_printf(&list, "=%s", address);
     }
@@ -115,9 +123,11 @@ static struct hf_error *form_list_values(const struct crm_edit *edit, const stru
 {
     const char *pgdata = form_value(form, "pgdata"), *old_pgdata = cib_parameter(old, "pgdata");
     bool stays = old_pgdata != NULL && (pgdata == NULL || strcmp(pgdata, old_pgdata) == 0);
-    HF_CLEANUP(hf_freep) char *found = NULL, *nodes = form_all_nodes(edit);
+    HF_CLEANUP(hf_freep) char *found = NULL, *nodes = form_nodes(edit, form_value(form, "nodes"));
     struct hf_error *error = NULL;
 
+    if (form_value(form, "nodes") != NULL)
+        database_answer_put(values, "nodes", "%s", nodes);
     for (size_t i = 0; i < HF_ARRAY_LENGTH(parameters); i++) {
         const char *value = form_value(form, parameters[i]);
         bool is_kept = old != NULL && (i < KEPT_PARAMETERS || edit->previous == NULL) &&
@@ -165,9 +175,6 @@ static void form_set_parameters(struct crm_edit *edit, xmlNode *primitive, const
     for (size_t i = 0; i < HF_ARRAY_LENGTH(parameters); i++) {
         HF_CLEANUP(hf_freep) char *value = database_answer_get(values, parameters[i]);
 
-        for (char *at = value;
-             at != NULL && strcmp(parameters[i], "nodes") == 0 && (at = strchr(at, ',')) != NULL;)
-            *at = ' ';
         crm_edit_set_attribute(edit, primitive, CIB_PARAMETERS, parameters[i],
                                value != NULL && *value != '\0' ? value : NULL);
     }

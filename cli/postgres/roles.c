@@ -1,6 +1,7 @@
 /* roles.c - `holdfast postgres switchover' and `promote'. */
 #include <string.h>
 
+#include "cli/config/until.h"
 #include "cli/postgres/helpers.h"
 #include "cli/postgres/operations.h"
 #include "cli/postgres/pause.h"
@@ -54,6 +55,7 @@ static struct hf_error *switchover_clear(struct crm_edit *edit, void *context)
 {
     if (crm_edit_find(edit, context) != NULL)
         crm_edit_remove(edit, crm_edit_find(edit, context));
+    until_note(edit, "", context, NULL);
     return NULL;
 }
 
@@ -117,10 +119,11 @@ static struct hf_error *switchover_confirm(struct postgres_view *view, const cha
 
 struct hf_error *postgres_switchover(struct postgres_view *view, int count, char **words)
 {
-    const struct status_database_node *node = view->database->successor;
+    const struct status_database_node *node;
     HF_CLEANUP(hf_freep) char *former = NULL, *target = NULL, *question = NULL;
-    struct hf_error *error = postgres_view_need_primary(view);
+    struct hf_error *error = postgres_view_settle(view);
 
+    node = error == NULL ? view->database->successor : NULL;
     if (error == NULL && count > 0)
         error = postgres_view_node(view, words[0], &node);
     if (error != NULL)
@@ -181,6 +184,10 @@ static struct hf_error *promote_check(const struct postgres_view *view,
                                 other->node->name, view->id, node->node->name, database->clone);
     if (!node->node->online || strcmp(node->role, "empty") == 0)
         return hf_error_new(HF_REFUSED, "%s is offline or has no database", node->node->name);
+    if (node->node->standby)
+        hf_print_message("holdfast: warning: %s is in standby, and no other node will be promoted\nhint: run "
+                         "'holdfast node online %s'\n",
+                         node->node->name, node->node->name);
     return command_confirm(view->session, "Commits that %s lacks will be lost. Promote it anyway?",
                            node->node->name);
 }

@@ -154,9 +154,9 @@ static bool is_running_standby(const struct status_database_node *node)
 
 /* A standby that does not run may have failed because of the very settings that the primary is about to get.
  */
-static struct hf_error *restart_check(const struct postgres_view *view)
+static struct hf_error *restart_check(struct postgres_view *view)
 {
-    struct hf_error *error = postgres_view_need_primary(view);
+    struct hf_error *error = postgres_view_settle(view);
 
     if (error == NULL && view->database->successor == NULL && view->database->n_nodes > 1 &&
         !view->session->force)

@@ -9,7 +9,7 @@
 #include "lib/error_hint.h"
 #include "lib/process/interrupts.h"
 
-enum { POLL_MS = 300 };
+enum { POLL_MS = 300, GRANT_MS = 6000 };
 
 static struct hf_error *view_choose(const xmlNode *cib, const char *id, char **chosen)
 {
@@ -139,4 +139,24 @@ struct hf_error *postgres_view_await(struct postgres_view *view, const char *nod
         if (hf_monotonic_ms() >= deadline || interrupts_are_pending())
             return view_explain_delay(view->database, node, goal);
     }
+}
+
+static bool view_expects_grant(const struct status_database *database)
+{
+    for (size_t i = 0; i < database->n_nodes && database->successor == NULL && database->is_managed; i++)
+        if (database->nodes[i].replication != NULL)
+            return true;
+    return false;
+}
+
+struct hf_error *postgres_view_settle(struct postgres_view *view)
+{
+    int64_t deadline = hf_monotonic_ms() + GRANT_MS;
+    struct hf_error *error = NULL;
+
+    while (error == NULL && view_expects_grant(view->database) && hf_monotonic_ms() < deadline) {
+        hf_sleep_ms(POLL_MS);
+        error = postgres_view_refresh(view);
+    }
+    return error != NULL ? error : postgres_view_need_primary(view);
 }

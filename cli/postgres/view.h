@@ -23,6 +23,8 @@ struct hf_error *postgres_view_node(const struct postgres_view *view, const char
                                     const struct status_database_node **node) HF_MUST_CHECK;
 /* Refuses unless the cluster manages a running primary. */
 struct hf_error *postgres_view_need_primary(const struct postgres_view *view) HF_MUST_CHECK;
+/* The same, after it has given a standby that has just connected a few seconds to be verified. */
+struct hf_error *postgres_view_settle(struct postgres_view *view) HF_MUST_CHECK;
 
 enum postgres_goal {
     POSTGRES_PRIMARY,   /* the node is the primary, and accepts connections */

@@ -13,11 +13,14 @@ static void find_misplaced(const struct status_report *report, const struct sche
 {
     const struct sched_reason *reason = &trouble->reason;
     const struct status_node *node = status_report_node(report, trouble->node);
+    const struct status_database *database = status_databases_find(&report->databases, trouble->resource);
     struct finding *finding;
 
     /* The node has a finding of its own. */
     if (node == NULL || !node->online || node->standby || reason->rank == SCHED_RANK_NODE ||
         reason->rank == SCHED_RANK_AWAY || reason->rank == SCHED_RANK_QUORUM)
+        return;
+    if (database != NULL && status_database_node(database, node->name) == NULL)
         return;
     if (trouble->kind == SCHED_TROUBLE_NO_INSTANCE)
         finding = findings_add(findings, FINDING_INSTANCE_STOPPED,
