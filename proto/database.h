@@ -21,6 +21,9 @@
 #define DATABASE_INELIGIBLE "-INFINITY"
 #define DATABASE_FORCED "INFINITY"
 
+/* An entry of the fact `database-settings' that stands for the usable logical slots with `failover'. */
+#define DATABASE_SLOTS_DIGEST "failover-slots"
+
 /* The second field of the fact `database-problem'.  Each problem has a finding of the same name. */
 #define DATABASE_PROBLEMS(X)                                                                                 \
     X(NOT_SERVING, "not-serving")                                                                            \

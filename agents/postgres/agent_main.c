@@ -182,7 +182,8 @@ static int action_monitor(const struct instance *pg)
     if (copy_inspect(pg).kind == DATA_PRIMARY)
         return report_stray_primary(pg);
     return REFUSE(pg, RUNNER_OCF_ERROR,
-                  "another program has started PostgreSQL in %s\nhint: stop and disable its systemd unit",
+                  "another program or resource has started PostgreSQL in %s\nhint: if it has a systemd unit, "
+                  "stop and disable that",
                   pg->pgdata);
 }
 

@@ -43,9 +43,10 @@ static const char *candidacy_last_primary(const struct cluster *cluster)
 {
     EACH_PEER (peer, cluster->pg)
         if (cluster_floor(cluster, peer->name).mark.timeline != 0)
-            return TEXT(cluster->pg, "the last primary, %s", peer->name);
+            return TEXT(cluster->pg, "the database on the last primary, %s", peer->name);
     return cluster_granted_peer(cluster) != NULL
-               ? TEXT(cluster->pg, "the synchronous standby, %s", cluster_granted_peer(cluster))
+               ? TEXT(cluster->pg, "the database on the synchronous standby, %s",
+                      cluster_granted_peer(cluster))
                : "the newest data";
 }
 
@@ -96,7 +97,7 @@ static struct hf_error *candidacy_explain(const struct cluster *cluster, const s
     case PROMOTION_OTHER_PROMOTED:
         return hf_error_new(HF_REFUSED,
                             "%s has been promoted or recovered to a later timeline, and may have commits "
-                            "that %s lacks\nhint: let %s run the database, or %s",
+                            "that %s lacks\nhint: if %s does not become the primary, %s",
                             other, pg->node, other, choose);
     case PROMOTION_OTHER_HAS_MORE:
         return hf_error_new(HF_REFUSED,

@@ -285,18 +285,23 @@ static void observe_configuration(struct observation *seen)
 /* Reports digests of what clients and backups depend on, so that the report can compare the nodes. */
 static void observe_shared_settings(struct observation *seen)
 {
-    if (sql_run(seen->sql,
-                "SELECT string_agg(name || '=' || left(md5(value), 4), ' ' ORDER BY name) FROM ("
-                "SELECT name, current_setting(name) FROM unnest('{archive_command, archive_mode, "
-                "shared_preload_libraries, ssl, wal_level}'::text[]) AS name "
-                "UNION ALL SELECT 'listen_addresses', (current_setting('listen_addresses') ~ "
-                "'[*]|0.0.0.0')::text "
-                "UNION ALL SELECT 'default_transaction_read_only', " IS_READ_ONLY "::text "
-                "UNION ALL SELECT 'pg_hba.conf', coalesce(string_agg(DISTINCT (type, database, user_name, "
-                "address, netmask, auth_method)::text, ''), '') "
-                "FROM pg_hba_file_rules WHERE type <> 'local' AND NOT database <@ '{replication}' AND "
-                "user_name <> '{\"%s\"}') AS settings (name, value)",
-                seen->pg->replication_user))
+    if (sql_run(
+            seen->sql,
+            "SELECT string_agg(name || '=' || left(md5(value), 4), ' ' ORDER BY name) FROM ("
+            "SELECT name, current_setting(name) FROM unnest('{archive_command, archive_mode, "
+            "shared_preload_libraries, ssl, wal_level}'::text[]) AS name "
+            "UNION ALL SELECT 'listen_addresses', (current_setting('listen_addresses') ~ "
+            "'[*]|0.0.0.0')::text "
+            "UNION ALL SELECT 'default_transaction_read_only', " IS_READ_ONLY "::text "
+            "UNION ALL SELECT '" DATABASE_SLOTS_DIGEST
+            "', coalesce(string_agg(slot_name, ' ' ORDER BY slot_name), '') "
+            "FROM pg_replication_slots AS slot WHERE NOT temporary AND to_json(slot)->>'failover' = 'true' "
+            "AND to_json(slot)->>'invalidation_reason' IS NULL "
+            "UNION ALL SELECT 'pg_hba.conf', coalesce(string_agg(DISTINCT (type, database, user_name, "
+            "address, netmask, auth_method)::text, ''), '') "
+            "FROM pg_hba_file_rules WHERE type <> 'local' AND NOT database <@ '{replication}' AND "
+            "user_name <> '{\"%s\"}') AS settings (name, value)",
+            seen->pg->replication_user))
         FACT_WRITE(seen->facts, FACT_DATABASE_SETTINGS, seen->pg->id, sql_text(seen->sql, 0, 0));
 }
 
@@ -364,6 +369,19 @@ static void observe_unpromoted(struct observation *seen)
     PROBLEM(seen, DATABASE_NOT_REPLICATING, "%s", problem);
 }
 
+static void observe_stray_primary(struct observation *seen)
+{
+    struct senders senders;
+
+    if (senders_read(seen->sql, &senders))
+        observe_standbys(seen, &senders);
+    PROBLEM(seen, DATABASE_SECOND_PRIMARY,
+            "PostgreSQL runs as a primary on %s, but was started or promoted by hand, or under another "
+            "resource id; "
+            "hint: stop it with pg_ctl, and keep clients away from it",
+            seen->pg->node);
+}
+
 static const char *observe_role(const struct observation *seen)
 {
     const char *in_recovery = PQparameterStatus(seen->sql->connection, "in_hot_standby");
@@ -385,10 +403,7 @@ void observe_instance(const struct cluster *cluster, bool is_for_cib, struct hf_
     if (is_promoted)
         observe_promoted(&seen);
     else if (same(role, "primary"))
-        PROBLEM(&seen, DATABASE_SECOND_PRIMARY,
-                "PostgreSQL runs as a primary on %s, although the cluster has not promoted it; hint: stop it "
-                "with pg_ctl, and keep clients away from it",
-                pg->node);
+        observe_stray_primary(&seen);
     else if (is_started)
         observe_unpromoted(&seen);
     if (invalid != NULL)

@@ -7,6 +7,7 @@
 #include "agents/postgres/notes.h"
 #include "agents/postgres/server.h"
 #include "agents/postgres/settings.h"
+#include "agents/postgres/values.h"
 #include "lib/hex.h"
 
 enum { SETTINGS_MAX = 64, CHECKPOINT_MS = 4000 };
@@ -41,53 +42,6 @@ static struct hf_error *assignments_read(const struct instance *pg, const char *
     return NULL;
 }
 
-static bool breaks_replication(const struct instance *pg, const struct setting *setting)
-{
-    if (strcasecmp(setting->name, "max_wal_senders") == 0)
-        return strtoul(setting->value, NULL, 10) <= pg->node_count;
-    if (strcasecmp(setting->name, "listen_addresses") == 0)
-        return server_would_hide(pg, setting->value);
-    return strcasecmp(setting->name, "wal_level") == 0 && strcasecmp(setting->value, "minimal") == 0;
-}
-
-/* A library may refuse to be loaded into a session, so only a missing file counts. */
-static struct hf_error *check_library(const struct instance *pg, const char *name)
-{
-    HF_CLEANUP(sql_close) struct sql sql = server_connect(pg, SQL_SHORT_MS);
-    char *literal = PQescapeLiteral(sql.connection, name, strlen(name));
-
-    if (literal != NULL)
-        sql_run(&sql, "LOAD %s", literal);
-    PQfreemem(literal);
-    return sql_failed_with(&sql, SQL_UNDEFINED_FILE) ? sql_failure(&sql) : NULL;
-}
-
-static struct hf_error *check_libraries(const struct instance *pg, const struct setting *setting)
-{
-    const char *directory =
-        strcasecmp(setting->name, "local_preload_libraries") == 0 ? "$libdir/plugins/" : "";
-    struct hf_error *error = NULL;
-
-    if (strcasestr(setting->name, "_preload_libraries") == NULL &&
-        strcasecmp(setting->name, "archive_library") != 0)
-        return NULL;
-    for (char *rest = TEXT(pg, "%s", setting->value), *name;
-         error == NULL && (name = strsep(&rest, ", \"")) != NULL;)
-        if (*name != '\0')
-            error = check_library(pg, TEXT(pg, "%s%s", strchr(name, '/') == NULL ? directory : "", name));
-    return hf_error_wrap(error, "%s", setting->name);
-}
-
-static struct hf_error *check_value(const struct instance *pg, const struct setting *setting)
-{
-    struct hf_error *error = settings_check(pg, TEXT(pg, "%s=%s", setting->name, setting->value));
-
-    if (error == NULL && breaks_replication(pg, setting))
-        return hf_error_new(HF_REFUSED, "%s=%s would keep standbys or clients from connecting", setting->name,
-                            setting->value);
-    return error != NULL ? error : check_libraries(pg, setting);
-}
-
 struct hf_error *order_check(const struct cluster *cluster, const char *argument, struct hf_buf *answer)
 {
     const struct instance *pg = cluster->pg;
@@ -99,7 +53,7 @@ struct hf_error *order_check(const struct cluster *cluster, const char *argument
                             "there is no database yet\nhint: try again when the copy has finished");
     for (size_t i = 0; i < list.count && error == NULL; i++)
         if (list.at[i].value != NULL)
-            error = check_value(pg, &list.at[i]);
+            error = values_check(pg, &list.at[i]);
     return error;
 }
 

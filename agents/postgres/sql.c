@@ -82,6 +82,15 @@ static bool sql_collect(struct sql *sql, int64_t deadline)
            sql_fail(sql, message != NULL ? message : PQerrorMessage(sql->connection));
 }
 
+const char *sql_literal(const struct sql *sql, const char *text)
+{
+    char *escaped = PQescapeLiteral(sql->connection, text, strlen(text));
+    const char *literal = TEXT(sql->pg, "%s", escaped != NULL ? escaped : "NULL");
+
+    PQfreemem(escaped);
+    return literal;
+}
+
 bool sql_run(struct sql *sql, const char *format, ...)
 {
     HF_CLEANUP(hf_freep) char *statement = NULL;

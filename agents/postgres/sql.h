@@ -24,6 +24,8 @@ struct sql {
 struct sql sql_connect(const struct instance *pg, const char *conninfo, int64_t limit_ms);
 void sql_close(struct sql *sql);
 
+/* Returns the text as a quoted SQL string. */
+const char *sql_literal(const struct sql *sql, const char *text);
 /* Runs a statement, and returns whether it succeeded. */
 bool sql_run(struct sql *sql, const char *format, ...) HF_PRINTF(2, 3);
 /* Runs a query, and returns whether its first value is true. */

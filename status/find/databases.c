@@ -44,6 +44,15 @@ static bool weigh(const struct status_database *database, const struct status_da
     }
 }
 
+static bool has_other_primary(const struct status_database *database, const struct status_database_node *node)
+{
+    for (const struct status_database_node *other = database->nodes;
+         other < database->nodes + database->n_nodes; other++)
+        if (other != node && (other == database->primary || strcmp(other->role, "primary") == 0))
+            return true;
+    return false;
+}
+
 static void find_on_node(const struct status_database *database, const struct status_database_node *node,
                          struct findings *findings)
 {
@@ -60,6 +69,10 @@ static void find_on_node(const struct status_database *database, const struct st
                          hf_length_before_hint(text), text);
         if (problem == DATABASE_COMMITS_WAITING && !database->is_managed)
             finding_set_remedy(finding, "start the standby's server, or end the maintenance");
+        else if (problem == DATABASE_SECOND_PRIMARY && !has_other_primary(database, node))
+            finding_set_remedy(finding,
+                               "the cluster stops this server and verifies its data when it next runs %s",
+                               database->clone);
         else if (hf_hint_of(text) != NULL)
             finding_set_remedy(finding, "%s", hf_hint_of(text));
     }
@@ -88,7 +101,14 @@ static void find_differences(const struct status_database *database,
             (standby->pending == NULL || strstr(standby->pending, name) == NULL))
             hf_buf_printf(&names, "%s%s", names.length > 0 ? ", " : "", name);
     }
-    if (names.length > 0)
+    if (strcmp(hf_buf_text(&names), DATABASE_SLOTS_DIGEST) == 0)
+        finding_set_remedy(
+            findings_add(findings, FINDING_DATABASE_SETTINGS_DIFFER, SEVERITY_DEGRADED, database->id,
+                         standby->node->name,
+                         "%s: the logical slots on %s are not synchronized yet, so a failover may lose one",
+                         database->id, standby->node->name),
+            "let their consumers catch up, or see the standby's log");
+    else if (names.length > 0)
         finding_set_remedy(
             findings_add(
                 findings, FINDING_DATABASE_SETTINGS_DIFFER, SEVERITY_DEGRADED, database->id,

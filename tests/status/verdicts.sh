@@ -561,6 +561,8 @@ same "a failure on a node in standby is not the cause" 0 "$(holdfast status --br
 situation "its commits wait" 'down database-commits-waiting' 'database n1 commits-waiting'
 situation "its primary refuses connections" 'down database-not-serving' 'database n1 not-serving'
 situation "its standby refuses connections" 'degraded database-not-serving' 'database n2 not-serving'
+situation "its only primary was started by hand" 'degraded database-second-primary' 'database n1 second-primary'
+says "the cluster stops this server"
 situation "its standby keeps old data" 'healthy (database-old-data)' 'database n2 old-data'
 
 name="Nagios"

@@ -52,6 +52,7 @@ begin_quirks_of_14() {
 
 consume() { sql "$1" "select data from pg_logical_slot_get_changes('feed', null, null)"; } # PRIMARY
 has_feed() { consume "$1" >/dev/null && sql "$2" "select 1 from pg_replication_slots where slot_name = 'feed' and synced and not temporary" | grep 1; }
+lacks_feed() { hf n1 postgres status | grep 'logical slots on n2' || has_feed n1 n2; }
 delivers() { consume "$1" | grep "$2"; } # PRIMARY ROW
 
 exercise() {
@@ -60,6 +61,7 @@ exercise() {
     ((version > 14)) || begin_quirks_of_14
     if ((version >= 17)); then
         check "a logical slot" sql n1 "select pg_create_logical_replication_slot('feed', 'test_decoding', failover => true)"
+        check "status says that the standby lacks it" lacks_feed
         within 120 "the standby gets a copy" has_feed n1 n2
         sql n1 "insert into rows values ('unconsumed-$version')"
     fi

@@ -1,0 +1,78 @@
+/* values.c - see values.h. */
+#include "agents/postgres/values.h"
+
+#include <strings.h>
+
+#include "agents/postgres/server.h"
+
+static bool breaks_replication(const struct instance *pg, const struct setting *setting)
+{
+    if (strcasecmp(setting->name, "max_wal_senders") == 0)
+        return strtoul(setting->value, NULL, 10) <= pg->node_count;
+    if (strcasecmp(setting->name, "listen_addresses") == 0)
+        return server_would_hide(pg, setting->value);
+    return strcasecmp(setting->name, "wal_level") == 0 && strcasecmp(setting->value, "minimal") == 0;
+}
+
+/* A library may refuse to be loaded into a session, so only a missing file counts. */
+static struct hf_error *check_library(const struct instance *pg, const char *name)
+{
+    HF_CLEANUP(sql_close) struct sql sql = server_connect(pg, SQL_SHORT_MS);
+
+    sql_run(&sql, "LOAD %s", sql_literal(&sql, name));
+    return sql_failed_with(&sql, SQL_UNDEFINED_FILE) ? sql_failure(&sql) : NULL;
+}
+
+static struct hf_error *check_libraries(const struct instance *pg, const struct setting *setting)
+{
+    const char *directory =
+        strcasecmp(setting->name, "local_preload_libraries") == 0 ? "$libdir/plugins/" : "";
+    struct hf_error *error = NULL;
+
+    if (strcasestr(setting->name, "_preload_libraries") == NULL &&
+        strcasecmp(setting->name, "archive_library") != 0)
+        return NULL;
+    for (char *rest = TEXT(pg, "%s", setting->value), *name;
+         error == NULL && (name = strsep(&rest, ", \"")) != NULL;)
+        if (*name != '\0')
+            error = check_library(pg, TEXT(pg, "%s%s", strchr(name, '/') == NULL ? directory : "", name));
+    return hf_error_wrap(error, "%s", setting->name);
+}
+
+/* The server finds these conflicts only when it starts.  The conditions compare the new value. */
+static struct hf_error *check_conflicts(const struct instance *pg, const struct setting *setting)
+{
+    static const struct {
+        const char *name, *condition, *needed;
+    } conflicts[] = {
+        {"max_connections",
+         "::int <= (SELECT sum(setting::int) FROM pg_settings WHERE name LIKE '%reserved_connections')",
+         "the reserved connections"},
+        {"max_prepared_transactions", "::int < (SELECT count(*) FROM pg_prepared_xacts)",
+         "the prepared transactions"},
+        {"max_replication_slots", "::int < (SELECT count(*) FROM pg_replication_slots)",
+         "the existing slots"},
+        {"wal_level", " NOT ILIKE 'logical' AND 'logical' IN (SELECT slot_type FROM pg_replication_slots)",
+         "the logical slots"},
+    };
+    HF_CLEANUP(sql_close) struct sql sql = server_connect(pg, SQL_SHORT_MS);
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(conflicts); i++)
+        if (strcasecmp(setting->name, conflicts[i].name) == 0 &&
+            SQL_HOLDS(&sql, "SELECT %s%s", sql_literal(&sql, setting->value), conflicts[i].condition))
+            return hf_error_new(HF_REFUSED, "%s=%s is too low for %s, so the server would not start",
+                                setting->name, setting->value, conflicts[i].needed);
+    return NULL;
+}
+
+struct hf_error *values_check(const struct instance *pg, const struct setting *setting)
+{
+    struct hf_error *error = settings_check(pg, TEXT(pg, "%s=%s", setting->name, setting->value));
+
+    if (error == NULL && breaks_replication(pg, setting))
+        return hf_error_new(HF_REFUSED, "%s=%s would keep standbys or clients from connecting", setting->name,
+                            setting->value);
+    if (error == NULL)
+        error = check_conflicts(pg, setting);
+    return error != NULL ? error : check_libraries(pg, setting);
+}

@@ -1,0 +1,10 @@
+/* values.h - refuses a setting's new value if the server, its standbys or its clients could not work with it.
+ */
+#ifndef HF_AGENTS_POSTGRES_VALUES_H
+#define HF_AGENTS_POSTGRES_VALUES_H
+
+#include "agents/postgres/settings.h"
+
+struct hf_error *values_check(const struct instance *pg, const struct setting *setting) HF_MUST_CHECK;
+
+#endif
