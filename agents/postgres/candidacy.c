@@ -1,8 +1,34 @@
 /* candidacy.c - see candidacy.h. */
 #include "agents/postgres/candidacy.h"
 
+#include <unistd.h>
+
+#include "agents/postgres/files.h"
 #include "agents/postgres/notes.h"
 #include "agents/postgres/server.h"
+#include "lib/durable.h"
+
+static const char *candidacy_exclusion(const struct instance *pg)
+{
+    return files_annex(pg, pg->pgdata, "no-grant");
+}
+
+void candidacy_remember_exclusion(const struct cluster *cluster)
+{
+    const struct instance *pg = cluster->pg;
+    const char *path = candidacy_exclusion(pg);
+
+    if (!same(cluster_score(cluster, pg->node), DATABASE_INELIGIBLE) || files_exist(path))
+        return;
+    instance_warn(files_make_directory(pg, files_parent(pg, path), 0700));
+    instance_warn(files_write(pg, path, ""));
+}
+
+void candidacy_forget_exclusion(const struct instance *pg)
+{
+    if (unlink(candidacy_exclusion(pg)) == 0)
+        hf_sync_folder_of(candidacy_exclusion(pg));
+}
 
 static bool candidacy_lacks(const struct copy *copy, struct mark mark)
 {
@@ -121,7 +147,7 @@ struct hf_error *candidacy_check(const struct cluster *cluster, const struct cop
         .kind = copy->kind,
         .recorded = copy->record.kind,
         .proof = copy->proof,
-        .is_granted = cluster_is_granted(cluster, pg->node),
+        .is_granted = cluster_is_granted(cluster, pg->node) && !files_exist(candidacy_exclusion(pg)),
         .is_forced = cluster_is_forced(cluster, pg->node),
         .is_first = cluster_is_new(cluster),
         .has_floor = cluster_floors_are_in(cluster, &copy->wal),

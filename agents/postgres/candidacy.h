@@ -17,4 +17,9 @@ struct hf_error *candidacy_publish(const struct cluster *cluster, const struct c
 /* Gives up a claim.  The node keeps the use of its grant only if it could be promoted. */
 struct hf_error *candidacy_yield(const struct cluster *cluster, const struct copy *copy) HF_MUST_CHECK;
 
+/* Only a primary can grant.  A standby that has seen itself without a grant and without a primary therefore
+ * ignores a grant that comes from an old configuration, until it follows a primary again. */
+void candidacy_remember_exclusion(const struct cluster *cluster);
+void candidacy_forget_exclusion(const struct instance *pg);
+
 #endif

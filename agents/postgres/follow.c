@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "agents/postgres/access.h"
+#include "agents/postgres/candidacy.h"
 #include "agents/postgres/files.h"
 #include "agents/postgres/launch.h"
 #include "agents/postgres/notes.h"
@@ -33,6 +34,8 @@ struct hf_error *follow_configure(const struct instance *pg, const struct instan
 {
     struct hf_error *error = settings_write_common(pg, SETTINGS_NO_STANDBY);
 
+    if (primary != NULL)
+        candidacy_forget_exclusion(pg);
     return error != NULL ? error : SETTINGS_WRITE(pg, {"primary_conninfo", follow_conninfo(pg, primary)});
 }
 

@@ -71,6 +71,8 @@ static struct hf_error *standby_stand(const struct cluster *cluster, const struc
 
     if (standby_sees_promotion(pg, witnesses) || standby_gives_head_start(cluster, witnesses))
         return candidacy_yield(cluster, copy);
+    if (copy_is_proven(copy, DATA_STANDBY))
+        candidacy_remember_exclusion(cluster);
     refusal = instance_reason(pg, candidacy_check(cluster, copy, witnesses));
     return candidacy_publish(cluster, copy, refusal != NULL ? refusal : obstacle);
 }

@@ -293,6 +293,9 @@ renames() {
     within 60 "n1 is confirmed to be off" hf n2 --force fence confirm n1
     check "rename it back" hf n2 configure rename shop db
     within 60 "the standby is not promoted" finds n2 database-not-promotable
+    check "the floor is removed by hand" on n2 /usr/libexec/holdfast/compat/crm_attribute -N n1 -n master-db-floor -D
+    check "and a grant is added" hf n2 node attribute n2 set master-db 1000
+    within 30 "the standby still refuses" has_no_primary n2
     lab on n1
     within 30 "the primary starts" hf n2 node online n1
     serves n1 n2
