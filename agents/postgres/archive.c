@@ -1,6 +1,7 @@
 /* archive.c - see archive.h. */
 #include "agents/postgres/archive.h"
 
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
@@ -12,6 +13,8 @@
 #define SPOOL "to-archive"
 #define ABANDONED "abandoned-timelines"
 #define SCRATCH "archiving"
+
+enum { UNLIMITED = 0, HISTORY_SECONDS = 10, TIMELINES_MAX = 100 };
 
 /* A promotion gives the archiver a history file, so this does not wait for a full segment. */
 static bool archive_works(struct sql *primary)
@@ -26,7 +29,7 @@ static bool archive_works(struct sql *primary)
 
 /* The server passes a path that is relative to the data directory, and some commands depend on that.  In its
  * own session, the command can finish even if the job is killed. */
-static bool archive_run(const struct instance *pg, const char *command, const char *path)
+static bool archive_run(const struct instance *pg, const char *command, const char *path, int seconds)
 {
     const char *pgdata = files_resolve(pg, pg->pgdata),
                *relative = TEXT(pg, "../%s%s", files_name(pgdata), path + strlen(pgdata));
@@ -42,7 +45,8 @@ static bool archive_run(const struct instance *pg, const char *command, const ch
         else
             hf_buf_puts(&script, *at == 'p' ? relative : files_name(path));
     }
-    error = INSTANCE_RUN(pg, NULL, "/usr/bin/setsid", "--wait", "/bin/sh", "-c", script.data, pgdata);
+    error = INSTANCE_RUN(pg, NULL, "/usr/bin/setsid", "--wait", "/usr/bin/timeout", "--signal=KILL",
+                         TEXT(pg, "%d", seconds), "/bin/sh", "-c", script.data, pgdata);
     return error == NULL;
 }
 
@@ -76,8 +80,8 @@ static bool archive_offer_copy(struct sql *sql, const char *command, const char 
 
     if (error == NULL)
         error = files_copy(pg, path, copy);
-    is_settled =
-        !files_exist(path) || (error == NULL && (archive_run(pg, command, copy) || archive_works(sql)));
+    is_settled = !files_exist(path) ||
+                 (error == NULL && (archive_run(pg, command, copy, UNLIMITED) || archive_works(sql)));
     files_remove(files_parent(pg, copy));
     return is_settled;
 }
@@ -166,7 +170,7 @@ static bool archive_returns(const struct instance *pg, const char *path)
                *copy = files_annex(pg, pg->pgdata, TEXT(pg, SCRATCH "/%s", files_name(path)));
     HF_CLEANUP(hf_error_freep)
     struct hf_error *error = files_make_directory(pg, files_parent(pg, copy), 0700);
-    bool is_restored = error == NULL && *command != '\0' && archive_run(pg, command, copy);
+    bool is_restored = error == NULL && *command != '\0' && archive_run(pg, command, copy, UNLIMITED);
 
     if (is_restored)
         error = INSTANCE_RUN(pg, NULL, "/usr/bin/cmp", path, copy);
@@ -184,7 +188,7 @@ void archive_drain_spool(struct sql *primary)
         return;
     command = settings_lookup(pg, "archive_command");
     EACH_PATH (path, pg, files_annex(pg, pg->pgdata, SPOOL "/[0-9A-F]*")) {
-        if ((*command != '\0' && archive_run(pg, command, path)) || archive_returns(pg, path)) {
+        if ((*command != '\0' && archive_run(pg, command, path, UNLIMITED)) || archive_returns(pg, path)) {
             unlink(path);
             continue;
         }
@@ -212,7 +216,29 @@ void archive_remember_timelines(const struct instance *pg, uint32_t current)
     archive_copy_timelines(pg, instance_path(pg, "pg_wal"), files_annex(pg, pg->pgdata, ABANDONED), current);
 }
 
-void archive_reserve_timelines(const struct instance *pg, uint32_t current)
+static bool archive_fetch_timeline(const struct instance *pg, const char *command, uint32_t timeline)
 {
+    const char *path = files_annex(pg, pg->pgdata, TEXT(pg, ABANDONED "/%08" PRIX32 ".history", timeline));
+    struct stat status;
+
+    instance_warn(files_make_directory(pg, files_parent(pg, path), 0700));
+    if ((files_exist(path) || archive_run(pg, command, path, HISTORY_SECONDS)) && stat(path, &status) == 0 &&
+        status.st_size > 0)
+        return true;
+    unlink(path);
+    return false;
+}
+
+void archive_reserve_timelines(struct sql *sql, uint32_t current)
+{
+    const struct instance *pg = sql->pg;
+    const char *command;
+
+    sql_run(sql,
+            "SELECT setting FROM pg_file_settings WHERE lower(name) = 'restore_command' ORDER BY seqno DESC");
+    command = sql_text(sql, 0, 0);
+    for (uint32_t i = 1; i <= TIMELINES_MAX && *command != '\0'; i++)
+        if (!archive_fetch_timeline(pg, command, current + i))
+            break;
     archive_copy_timelines(pg, files_annex(pg, pg->pgdata, ABANDONED), instance_path(pg, "pg_wal"), current);
 }

@@ -27,6 +27,6 @@ void archive_drain_spool(struct sql *primary);
 /* A standby that was promoted by hand may have archived its timeline.  The first function remembers the
  * timelines after the primary's, and the second makes the coming promotion skip their numbers. */
 void archive_remember_timelines(const struct instance *pg, uint32_t current);
-void archive_reserve_timelines(const struct instance *pg, uint32_t current);
+void archive_reserve_timelines(struct sql *sql, uint32_t current);
 
 #endif

@@ -108,6 +108,26 @@ struct mark copy_last(const struct copy *copy)
                               : (struct mark){control->system, control->timeline, control->checkpoint, 0};
 }
 
+uint64_t copy_recovery_start(const struct instance *pg, const struct copy *copy)
+{
+    const char *label = copy->kind == DATA_PRIMARY ? NULL : files_read(pg, instance_path(pg, "backup_label"));
+
+    if (label != NULL && (label = strstr(label, ": ")) != NULL)
+        return wal_parse_position(hf_arena_strndup(pg->arena, label + 2, strcspn(label + 2, " ")));
+    return copy->wal.control.redo;
+}
+
+uint64_t copy_first_gap(const struct instance *pg, const struct copy *copy, uint64_t position)
+{
+    struct timeline segment;
+
+    EACH_PATH (path, pg, instance_path(pg, "pg_wal/*"))
+        if (wal_parse_name(&copy->wal, files_name(path), &segment) && segment.begin <= position &&
+            position < segment.begin + copy->wal.segment_size)
+            position = segment.begin + copy->wal.segment_size;
+    return position;
+}
+
 struct mark copy_acknowledged(const struct instance *pg, const struct copy *copy)
 {
     const struct record *record = &copy->record;

@@ -26,6 +26,10 @@ const char *copy_describe_doubt(const struct instance *pg, const struct copy *co
 
 /* Returns the last record on disk.  A backup without WAL yields the position of its checkpoint. */
 struct mark copy_last(const struct copy *copy);
+/* Returns the position at which the server would begin to replay. */
+uint64_t copy_recovery_start(const struct instance *pg, const struct copy *copy);
+/* Returns the first position, from this one on, for which pg_wal has no file. */
+uint64_t copy_first_gap(const struct instance *pg, const struct copy *copy, uint64_t position);
 /* Returns the record up to which commits are known to have been acknowledged, or to have needed no standby.
  */
 struct mark copy_acknowledged(const struct instance *pg, const struct copy *copy);

@@ -16,7 +16,7 @@
 #include "agents/postgres/slots.h"
 #include "lib/clock.h"
 
-enum { START_MS = 3000, STREAM_MS = 3000, WAKE_MS = 300, ARCHIVE_MS = 10000 };
+enum { START_MS = 3000, STREAM_MS = 3000, WAKE_MS = 300 };
 
 /* A server that the agent starts has its name in the environment.  Any other server needs it here.
  * target_session_attrs keeps a standby from streaming from a former primary. */
@@ -92,8 +92,6 @@ static struct hf_error *follow_await(const struct instance *pg, const struct pee
     int64_t wake_at = hf_monotonic_ms() + WAKE_MS;
     struct replay replay = {0};
 
-    if (server_is(pg, "starting") && server_runs_command(pg))
-        return hf_error_new(HF_FAILED, "%s is waiting for restore_command", pg->node);
     if (server_is(pg, "starting"))
         return hf_error_new(
             HF_FAILED,
@@ -113,37 +111,38 @@ static struct hf_error *follow_await(const struct instance *pg, const struct pee
         }
     }
     return hf_error_new(HF_FAILED, "%s does not stream from %s: %s", pg->node, primary->node->name,
-                        replay.is_paused          ? "its replay is paused"
-                        : server_runs_command(pg) ? "it is waiting for restore_command"
-                                                  : server_last_error(pg));
+                        replay.is_paused ? "its replay is paused" : server_last_error(pg));
 }
 
-/* A standby tries the archive before it connects to the primary. */
-static bool follow_hangs_in_archive(const struct instance *pg)
-{
-    pid_t command = server_signal_commands(pg, 0, 0);
-
-    if (note_lasted_ms(pg, "command", command != 0 ? TEXT(pg, "%d", command) : NULL) < ARCHIVE_MS)
-        return false;
-    instance_log("restarting the standby on %s without restore_command, which hangs", pg->node);
-    return note_set(pg, NOTE_ARCHIVE_HANGS, "");
-}
-
-struct hf_error *follow_primary(const struct instance *pg, struct copy *copy, const struct peer *primary)
+static struct hf_error *follow_start(const struct instance *pg, struct copy *copy, const struct peer *primary,
+                                     bool restores)
 {
     struct hf_error *error = NULL;
 
     if (!copy_is_proven(copy, DATA_STANDBY))
         error = follow_convert(pg, copy);
-    else if (follow_hangs_in_archive(pg))
-        error = server_stop(pg, SERVER_IMMEDIATE);
-    else if (!launch_permits_timeline(pg, history_current(&primary->history)))
+    else if (restores != note_exists(pg, NOTE_RESTORING) ||
+             !launch_permits_timeline(pg, history_current(&primary->history)))
         error = server_stop(pg, SERVER_FAST);
+    if (error != NULL)
+        return error;
+    note_set(pg, NOTE_RESTORING, restores ? "" : NULL);
+    error = slots_detach(pg);
     if (error == NULL)
-        error = slots_detach(pg);
-    if (error == NULL)
-        error = follow_configure(pg, primary->node);
-    if (error == NULL && server_pid(pg) == 0)
-        error = follow_launch(pg, copy, primary);
+        error = follow_configure(pg, restores ? NULL : primary->node);
+    return error != NULL || server_pid(pg) != 0 ? error : follow_launch(pg, copy, primary);
+}
+
+struct hf_error *follow_primary(const struct instance *pg, struct copy *copy, const struct peer *primary)
+{
+    struct hf_error *error = follow_start(pg, copy, primary, false);
+
     return error != NULL ? error : follow_await(pg, primary);
+}
+
+struct hf_error *follow_archive(const struct instance *pg, struct copy *copy, const struct peer *primary)
+{
+    struct hf_error *error = follow_start(pg, copy, primary, true);
+
+    return error != NULL ? error : hf_error_new(HF_FAILED, "%s is catching up from the archive", pg->node);
 }

@@ -17,6 +17,10 @@ struct hf_error *follow_nobody(const struct instance *pg, struct copy *copy) HF_
 /* Makes a copy that has not diverged stream from the primary. */
 struct hf_error *follow_primary(const struct instance *pg, struct copy *copy,
                                 const struct peer *primary) HF_MUST_CHECK;
+/* Makes such a copy restore the WAL that the primary has removed.  The result says why it does not stream
+ * yet. */
+struct hf_error *follow_archive(const struct instance *pg, struct copy *copy,
+                                const struct peer *primary) HF_MUST_CHECK;
 /* Restarts a standby, unless its configuration is invalid. */
 struct hf_error *follow_restart(const struct instance *pg, struct copy *copy) HF_MUST_CHECK;
 

@@ -203,14 +203,15 @@ const char *launch_required_limits(const struct instance *pg)
 /* These options are not in a file, because a backup would inherit them there, and they would override its
  * recovery target.
  *
- * An archive can have later timelines than the primary's, for example from a trial restore.  A standby that
- * can read the archive is therefore told which timeline to follow. */
+ * A standby prefers the archive's segments to its own, and overwrites them.  The archive may hang, or have
+ * WAL and timelines from a trial restore, so a standby reads it only if it must, and is then told which
+ * timeline to follow. */
 struct hf_error *launch_standby(const struct instance *pg, uint32_t timeline, int64_t wait_ms)
 {
     static const char *const options[] = {
         "--recovery-target=",      "--recovery-target-lsn=", "--recovery-target-name=",
         "--recovery-target-time=", "--recovery-target-xid=", "--recovery-min-apply-delay=0"};
-    bool may_stray = *settings_lookup(pg, "restore_command") != '\0' ||
+    bool may_stray = note_exists(pg, NOTE_RESTORING) ||
                      files_exist(TEXT(pg, "%s/pg_wal/%08" PRIX32 ".history", pg->pgdata, timeline + 1));
     const char *target = may_stray ? TEXT(pg, "%" PRIu32, timeline) : NULL;
     long required[HF_ARRAY_LENGTH(limits)];
@@ -223,11 +224,8 @@ struct hf_error *launch_standby(const struct instance *pg, uint32_t timeline, in
         add(&line, options[i]);
     add(&line, TEXT(pg, "--recovery-target-timeline=%s", target != NULL ? target : "latest"));
     note_set(pg, NOTE_TIMELINE, target);
-    /* A server that must be restarted for its promotion may have been waiting for the archive, which it does
-     * not need. */
-    if (note_exists(pg, NOTE_PROMOTED) || note_exists(pg, NOTE_ARCHIVE_HANGS))
+    if (!note_exists(pg, NOTE_RESTORING))
         add(&line, "--restore-command=");
-    note_set(pg, NOTE_ARCHIVE_HANGS, NULL);
     launch_read_limits(pg, required);
     for (size_t i = 0; i < HF_ARRAY_LENGTH(limits); i++)
         if (strtol(settings_lookup(pg, limits[i].name), NULL, 10) < required[i])

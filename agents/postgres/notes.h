@@ -19,9 +19,9 @@
 #define NOTE_STREAMED "streamed"     /* the standby's pid, rewritten whenever it is seen streaming */
 #define NOTE_VERIFIED "verified"     /* the pid of the synchronous standby's verified WAL sender */
 #define NOTE_APPLIED "applied"       /* the synchronous_standby_names that the checkpointer has read */
-#define NOTE_ARCHIVE_HANGS "archive-hangs" /* the next standby starts without restore_command */
-#define NOTE_RESTARTING "restarting"       /* the background job is restarting the server */
-#define NOTE_FAILURE "failure"             /* why the last order or the last new copy failed */
+#define NOTE_RESTORING "restoring"   /* the standby may use restore_command */
+#define NOTE_RESTARTING "restarting" /* the background job is restarting the server */
+#define NOTE_FAILURE "failure"       /* why the last order or the last new copy failed */
 
 /* These are tasks for the background job.  The helper can order the first two. */
 #define NOTE_RESTART "restart"

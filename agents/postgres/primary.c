@@ -85,32 +85,49 @@ static struct hf_error *primary_promote_without_archive(struct sql *sql, struct 
 
     if (error == NULL)
         error = files_write(pg, instance_path(pg, "standby.signal"), "");
+    note_set(pg, NOTE_RESTORING, NULL);
     *copy = copy_inspect(pg);
     if (error == NULL)
         error = replay_finish(sql, copy);
     return error != NULL ? error : primary_request_promotion(sql, pg->timeout_ms);
 }
 
-/* A forced standby may get commits from the archive that it lacks. */
+/* A forced standby gets what it can from the archive, and does without WAL that it cannot replay. */
+static struct hf_error *primary_replay_forced(struct sql *sql, struct copy *copy)
+{
+    const struct instance *pg = sql->pg;
+    struct hf_error *error;
+
+    if (*settings_lookup(pg, "restore_command") != '\0') {
+        note_set(pg, NOTE_RESTORING, "");
+        instance_warn(launch_standby(pg, history_current(&copy->wal.history), pg->timeout_ms / 4));
+        note_set(pg, NOTE_RESTORING, NULL);
+        sql_close(sql);
+        *sql = server_connect(pg, SQL_PATIENT_MS);
+    }
+    error = replay_finish(sql, copy);
+    if (hf_error_kind(error) != HF_REFUSED)
+        return error;
+    instance_warn(error);
+    copy->proof = PROOF_ROLLED_BACK; /* so that the record forgets the later positions */
+    return NULL;
+}
+
 static struct hf_error *primary_end_recovery(const struct cluster *cluster, struct copy *copy)
 {
     const struct instance *pg = cluster->pg;
     HF_CLEANUP(sql_close) struct sql sql = server_connect(pg, SQL_PATIENT_MS);
-    struct hf_error *error = replay_finish(&sql, copy);
+    bool is_forced = cluster_is_forced(cluster, pg->node);
+    struct hf_error *error = is_forced ? primary_replay_forced(&sql, copy) : replay_finish(&sql, copy);
 
-    if (hf_error_kind(error) == HF_REFUSED && cluster_is_forced(cluster, pg->node)) {
-        instance_warn(HF_STEAL(error));
-        copy->proof = PROOF_ROLLED_BACK; /* so that the record forgets the later positions */
-    }
     if (hf_error_kind(error) == HF_REFUSED)
         instance_warn(cluster_set_score(cluster, pg->node, DATABASE_INELIGIBLE));
     if (error == NULL)
         error = primary_take_role(cluster, copy);
     if (error != NULL)
         return error;
-    archive_reserve_timelines(pg, history_current(&copy->wal.history));
-    error = primary_request_promotion(&sql,
-                                      cluster_is_forced(cluster, pg->node) ? pg->timeout_ms / 2 : ARCHIVE_MS);
+    archive_reserve_timelines(&sql, history_current(&copy->wal.history));
+    error = primary_request_promotion(&sql, is_forced ? pg->timeout_ms / 2 : ARCHIVE_MS);
     if (hf_error_kind(error) == HF_TIMED_OUT) {
         instance_warn(error);
         error = primary_promote_without_archive(&sql, copy);

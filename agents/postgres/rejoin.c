@@ -26,6 +26,7 @@ enum {
 struct comparison {
     struct follower follower;
     uint64_t fork;
+    bool needs_archive;
 };
 
 static void note_change(void *context, const char *path, const struct stat *status)
@@ -44,10 +45,32 @@ static bool rejoin_is_being_restored(const struct instance *pg, const struct cop
     return has_changed;
 }
 
-static bool rejoin_can_use_archive(const struct instance *pg, struct mark last)
+static bool rejoin_can_use_archive(const struct instance *pg, uint64_t needed)
 {
     return *settings_lookup(pg, "restore_command") != '\0' &&
-           note_lasted_ms(pg, "restored", MARK_FORMAT(last)) < ARCHIVE_STALL_MS;
+           note_lasted_ms(pg, "restored", TEXT(pg, "%" PRIu64, needed)) < ARCHIVE_STALL_MS;
+}
+
+static bool rejoin_is_removed(const struct instance *pg, const struct peer *primary, uint64_t position)
+{
+    const struct wal_record record = {
+        .mark = {.timeline = history_timeline_at(&primary->history, position), .position = position}};
+    enum peer_wal theirs;
+    HF_CLEANUP(hf_error_freep) struct hf_error *error = peer_compare(pg, primary, &record, &theirs);
+
+    return error == NULL && theirs == PEER_WAL_REMOVED;
+}
+
+/* A restored or rewound copy may also lack WAL from before its last record. */
+static void rejoin_find_wal(const struct instance *pg, const struct copy *copy, const struct peer *primary,
+                            struct comparison *result)
+{
+    uint64_t last = copy_last(copy).position, gap = copy_first_gap(pg, copy, copy_recovery_start(pg, copy));
+
+    result->needs_archive =
+        !result->follower.can_catch_up || (gap < last && rejoin_is_removed(pg, primary, gap));
+    if (result->needs_archive)
+        result->follower.can_catch_up = rejoin_can_use_archive(pg, gap < last ? gap : last);
 }
 
 /* Returns the last record that both histories should have.  If it cannot be read, only its position is set.
@@ -96,8 +119,9 @@ static struct hf_error *rejoin_compare(const struct cluster *cluster, const stru
     follower->has_acknowledged = copy_acknowledged(pg, copy).position >= result->fork;
     follower->predates_force = cluster_is_forced(cluster, primary->node->name) ||
                                shared.mark.timeline < cluster_forced_timeline(cluster);
-    follower->can_catch_up =
-        theirs == PEER_WAL_SAME || (!follower->has_diverged && rejoin_can_use_archive(pg, last));
+    follower->can_catch_up = theirs == PEER_WAL_SAME;
+    if (!follower->has_diverged)
+        rejoin_find_wal(pg, copy, primary, result);
     follower->cannot_rewind =
         note_exists(pg, NOTE_REWIND_FAILS) && note_age_ms(pg, NOTE_REWIND_FAILS) > REWIND_RETRY_MS;
     return NULL;
@@ -227,6 +251,8 @@ struct hf_error *rejoin_primary(const struct cluster *cluster, struct copy *copy
     if (verdict != REJOIN_FOLLOW || !copy_is_proven(copy, DATA_STANDBY))
         error = rejoin_change_data(cluster, copy, &primary, verdict,
                                    comparison.follower.shares_log ? comparison.fork : 0);
+    if (error == NULL && verdict == REJOIN_FOLLOW && comparison.needs_archive)
+        return follow_archive(pg, copy, &primary);
     return error != NULL ? error : follow_primary(pg, copy, &primary);
 }
 
@@ -243,7 +269,7 @@ bool rejoin_finds_same_primary(const struct cluster *cluster, const struct copy 
         if (error != NULL || !primary->is_primary)
             continue;
         error = rejoin_compare(cluster, copy, primary, &comparison);
-        if (error == NULL && comparison.fork == HISTORY_OPEN_END &&
+        if (error == NULL && comparison.fork == HISTORY_OPEN_END && !comparison.needs_archive &&
             rules_rejoin(&comparison.follower) == REJOIN_FOLLOW)
             return true;
     }

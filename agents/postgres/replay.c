@@ -3,7 +3,6 @@
 
 #include <inttypes.h>
 
-#include "agents/postgres/files.h"
 #include "agents/postgres/launch.h"
 #include "agents/postgres/notes.h"
 #include "agents/postgres/server.h"
@@ -37,20 +36,6 @@ bool replay_read(struct sql *sql, struct replay *replay)
     replay->is_paused = sql_flag(sql, 0, 4);
     replay->is_restricted = sql_flag(sql, 0, 5);
     return true;
-}
-
-bool replay_has_gap(const struct instance *pg, const struct copy *copy, const struct replay *replay)
-{
-    uint64_t reach = replay->replayed;
-    struct timeline segment;
-
-    if (replay->received <= reach)
-        return false;
-    EACH_PATH (path, pg, instance_path(pg, "pg_wal/*"))
-        if (wal_parse_name(&copy->wal, files_name(path), &segment) && segment.begin <= reach &&
-            reach < segment.begin + copy->wal.segment_size)
-            reach = segment.begin + copy->wal.segment_size;
-    return reach < replay->received;
 }
 
 bool replay_needs_restart(struct sql *sql, const struct replay *replay)

@@ -17,8 +17,6 @@ struct replay {
 bool replay_read(struct sql *sql, struct replay *replay);
 /* Whether a setting keeps the standby from replaying everything until the agent restarts it. */
 bool replay_needs_restart(struct sql *sql, const struct replay *replay);
-/* Whether a file is missing among the WAL that has yet to be replayed.  A restart fetches it again. */
-bool replay_has_gap(const struct instance *pg, const struct copy *copy, const struct replay *replay);
 /* Succeeds when the standby has replayed all WAL that it has.  It starts or restarts the server if that is
  * necessary.  HF_REFUSED means that some of that WAL is missing or damaged. */
 struct hf_error *replay_finish(struct sql *sql, struct copy *copy) HF_MUST_CHECK;

@@ -112,6 +112,14 @@ static bool standby_is_following(const struct copy *copy, const struct replay *r
     return copy_is_proven(copy, DATA_STANDBY) && replay->upstream != NULL && replay->has_own_name;
 }
 
+/* A restart fetches it again. */
+static bool standby_lacks_segment(const struct instance *pg, const struct copy *copy,
+                                  const struct replay *replay)
+{
+    return replay->upstream != NULL && replay->replayed < replay->received &&
+           copy_first_gap(pg, copy, replay->replayed) < replay->received;
+}
+
 /* A server that someone else has started is outside the service gate. */
 static bool standby_needs_restart(struct sql *sql, const struct copy *copy, const struct replay *replay)
 {
@@ -119,7 +127,7 @@ static bool standby_needs_restart(struct sql *sql, const struct copy *copy, cons
 
     return copy_is_proven(copy, DATA_STANDBY) && server_pid(pg) != 0 &&
            (note_exists(pg, NOTE_RESTART) || replay_needs_restart(sql, replay) ||
-            (replay->upstream != NULL && replay_has_gap(pg, copy, replay)) ||
+            standby_lacks_segment(pg, copy, replay) ||
             (note_exists(pg, NOTE_LAUNCHED) && !server_is_noted(pg, NOTE_LAUNCHED)));
 }
 

@@ -33,6 +33,7 @@ commands() {
     within 30 "the metrics" prints '^holdfast_database_synchronous.*node="n2"} 1' hf n1 metrics
     check "the web page is switched on" hf n1 web on --listen all --public
     within 30 "it shows the standby" prints 'can fail over to n2.*n2<td>standby<td>[0-9]+<td>synchronous' on client curl -ksm 5 https://n1:7480/
+    check "it is switched off" hf n1 web off
 
     story "settings"
     check "an unknown name is refused" says unrecognized hf n1 postgres set wrok_mem=8MB
@@ -320,6 +321,7 @@ break_archive() { # PRIMARY SEGMENTS
 }
 
 archive() {
+    local before
     story "the new primary closes a hole in the archive"
     on n1 install -d -o postgres /mnt/wal
     check "set" hf n1 postgres set archive_mode=on restore_command='cp /mnt/wal/%f %p' \
@@ -343,6 +345,26 @@ archive() {
     serves n1 n2
     within 60 "the archive is complete" archive_is_complete n1 "$last"
 
+    story "a standby catches up from the archive"
+    before=$(inode n2)
+    check "the standby stops" hf n1 --wait=60 node standby n2
+    writes && write_wal n1 48 && await 60 archive_is_complete n1 "$(sql n1 'select pg_walfile_name(pg_switch_wal())')"
+    sql n1 checkpoint && sql n1 checkpoint
+    check "the standby starts" hf n1 node online n2
+    serves n1 n2
+    equal "the data was not copied again" "$before" "$(inode n2)"
+
+    story "a trial restore has archived the current segment and a timeline"
+    within 30 "status says healthy" is_healthy n1
+    last=$(sql n1 'select pg_walfile_name(pg_current_wal_lsn())') && before=$((16#${last:0:8}))
+    as_postgres n1 "cp $data/pg_wal/$last /mnt/wal && echo '$before 0/100 trial' >/mnt/wal/$(printf %08X $((before + 1))).history"
+    writes && lab off n1 >/dev/null
+    serves n2
+    check "the new timeline has an unused number" prints "^$(printf %08X $((before + 2)))" sql n2 'select pg_walfile_name(pg_current_wal_lsn())'
+    lab on n1
+    within 90 "status says healthy" is_healthy n2
+    back_to_n1
+
     story "a stray timeline in the archive does not mislead the standby"
     check "the standby is promoted by hand" pg_ctl_on n2 promote
     within 30 "it has archived its timeline" exits 1 is_primary n2
@@ -358,6 +380,21 @@ archive() {
     back_to_n1
     check "the last segment is complete" on n1 test -s "/mnt/wal/$last"
     check "the archive is turned off" hf n1 postgres set archive_command=true
+}
+
+forced() {
+    story "a forced standby gets the commits that it lacks from the archive"
+    on n1 install -d -o postgres /mnt/forced
+    check "set" hf n1 postgres set archive_mode=on restore_command='cp /mnt/forced/%f %p' archive_command='cp %p /mnt/forced/%f'
+    check "restart" hf n1 postgres restart
+    check "the standby stops" hf n1 --wait=60 node standby n2
+    check "clients write" writes
+    check "the primary stops" hf n1 --wait=60 node standby n1
+    check "the standby starts" hf n1 node online n2
+    within 30 "it is not promoted" finds n2 database-not-promotable
+    check "the administrator forces it" hf n1 postgres promote n2
+    check "the former primary starts" hf n1 node online n1
+    back_to_n1
 }
 
 # The row is in the primary's WAL, but reaches no other node.
