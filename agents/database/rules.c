@@ -54,6 +54,9 @@ static enum promotion hear_for_primary(const struct candidate *candidate, const 
         return witness->is_successor ? PROMOTION_OTHER_ABSENT : PROMOTION_ALLOWED;
     if (!witness->is_successor && !is_reliable(witness))
         return PROMOTION_ALLOWED;
+    /* A node that was removed and installed again has lost both its record and its floor. */
+    if (witness->is_successor && witness->recorded == DATA_NONE && !candidate->owns_floor)
+        return PROMOTION_OTHER_PROMOTED;
     if (witness->was_promoted || (witness->recorded == DATA_PRIMARY && witness->proof != PROOF_VALID))
         return PROMOTION_OTHER_PROMOTED;
     return witness->has_more ? PROMOTION_OTHER_HAS_MORE : PROMOTION_ALLOWED;

@@ -117,13 +117,14 @@ static struct hf_error *candidacy_explain(const struct cluster *cluster, const s
                             "or choose again with %s",
                             other, pg->node, other, instance_command(pg, "promote", "NODE"));
     case PROMOTION_OTHER_ABSENT:
-        return hf_error_new(HF_REFUSED,
-                            "%s waits for %s, which may have newer commits\nhint: start Holdfast on %s, %s",
-                            pg->node, other, other, force);
+        return hf_error_new(
+            HF_REFUSED,
+            "%s waits for %s, which may have newer commits\nhint: bring back the database on %s, %s",
+            pg->node, other, other, force);
     case PROMOTION_OTHER_PROMOTED:
         return hf_error_new(HF_REFUSED,
-                            "%s has been promoted or recovered to a later timeline, and may have commits "
-                            "that %s lacks\nhint: if %s does not become the primary, %s",
+                            "%s may have been a primary in the meantime, with commits that %s lacks\nhint: "
+                            "if %s does not become the primary, %s",
                             other, pg->node, other, choose);
     case PROMOTION_OTHER_HAS_MORE:
         return hf_error_new(HF_REFUSED,
@@ -142,7 +143,7 @@ struct hf_error *candidacy_check(const struct cluster *cluster, const struct cop
 {
     const struct instance *pg = cluster->pg;
     struct testimony testimonies[INSTANCE_NODES_MAX] = {0};
-    const char *names[INSTANCE_NODES_MAX] = {""};
+    const char *names[INSTANCE_NODES_MAX] = {""}, *successor = copy->record.successor;
     struct candidate candidate = {
         .kind = copy->kind,
         .recorded = copy->record.kind,
@@ -151,6 +152,7 @@ struct hf_error *candidacy_check(const struct cluster *cluster, const struct cop
         .is_forced = cluster_is_forced(cluster, pg->node),
         .is_first = cluster_is_new(cluster),
         .has_floor = cluster_floors_are_in(cluster, &copy->wal),
+        .owns_floor = cluster_floor(cluster, pg->node).mark.timeline != 0,
         .has_streamed = server_is_noted(pg, NOTE_STREAMED),
         .witnesses = testimonies,
     };
@@ -167,9 +169,15 @@ struct hf_error *candidacy_check(const struct cluster *cluster, const struct cop
         if (witnesses != NULL)
             *testimony = candidacy_compare(copy, &witnesses[peer - pg->nodes]);
         testimony->is_forced = cluster_is_forced(cluster, peer->name);
-        testimony->is_successor =
-            same(copy->record.successor, peer->name) || cluster_is_granted(cluster, peer->name);
+        testimony->is_successor = same(successor, peer->name) || cluster_is_granted(cluster, peer->name);
         names[candidate.witness_count++] = peer->name;
+    }
+    /* A node may have taken over before it was removed. */
+    if (successor != NULL &&
+        (instance_find_node(pg, successor) == NULL || !cluster_has_node(cluster, successor)) &&
+        !candidate.is_first) {
+        testimonies[candidate.witness_count].is_successor = true;
+        names[candidate.witness_count++] = successor;
     }
     verdict = rules_promote(&candidate, &other);
     return candidacy_explain(cluster, copy, verdict, names[other]);

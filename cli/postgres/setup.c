@@ -96,6 +96,18 @@ static struct hf_error *setup_inspect_local(const struct setup *setup)
     return NULL;
 }
 
+static struct hf_error *setup_check_online(const struct setup *setup, const char *name)
+{
+    const struct status_node *node = status_report_node(setup->report, name);
+
+    if (node != NULL && node->online)
+        return NULL;
+    return hf_error_new(HF_REFUSED,
+                        "%s is not online, and may have the newest data\nhint: start it; to undo the "
+                        "deletion of a database, use 'holdfast configure rollback'",
+                        name);
+}
+
 static struct hf_error *setup_inspect_other(const struct setup *setup, const char *node)
 {
     HF_CLEANUP(hf_freep) char *answer = NULL, *system = database_answer_get(setup->given->data, "system");
@@ -150,6 +162,8 @@ static struct hf_error *setup_database(const struct setup *setup)
 
     CIB_EACH_PAIR (pair, setup->primitive, CIB_PARAMETERS)
         database_answer_put(setup->given, pair.name, "%s", pair.value);
+    if (error == NULL)
+        error = setup_each_other_node(setup, setup_check_online);
     if (error == NULL)
         error = setup_inspect_local(setup);
     if (error == NULL)

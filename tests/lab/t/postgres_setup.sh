@@ -1,5 +1,5 @@
 #!/bin/bash
-# postgres_setup.sh debian|unknown|fencing|upgrade - how a database comes under ocf:holdfast:postgres, in different clusters.
+# postgres_setup.sh debian|unknown|removal|fencing|upgrade - how a database comes under ocf:holdfast:postgres, in different clusters.
 # shellcheck source=tests/lab/postgres.sh
 . "$(dirname "$0")/../postgres.sh"
 # shellcheck source=tests/lab/released.sh
@@ -56,6 +56,26 @@ unknown() {
     within 30 "the other database stays" reports n1 'is a different database'
     check "until reinit" hf n1 postgres reinit n1
     serves n2 n1
+    stop_clients
+}
+
+removal() {
+    story "the last primary is removed from the cluster"
+    check "the lab is up" lab up --nodes 3 --guard --disk 600 --lease 3000 --token 3000 --max-hold 10000
+    check "a database on n1" first_database n1
+    check "the cluster adopts it" adopt n1 nodes=n1,n3
+    start_client vip "$vip" 2 0.05
+    serves n1 n3
+    refute "the node without the database is no finding" finds n1 instance-stopped
+    check "the primary stops" hf n1 --wait=60 node standby n1
+    serves n3
+    check "the next one stops" hf n1 --wait=60 node standby n3
+    lab off n3 >/dev/null
+    within 60 "it is confirmed to be off" hf n1 --force fence confirm n3
+    within 60 "its entry is deleted" hf n1 --force node delete n3
+    check "the former primary starts" hf n1 node online n1
+    within 30 "it waits" reports n1 'n1 waits for n3'
+    check "it is not promoted" has_no_primary n1
     stop_clients
 }
 
