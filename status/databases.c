@@ -6,6 +6,7 @@
 
 #include "daemon/cib/databases.h"
 #include "status/find/evidence.h"
+#include "status/observed/observed.h"
 #include "status/report.h"
 
 const char *status_database_problem(const struct status_database *database,
@@ -94,6 +95,15 @@ static void read_standby(const struct status_report *report, struct status_datab
         database->successor = standby;
 }
 
+bool status_database_address_is_stuck(const struct status_database *database)
+{
+    const struct sched_service *address = database->address;
+
+    return address != NULL && address->no_spare.cause != NULL && database->successor != NULL &&
+           database->service->no_spare.cause == NULL &&
+           status_database_node(database, address->node) == database->primary;
+}
+
 static const char *find_obstacle(const struct status_report *report, const struct status_database *database)
 {
     const struct status_node *successor = database->successor != NULL ? database->successor->node : NULL;
@@ -109,6 +119,12 @@ static const char *find_obstacle(const struct status_report *report, const struc
     if (successor->standby || successor->maintenance || successor->shutdown)
         return hf_arena_printf(report->arena, "%s is in standby or maintenance, or is leaving",
                                successor->name);
+    if (!observed_reaches_majority(report, successor->name, database->primary->node->name))
+        return hf_arena_printf(report->arena, "%s would not reach a majority of the lock servers",
+                               successor->name);
+    if (status_database_address_is_stuck(database))
+        return hf_arena_printf(report->arena, "%s could not follow: %s", database->address->id,
+                               database->address->no_spare.cause);
     return database->service->no_spare.cause;
 }
 

@@ -35,6 +35,9 @@ static struct hf_error *switchover_check_target(const struct postgres_view *view
     if (target->replication == NULL && target != view->database->successor)
         return hf_error_new(
             HF_REFUSED, "%s is not streaming from the primary\nhint: run 'holdfast postgres status'", name);
+    if (!view->session->force && status_database_address_is_stuck(view->database))
+        return hf_error_new(HF_REFUSED, "refused (--force overrides): %s could not follow: %s",
+                            view->database->address->id, view->database->address->no_spare.cause);
     if (!view->session->force && difference != NULL)
         return hf_error_new(HF_REFUSED, "refused (--force overrides): %s\nhint: %s", difference->message,
                             difference->remedy);
@@ -100,6 +103,7 @@ static struct hf_error *switchover_confirm(struct postgres_view *view, const cha
 {
     HF_CLEANUP(hf_error_freep)
     struct hf_error *delay = postgres_view_await(view, former, POSTGRES_STREAMING, REJOIN_MS);
+    const struct sched_service *address;
     struct hf_error *error;
 
     hf_error_free(session_settle(view->session, REJOIN_MS));
@@ -111,6 +115,10 @@ static struct hf_error *switchover_confirm(struct postgres_view *view, const cha
                             "%s was promoted, but is no longer the primary\nhint: 'holdfast explain %s' "
                             "shows whether a constraint prefers another node",
                             target, view->database->clone);
+    address = view->database->address;
+    if (address != NULL && address->node != NULL && strcmp(address->node, target) != 0)
+        return hf_error_new(HF_FAILED, "%s was promoted, but %s is on %s\nhint: run 'holdfast explain %s'",
+                            target, address->id, address->node, address->id);
     if (delay != NULL)
         hf_print_message("holdfast: warning: %s\n", hf_error_text(delay));
     hf_write_string(view->session->writer, "primary", NULL, target);

@@ -191,6 +191,26 @@ char *observed_lock_node(const struct status_report *report, const char *server)
     return lock_host_name(report, server, false);
 }
 
+bool observed_reaches_majority(const struct status_report *report, const char *node, const char *lost)
+{
+    struct observed observed = observed_read(report, NULL);
+    size_t all = 0, usable = 0;
+
+    EACH_MACHINE (machine, &observed) {
+        if (strcmp(machine->name, node) != 0)
+            continue;
+        FACTS_EACH (fact, &machine->facts, FACT_LOCK_HOST) {
+            struct lock_host host = lock_host_of(&observed, fact->field[0]);
+
+            all++;
+            usable += facts_find(&machine->facts, FACT_LOCK_SERVER, fact->field[0], NULL) == NULL &&
+                      (host.name == NULL || strcmp(host.name, lost) != 0);
+        }
+    }
+    observed_clear(&observed);
+    return all == 0 || 2 * usable > all;
+}
+
 void observed_judge_without_cluster(const struct status_fresh_facts *fresh, size_t count,
                                     struct findings *findings)
 {

@@ -19,5 +19,8 @@ char *observed_vips_to_probe(const struct status_report *report);
 char *observed_arbiter_name(const struct status_report *report, const char *server);
 /* The name of the node that runs this lock server, or NULL. The caller frees the result. */
 char *observed_lock_node(const struct status_report *report, const char *server);
+/* Whether the node would have a majority of the lock servers after the loss of another node.  True without
+ * lock servers. */
+bool observed_reaches_majority(const struct status_report *report, const char *node, const char *lost);
 
 #endif

@@ -90,6 +90,7 @@ static struct hf_buf *list_for(const struct status_report *report, const struct 
 {
     const struct status_node *host = status_report_node(report, node);
     const struct status_vip_node *vip = status_vip_on(status_vips_find(&report->vips, resource->id), node);
+    const struct status_database *database = status_databases_find(&report->databases, resource->id);
 
     if (resource->unseen)
         return &places->unseen;
@@ -97,6 +98,8 @@ static struct hf_buf *list_for(const struct status_report *report, const struct 
         return &places->promoted;
     if (resource->promotion_unconfirmed)
         return &places->promoting;
+    if (database != NULL && (database->successor == NULL || database->successor->node != host))
+        return &places->ineligible;
     if (places->is_promotable && host != NULL && !host->online)
         return &places->ineligible;
     if (status_vips_find(&report->vips, resource->id) != NULL &&

@@ -15,8 +15,7 @@ static bool concerns(const struct finding *finding, const struct status_database
 {
     if (database->primary != NULL && database->address != NULL &&
         strcmp(finding->subject, database->address->primitive) == 0)
-        return finding->severity == SEVERITY_DOWN ||
-               (finding->code == FINDING_NO_FAILOVER && database->obstacle == NULL);
+        return finding->severity == SEVERITY_DOWN;
     return finding->code != FINDING_NO_FAILOVER && finding->code != FINDING_OPERATION_FAILED &&
            finding->cause != FINDING_DATABASE_NOT_PROMOTABLE &&
            (strcmp(finding->subject, database->id) == 0 || strcmp(finding->subject, database->clone) == 0);

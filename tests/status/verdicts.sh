@@ -563,6 +563,11 @@ situation "its primary refuses connections" 'down database-not-serving' 'databas
 situation "its standby refuses connections" 'degraded database-not-serving' 'database n2 not-serving'
 situation "its only primary was started by hand" 'degraded database-second-primary' 'database n1 second-primary'
 says "the cluster stops this server"
+hosts() { attribute "$1" 'holdfast-private-#facts-machine' "$(printf 'lock-host\\&#9;%s\\&#9;node\\&#9;%s\\&#10;' n1 n1 n2 n2 arb arb)"; }
+situation "its standby cannot reach the arbiter" 'degraded lock-server-unreachable' 'database && hosts n2 && fact n2 guard lock-server arb text'
+same "no failover is possible" 1 "$(holdfast --json status | grep -c 'failover-obstacle.*majority')"
+situation "its standby has failed" 'degraded database-not-replicating' 'database n2 not-replicating'
+says "not ready on n2"
 situation "its standby keeps old data" 'healthy (database-old-data)' 'database n2 old-data'
 
 name="Nagios"
