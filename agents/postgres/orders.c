@@ -70,7 +70,7 @@ struct hf_error *order_set(const struct cluster *cluster, const char *argument, 
         error = settings_write(pg, list.at, list.count);
     if (error == NULL)
         error = settings_check(pg, NULL);
-    if (error != NULL || server_pid(pg) == 0)
+    if (error != NULL || before == NULL)
         return error;
     server_reload(pg);
     POLL_FOR (SQL_SHORT_MS)

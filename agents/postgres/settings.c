@@ -123,6 +123,7 @@ bool settings_is_reserved(const char *name)
                                            "port",
                                            "primary_conninfo",
                                            "primary_slot_name",
+                                           "recovery_min_apply_delay",
                                            "sync_replication_slots",
                                            "synchronized_standby_slots",
                                            "synchronous_standby_names",

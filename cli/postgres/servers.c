@@ -32,25 +32,30 @@ static struct hf_error *set_read(int count, char **words, struct hf_buf *lines)
     return count > 0 ? syntax_check_settings(count, words) : hf_error_new(HF_USAGE, "a setting is missing");
 }
 
+/* A failure on one node does not keep the others from getting the change.  Returns the first error. */
 static struct hf_error *set_ask_all(const struct postgres_view *view, const char *question, const char *lines,
                                     struct hf_buf *done)
 {
+    struct hf_error *first = NULL;
+
     for (size_t i = 0; i < view->database->n_nodes; i++) {
         const struct status_node *node = view->database->nodes[i].node;
-        struct hf_error *error;
+        HF_CLEANUP(hf_error_freep) struct hf_error *error = NULL;
 
         if (!node->online && view->session->force)
             continue;
-        if (!node->online)
-            return hf_error_new(HF_REFUSED,
-                                "refused (--force overrides): %s is offline, and would keep its old settings",
-                                node->name);
-        error = helpers_ask(view->session, node->name, view->id, question, lines, NULL);
-        if (error != NULL)
-            return error;
-        hf_buf_printf(done, "%s%s", done->length > 0 ? ", " : "", node->name);
+        error =
+            node->online
+                ? helpers_ask(view->session, node->name, view->id, question, lines, NULL)
+                : hf_error_new(HF_REFUSED,
+                               "refused (--force overrides): %s is offline, and would keep its old settings",
+                               node->name);
+        if (error == NULL)
+            hf_buf_printf(done, "%s%s", done->length > 0 ? ", " : "", node->name);
+        else if (first == NULL)
+            first = HF_STEAL(error);
     }
-    return NULL;
+    return first;
 }
 
 static const struct status_database_node *first_pending(const struct status_database *database)
@@ -72,7 +77,8 @@ struct hf_error *postgres_set(struct postgres_view *view, int count, char **word
     if (error == NULL)
         error = set_ask_all(view, "set", lines.data, &changed);
     if (error != NULL)
-        return changed.length > 0 ? hf_error_wrap(error, "changed only on %s", changed.data) : error;
+        return changed.length > 0 ? hf_error_wrap(error, "the change is confirmed only on %s", changed.data)
+                                  : error;
     error = result_add(view->session, postgres_view_refresh(view), "Changed the settings on %s.",
                        hf_buf_text(&changed));
     if (error != NULL)
