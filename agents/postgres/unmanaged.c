@@ -36,6 +36,21 @@ static void unmanaged_check_grant(const struct cluster *cluster, const struct co
     instance_warn(cluster_set_score(cluster, node->name, DATABASE_INELIGIBLE));
 }
 
+static bool unmanaged_was_last_primary(const struct cluster *cluster, const struct copy *copy)
+{
+    return copy_is_proven(copy, DATA_PRIMARY) && cluster_floor(cluster, cluster->pg->node).mark.timeline != 0;
+}
+
+/* Someone may have run the stopped primary between two looks, or in single-user mode. */
+static void unmanaged_check_seal(const struct cluster *cluster, const struct copy *copy)
+{
+    const char *successor = cluster_granted_peer(cluster);
+
+    if (successor != NULL && copy->record.is_sealed &&
+        copy_last(copy).position > copy->record.reached.position)
+        instance_warn(cluster_set_score(cluster, successor, DATABASE_INELIGIBLE));
+}
+
 /* A standby that was restarted by hand also gets its name back here. */
 static void unmanaged_tend_standby(const struct cluster *cluster, struct copy *copy, struct sql *sql)
 {
@@ -69,8 +84,10 @@ void unmanaged_tend(const struct cluster *cluster)
         return;
     if (copy.kind == DATA_PRIMARY && senders_read(&sql, &senders)) {
         senders_record(pg, &senders, &copy);
-        if (note_exists(pg, NOTE_PROMOTED))
+        if (note_exists(pg, NOTE_PROMOTED) || unmanaged_was_last_primary(cluster, &copy))
             unmanaged_check_grant(cluster, &copy, &senders);
+    } else if (unmanaged_was_last_primary(cluster, &copy)) {
+        unmanaged_check_seal(cluster, &copy);
     } else if (copy_is_proven(&copy, DATA_STANDBY) && note_exists(pg, NOTE_STARTED) &&
                !note_exists(pg, NOTE_PROMOTED)) {
         unmanaged_tend_standby(cluster, &copy, &sql);
