@@ -53,6 +53,8 @@ static struct hf_error *access_create_role(struct sql *sql, const char *password
     char *verifier;
     bool is_done;
 
+    if (same(PQdb(sql->connection), "template1"))
+        return hf_error_new(HF_FAILED, "cannot set up the role %s without the database postgres", role);
     if (!sql_run(sql, "SELECT FROM pg_roles WHERE rolname = '%s'", role))
         return sql_failure(sql);
     verifier = PQencryptPasswordConn(sql->connection, password, role, "scram-sha-256");

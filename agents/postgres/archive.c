@@ -236,7 +236,7 @@ void archive_reserve_timelines(struct sql *sql, uint32_t current)
 
     sql_run(sql,
             "SELECT setting FROM pg_file_settings WHERE lower(name) = 'restore_command' ORDER BY seqno DESC");
-    command = sql_text(sql, 0, 0);
+    command = sql->connection != NULL ? sql_text(sql, 0, 0) : settings_lookup(pg, "restore_command");
     for (uint32_t i = 1; i <= TIMELINES_MAX && *command != '\0'; i++)
         if (!archive_fetch_timeline(pg, command, current + i))
             break;

@@ -316,7 +316,9 @@ static void observe_pending(struct sql *sql)
             "AND file.setting ~ '^[0-9]+$' ORDER BY seqno DESC LIMIT 1), boot_val)::numeric - "
             "setting::numeric END) AS limits (change) "
             "WHERE CASE WHEN source = 'command line' THEN change <> 0 ELSE pending_restart AND name <> "
-            "'data_directory' END");
+            "'data_directory' "
+            "AND (source <> 'default' OR lower(name) IN (SELECT lower(file.name) FROM pg_file_settings AS "
+            "file)) END");
 }
 
 static void observe_promoted(struct observation *seen)
@@ -326,13 +328,15 @@ static void observe_promoted(struct observation *seen)
 
     if (senders_read(seen->sql, &senders))
         observe_primary(seen, &senders);
-    else if (seen->sql->connection == NULL && server_ping(seen->sql) == PQPING_OK)
+    else if (seen->sql->connection == NULL && !seen->sql->has_timed_out &&
+             server_ping(seen->sql) == PQPING_OK)
         PROBLEM(
             seen, DATABASE_NO_CONNECTION,
             "the agent cannot connect to PostgreSQL on %s: %s; hint: allow local connections for the user %s",
             pg->node, seen->sql->error, pg->user);
     else
-        PROBLEM(seen, DATABASE_NOT_SERVING, "the primary on %s accepts no writes: %s; hint: see %s", pg->node,
+        PROBLEM(seen, DATABASE_NOT_SERVING, "the primary on %s accepts no %s: %s; hint: see %s", pg->node,
+                seen->sql->connection != NULL ? "writes" : "connections",
                 seen->sql->connection != NULL ? "it is in recovery" : seen->sql->error, pg->logfile);
     if (seen->copy.proof != PROOF_VALID && !cluster_is_forced(seen->cluster, pg->node))
         PROBLEM(

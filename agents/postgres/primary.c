@@ -118,15 +118,16 @@ static struct hf_error *primary_end_recovery(const struct cluster *cluster, stru
     const struct instance *pg = cluster->pg;
     HF_CLEANUP(sql_close) struct sql sql = server_connect(pg, SQL_PATIENT_MS);
     bool is_forced = cluster_is_forced(cluster, pg->node);
-    struct hf_error *error = is_forced ? primary_replay_forced(&sql, copy) : replay_finish(&sql, copy);
+    struct hf_error *error;
 
+    archive_reserve_timelines(&sql, history_current(&copy->wal.history));
+    error = is_forced ? primary_replay_forced(&sql, copy) : replay_finish(&sql, copy);
     if (hf_error_kind(error) == HF_REFUSED)
         instance_warn(cluster_set_score(cluster, pg->node, DATABASE_INELIGIBLE));
     if (error == NULL)
         error = primary_take_role(cluster, copy);
     if (error != NULL)
         return error;
-    archive_reserve_timelines(&sql, history_current(&copy->wal.history));
     error = primary_request_promotion(&sql, is_forced ? pg->timeout_ms / 2 : ARCHIVE_MS);
     if (hf_error_kind(error) == HF_TIMED_OUT) {
         instance_warn(error);
@@ -237,11 +238,11 @@ static struct hf_error *primary_monitor_blindly(const struct cluster *cluster, s
 {
     const struct instance *pg = cluster->pg;
     PGPing ping = server_ping(sql);
-    int64_t lasted_ms = note_lasted_ms(pg, "blind", TEXT(pg, "%d", ping));
+    int64_t lasted_ms = note_lasted_ms(pg, "blind", TEXT(pg, "%d %d", ping, sql->has_timed_out));
 
-    if (ping == PQPING_OK && may_act && lasted_ms >= BLIND_MS)
+    if (ping == PQPING_OK && may_act && (sql->has_timed_out || lasted_ms >= BLIND_MS))
         note_report(pg, NOTE_PROBLEM, instance_reason(pg, grant_maintain_blindly(cluster, copy)));
-    if (ping == PQPING_OK ||
+    if ((ping == PQPING_OK && (!sql->has_timed_out || lasted_ms < RECOVERY_MS)) ||
         (ping == PQPING_REJECT && (lasted_ms < RECOVERY_MS || copy->record.successor == NULL)))
         return NULL;
     return hf_error_new(HF_FAILED, "PostgreSQL accepts no connections: %s", sql->error);

@@ -2,10 +2,13 @@
 #include "agents/postgres/replay.h"
 
 #include <inttypes.h>
+#include <signal.h>
 
+#include "agents/postgres/files.h"
 #include "agents/postgres/launch.h"
 #include "agents/postgres/notes.h"
 #include "agents/postgres/server.h"
+#include "agents/postgres/settings.h"
 #include "lib/clock.h"
 
 /* Queries can hold up the replay, and after a longer time the server is assumed to hang. */
@@ -79,6 +82,26 @@ static bool replay_await(struct sql *sql, struct mark target, int64_t stuck_ms, 
     return false;
 }
 
+/* If the primary failed while it had locked a shared catalog, nobody can connect before the end of the
+ * recovery. Commits still wait for a standby that cannot exist, so the replay can be verified afterwards. */
+static bool replay_end_blindly(struct sql *sql, struct mark target)
+{
+    const struct instance *pg = sql->pg;
+    const char *request = instance_path(pg, "promote");
+    pid_t server = server_pid(pg);
+
+    if (!sql->has_timed_out || server == 0 || server_ping(sql) != PQPING_OK ||
+        !settings_await(pg, SETTINGS_NO_STANDBY))
+        return false;
+    instance_warn(files_write(pg, request, ""));
+    kill(server, SIGUSR1);
+    *sql = server_connect(pg, pg->timeout_ms / 2);
+    POLL_FOR (pg->timeout_ms / 4)
+        if (!SQL_HOLDS(sql, "SELECT pg_is_in_recovery()"))
+            break;
+    return sql_run(sql, "SELECT pg_last_wal_replay_lsn()") && sql_position(sql, 0, 0) > target.position;
+}
+
 struct hf_error *replay_finish(struct sql *sql, struct copy *copy)
 {
     const struct instance *pg = sql->pg;
@@ -101,9 +124,9 @@ struct hf_error *replay_finish(struct sql *sql, struct copy *copy)
         before = replay.replayed;
         sql_close(sql);
         *sql = server_connect(pg, SQL_PATIENT_MS);
-        if (replay_await(sql, target, pg->timeout_ms / 2, &replay))
+        if (replay_await(sql, target, pg->timeout_ms / 2, &replay) || replay_end_blindly(sql, target))
             return NULL;
-        if (sql->connection == NULL)
+        if (sql->connection == NULL || !files_exist(instance_path(pg, "standby.signal")))
             return hf_error_wrap(sql_failure(sql), "cannot verify the replay on %s", pg->node);
     }
     return hf_error_new(replay_wants_wal(sql) ? HF_REFUSED : HF_FAILED,

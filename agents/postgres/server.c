@@ -18,7 +18,9 @@
 /* The lines of postmaster.pid. */
 enum { LINE_PID = 1, LINE_PORT = 4, LINE_SOCKETS = 5, LINE_STATE = 8 };
 
-enum { LOG_TAIL = 4096, LINGER_MS = 2000, QUIT_MS = 2000, INODE_TEXT = 48 };
+enum { LOG_TAIL = 4096, LINGER_MS = 2000, QUIT_MS = 2000, INODE_TEXT = 48, LOCKED_MS = 30000 };
+
+#define NOTE_LOCKED "locked"
 
 /* Settings of a role or a database must not affect the agent's statements. */
 #define SESSION_OPTIONS                                                                                      \
@@ -154,6 +156,22 @@ static const char *server_conninfo(const struct instance *pg)
                 *sockets != '\0' ? sockets : "localhost", server_line(pg, LINE_PORT), pg->user);
 }
 
+/* A lock on a catalog blocks new connections to its database, and each attempt occupies a slot until then. */
+static struct sql server_connect_to_unlocked(const struct instance *pg, int64_t limit_ms)
+{
+    const char *usual = server_conninfo(pg), *other = TEXT(pg, "%s dbname=template1", usual);
+    int64_t each_ms = limit_ms > SQL_SHORT_MS ? limit_ms / 2 : limit_ms;
+    bool is_locked = note_age_ms(pg, NOTE_LOCKED) < LOCKED_MS;
+    struct sql sql = sql_connect(pg, is_locked ? other : usual, each_ms);
+
+    if (sql.has_timed_out || (is_locked && sql.connection == NULL)) {
+        sql = sql_connect(pg, is_locked ? usual : other, each_ms);
+        note_set(pg, NOTE_LOCKED, !is_locked && sql.connection != NULL ? "" : NULL);
+    }
+    sql.limit_ms = limit_ms;
+    return sql;
+}
+
 /* A replication connection to a database can run SQL, and does not count towards max_connections. */
 struct sql server_connect(const struct instance *pg, int64_t limit_ms)
 {
@@ -162,7 +180,7 @@ struct sql server_connect(const struct instance *pg, int64_t limit_ms)
 
     if (server_pid(pg) == 0)
         return sql;
-    sql = sql_connect(pg, server_conninfo(pg), limit_ms);
+    sql = server_connect_to_unlocked(pg, limit_ms);
     for (size_t i = 0; i < HF_ARRAY_LENGTH(fallbacks) && sql.connection == NULL && !sql.has_timed_out &&
                        server_is(pg, "ready");
          i++) {
@@ -175,11 +193,16 @@ struct sql server_connect(const struct instance *pg, int64_t limit_ms)
     return sql;
 }
 
+/* The server rejects an invalid value of `replication' before it reads any catalog. */
 PGPing server_ping(const struct sql *sql)
 {
-    if (server_is(sql->pg, "starting"))
+    const struct instance *pg = sql->pg;
+
+    if (server_is(pg, "starting"))
         return PQPING_REJECT;
-    return server_pid(sql->pg) == 0 ? PQPING_NO_RESPONSE : PQping(server_conninfo(sql->pg));
+    if (server_pid(pg) == 0)
+        return PQPING_NO_RESPONSE;
+    return PQping(TEXT(pg, "%s%s", server_conninfo(pg), sql->has_timed_out ? " replication=ping" : ""));
 }
 
 /* Without replication_user, the administrator's list may include the VIP. */

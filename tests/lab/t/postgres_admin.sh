@@ -70,6 +70,18 @@ settings() {
     check "the setting is removed" hf n1 postgres set ssl=DEFAULT
     serves n1 n2
 
+    story "a change that is undone needs no restart"
+    check "set" hf n1 postgres set shared_preload_libraries=auto_explain
+    check "reset" hf n1 postgres set shared_preload_libraries=DEFAULT
+    refute "nothing is pending" prints shared_preload hf n1 postgres status
+
+    story "work on the stopped primary ends the grant"
+    check "stop" hf n1 --wait=60 resource stop db-clone
+    check "single-user mode" as_postgres n1 "echo 'create table repaired ()' | $bin/postgres --single -D $data postgres"
+    within 30 "n2 has no grant" exits 1 is_granted n1 n2
+    check "start" hf n1 --wait=60 resource start db-clone
+    serves n1 n2
+
     story "a lowered limit does not keep the clone from starting"
     check "set" hf n1 postgres set max_connections=20
     check "n2 must not be promoted" hf n1 configure location not-n2 db-clone role=Promoted -inf: n2
@@ -242,6 +254,12 @@ obstacles() {
     within 30 "that is reported" prints 'where db-clone is not promoted' hf n1 postgres status
     check "clear" hf n1 --wait=60 resource clear db-vip-clone
 
+    story "the VIP cannot follow the primary"
+    check "ban" hf n1 --wait=60 resource ban db-vip-clone n2
+    check "status says so" prints 'not possible.*could not follow' hf n1 postgres status
+    check "a switchover is refused" says 'could not follow' hf n1 postgres switchover
+    check "clear" hf n1 --wait=60 resource clear db-vip-clone
+
     story "only the reserved connections are free"
     sql n1 'create user idler'
     on client sh -c "for i in \$(seq $(sql n1 'show max_connections') -1 -5); do
@@ -380,6 +398,30 @@ archive() {
     back_to_n1
     check "the last segment is complete" on n1 test -s "/mnt/wal/$last"
     check "the archive is turned off" hf n1 postgres set archive_command=true
+}
+
+catalogs() {
+    local started
+    story "a locked catalog of one database is no failure"
+    started=$(sql n1 'select pg_postmaster_start_time()')
+    check "it is locked" sql n1 'begin; lock pg_class; select pg_sleep(30)'
+    serves n1 n2
+
+    story "a commit that waits for a lost standby has locked a shared catalog"
+    lab off n2 >/dev/null
+    check "it finishes" sql n1 'vacuum full pg_authid'
+    equal "the server was not restarted" "$started" "$(sql n1 'select pg_postmaster_start_time()')"
+    lab on n2
+    within 90 "status says healthy" is_healthy n1
+
+    story "the primary fails with such a lock"
+    sql n1 'begin; lock pg_authid; select pg_switch_wal(), pg_sleep(60)' >/dev/null 2>&1 &
+    within 30 "the standby admits nobody" exits 124 on n2 timeout 2 "$bin/psql" -U postgres -c select
+    lab off n1 >/dev/null
+    check "clients write" writes
+    lab on n1
+    within 90 "status says healthy" is_healthy n2
+    back_to_n1
 }
 
 forced() {
