@@ -181,6 +181,11 @@ static void observe_primary(struct observation *seen, const struct senders *send
     if (!observe_commits(seen, senders) && problem != NULL)
         PROBLEM(seen, DATABASE_NOT_VERIFIED, "%s", problem);
     observe_archive(seen);
+    if (SQL_HOLDS(seen->sql,
+                  "SELECT count(*) = 0 FROM pg_database WHERE datname = 'postgres' AND datallowconn"))
+        PROBLEM(seen, DATABASE_NO_CONNECTION,
+                "the database postgres is missing or closed, so no node can rejoin; hint: create it, or "
+                "allow connections to it");
 }
 
 /* --- either role --- */

@@ -26,7 +26,9 @@ enum { LOG_TAIL = 4096, LINGER_MS = 2000, QUIT_MS = 2000, INODE_TEXT = 48, LOCKE
 #define SESSION_OPTIONS                                                                                      \
     "-csearch_path=pg_catalog -cstatement_timeout=0 -cidle_session_timeout=0 "                               \
     "-cdefault_transaction_read_only=off -cdefault_transaction_isolation=read\\\\ committed "                \
-    "-csynchronous_commit=local -clog_statement=none -cjit=off"
+    "-csynchronous_commit=local -clog_statement=none -cjit=off -crole=none -clock_timeout=0 "                \
+    "-cstandard_conforming_strings=on -cexit_on_error=off "                                                  \
+    "-cmax_parallel_workers_per_gather=0 -ctemp_file_limit=-1 -csession_replication_role=replica"
 
 static const char *server_line(const struct instance *pg, int number)
 {
@@ -151,9 +153,10 @@ static const char *server_conninfo(const struct instance *pg)
 {
     const char *sockets = server_line(pg, LINE_SOCKETS);
 
-    return TEXT(pg,
-                "host='%s' port='%s' user=%s dbname=postgres connect_timeout=2 options='" SESSION_OPTIONS "'",
-                *sockets != '\0' ? sockets : "localhost", server_line(pg, LINE_PORT), pg->user);
+    return TEXT(
+        pg, "host='%s' port='%s' user=%s dbname=postgres connect_timeout=2 options='" SESSION_OPTIONS "%s'",
+        *sockets != '\0' ? sockets : "localhost", server_line(pg, LINE_PORT), pg->user,
+        instance_version(pg) >= 17 ? " -ctransaction_timeout=0" : "");
 }
 
 /* A lock on a catalog blocks new connections to its database, and each attempt occupies a slot until then. */

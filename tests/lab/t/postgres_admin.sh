@@ -424,6 +424,24 @@ catalogs() {
     back_to_n1
 }
 
+sessions() {
+    story "the superuser's defaults do not affect the agent"
+    sql n1 "create user shop; grant all on rows to shop; alter role postgres set exit_on_error = on; alter role postgres set role = shop"
+    check "switchover" hf n1 postgres switchover
+    within 30 "status says healthy" is_healthy n2
+    check "the standby stops" hf n2 --wait=60 node standby n1
+    check "clients write" writes
+    check "the defaults are removed" sql n2 'set role none; alter role postgres reset role; alter role postgres reset all'
+    check "the standby starts" hf n2 node online n1
+    back_to_n1
+
+    story "the database postgres is closed"
+    as_postgres n1 "$bin/psql -qc 'alter database postgres allow_connections false' template1"
+    within 30 "that is reported" finds n1 database-no-connection
+    as_postgres n1 "$bin/psql -qc 'alter database postgres allow_connections true' template1"
+    serves n1 n2
+}
+
 forced() {
     story "a forced standby gets the commits that it lacks from the archive"
     on n1 install -d -o postgres /mnt/forced
