@@ -119,6 +119,8 @@ static const char *find_obstacle(const struct status_report *report, const struc
     if (successor->standby || successor->maintenance || successor->shutdown)
         return hf_arena_printf(report->arena, "%s is in standby or maintenance, or is leaving",
                                successor->name);
+    if (status_database_problem(database, database->successor, DATABASE_NOT_PROMOTABLE) != NULL)
+        return hf_arena_printf(report->arena, "%s cannot be promoted", successor->name);
     if (!observed_reaches_majority(report, successor->name, database->primary->node->name))
         return hf_arena_printf(report->arena, "%s would not reach a majority of the lock servers",
                                successor->name);

@@ -262,6 +262,16 @@ static void observe_durability(struct observation *seen)
                 seen->pg->node, sql_text(sql, 0, 0));
 }
 
+static void observe_permissions(struct observation *seen, bool is_standby)
+{
+    const char *obstacle = seen->sql->connection != NULL ? settings_find_obstacle(seen->sql) : NULL;
+
+    if (obstacle != NULL)
+        PROBLEM(seen, is_standby ? DATABASE_NOT_PROMOTABLE : DATABASE_CONFIG_ERROR,
+                "the agent cannot reconfigure PostgreSQL on %s: %s; hint: check the owner and the mode",
+                seen->pg->node, obstacle);
+}
+
 /* Reading pg_file_settings also updates pending_restart, which tells a valid change from an invalid one. */
 static void observe_configuration(struct observation *seen)
 {
@@ -423,6 +433,7 @@ void observe_instance(const struct cluster *cluster, bool is_for_cib, struct hf_
     observe_disks(&seen);
     observe_slots(&seen);
     observe_durability(&seen);
+    observe_permissions(&seen, same(role, "standby"));
     observe_configuration(&seen);
     observe_shared_settings(&seen);
     observe_pending(&sql);

@@ -1,6 +1,7 @@
 /* settings.c - see settings.h. */
 #include "agents/postgres/settings.h"
 
+#include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
 #include <strings.h>
@@ -12,6 +13,9 @@
 #include "lib/buf.h"
 
 #define AUTO_CONF "postgresql.auto.conf"
+#define BLOCKING_ERRORS                                                                                      \
+    "FROM pg_file_settings WHERE error IS NOT NULL AND NOT EXISTS (SELECT FROM pg_file_settings WHERE "      \
+    "applied)"
 
 enum { RELOAD_MS = 500, REPAIRS_MAX = 3 };
 
@@ -167,8 +171,7 @@ struct hf_error *settings_verify(struct sql *sql, const char *name, const char *
             if (same(sql_text(sql, 0, 0), value))
                 return NULL;
         }
-        sql_run(sql, "SELECT sourcefile, sourceline FROM pg_file_settings WHERE error IS NOT NULL AND NOT "
-                     "EXISTS (SELECT FROM pg_file_settings WHERE applied)");
+        sql_run(sql, "SELECT sourcefile, sourceline " BLOCKING_ERRORS);
         for (int row = 0; row < sql_count(sql) && error == NULL; row++)
             error = settings_disable_line(sql->pg, sql_text(sql, row, 0), sql_number(sql, row, 1));
         server_reload(sql->pg);
@@ -176,6 +179,32 @@ struct hf_error *settings_verify(struct sql *sql, const char *name, const char *
     if (error == NULL)
         error = hf_error_new(HF_FAILED, "see the view pg_file_settings");
     return hf_error_wrap(error, "PostgreSQL on %s does not apply a change of %s", sql->pg->node, name);
+}
+
+static bool settings_may(const char *path, int mode)
+{
+    return faccessat(AT_FDCWD, path, mode, AT_EACCESS) == 0 || errno == ENOENT;
+}
+
+const char *settings_find_obstacle(struct sql *sql)
+{
+    const struct instance *pg = sql->pg;
+
+    if (!settings_may(instance_path(pg, AUTO_CONF), R_OK))
+        return TEXT(pg, "the user %s cannot read %s", pg->user, instance_path(pg, AUTO_CONF));
+    EACH_PATH (path, pg, TEXT(pg, "%s{,/pg_wal,/global/pg_control}", pg->pgdata))
+        if (!settings_may(path, W_OK))
+            return TEXT(pg, "the user %s cannot write to %s", pg->user, path);
+    sql_run(sql, "SELECT sourcefile, error " BLOCKING_ERRORS);
+    for (int row = 0; row < sql_count(sql); row++) {
+        const char *path = sql_text(sql, row, 0);
+
+        if (*path == '\0')
+            return sql_text(sql, row, 1);
+        if (!settings_may(path, W_OK) && !settings_may(files_parent(pg, path), W_OK))
+            return TEXT(pg, "%s has an error, and the user %s cannot edit it", path, pg->user);
+    }
+    return NULL;
 }
 
 static struct hf_error *settings_ask(const struct instance *pg, const char *name, const char *assignment,

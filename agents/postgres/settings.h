@@ -40,6 +40,8 @@ bool settings_await(const struct instance *pg, const char *awaited);
 const char *settings_standby_names(const struct instance *pg, const char *awaited);
 /* Waits until the running server has this value.  A line that keeps the server from reloading is disabled. */
 struct hf_error *settings_verify(struct sql *sql, const char *name, const char *value) HF_MUST_CHECK;
+/* Returns what would keep the agent from reconfiguring the running server, or NULL. */
+const char *settings_find_obstacle(struct sql *sql);
 /* Whether the agent controls this setting. */
 bool settings_is_reserved(const char *name);
 

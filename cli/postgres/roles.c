@@ -13,14 +13,39 @@
 
 enum { GRANT_MS = 20000, PROMOTION_MS = 60000, REJOIN_MS = 30000, REPLAY_LAG_LIMIT = 256 << 20 };
 
+static struct hf_error *switchover_find_risk(const struct postgres_view *view,
+                                             const struct status_database_node *target)
+{
+    static const enum finding_code risks[] = {FINDING_DATABASE_SETTINGS_DIFFER, FINDING_DATABASE_CONFIG_ERROR,
+                                              FINDING_DATABASE_DISK_FULL};
+    const struct status_database *database = view->database;
+    const char *name = target->node->name;
+
+    if (status_database_address_is_stuck(database))
+        return hf_error_new(HF_REFUSED, "%s could not follow: %s", database->address->id,
+                            database->address->no_spare.cause);
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(risks); i++) {
+        const struct finding *finding =
+            findings_find(&view->snapshot.report->findings, risks[i], view->id, name);
+
+        if (finding != NULL)
+            return hf_error_new(HF_REFUSED, "%s\nhint: run 'holdfast postgres status'", finding->message);
+    }
+    if (target->replay_lag_bytes > REPLAY_LAG_LIMIT ||
+        (target->replay_lag_bytes > 0 &&
+         status_database_problem(database, database->primary, DATABASE_LAG) != NULL &&
+         database->n_nodes == 2))
+        return hf_error_new(HF_REFUSED, "the replay on %s lags, and writes would stop until it has caught up",
+                            name);
+    return NULL;
+}
+
 static struct hf_error *switchover_check_target(const struct postgres_view *view,
                                                 const struct status_database_node *target)
 {
     static const enum database_problem obstacles[] = {DATABASE_NOT_REPLICATING, DATABASE_NOT_PROMOTABLE,
                                                       DATABASE_REPLAY_PAUSED, DATABASE_NOT_SERVING};
     const char *name = target->node->name;
-    const struct finding *difference =
-        findings_find(&view->snapshot.report->findings, FINDING_DATABASE_SETTINGS_DIFFER, view->id, name);
 
     if (!target->node->online || target->node->standby || target->node->maintenance)
         return hf_error_new(HF_REFUSED, "%s is offline, in standby or in maintenance", name);
@@ -35,22 +60,9 @@ static struct hf_error *switchover_check_target(const struct postgres_view *view
     if (target->replication == NULL && target != view->database->successor)
         return hf_error_new(
             HF_REFUSED, "%s is not streaming from the primary\nhint: run 'holdfast postgres status'", name);
-    if (!view->session->force && status_database_address_is_stuck(view->database))
-        return hf_error_new(HF_REFUSED, "refused (--force overrides): %s could not follow: %s",
-                            view->database->address->id, view->database->address->no_spare.cause);
-    if (!view->session->force && difference != NULL)
-        return hf_error_new(HF_REFUSED, "refused (--force overrides): %s\nhint: %s", difference->message,
-                            difference->remedy);
-    if (!view->session->force &&
-        (target->replay_lag_bytes > REPLAY_LAG_LIMIT ||
-         (target->replay_lag_bytes > 0 &&
-          status_database_problem(view->database, view->database->primary, DATABASE_LAG) != NULL &&
-          view->database->n_nodes == 2)))
-        return hf_error_new(HF_REFUSED,
-                            "refused (--force overrides): the replay on %s lags, and writes would stop until "
-                            "it has caught up",
-                            name);
-    return NULL;
+    return view->session->force
+               ? NULL
+               : hf_error_wrap(switchover_find_risk(view, target), "refused (--force overrides)");
 }
 
 /* Unlike `resource clear', this leaves the administrator's bans alone. */

@@ -77,7 +77,7 @@ settings() {
 
     story "work on the stopped primary ends the grant"
     check "stop" hf n1 --wait=60 resource stop db-clone
-    check "single-user mode" as_postgres n1 "echo 'create table repaired ()' | $bin/postgres --single -D $data postgres"
+    check "single-user mode" as_postgres n1 "echo 'create table repaired ()' | $bin/postgres --single -D $data -c synchronous_commit=local postgres"
     within 30 "n2 has no grant" exits 1 is_granted n1 n2
     check "start" hf n1 --wait=60 resource start db-clone
     serves n1 n2
@@ -425,6 +425,7 @@ catalogs() {
 }
 
 sessions() {
+    local file
     story "the superuser's defaults do not affect the agent"
     sql n1 "create user shop; grant all on rows to shop; alter role postgres set exit_on_error = on; alter role postgres set role = shop"
     check "switchover" hf n1 postgres switchover
@@ -434,6 +435,14 @@ sessions() {
     check "the defaults are removed" sql n2 'set role none; alter role postgres reset role; alter role postgres reset all'
     check "the standby starts" hf n2 node online n1
     back_to_n1
+
+    story "the standby's configuration belongs to root"
+    for file in postgresql.auto.conf postgresql.conf; do
+        on n2 chown root "$data/$file"
+        within 30 "$file prevents a failover" prints 'not possible, because n2 cannot be promoted' hf n1 postgres status
+        check "a switchover is refused" says "$file" hf n1 postgres switchover
+        on n2 chown postgres "$data/$file"
+    done
 
     story "the database postgres is closed"
     as_postgres n1 "$bin/psql -qc 'alter database postgres allow_connections false' template1"
