@@ -55,7 +55,10 @@ static struct hf_error *access_create_role(struct sql *sql, const char *password
 
     if (same(PQdb(sql->connection), "template1"))
         return hf_error_new(HF_FAILED, "cannot set up the role %s without the database postgres", role);
-    if (!sql_run(sql, "SELECT FROM pg_roles WHERE rolname = '%s'", role))
+    if (!sql_run(sql,
+                 "SET synchronous_commit = local; SET default_transaction_read_only = off; "
+                 "SELECT FROM pg_roles WHERE rolname = '%s'",
+                 role))
         return sql_failure(sql);
     verifier = PQencryptPasswordConn(sql->connection, password, role, "scram-sha-256");
     is_done =

@@ -24,8 +24,8 @@ enum {
     SPARE_BYTES = 32 * MEGABYTE
 };
 
-/* The agent's session overrides this setting, so its value comes from the files. */
-#define IS_READ_ONLY                                                                                         \
+/* A promotion reloads the files. */
+#define FILES_SAY_READ_ONLY                                                                                  \
     "coalesce((SELECT setting ~* '^(on|t|y|1)' FROM pg_file_settings WHERE lower(name) = "                   \
     "'default_transaction_read_only' ORDER BY seqno DESC LIMIT 1), false)"
 
@@ -148,7 +148,9 @@ static void observe_service(struct observation *seen, const struct senders *send
         PROBLEM(seen, DATABASE_NOT_SERVING,
                 "the primary on %s has no free connection for ordinary users; hint: see pg_stat_activity",
                 pg->node);
-    else if (SQL_HOLDS(sql, "SELECT " IS_READ_ONLY))
+    else if (SQL_HOLDS(sql,
+                       "SELECT setting = 'on' FROM pg_settings WHERE name = 'default_transaction_read_only' "
+                       "AND source NOT IN ('user', 'database', 'database user')"))
         PROBLEM(seen, DATABASE_NOT_SERVING, "the primary on %s is configured to be read-only; hint: run %s",
                 pg->node, instance_command(pg, "set", "default_transaction_read_only=off"));
 }
@@ -243,13 +245,14 @@ static void observe_slots(struct observation *seen)
                 seen->pg->node);
 }
 
-/* This session has its own synchronous_commit, so the configured value comes from the files. */
+/* The files count too, because the agent may reload them at any time. */
 static void observe_durability(struct observation *seen)
 {
     struct sql *sql = seen->sql;
 
     sql_run(sql, "SELECT setting FROM ("
                  "SELECT 'fsync=' || current_setting('fsync') "
+                 "UNION ALL SELECT 'synchronous_commit=' || current_setting('synchronous_commit') "
                  "UNION ALL (SELECT 'synchronous_commit=' || setting FROM pg_file_settings WHERE lower(name) "
                  "= 'synchronous_commit' ORDER BY seqno DESC LIMIT 1) "
                  "UNION ALL SELECT unnest(setconfig) || ' for a role or database' FROM pg_db_role_setting) "
@@ -307,15 +310,17 @@ static void observe_shared_settings(struct observation *seen)
             "shared_preload_libraries, ssl, wal_level}'::text[]) AS name "
             "UNION ALL SELECT 'listen_addresses', (current_setting('listen_addresses') ~ "
             "'[*]|0.0.0.0')::text "
-            "UNION ALL SELECT 'default_transaction_read_only', " IS_READ_ONLY "::text "
+            "UNION ALL SELECT 'default_transaction_read_only', " FILES_SAY_READ_ONLY "::text "
             "UNION ALL SELECT '" DATABASE_SLOTS_DIGEST
             "', coalesce(string_agg(slot_name, ' ' ORDER BY slot_name), '') "
             "FROM pg_replication_slots AS slot WHERE NOT temporary AND to_json(slot)->>'failover' = 'true' "
             "AND to_json(slot)->>'invalidation_reason' IS NULL "
-            "UNION ALL SELECT 'pg_hba.conf', coalesce(string_agg(DISTINCT (type, database, user_name, "
-            "address, netmask, auth_method)::text, ''), '') "
-            "FROM pg_hba_file_rules WHERE type <> 'local' AND NOT database <@ '{replication}' AND "
-            "user_name <> '{\"%s\"}') AS settings (name, value)",
+            "UNION ALL SELECT 'pg_hba.conf', coalesce(string_agg(rule, '' ORDER BY place), '') FROM ("
+            "SELECT (type, database, user_name, address, netmask, auth_method, options)::text, "
+            "min(ordinality) "
+            "FROM pg_hba_file_rules() WITH ORDINALITY WHERE type <> 'local' AND NOT database <@ "
+            "'{replication}' "
+            "AND user_name <> '{\"%s\"}' GROUP BY 1) AS rules (rule, place)) AS settings (name, value)",
             seen->pg->replication_user))
         FACT_WRITE(seen->facts, FACT_DATABASE_SETTINGS, seen->pg->id, sql_text(seen->sql, 0, 0));
 }

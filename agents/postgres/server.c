@@ -22,13 +22,14 @@ enum { LOG_TAIL = 4096, LINGER_MS = 2000, QUIT_MS = 2000, INODE_TEXT = 48, LOCKE
 
 #define NOTE_LOCKED "locked"
 
-/* Settings of a role or a database must not affect the agent's statements. */
+/* Settings of a role or a database must not affect the agent's statements.  Those about writes stay, so that
+ * the agent sees what clients get. */
 #define SESSION_OPTIONS                                                                                      \
-    "-csearch_path=pg_catalog -cstatement_timeout=0 -cidle_session_timeout=0 "                               \
-    "-cdefault_transaction_read_only=off -cdefault_transaction_isolation=read\\\\ committed "                \
-    "-csynchronous_commit=local -clog_statement=none -cjit=off -crole=none -clock_timeout=0 "                \
-    "-cstandard_conforming_strings=on -cexit_on_error=off "                                                  \
-    "-cmax_parallel_workers_per_gather=0 -ctemp_file_limit=-1 -csession_replication_role=replica"
+    "-crole=none -csearch_path=pg_catalog -cstatement_timeout=0 -cidle_session_timeout=0 -clock_timeout=0 "  \
+    "-cdefault_transaction_isolation=read\\\\ committed -cstandard_conforming_strings=on "                   \
+    "-cexit_on_error=off "                                                                                   \
+    "-clog_statement=none -cjit=off -cmax_parallel_workers_per_gather=0 -ctemp_file_limit=-1 "               \
+    "-csession_replication_role=replica"
 
 static const char *server_line(const struct instance *pg, int number)
 {

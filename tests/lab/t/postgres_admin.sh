@@ -425,7 +425,7 @@ catalogs() {
 }
 
 sessions() {
-    local file
+    local file n
     story "the superuser's defaults do not affect the agent"
     sql n1 "create user shop; grant all on rows to shop; alter role postgres set exit_on_error = on; alter role postgres set role = shop"
     check "switchover" hf n1 postgres switchover
@@ -443,6 +443,19 @@ sessions() {
         check "a switchover is refused" says "$file" hf n1 postgres switchover
         on n2 chown postgres "$data/$file"
     done
+
+    story "a reload is forgotten"
+    check "set" hf n1 postgres set synchronous_commit=local default_transaction_read_only=on
+    as_postgres n1 "sed -i '/synchronous_commit/d; /read_only/d' $data/postgresql.auto.conf"
+    check "the running value is reported" prints 'n1 has synchronous_commit=local' hf n1 postgres status
+    check "and so is the other" prints 'n1 is configured to be read-only' hf n1 postgres status
+    check "reset" hf n1 postgres set synchronous_commit=DEFAULT default_transaction_read_only=DEFAULT
+
+    story "the same client rules in another order"
+    as_postgres n1 "echo 'host all nobody all reject' >>$data/pg_hba.conf"
+    as_postgres n2 "sed -i '1i host all nobody all reject' $data/pg_hba.conf"
+    check "that is reported" prints 'differs from the primary in pg_hba.conf' hf n1 postgres status
+    for n in n1 n2; do as_postgres $n "sed -i /nobody/d $data/pg_hba.conf"; done
 
     story "the database postgres is closed"
     as_postgres n1 "$bin/psql -qc 'alter database postgres allow_connections false' template1"
