@@ -70,7 +70,7 @@ static const char *find_former_id(const xmlNode *before, const xmlNode *after, c
     return may_have_had_other_id(before, after) ? NULL : hf_xml_get(added, "id");
 }
 
-/* Without any attributes, the database counts as new, so all nodes must be heard before a promotion. */
+/* Without any attributes, the database counts as new, so all nodes must answer before a promotion. */
 static void copy_attributes(const xmlNode *before, const char *from, xmlNode *after, const char *to,
                             bool keeps_grant)
 {
