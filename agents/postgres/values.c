@@ -1,7 +1,9 @@
 /* values.c - see values.h. */
 #include "agents/postgres/values.h"
 
+#include <fcntl.h>
 #include <strings.h>
+#include <unistd.h>
 
 #include "agents/postgres/server.h"
 
@@ -65,6 +67,18 @@ static struct hf_error *check_conflicts(const struct instance *pg, const struct 
     return NULL;
 }
 
+static bool names_unreadable_file(const struct instance *pg, const struct setting *setting)
+{
+    static const char *const files[] = {"hba_file", "ssl_ca_file", "ssl_cert_file", "ssl_crl_file",
+                                        "ssl_key_file"};
+    const char *path = *setting->value == '/' ? setting->value : instance_path(pg, setting->value);
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(files); i++)
+        if (strcasecmp(setting->name, files[i]) == 0)
+            return faccessat(AT_FDCWD, path, R_OK, AT_EACCESS) != 0;
+    return false;
+}
+
 struct hf_error *values_check(const struct instance *pg, const struct setting *setting)
 {
     struct hf_error *error = settings_check(pg, TEXT(pg, "%s=%s", setting->name, setting->value));
@@ -72,6 +86,8 @@ struct hf_error *values_check(const struct instance *pg, const struct setting *s
     if (error == NULL && breaks_replication(pg, setting))
         return hf_error_new(HF_REFUSED, "%s=%s would keep standbys or clients from connecting", setting->name,
                             setting->value);
+    if (error == NULL && names_unreadable_file(pg, setting))
+        return hf_error_new(HF_REFUSED, "the user %s cannot read %s", pg->user, setting->value);
     if (error == NULL)
         error = check_conflicts(pg, setting);
     return error != NULL ? error : check_libraries(pg, setting);

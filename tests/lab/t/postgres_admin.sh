@@ -39,6 +39,7 @@ commands() {
     check "an unknown name is refused" says unrecognized hf n1 postgres set wrok_mem=8MB
     check "an invalid value is refused" says 'invalid value' hf n1 postgres set work_mem=much
     check "a conflict is refused" says 'would not start' hf n1 postgres set max_connections=3
+    check "a missing file is refused" says 'cannot read' hf n1 postgres set ssl_cert_file=missing
     check "a missing library is refused" says 'could not access' hf n1 postgres set 'shared_preload_libraries=auto_explain, missing'
     check "a setting of the agent is refused" says controls hf n1 postgres set Synchronous_Standby_Names=
     check "text stays text" hf n1 postgres set "shop.motto=it's \\ <b>" max_connections=120
