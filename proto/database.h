@@ -12,6 +12,7 @@
 
 #define DATABASE_HELPER HF_LIBEXECDIR "/holdfast-postgres"
 #define DATABASE_USUAL_ID "db"
+#define DATABASE_USUAL_ROLE "holdfast_replication"
 
 /* The formats of a database's node attributes, and the values of its promotion score. */
 #define DATABASE_SCORE "master-%s"

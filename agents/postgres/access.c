@@ -57,9 +57,14 @@ static struct hf_error *access_create_role(struct sql *sql, const char *password
         return hf_error_new(HF_FAILED, "cannot set up the role %s without the database postgres", role);
     if (!sql_run(sql,
                  "SET synchronous_commit = local; SET default_transaction_read_only = off; "
-                 "SELECT FROM pg_roles WHERE rolname = '%s'",
+                 "SELECT rolsuper OR NOT rolreplication FROM pg_roles WHERE rolname = '%s'",
                  role))
         return sql_failure(sql);
+    if (sql_flag(sql, 0, 0) && !same(role, DATABASE_USUAL_ROLE))
+        return hf_error_new(
+            HF_REFUSED,
+            "the role %s exists, and is not only for replication\nhint: choose another replication_user",
+            role);
     verifier = PQencryptPasswordConn(sql->connection, password, role, "scram-sha-256");
     is_done =
         verifier != NULL &&

@@ -15,8 +15,6 @@
 #include "daemon/cib/databases.h"
 #include "proto/conf/corosync_conf.h"
 
-#define USUAL_ROLE "holdfast_replication"
-
 /* With an infinite score, the standby's node could not take the VIP until corosync had noticed a failure. */
 #define VIP_SCORE "10000:"
 
@@ -145,7 +143,7 @@ static struct hf_error *form_list_values(const struct crm_edit *edit, const stru
                              "only root on a node can look for the database\nhint: add pgdata=DIRECTORY");
     hf_buf_puts(values, found != NULL ? found : "");
     database_answer_put(values, "nodes", "%s", nodes);
-    database_answer_put(values, "replication_user", USUAL_ROLE);
+    database_answer_put(values, "replication_user", DATABASE_USUAL_ROLE);
     return error;
 }
 
@@ -315,7 +313,7 @@ bool postgres_form_propose(struct crm_edit *edit, xmlNode *primitive, struct hf_
         hf_buf_printf(line, "/%s", cib_parameter(vip, "cidr_netmask"));
     for (size_t i = 0; i < HF_ARRAY_LENGTH(parameters); i++)
         form_print_pair(line, parameters[i], cib_parameter(primitive, parameters[i]),
-                        strcmp(parameters[i], "replication_user") == 0 ? USUAL_ROLE : "");
+                        strcmp(parameters[i], "replication_user") == 0 ? DATABASE_USUAL_ROLE : "");
     form_print_pair(line, "nic", cib_parameter(vip, "nic"), "");
     form_print_pair(line, "gated", unit_service_is_gated(primitive) ? "true" : "false", "true");
     form_print_pair(line, "id", hf_xml_get(primitive, "id"), DATABASE_USUAL_ID);
