@@ -95,13 +95,14 @@ static void read_standby(const struct status_report *report, struct status_datab
         database->successor = standby;
 }
 
-bool status_database_address_is_stuck(const struct status_database *database)
+const char *status_database_address_obstacle(const struct status_database *database)
 {
     const struct sched_service *address = database->address;
 
-    return address != NULL && address->no_spare.cause != NULL && database->successor != NULL &&
-           database->service->no_spare.cause == NULL &&
-           status_database_node(database, address->node) == database->primary;
+    if (address == NULL || database->successor == NULL || database->service->no_spare.cause != NULL ||
+        status_database_node(database, address->node) != database->primary)
+        return NULL;
+    return address->unmanaged.cause != NULL ? address->unmanaged.cause : address->no_spare.cause;
 }
 
 static const char *find_obstacle(const struct status_report *report, const struct status_database *database)
@@ -124,9 +125,9 @@ static const char *find_obstacle(const struct status_report *report, const struc
     if (!observed_reaches_majority(report, successor->name, database->primary->node->name))
         return hf_arena_printf(report->arena, "%s would not reach a majority of the lock servers",
                                successor->name);
-    if (status_database_address_is_stuck(database))
-        return hf_arena_printf(report->arena, "%s could not follow: %s", database->address->id,
-                               database->address->no_spare.cause);
+    if (status_database_address_obstacle(database) != NULL)
+        return hf_arena_printf(report->arena, "%s may not follow: %s", database->address->id,
+                               status_database_address_obstacle(database));
     return database->service->no_spare.cause;
 }
 

@@ -55,7 +55,7 @@ const struct status_database_node *status_database_node(const struct status_data
                                                         const char *name);
 const char *status_database_problem(const struct status_database *database,
                                     const struct status_database_node *node, enum database_problem problem);
-/* Whether the database could move to its successor, but its address could not. */
-bool status_database_address_is_stuck(const struct status_database *database);
+/* Returns why the address may stay behind if the database moves to its successor, or NULL. */
+const char *status_database_address_obstacle(const struct status_database *database);
 
 #endif

@@ -21,9 +21,9 @@ static struct hf_error *switchover_find_risk(const struct postgres_view *view,
     const struct status_database *database = view->database;
     const char *name = target->node->name;
 
-    if (status_database_address_is_stuck(database))
-        return hf_error_new(HF_REFUSED, "%s could not follow: %s", database->address->id,
-                            database->address->no_spare.cause);
+    if (status_database_address_obstacle(database) != NULL)
+        return hf_error_new(HF_REFUSED, "%s may not follow: %s", database->address->id,
+                            status_database_address_obstacle(database));
     for (size_t i = 0; i < HF_ARRAY_LENGTH(risks); i++) {
         const struct finding *finding =
             findings_find(&view->snapshot.report->findings, risks[i], view->id, name);

@@ -120,7 +120,8 @@ static void find_for_service(const struct status_report *report, const struct sc
                          "%s is on %s, where %s is not %s", name, service->node, service->alone.on,
                          status_databases_find(&report->databases, service->alone.on) != NULL ? "promoted"
                                                                                               : "running"),
-            &service->alone);
+            service->unmanaged.cause != NULL && service->alone.kind == SCHED_CAUSE_OTHER ? &service->unmanaged
+                                                                                         : &service->alone);
     else if (service->unmanaged.cause != NULL)
         evidence_explain(findings,
                          findings_add(findings, FINDING_RESOURCE_UNMANAGED,

@@ -257,9 +257,20 @@ obstacles() {
 
     story "the VIP cannot follow the primary"
     check "ban" hf n1 --wait=60 resource ban db-vip-clone n2
-    check "status says so" prints 'not possible.*could not follow' hf n1 postgres status
-    check "a switchover is refused" says 'could not follow' hf n1 postgres switchover
+    check "status says so" prints 'not possible.*may not follow' hf n1 postgres status
+    check "a switchover is refused" says 'may not follow' hf n1 postgres switchover
     check "clear" hf n1 --wait=60 resource clear db-vip-clone
+    check "maintenance" hf n1 --wait=60 resource maintenance db-vip-clone on
+    check "a switchover is refused" says 'may not follow' hf n1 postgres switchover
+    check "it ends" hf n1 --wait=60 resource maintenance db-vip-clone off
+
+    story "an application's role is named as replication_user"
+    sql n1 'create user app'
+    check "set" hf n1 --wait=60 resource param db set replication_user app
+    within 30 "that is reported" reports n1 'role app exists'
+    equal "the role is unchanged" f "$(sql n1 "select rolreplication from pg_roles where rolname = 'app'")"
+    check "it is corrected" hf n1 --wait=60 resource param db set replication_user holdfast_replication
+    serves n1 n2
 
     story "only the reserved connections are free"
     sql n1 'create user idler'
