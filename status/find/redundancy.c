@@ -123,14 +123,15 @@ static void find_for_service(const struct status_report *report, const struct sc
             service->unmanaged.cause != NULL && service->alone.kind == SCHED_CAUSE_OTHER ? &service->unmanaged
                                                                                          : &service->alone);
     else if (service->unmanaged.cause != NULL)
-        evidence_explain(findings,
-                         findings_add(findings, FINDING_RESOURCE_UNMANAGED,
-                                      service->is_critical ? SEVERITY_DEGRADED : SEVERITY_INFO, service->id,
-                                      NULL, "%s would not be %s", service->id,
-                                      status_vip_has_backup(vip)
-                                          ? "restarted, although its address still fails over"
-                                          : "recovered after a failure"),
-                         &service->unmanaged);
+        evidence_explain(
+            findings,
+            findings_add(findings, FINDING_RESOURCE_UNMANAGED,
+                         service->is_critical ? SEVERITY_DEGRADED : SEVERITY_INFO, service->id, NULL,
+                         "%s would not be %s", service->id,
+                         status_vip_has_backup(vip)
+                             ? "restarted, although its address still fails over if its node is lost"
+                             : "recovered after a failure"),
+            &service->unmanaged);
     else if (service->no_restart.cause != NULL)
         evidence_explain(findings,
                          findings_add(findings, FINDING_NO_FAILOVER,
