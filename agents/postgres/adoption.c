@@ -34,19 +34,10 @@ static const char *adoption_debian_data(const struct instance *pg, const char *c
                             (int)strtol(config + strlen("/etc/postgresql/"), NULL, 10), "data_directory");
 }
 
-static int adoption_installed_version(const struct instance *pg, int wanted)
-{
-    const char *output = "";
-
-    hf_error_free(
-        INSTANCE_RUN(pg, &output, TEXT(pg, "%s/postgres", instance_bindir(pg, wanted)), "--version"));
-    return (int)strtol(output + strcspn(output, "0123456789"), NULL, 10);
-}
-
 static struct hf_error *adoption_choose_directory(struct instance *pg)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf found = {0};
-    int count = 0, version = adoption_installed_version(pg, 0);
+    int count = 0, version = instance_installed_version(pg, 0);
 
     if (version == 0)
         return hf_error_new(HF_REFUSED, "PostgreSQL is not installed on %s\nhint: install it, or set bindir",
@@ -130,7 +121,7 @@ struct hf_error *adoption_inspect(struct instance *pg, const char *given, struct
 {
     const char *demanded = parameters_from_text(pg, given, "version");
     int wanted = demanded != NULL ? (int)strtol(demanded, NULL, 10) : instance_version(pg),
-        version = adoption_installed_version(pg, wanted);
+        version = instance_installed_version(pg, wanted);
     struct hf_error *error = parameters_validate(pg);
     struct copy copy;
 

@@ -10,8 +10,8 @@
 
 #include "agents/postgres/access.h"
 #include "agents/postgres/candidacy.h"
-#include "agents/postgres/files.h"
 #include "agents/postgres/job.h"
+#include "agents/postgres/machine.h"
 #include "agents/postgres/notes.h"
 #include "agents/postgres/parameters.h"
 #include "agents/postgres/primary.h"
@@ -21,7 +21,7 @@
 #include "lib/print.h"
 #include "lib/xml.h"
 
-enum { OLDEST_VERSION = 14, JOB_TIMEOUT_MS = 300000 };
+enum { JOB_TIMEOUT_MS = 300000 };
 
 static const char *variable_or(const char *name, const char *fallback)
 {
@@ -56,29 +56,11 @@ static int validate_parameters(const struct instance *pg)
 
 static int validate_machine(const struct instance *pg)
 {
-    static const char *const programs[] = {"postgres", "pg_basebackup", "pg_controldata", "pg_rewind"};
-    int code = validate_parameters(pg), version = instance_version(pg);
+    int code = validate_parameters(pg);
+    struct hf_error *error = code == RUNNER_OCF_OK ? machine_check(pg) : NULL;
 
-    if (code != RUNNER_OCF_OK)
-        return code;
-    if (instance_find_node(pg, pg->node) == NULL)
-        return REFUSE(pg, RUNNER_OCF_INVALID_PARAM,
-                      "%s is not in nodes\nhint: add it, or ban the clone from this node", pg->node);
-    if (!pg->has_account)
-        return REFUSE(pg, RUNNER_OCF_NOT_INSTALLED, "the user %s does not exist\nhint: install PostgreSQL",
-                      pg->user);
-    if (version != 0 && version < OLDEST_VERSION)
-        return REFUSE(pg, RUNNER_OCF_NOT_INSTALLED, "%s is older than PostgreSQL %d", pg->pgdata,
-                      OLDEST_VERSION);
-    for (size_t i = 0; i < HF_ARRAY_LENGTH(programs); i++)
-        if (!files_exist(instance_program(pg, programs[i])))
-            return REFUSE(pg, RUNNER_OCF_NOT_INSTALLED,
-                          "%s is missing\nhint: install PostgreSQL, or set bindir",
-                          instance_program(pg, programs[i]));
-    if (data_is_database(copy_inspect(pg).kind) && !files_exist(pg->config))
-        return REFUSE(pg, RUNNER_OCF_INVALID_PARAM, "%s does not exist\nhint: set the parameter config",
-                      pg->config);
-    return RUNNER_OCF_OK;
+    return outcome(pg, error, code,
+                   hf_error_kind(error) == HF_USAGE ? RUNNER_OCF_INVALID_PARAM : RUNNER_OCF_NOT_INSTALLED);
 }
 
 /* --- actions --- */

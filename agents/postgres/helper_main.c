@@ -9,6 +9,7 @@
 
 #include "agents/postgres/access.h"
 #include "agents/postgres/adoption.h"
+#include "agents/postgres/machine.h"
 #include "agents/postgres/notes.h"
 #include "agents/postgres/observe.h"
 #include "agents/postgres/orders.h"
@@ -68,6 +69,7 @@ static const struct question {
     {"restart", true, order_restart, NULL},
     {"reinit", true, order_reinit, NULL},
     {"prefer", true, order_prefer, NULL},
+    {"review", true, NULL, machine_review},
     {"discover", true, NULL, adoption_discover},
     {"inspect", true, NULL, adoption_inspect},
     {"prepare-primary", true, NULL, adoption_prepare_primary},

@@ -130,6 +130,15 @@ const char *instance_bindir(const struct instance *pg, int version)
     return "/usr/bin";
 }
 
+int instance_installed_version(const struct instance *pg, int wanted)
+{
+    const char *output = "";
+
+    hf_error_free(
+        INSTANCE_RUN(pg, &output, TEXT(pg, "%s/postgres", instance_bindir(pg, wanted)), "--version"));
+    return (int)strtol(output + strcspn(output, "0123456789"), NULL, 10);
+}
+
 const char *instance_program(const struct instance *pg, const char *name)
 {
     return TEXT(pg, "%s/%s", instance_bindir(pg, instance_version(pg)), name);

@@ -75,6 +75,8 @@ const char *instance_path(const struct instance *pg, const char *name);
 int instance_version(const struct instance *pg);
 /* Returns the directory of the programs of a major version, or of the newest one if version is 0. */
 const char *instance_bindir(const struct instance *pg, int version);
+/* Returns the major version of the programs in that directory, or 0. */
+int instance_installed_version(const struct instance *pg, int wanted);
 /* Returns the path of one of PostgreSQL's programs. */
 const char *instance_program(const struct instance *pg, const char *name);
 /* Returns NULL if the node is not in the parameter `nodes'. */

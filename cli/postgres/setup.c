@@ -183,19 +183,6 @@ static struct hf_error *setup_database(const struct setup *setup)
                       setup->pgdata, setup->local);
 }
 
-/* A typing error in pgdata would otherwise stop the database. */
-static struct hf_error *setup_check_move(const struct setup *setup, const char *old_pgdata)
-{
-    const struct status_database *database = status_databases_find(&setup->report->databases, setup->id);
-
-    if (database == NULL || database->primary == NULL || setup->session->force)
-        return NULL;
-    return hf_error_new(HF_REFUSED,
-                        "refused (--force overrides): %s is running in %s\nhint: run 'holdfast resource stop "
-                        "%s' before you change pgdata",
-                        setup->id, old_pgdata, database->clone);
-}
-
 struct hf_error *postgres_setup(struct session *session, const xmlNode *before, const xmlNode *after)
 {
     CIB_EACH_DATABASE (primitive, after) {
@@ -206,20 +193,17 @@ struct hf_error *postgres_setup(struct session *session, const xmlNode *before, 
                               .id = hf_xml_get_or(primitive, "id", ""),
                               .pgdata = cib_parameter(primitive, "pgdata"),
                               .given = &given};
-        const xmlNode *old = cib_database(before, setup.id);
-        const char *old_pgdata = cib_parameter(old, "pgdata");
         struct hf_error *error;
 
         if (session->file != NULL || session->dry_run || setup.pgdata == NULL ||
-            cib_parameter(primitive, "replication_user") == NULL ||
-            (old != NULL && (old_pgdata == NULL || strcmp(old_pgdata, setup.pgdata) == 0)))
+            cib_parameter(primitive, "replication_user") == NULL || cib_database(before, setup.id) != NULL)
             continue;
         error = snapshot_take(session, &snapshot);
         if (error != NULL)
             return error;
         setup.report = snapshot.report;
         setup.local = snapshot.report->input.local_node;
-        error = old != NULL ? setup_check_move(&setup, old_pgdata) : setup_database(&setup);
+        error = setup_database(&setup);
         if (error != NULL)
             return error;
     }

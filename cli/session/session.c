@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "cli/apply/operational.h"
+#include "cli/postgres/review.h"
 #include "cli/postgres/scores.h"
 #include "cli/session/changes.h"
 #include "cli/session/merge.h"
@@ -429,6 +430,8 @@ static struct hf_error *review_change(struct session *session, xmlDoc *before, x
 
     if (error == NULL)
         error = review_versions(session, before, after);
+    if (error == NULL)
+        error = postgres_review(session, configuration_of(before), configuration_of(after));
     if (error == NULL)
         refusal = gated_refuse_storage(configuration_of(before), configuration_of(after));
     if (refusal != NULL)

@@ -25,6 +25,7 @@ back_to_n1() {
 }
 
 commands() {
+    local slip
     story "the setup"
     equal "the role is no superuser" "f|t" "$(sql n1 "select rolsuper, rolreplication from pg_roles where rolname = 'holdfast_replication'")"
     equal "the standby uses it" holdfast_replication "$(sql n1 'select usename from pg_stat_replication')"
@@ -34,6 +35,12 @@ commands() {
     check "the web page is switched on" hf n1 web on --listen all --public
     within 30 "it shows the standby" prints 'can fail over to n2.*n2<td>standby<td>[0-9]+<td>synchronous' on client curl -ksm 5 https://n1:7480/
     check "it is switched off" hf n1 web off
+
+    story "parameters with which the servers would not start"
+    for slip in pgdata=/var/lib/postgresql/ah bindir=/usr/lib config=/etc/hosts logfile=/var/log/db.log port=543 user=nobody; do
+        check "$slip is refused" says 'cannot restart' hf n1 resource param db set "${slip%=*}" "${slip#*=}"
+    done
+    check "a second primary is refused" says 'only one primary' hf n1 resource meta db-clone set promoted-max 2
 
     story "settings"
     check "an unknown name is refused" says unrecognized hf n1 postgres set wrok_mem=8MB

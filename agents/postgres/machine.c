@@ -1,0 +1,89 @@
+/* machine.c - see machine.h. */
+#include "agents/postgres/machine.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <netinet/in.h>
+#include <unistd.h>
+
+#include "agents/postgres/copy.h"
+#include "agents/postgres/files.h"
+#include "agents/postgres/notes.h"
+#include "agents/postgres/parameters.h"
+#include "agents/postgres/server.h"
+#include "agents/postgres/settings.h"
+
+enum { OLDEST_VERSION = 14 };
+
+struct hf_error *machine_check(const struct instance *pg)
+{
+    static const char *const programs[] = {"postgres", "pg_basebackup", "pg_controldata", "pg_rewind"};
+    int version = instance_version(pg);
+
+    if (instance_find_node(pg, pg->node) == NULL)
+        return hf_error_new(HF_USAGE, "%s is not in nodes\nhint: add it, or ban the clone from this node",
+                            pg->node);
+    if (!pg->has_account)
+        return hf_error_new(HF_REFUSED, "the user %s does not exist\nhint: install PostgreSQL", pg->user);
+    if (version != 0 && version < OLDEST_VERSION)
+        return hf_error_new(HF_REFUSED, "%s is older than PostgreSQL %d", pg->pgdata, OLDEST_VERSION);
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(programs); i++)
+        if (!files_exist(instance_program(pg, programs[i])))
+            return hf_error_new(HF_REFUSED, "%s is missing\nhint: install PostgreSQL, or set bindir",
+                                instance_program(pg, programs[i]));
+    if (data_is_database(copy_inspect(pg).kind) && !files_exist(pg->config))
+        return hf_error_new(HF_USAGE, "%s does not exist\nhint: set the parameter config", pg->config);
+    return NULL;
+}
+
+/* A missing directory is created at the start. */
+static bool machine_can_log(const struct instance *pg)
+{
+    const char *path = files_exist(pg->logfile) ? pg->logfile : files_parent(pg, pg->logfile);
+
+    return !files_exist(TEXT(pg, "%s/.", pg->logfile)) &&
+           (faccessat(AT_FDCWD, path, W_OK, AT_EACCESS) == 0 || errno == ENOENT);
+}
+
+static struct hf_error *machine_check_port(const struct instance *pg)
+{
+    const struct sockaddr_in address = {.sin_family = AF_INET,
+                                        .sin_port = htons((uint16_t)strtoul(pg->port, NULL, 10))};
+    int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+    struct hf_error *error = NULL;
+
+    if (fd < 0)
+        return NULL;
+    setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &(int){1}, sizeof(int));
+    if (bind(fd, (const struct sockaddr *)&address, sizeof(address)) != 0)
+        error = hf_error_errno(errno, "cannot listen on port %s", pg->port);
+    close(fd);
+    return error;
+}
+
+struct hf_error *machine_review(struct instance *pg, const char *given, struct hf_buf *answer)
+{
+    const char *running = note_get(pg, NOTE_PARAMETERS),
+               *pgdata = parameters_from_text(pg, running, "pgdata");
+    struct hf_error *error;
+
+    if (pgdata == NULL || !note_exists(pg, NOTE_DIRECTORY))
+        return NULL;
+    if (!same(pgdata, pg->pgdata))
+        return hf_error_new(HF_REFUSED,
+                            "PostgreSQL is running in %s\nhint: stop the resource before you change pgdata",
+                            pgdata);
+    error = machine_check(pg);
+    if (error != NULL)
+        return error;
+    if (instance_version(pg) == 0)
+        return hf_error_new(HF_REFUSED, "the user %s cannot read %s", pg->user, pgdata);
+    if (instance_installed_version(pg, instance_version(pg)) != instance_version(pg))
+        return hf_error_new(HF_REFUSED, "%s is not PostgreSQL %d", instance_program(pg, "postgres"),
+                            instance_version(pg));
+    if (!machine_can_log(pg))
+        return hf_error_new(HF_REFUSED, "the user %s cannot write to %s", pg->user, pg->logfile);
+    if (!same(parameters_from_text(pg, running, "port"), pg->port))
+        error = machine_check_port(pg);
+    return error != NULL ? error : settings_check(pg, NULL);
+}

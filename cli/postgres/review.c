@@ -1,0 +1,75 @@
+/* review.c - see review.h. */
+#include "cli/postgres/review.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "cli/postgres/helpers.h"
+#include "daemon/cib/databases.h"
+
+static long review_promoted_max(const xmlNode *primitive)
+{
+    const char *value = cib_meta(primitive, "promoted-max");
+
+    return value != NULL ? strtol(value, NULL, 10) : 1;
+}
+
+static bool review_needs_restart(const xmlNode *old, const xmlNode *new)
+{
+    static const char *const names[] = {"bindir", "config", "logfile", "pgdata", "port", "user"};
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(names); i++) {
+        const char *before = cib_parameter(old, names[i]), *after = cib_parameter(new, names[i]);
+
+        if (before == NULL || after == NULL ? before != after : strcmp(before, after) != 0)
+            return true;
+    }
+    return false;
+}
+
+static struct hf_error *review_ask_nodes(struct session *session, const xmlNode *configuration,
+                                         const xmlNode *primitive)
+{
+    const char *id = hf_xml_get(primitive, "id");
+    HF_CLEANUP(hf_buf_free) struct hf_buf given = {0};
+
+    CIB_EACH_PAIR (pair, primitive, CIB_PARAMETERS)
+        database_answer_put(&given, pair.name, "%s", pair.value);
+    HF_XML_EACH (node, hf_xml_child(configuration, "nodes"), "node") {
+        const char *name = hf_xml_get_or(node, "uname", "");
+        struct hf_error *error = cib_database_has_node(primitive, name)
+                                     ? helpers_ask(session, name, id, "review", hf_buf_text(&given), NULL)
+                                     : NULL;
+
+        if (hf_error_kind(error) == HF_REFUSED)
+            return hf_error_wrap(error,
+                                 "refused (--force overrides): cannot restart %s with these parameters", id);
+        hf_error_free(error);
+    }
+    return NULL;
+}
+
+static struct hf_error *review_database(struct session *session, const xmlNode *configuration,
+                                        const xmlNode *old, const xmlNode *new)
+{
+    if (review_promoted_max(new) > 1 && review_promoted_max(old) <= 1)
+        return hf_error_new(HF_REFUSED, "refused (--force overrides): %s can have only one primary",
+                            hf_xml_get(new, "id"));
+    return review_needs_restart(old, new) ? review_ask_nodes(session, configuration, new) : NULL;
+}
+
+struct hf_error *postgres_review(struct session *session, const xmlNode *before, const xmlNode *after)
+{
+    struct hf_error *error = NULL;
+
+    if (session->force || session->file != NULL || session->dry_run || geteuid() != 0)
+        return NULL;
+    CIB_EACH_DATABASE (primitive, after) {
+        const xmlNode *old = cib_database(before, hf_xml_get_or(primitive, "id", ""));
+
+        if (error == NULL && cib_parameter(old, "replication_user") != NULL)
+            error = review_database(session, after, old, primitive);
+    }
+    return error;
+}
