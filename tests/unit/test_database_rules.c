@@ -44,14 +44,27 @@ static void test_proof(void **state)
 #define ANSWERS .is_present = true, .is_same_database = true
 #define RELIABLE ANSWERS, .proof = PROOF_VALID
 
-static void test_promotion(void **state)
+struct promotion_case {
+    const char *name;
+    struct candidate candidate;
+    struct testimony witness;
+    enum promotion expected;
+};
+
+static void expect_promotions(const struct promotion_case *cases, size_t count)
 {
-    static const struct {
-        const char *name;
-        struct candidate candidate;
-        struct testimony witness;
-        enum promotion expected;
-    } cases[] = {
+    for (size_t i = 0; i < count; i++) {
+        struct candidate candidate = cases[i].candidate;
+
+        candidate.witnesses = &cases[i].witness;
+        candidate.witness_count = 1;
+        EXPECT(cases[i].name, rules_promote(&candidate, &(size_t){0}), cases[i].expected);
+    }
+}
+
+static void test_promotion_of_standby(void **state)
+{
+    static const struct promotion_case cases[] = {
         {"a failover", {GRANTED}, {0}, PROMOTION_ALLOWED},
         {"an asynchronous standby", {STANDBY, INTACT}, {0}, PROMOTION_NOT_GRANTED},
         {"a restored standby",
@@ -90,7 +103,14 @@ static void test_promotion(void **state)
          {GRANTED},
          {RELIABLE, STANDBY, .has_more = true},
          PROMOTION_ALLOWED},
+    };
 
+    expect_promotions(cases, HF_ARRAY_LENGTH(cases));
+}
+
+static void test_promotion_of_primary(void **state)
+{
+    static const struct promotion_case cases[] = {
         {"the only copy", {PRIMARY, INTACT}, {0}, PROMOTION_ALLOWED},
         {"the only copy was restored",
          {PRIMARY, .proof = PROOF_REPLACED, .has_floor = true},
@@ -121,7 +141,14 @@ static void test_promotion(void **state)
          {PRIMARY, INTACT},
          {RELIABLE, PROMOTED_BY_HAND, .was_promoted = true},
          PROMOTION_ALLOWED},
+    };
 
+    expect_promotions(cases, HF_ARRAY_LENGTH(cases));
+}
+
+static void test_promotion_of_newcomer(void **state)
+{
+    static const struct promotion_case cases[] = {
         {"the standby was installed again",
          {PRIMARY, INTACT, .owns_floor = true},
          {.is_present = true, .is_successor = true},
@@ -151,7 +178,14 @@ static void test_promotion(void **state)
          {PROMOTED_BY_HAND, INTACT, .is_granted = true},
          {RELIABLE, PRIMARY, .has_more = true},
          PROMOTION_OTHER_HAS_MORE},
+    };
 
+    expect_promotions(cases, HF_ARRAY_LENGTH(cases));
+}
+
+static void test_forced_promotion(void **state)
+{
+    static const struct promotion_case cases[] = {
         {"force", {STANDBY, .is_forced = true}, {RELIABLE, PRIMARY, .has_more = true}, PROMOTION_ALLOWED},
         {"force on another node", {GRANTED}, {.is_forced = true}, PROMOTION_OTHER_FORCED},
         {"force without data", {.is_forced = true}, {0}, PROMOTION_NO_DATABASE},
@@ -161,13 +195,7 @@ static void test_promotion(void **state)
          PROMOTION_UNRECOVERED},
     };
 
-    for (size_t i = 0; i < HF_ARRAY_LENGTH(cases); i++) {
-        struct candidate candidate = cases[i].candidate;
-
-        candidate.witnesses = &cases[i].witness;
-        candidate.witness_count = 1;
-        EXPECT(cases[i].name, rules_promote(&candidate, &(size_t){0}), cases[i].expected);
-    }
+    expect_promotions(cases, HF_ARRAY_LENGTH(cases));
 }
 
 #define RELATED .kind = DATA_PRIMARY, .is_same_database = true, .shares_log = true
@@ -251,8 +279,13 @@ static void test_history(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(test_proof), cmocka_unit_test(test_promotion),
-                                       cmocka_unit_test(test_rejoin), cmocka_unit_test(test_choice),
+    const struct CMUnitTest tests[] = {cmocka_unit_test(test_proof),
+                                       cmocka_unit_test(test_promotion_of_standby),
+                                       cmocka_unit_test(test_promotion_of_primary),
+                                       cmocka_unit_test(test_promotion_of_newcomer),
+                                       cmocka_unit_test(test_forced_promotion),
+                                       cmocka_unit_test(test_rejoin),
+                                       cmocka_unit_test(test_choice),
                                        cmocka_unit_test(test_history)};
 
     return cmocka_run_group_tests(tests, NULL, NULL);
