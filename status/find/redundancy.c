@@ -207,9 +207,10 @@ static void find_past_failure(const struct status_failure *failure, int count, s
     bool is_warning = failure->rc == RUNNER_OCF_DEGRADED || failure->rc == RUNNER_OCF_DEGRADED_PROMOTED;
     bool flapping = count >= FLAPPING_FAILURES && count < FAILCOUNT_INFINITY;
     bool has_reason = failure->exit_reason != NULL && *failure->exit_reason != '\0';
-    const char *reason = has_reason            ? failure->exit_reason
-                         : failure->status > 0 ? failure->status_text
-                                               : failure->rc_text;
+    const char *reason = has_reason                     ? failure->exit_reason
+                         : failure->status > 0          ? failure->status_text
+                         : failure->rc == RUNNER_OCF_OK ? "it was running, but not in the expected role"
+                                                        : failure->rc_text;
     struct finding *finding =
         findings_add(findings, flapping ? FINDING_RESOURCE_FLAPPING : FINDING_OPERATION_FAILED,
                      flapping ? SEVERITY_DEGRADED : SEVERITY_INFO, failure->resource, failure->node,

@@ -92,7 +92,7 @@ static struct hf_buf *list_for(const struct status_report *report, const struct 
     const struct status_vip_node *vip = status_vip_on(status_vips_find(&report->vips, resource->id), node);
     const struct status_database *database = status_databases_find(&report->databases, resource->id);
 
-    if (resource->unseen)
+    if (resource->unseen || (resource->waiting && status_is_promoted(resource)))
         return &places->unseen;
     if (status_is_promoted(resource))
         return &places->promoted;

@@ -247,6 +247,12 @@ situation "it has reported nothing" 'down resource-waiting daemon-not-running' '
 situation "it may have promoted a database" 'down resource-waiting resource-waiting daemon-not-running' \
     'replicated pgsql && sed -i "/master-sql/d" cib.xml && settle && unattended "unknown heard"'
 says "may be promoted on n2"
+situation "a primary was demoted without the cluster" 'down resource-stopped (operation-failed)' \
+    'replicated pgsql && simulate --op-inject sql_monitor_1000@n1=0 && sed -i "/id=\"sql_monitor_1000\"/s/:0:xxxx/:8:xxxx/g" cib.xml'
+says "not in the expected role"
+situation "the primary's node is lost" 'down vip-not-served resource-waiting node-offline' \
+    'replicated pgsql && holdfast --force node attribute n1 set holdfast-parked sql && offline n1 && settle'
+says "may be promoted on n1"
 situation "a disk is full" 'degraded disk-error' 'attribute n2 holdfast-trouble-disk "a|b\&#10;c"'
 same "Nagios gets one line with one bar" "1 |" "$(holdfast status --nagios | wc -l) $(holdfast status --nagios | tr -cd '|')"
 
