@@ -86,9 +86,11 @@ static bool archive_offer_copy(struct sql *sql, const char *command, const char 
     return is_settled;
 }
 
+/* Each promotion leaves a partial segment, so the archive may have another one of that name. */
 static bool archive_is_inherited(const struct wal *wal, const char *path)
 {
-    return archive_needs(wal, files_name(path), wal->history.at[wal->history.count - 1].begin);
+    return same(strchr(files_name(path), '.'), ".partial") ||
+           archive_needs(wal, files_name(path), wal->history.at[wal->history.count - 1].begin);
 }
 
 static void archive_mark_inherited(const struct instance *pg, const struct wal *wal, const char *old,
@@ -229,6 +231,16 @@ static bool archive_fetch_timeline(const struct instance *pg, const char *comman
     return false;
 }
 
+/* With its history file, a stray segment would look like the end of this copy's log. */
+static void archive_hide_segments(const struct instance *pg, uint32_t current)
+{
+    EACH_PATH (history, pg, files_annex(pg, pg->pgdata, ABANDONED "/*.history"))
+        if (strtoul(files_name(history), NULL, 16) > current)
+            EACH_PATH (path, pg, TEXT(pg, "%s/pg_wal/%.8s[0-9A-F]*", pg->pgdata, files_name(history)))
+                instance_warn(
+                    files_move(pg, path, TEXT(pg, "%s/%s", files_parent(pg, history), files_name(path))));
+}
+
 void archive_reserve_timelines(struct sql *sql, uint32_t current)
 {
     const struct instance *pg = sql->pg;
@@ -240,5 +252,6 @@ void archive_reserve_timelines(struct sql *sql, uint32_t current)
     for (uint32_t i = 1; i <= TIMELINES_MAX && *command != '\0'; i++)
         if (!archive_fetch_timeline(pg, command, current + i))
             break;
+    archive_hide_segments(pg, current);
     archive_copy_timelines(pg, files_annex(pg, pg->pgdata, ABANDONED), instance_path(pg, "pg_wal"), current);
 }

@@ -10,6 +10,7 @@
 #include "agents/postgres/follow.h"
 #include "agents/postgres/launch.h"
 #include "agents/postgres/server.h"
+#include "lib/durable.h"
 
 #define PARKED "read-only"
 
@@ -91,6 +92,19 @@ static struct hf_error *rewind_keep_wal(const struct instance *pg, const struct 
     return error;
 }
 
+/* pg_rewind leaves the segments that it has read.  They would be taken for the end of the log as soon as a
+ * history file has their timeline's number. */
+static void rewind_remove_later_timelines(const struct instance *pg, const struct copy *copy,
+                                          uint32_t current)
+{
+    struct timeline segment;
+
+    EACH_PATH (path, pg, instance_path(pg, "pg_wal/*"))
+        if (wal_parse_name(&copy->wal, files_name(path), &segment) && segment.id > current &&
+            unlink(path) == 0)
+            hf_sync_folder_of(path);
+}
+
 /* pg_rewind needs a clean shutdown, and takes the end of a standby's WAL from what it has replayed. */
 static struct hf_error *rewind_shut_down(const struct instance *pg, struct copy *copy)
 {
@@ -129,6 +143,8 @@ struct hf_error *rewind_copy(const struct instance *pg, struct copy *copy, const
         return error;
     files_walk(files_resolve(pg, pg->pgdata), rewind_park_file, (void *)pg);
     error = rewind_run(pg, primary, NULL);
+    if (error == NULL)
+        rewind_remove_later_timelines(pg, copy, history_current(&primary->history));
     rewind_restore_files(pg);
     return error;
 }

@@ -311,6 +311,16 @@ gaps() {
     within 30 "it is back" on n2 test -e "$segment"
     within 60 "status says healthy" is_healthy n1
 
+    story "a standby that has written to a timeline of its own can take over after the rewind"
+    check "maintenance" hf n1 --wait=60 resource maintenance db-clone on
+    sql n1 'select pg_switch_wal()' >/dev/null && writes
+    check "it is promoted by hand" pg_ctl_on n2 promote
+    check "it writes" sql n2 'set synchronous_commit = local; create table stray as select generate_series(1, 8000)'
+    check "the maintenance ends" hf n1 resource maintenance db-clone off
+    serves n1 n2
+    within 30 "switchover" hf n1 postgres switchover
+    back_to_n1
+
     story "a standby with damaged WAL yields to the former primary"
     segment=$(unreplayed_segment)
     check "it is damaged" on n2 dd if=/dev/zero of="$segment" count=100 conv=notrunc
@@ -395,6 +405,7 @@ archive() {
     within 30 "status says healthy" is_healthy n1
     last=$(sql n1 'select pg_walfile_name(pg_current_wal_lsn())') && before=$((16#${last:0:8}))
     as_postgres n1 "cp $data/pg_wal/$last /mnt/wal && echo '$before 0/100 trial' >/mnt/wal/$(printf %08X $((before + 1))).history"
+    as_postgres n1 "touch /mnt/wal/$last.partial"
     writes && lab off n1 >/dev/null
     serves n2
     check "the new timeline has an unused number" prints "^$(printf %08X $((before + 2)))" sql n2 'select pg_walfile_name(pg_current_wal_lsn())'
