@@ -109,6 +109,8 @@ enum { HISTORY_CLEARED_S = 60 }; /* an older one is void, because nodes before v
 /* Followed by the id of a resource whose start or promotion waits on this node for a lock that another node holds.  The
  * value is the transition key of that operation, a space, and the name of the holder. */
 #define HISTORY_LOCK_AWAITED HISTORY_PRIVATE "#lock-awaited-"
+/* Followed by the id of a resource whose current instance was inside its service gate when a monitor last examined it. */
+#define HISTORY_GATED HISTORY_PRIVATE "#gated-"
 /* The gated resources that the node would take over without waiting for corosync, separated by spaces. */
 #define HISTORY_STANDBY HISTORY_PRIVATE "#standby-for"
 

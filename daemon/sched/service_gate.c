@@ -2,9 +2,11 @@
  *
  * The configuration alone does not say so: the instance may have been adopted, a process may have left the
  * cgroup, or the node may run an older version.  Only a monitor that has verified the gate counts. */
+#include "daemon/cib/monitors.h"
 #include "daemon/cib/shared_storage.h"
 #include "daemon/sched/history.h"
 #include "daemon/sched/model.h"
+#include "daemon/sched/takeover.h"
 
 /* VIPs and fence devices may inherit the attributes from the resource defaults. */
 bool sc_is_gated(const struct resource *rsc)
@@ -32,6 +34,17 @@ static enum status_gate monitored_state(const struct history *history)
     return state;
 }
 
+/* The node's mark outlasts the monitor's entry.  Where no monitor runs, someone may have replaced the
+ * instance. */
+static bool is_marked(struct run *run, const struct node *node, const struct resource *rsc)
+{
+    const char *id = (rsc->flags & RSC_UNIQUE) ? rsc->id : rsc->xml_id;
+
+    return sc_attr(&node->attrs, hf_arena_printf(run->arena, HISTORY_GATED "%s", id)) != NULL &&
+           (rsc->flags & RSC_MANAGED) && !node->maintenance && !sc_is_parked_on(run, node, rsc) &&
+           cib_has_monitor(rsc->ops, (sc_top(rsc)->flags & RSC_PROMOTABLE) != 0);
+}
+
 enum status_gate sc_gate_on(struct run *run, const struct node *node, const struct resource *rsc)
 {
     enum status_gate state;
@@ -39,6 +52,8 @@ enum status_gate sc_gate_on(struct run *run, const struct node *node, const stru
     if (!sc_is_gated(rsc))
         return STATUS_GATE_NONE;
     state = monitored_state(sc_instance_history(run, node, rsc));
+    if (state != STATUS_GATE_VERIFIED && is_marked(run, node, rsc))
+        state = STATUS_GATE_VERIFIED;
     if (state == STATUS_GATE_VERIFIED && shared_storage_of(run->config, rsc->xml_id) != NULL)
         return STATUS_GATE_STORAGE;
     return state;

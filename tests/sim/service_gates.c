@@ -208,6 +208,53 @@ SCENARIO(an_instance_outside_its_gate_is_awaited, 2)
     expect(scene->report, !is_active(scene, 1), "n2 waits for the stop timeout");
 }
 
+/* A transition is in progress, so there is no successor. */
+static void expect_takeover_after_corosync(const struct scene *scene)
+{
+    freeze(scene, 0);
+    cluster_elapse(scene->cluster, 3 * TOKEN_MS + CALM_MS);
+    expect(scene->report, serving(scene) == 1, "n2 does not wait for the stop timeout");
+}
+
+static void begin_slow_move(const struct scene *scene)
+{
+    cluster_slow(scene->cluster, 0, "r", scene->promotable ? "demote" : "stop", 3 * CALM_MS);
+    expect_done(scene->report, scene->cluster, 0, "<change><delete id='on-n1'/></change>");
+    cluster_elapse(scene->cluster, 1000);
+}
+
+SCENARIO(an_owner_is_lost_during_a_move, 2)
+{
+    begin_slow_move(scene);
+    expect_takeover_after_corosync(scene);
+}
+
+SCENARIO(an_owner_is_lost_during_a_recovery, 2)
+{
+    cluster_slow(scene->cluster, 0, "r", "stop", 3 * CALM_MS);
+    cluster_break(scene->cluster, 0, "r");
+    cluster_elapse(scene->cluster, 2000);
+    expect_takeover_after_corosync(scene);
+}
+
+SCENARIO(an_owner_is_lost_during_a_refresh, 2)
+{
+    cluster_slow(scene->cluster, 0, "r", "monitor", CALM_MS);
+    expect_done(scene->report, scene->cluster, 0, "<cleanup refresh='true'/>");
+    cluster_elapse(scene->cluster, 1000);
+    expect_takeover_after_corosync(scene);
+}
+
+SCENARIO(a_move_of_an_instance_outside_its_gate_is_awaited, 2)
+{
+    service_find(&scene->cluster->machines[0], "r")->gate.leaks = true;
+    calm_down(scene);
+    begin_slow_move(scene);
+    freeze(scene, 0);
+    cluster_elapse(scene->cluster, 3 * TOKEN_MS + CALM_MS);
+    expect(scene->report, !is_active(scene, 1), "n2 waits for the stop timeout");
+}
+
 /* --- what must not trigger the successor --- */
 
 SCENARIO(a_planned_stop_starts_nothing, 2)
@@ -355,6 +402,10 @@ static const struct story stories[] = {
     STORY(a_frozen_owner_is_replaced_while_its_instance_runs),
     STORY(an_old_instance_stays_silent_when_its_node_regains_the_lock),
     STORY(an_instance_outside_its_gate_is_awaited),
+    STORY(an_owner_is_lost_during_a_move),
+    STORY(an_owner_is_lost_during_a_recovery),
+    STORY(an_owner_is_lost_during_a_refresh),
+    STORY(a_move_of_an_instance_outside_its_gate_is_awaited),
     STORY(a_planned_stop_starts_nothing),
     STORY(a_planned_move_bypasses_the_successor),
     STORY(a_restart_does_not_wait_for_a_lease),

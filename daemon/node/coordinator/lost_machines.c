@@ -75,8 +75,10 @@ void lost_drop_attributes(struct node *node, const char *id, struct hf_buf *upda
 {
     const xmlNode *state = cib_document_node_state(cib_replica_document(node->replica), id);
 
+    /* These two stand in for history, which stays too. */
     CIB_EACH_TRANSIENT (pair, state, "")
-        if (strcmp(pair.name, HISTORY_STARTED_HERE) != 0) /* it stands in for history, which stays too */
+        if (strcmp(pair.name, HISTORY_STARTED_HERE) != 0 &&
+            strncmp(pair.name, HISTORY_GATED, strlen(HISTORY_GATED)) != 0)
             cib_status_set_attribute(update, id, pair.name, NULL);
 }
 

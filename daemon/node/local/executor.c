@@ -180,6 +180,7 @@ static void publish_result(struct node *node, const struct operation_result *res
     entries = history_resource(hf_xml_child(status, "node_state"), result->op.resource);
     HF_XML_EACH (op, entries, "lrm_rsc_op")
         put_entry(node, entries, op, &update);
+    gate_marks_note(node, result, &update);
     node_status_update_within(node, &update, client, batching_delay(&node->local->executor.batching, result));
 }
 
@@ -287,6 +288,7 @@ static void cancelled(struct node *node, const struct operation_result *result)
     char *entry = hf_asprintf("%s_%s_%" PRIu32, result->op.resource, result->op.task, result->op.interval_ms);
 
     cib_status_remove_history(&update, node_id_text(node->self, id), result->op.resource, entry);
+    gate_marks_note(node, result, &update);
     node_status_update(node, &update, result->sequence == 0 ? 0 : TICKET_RESULT | result->sequence);
     for (size_t i = executor->n_cancelling; i-- > 0;) { /* an earlier request may have had no answer */
         struct operation *wanted = &executor->cancelling[i];
@@ -710,6 +712,7 @@ static void put_remembered(struct node *node, struct hf_buf *update)
         if (cib_document_attribute(document, id, name) == NULL && !vip_is_own_attribute(name) &&
             strcmp(name, HISTORY_STANDBY) != 0 && strcmp(name, HISTORY_LEASE_AWAITED) != 0 &&
             strncmp(name, HISTORY_CLEARED, strlen(HISTORY_CLEARED)) != 0 &&
+            strncmp(name, HISTORY_GATED, strlen(HISTORY_GATED)) != 0 &&
             strcmp(name, HISTORY_SEARCHING) != 0 && strcmp(name, NODE_TROUBLE_ATTRIBUTE NODE_ALONE_TROUBLE) != 0)
             cib_status_set_attribute(update, id, name, pair.value);
     }
@@ -747,6 +750,7 @@ static void put_state(struct node *node, struct operation_result *entries, size_
     cib_status_replace_node(update, state);
     put_remembered(node, update);
     forgotten_publish(node, update);
+    gate_marks_publish(node, entries, count, update);
     if (!node->leaving)
         cib_status_set_attribute(update, id, "shutdown", NULL);
     if (cib_transient(state, NODE_LEFT_ALONE) != NULL) {
@@ -1010,6 +1014,7 @@ void executor_free(struct node *node)
 
     free(executor->kept);
     hf_buf_free(&executor->overtaken);
+    xmlHashFree(executor->gate_marks, NULL);
     batching_clear(&executor->batching);
     results_free(executor->late, executor->n_late);
     end_listing(executor);

@@ -25,8 +25,9 @@ struct executor {
     struct operation *cancelling; /* recurring operations, with the key of the cancelling action */
     size_t n_cancelling, cancelling_capacity;
     struct cib_digest attributes_digest;
-    char *kept;              /* this node's last <transient_attributes> as a member, or NULL */
-    struct hf_buf overtaken; /* status changes that the state under way will undo */
+    char *kept;               /* this node's last <transient_attributes> as a member, or NULL */
+    struct hf_buf overtaken;  /* status changes that the state under way will undo */
+    xmlHashTable *gate_marks; /* the resources that have HISTORY_GATED; NULL before the first state */
 };
 
 /* The schedule for comparing the runner's history with this node's part of the CIB. */
@@ -349,6 +350,14 @@ void forgotten_publish(struct node *node, struct hf_buf *update);
  * runner's entries, so that they are probed again.  Adds their ids to omitted. */
 void forgotten_drop_doubtful(struct node *node, const struct operation_result *entries, size_t count,
                              xmlHashTable *omitted);
+
+/* --- gate_marks.c --- */
+
+/* Call for each result that changes the history. */
+void gate_marks_note(struct node *node, const struct operation_result *result, struct hf_buf *update);
+/* Replaces all marks with those that the runner's entries justify. */
+void gate_marks_publish(struct node *node, const struct operation_result *entries, size_t count,
+                        struct hf_buf *update);
 
 /* --- this_boot.c --- */
 
