@@ -69,6 +69,7 @@ static const struct question {
     {"restart", true, order_restart, NULL},
     {"reinit", true, order_reinit, NULL},
     {"prefer", true, order_prefer, NULL},
+    {"paused", true, pgbouncer_remember, NULL},
     {"review", true, NULL, machine_review},
     {"discover", true, NULL, adoption_discover},
     {"inspect", true, NULL, adoption_inspect},
@@ -147,6 +148,7 @@ static int observe_all(const char *node, struct hf_buf *facts)
         if (error != NULL || instance_find_node(&pg, node) == NULL)
             continue;
         unmanaged_tend(&cluster);
+        pgbouncer_resume_abandoned(&pg);
         observe_instance(&cluster, true, facts);
     }
     return all.cib != NULL ? HF_OK : HF_FAILED;

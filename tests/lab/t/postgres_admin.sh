@@ -509,6 +509,30 @@ forced() {
     back_to_n1
 }
 
+pooled() { on client timeout 2 "$bin/psql" -h 127.0.0.1 -p 6432 -U postgres -c 'select pg_current_wal_lsn()' postgres; }
+
+pooler() {
+    story "the primary loses power during a switchover that it runs"
+    need pgbouncer
+    put client /tmp/users <<<'"postgres" ""'
+    printf '%s\n' '[databases]' "postgres = host=$vip" '[pgbouncer]' 'listen_addr = *' 'pool_mode = transaction' 'auth_type = trust' \
+        'auth_file = /tmp/users' 'admin_users = postgres' 'server_login_retry = 1' | put client /tmp/pgbouncer.ini
+    on client sh -c 'setsid pgbouncer -u postgres /tmp/pgbouncer.ini >/dev/null 2>&1 </dev/null &'
+    within 30 "PgBouncer serves" pooled
+    check "the cluster knows it" hf n1 --wait=60 resource param db set pgbouncer "host=$(lab ip client) user=postgres"
+    check "an archive that delays the shutdown" hf n1 postgres set archive_mode=on archive_command='test ! -e /run/slow || sleep 20'
+    check "restart" hf n1 postgres restart
+    on n1 touch /run/slow
+    hf n1 postgres switchover >/dev/null 2>&1 &
+    within 30 "the primary is stopping" on n1 grep -q stopping "$data/postmaster.pid"
+    lab off n1 >/dev/null
+    within 30 "n2 does not wait for the stop timeout" is_primary n2
+    within 40 "PgBouncer is resumed" pooled
+    lab on n1
+    within 90 "status says healthy" is_healthy n2
+    back_to_n1
+}
+
 # The row is in the primary's WAL, but reaches no other node.
 diverge() { # PRIMARY
     settled "$1" && lab cut "$1" "$(other "$1")" && sql "$1" "set synchronous_commit = local; insert into rows values ('only-$RANDOM')" &&
