@@ -14,26 +14,34 @@
 /* Queries can hold up the replay, and after a longer time the server is assumed to hang. */
 enum { QUERIES_MS = 500, STUCK_MS = 10000 };
 
+/* After a switch of timelines, some versions show only primary_conninfo, and not the name from the
+ * environment. */
+static bool replay_has_own_name(const struct instance *pg, const char *shown)
+{
+    return *shown != '\0' ? same(shown, pg->node) : server_is_noted(pg, NOTE_LAUNCHED);
+}
+
 bool replay_read(struct sql *sql, struct replay *replay)
 {
     const struct instance *pg = sql->pg;
 
     *replay = (struct replay){0};
     if (!sql_run(sql,
-                 "SELECT sender_host, strpos(' ' || conninfo || ' ', ' application_name=%s ') > 0, "
+                 "SELECT sender_host, substring(conninfo FROM '(?:^| )application_name *= *([^ ]+)'), "
                  "greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()), pg_last_wal_replay_lsn(), "
                  "pg_is_wal_replay_paused(), "
                  "current_setting('recovery_min_apply_delay') <> '0' OR EXISTS ("
                  "SELECT FROM unnest('{\"\", _lsn, _name, _time, _xid}'::text[]) AS suffix "
-                 "WHERE current_setting('recovery_target' || suffix) <> '') "
+                 "WHERE current_setting('recovery_target' || suffix) <> ''), last_msg_receipt_time "
                  "FROM (SELECT) AS one LEFT JOIN pg_stat_wal_receiver ON status = 'streaming' AND "
                  "sender_port = %s",
-                 pg->node, pg->port))
+                 pg->port))
         return false;
     EACH_PEER (peer, pg)
         if (same(peer->host, sql_text(sql, 0, 0)))
             replay->upstream = peer;
-    replay->has_own_name = sql_flag(sql, 0, 1);
+    replay->has_own_name = replay_has_own_name(pg, sql_text(sql, 0, 1));
+    replay->heard_at = sql_text(sql, 0, 6);
     replay->received = sql_position(sql, 0, 2);
     replay->replayed = sql_position(sql, 0, 3);
     replay->is_paused = sql_flag(sql, 0, 4);

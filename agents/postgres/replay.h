@@ -8,6 +8,7 @@
 struct replay {
     const struct instance_node *upstream; /* the node that it is streaming from, or NULL */
     bool has_own_name;
+    const char *heard_at; /* the time of the last message from that node */
     uint64_t received, replayed;
     bool is_paused;
     bool is_restricted; /* it has a recovery target or a delay */

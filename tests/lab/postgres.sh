@@ -19,6 +19,7 @@ first_database() { # NODE
         as_postgres "$1" "$bin/initdb -N -A trust --wal-segsize=1 -D $data >/dev/null && cd $data &&
             printf 'host %s all 10.77.0.0/24 trust\n' all replication >>pg_hba.conf &&
             printf '%s\n' \"listen_addresses = '*'\" 'shared_buffers = 16MB' 'max_wal_size = 32MB' 'min_wal_size = 4MB' >>postgresql.conf &&
+            echo \"unix_socket_directories = '/var/run/postgresql'\" >>postgresql.conf &&
             echo 'create table rows (id text primary key)' | $bin/postgres --single -D . postgres >/dev/null"
 }
 
@@ -30,7 +31,7 @@ adopt() { hf "$1" --wait=120 configure postgres "$vip/24" pgdata="$data" bindir=
 configure_gated() { # NODE
     put "$1" /root/postgres.crm <<CRM
 property stonith-enabled=false
-primitive db ocf:holdfast:postgres params pgdata=$data nodes="${servers[*]}" wal_keep_size=32MB \\
+primitive db ocf:holdfast:postgres params pgdata=$data bindir=$bin nodes="${servers[*]}" wal_keep_size=32MB \\
     meta requires=lease gated=true \\
     op start timeout=60s op stop timeout=60s op promote timeout=300s op demote timeout=60s \\
     op monitor interval=1s timeout=20s role=Promoted op monitor interval=2s timeout=20s role=Unpromoted

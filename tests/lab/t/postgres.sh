@@ -147,6 +147,8 @@ has_row() { sql "$1" "select id from rows where id = '$2'" | grep .; } # NODE ID
 
 three_nodes() {
     servers=(n1 n2 n3)
+    # Versions differ in how a standby follows a new timeline, so this prefers the newest.
+    [[ -n ${POSTGRES_BINDIR:-} || -z ${POSTGRES_PREFIXES:-} ]] || bin=${POSTGRES_PREFIXES##* }/bin
     story "setup"
     check "the lab is up" lab up --nodes 3 --guard --disk 600 --lease 3000 --token 3000 --max-hold 10000
     check "a database on n1" first_database n1
@@ -188,6 +190,10 @@ three_nodes() {
     story "a switchover to the asynchronous standby"
     check "switchover" hf n1 postgres switchover n2
     serves n2 n3
+
+    story "a standby that has followed a switch of timelines can become synchronous"
+    lab off n3 >/dev/null
+    serves n2 n1
     stop_clients
 }
 

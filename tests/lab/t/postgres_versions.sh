@@ -19,7 +19,7 @@ create() {
     local n
     for n in n1 n2; do on $n rm -rf /etc/postgresql; done
     check "a database on n1" first_database n1
-    as_postgres n1 "printf '%s\n' wal_level=logical \"unix_socket_directories='/var/run/postgresql'\" >>$data/postgresql.conf"
+    as_postgres n1 "echo wal_level=logical >>$data/postgresql.conf"
     check "the cluster finds and adopts it" hf n1 --wait=120 configure postgres "$vip/24" wal_keep_size=32MB
     # pg_upgrade omits a table that was created in single-user mode.
     sql n1 'drop table rows; create table rows (id text primary key)'
