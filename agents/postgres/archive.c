@@ -9,12 +9,13 @@
 #include "agents/postgres/files.h"
 #include "agents/postgres/settings.h"
 #include "lib/buf.h"
+#include "lib/clock.h"
 
 #define SPOOL "to-archive"
 #define ABANDONED "abandoned-timelines"
 #define SCRATCH "archiving"
 
-enum { UNLIMITED = 0, HISTORY_SECONDS = 10, TIMELINES_MAX = 100 };
+enum { SEGMENT_SECONDS = 300, HISTORY_SECONDS = 10, TIMELINES_MAX = 100 };
 
 /* A promotion gives the archiver a history file, so this does not wait for a full segment. */
 static bool archive_works(struct sql *primary)
@@ -50,6 +51,23 @@ static bool archive_run(const struct instance *pg, const char *command, const ch
     return error == NULL;
 }
 
+enum offer { OFFER_ACCEPTED, OFFER_REFUSED, OFFER_UNDECIDED };
+
+/* A failure counts as a refusal of this file only if the same command works for the primary. */
+static enum offer archive_offer(struct sql *primary, const char *path)
+{
+    const struct instance *pg = primary->pg;
+    const char *command = settings_lookup(pg, "archive_command");
+    int64_t deadline = hf_monotonic_ms() + INT64_C(1000) * SEGMENT_SECONDS;
+
+    if (*command != '\0' && archive_run(pg, command, path, SEGMENT_SECONDS))
+        return OFFER_ACCEPTED;
+    return hf_monotonic_ms() < deadline && same(command, settings_lookup(pg, "archive_command")) &&
+                   archive_works(primary)
+               ? OFFER_REFUSED
+               : OFFER_UNDECIDED;
+}
+
 static const char *archive_status_file(const struct instance *pg, const char *name, const char *status)
 {
     return TEXT(pg, "%s/pg_wal/archive_status/%s.%s", pg->pgdata, name, status);
@@ -70,7 +88,7 @@ static bool archive_needs(const struct wal *wal, const char *name, uint64_t limi
 
 /* The server may recycle a segment at any time, so the command gets a copy.  Returns false if the archive
  * does not work. */
-static bool archive_offer_copy(struct sql *sql, const char *command, const char *path)
+static bool archive_offer_copy(struct sql *sql, const char *path)
 {
     const struct instance *pg = sql->pg;
     const char *copy = files_annex(pg, pg->pgdata, TEXT(pg, SCRATCH "/%s", files_name(path)));
@@ -80,8 +98,7 @@ static bool archive_offer_copy(struct sql *sql, const char *command, const char 
 
     if (error == NULL)
         error = files_copy(pg, path, copy);
-    is_settled = !files_exist(path) ||
-                 (error == NULL && (archive_run(pg, command, copy, UNLIMITED) || archive_works(sql)));
+    is_settled = !files_exist(path) || (error == NULL && archive_offer(sql, copy) != OFFER_UNDECIDED);
     files_remove(files_parent(pg, copy));
     return is_settled;
 }
@@ -108,25 +125,23 @@ static void archive_mark_inherited(const struct instance *pg, const struct wal *
 bool archive_inherited(struct sql *sql)
 {
     const struct instance *pg = sql->pg;
-    const char *command;
     bool has_library;
     struct wal wal;
 
     if (!wal_open(&wal, pg->arena, pg->pgdata) ||
-        !sql_run(sql, "SELECT current_setting('archive_mode') = 'on', current_setting('archive_command'), "
+        !sql_run(sql, "SELECT current_setting('archive_mode') = 'on', "
                       "current_setting('archive_library', true) <> ''"))
         return false;
     if (!sql_flag(sql, 0, 0) || wal.history.count < 2)
         return true;
-    command = sql_text(sql, 0, 1);
-    has_library = sql_flag(sql, 0, 2);
+    has_library = sql_flag(sql, 0, 1);
     /* Only the server can call an archive module, and a module must accept a file that it already has.  A
      * command need not, and the server would retry it forever. */
     archive_mark_inherited(pg, &wal, has_library ? "done" : "ready", has_library ? "ready" : "done");
     if (has_library || !archive_works(sql))
         return has_library;
     EACH_PATH (path, pg, instance_path(pg, "pg_wal/*"))
-        if (archive_is_inherited(&wal, path) && !archive_offer_copy(sql, command, path))
+        if (archive_is_inherited(&wal, path) && !archive_offer_copy(sql, path))
             return false;
     return true;
 }
@@ -172,7 +187,7 @@ static bool archive_returns(const struct instance *pg, const char *path)
                *copy = files_annex(pg, pg->pgdata, TEXT(pg, SCRATCH "/%s", files_name(path)));
     HF_CLEANUP(hf_error_freep)
     struct hf_error *error = files_make_directory(pg, files_parent(pg, copy), 0700);
-    bool is_restored = error == NULL && *command != '\0' && archive_run(pg, command, copy, UNLIMITED);
+    bool is_restored = error == NULL && *command != '\0' && archive_run(pg, command, copy, SEGMENT_SECONDS);
 
     if (is_restored)
         error = INSTANCE_RUN(pg, NULL, "/usr/bin/cmp", path, copy);
@@ -184,17 +199,18 @@ static bool archive_returns(const struct instance *pg, const char *path)
 void archive_drain_spool(struct sql *primary)
 {
     const struct instance *pg = primary->pg;
-    const char *refused = files_annex(pg, pg->pgdata, ARCHIVE_REFUSED), *command;
+    const char *refused = files_annex(pg, pg->pgdata, ARCHIVE_REFUSED);
 
     if (!archive_has_spool(pg) || !archive_works(primary))
         return;
-    command = settings_lookup(pg, "archive_command");
     EACH_PATH (path, pg, files_annex(pg, pg->pgdata, SPOOL "/[0-9A-F]*")) {
-        if ((*command != '\0' && archive_run(pg, command, path, UNLIMITED)) || archive_returns(pg, path)) {
+        enum offer offer = archive_offer(primary, path);
+
+        if (offer == OFFER_ACCEPTED || archive_returns(pg, path)) {
             unlink(path);
             continue;
         }
-        if (!archive_works(primary))
+        if (offer == OFFER_UNDECIDED)
             return;
         instance_log("the archive refuses %s, which is kept in %s", files_name(path), refused);
         instance_warn(files_make_directory(pg, refused, 0700));

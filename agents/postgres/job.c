@@ -16,6 +16,7 @@
 /* This file has the job's session id.  The job holds a lock on it. */
 #define NOTE_JOB "rejoin"
 #define NOTE_JOB_BEGAN "job-began"
+#define NOTE_CHORES "chores"
 
 enum { END_MS = 10000, INTERVAL_MS = 5000 };
 
@@ -31,19 +32,32 @@ static int job_lock(const struct instance *pg, int flags, int operation)
     return -1;
 }
 
+static bool job_is_running(const struct instance *pg)
+{
+    int lock = job_lock(pg, O_RDONLY | O_CLOEXEC, LOCK_SH);
+
+    if (lock >= 0)
+        close(lock);
+    return lock < 0 && note_exists(pg, NOTE_JOB);
+}
+
 /* The job inherits the lock, so there is no moment at which it runs unnoticed. */
-void job_start(const struct instance *pg, bool restarts)
+void job_start(const struct instance *pg, enum job_purpose purpose)
 {
     AS_ROOT;
     char *argv[] = {program_invocation_name, (char *)JOB_ACTION, NULL};
-    int lock = job_lock(pg, O_WRONLY | O_CREAT, LOCK_EX);
     posix_spawn_file_actions_t files;
     posix_spawnattr_t attributes;
     pid_t pid;
+    int lock;
 
+    if (purpose != JOB_CHORES && note_exists(pg, NOTE_CHORES))
+        job_end(pg);
+    lock = job_lock(pg, O_WRONLY | O_CREAT, LOCK_EX);
     if (lock < 0)
         return;
-    note_set(pg, NOTE_RESTARTING, restarts ? "" : NULL);
+    note_set(pg, NOTE_RESTARTING, purpose == JOB_RESTART ? "" : NULL);
+    note_set(pg, NOTE_CHORES, NULL);
     note_set(pg, NOTE_JOB_BEGAN, "");
     posix_spawn_file_actions_init(&files);
     posix_spawn_file_actions_adddup2(&files, STDERR_FILENO, STDOUT_FILENO);
@@ -57,13 +71,14 @@ void job_start(const struct instance *pg, bool restarts)
     close(lock);
 }
 
-bool job_is_running(const struct instance *pg)
+void job_begin_chores(const struct instance *pg)
 {
-    int lock = job_lock(pg, O_RDONLY | O_CLOEXEC, LOCK_SH);
+    note_set(pg, NOTE_CHORES, "");
+}
 
-    if (lock >= 0)
-        close(lock);
-    return lock < 0 && note_exists(pg, NOTE_JOB);
+bool job_is_busy(const struct instance *pg)
+{
+    return !note_exists(pg, NOTE_CHORES) && job_is_running(pg);
 }
 
 bool job_is_restarting(const struct instance *pg)

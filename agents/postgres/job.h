@@ -10,9 +10,16 @@
 
 #define JOB_ACTION "rejoin"
 
-/* Does nothing if a job is running.  A job that restarts the server is announced to the monitors. */
-void job_start(const struct instance *pg, bool restarts);
-bool job_is_running(const struct instance *pg);
+enum job_purpose { JOB_CHORES, JOB_REJOIN, JOB_RESTART };
+
+/* Does nothing if a job is running, except that chores give way to the other purposes.  A restart is
+ * announced to the monitors. */
+void job_start(const struct instance *pg, enum job_purpose purpose);
+/* The job calls this before work that does not change the server's state, and that may hang, such as
+ * archiving. */
+void job_begin_chores(const struct instance *pg);
+/* Whether a job is doing anything but chores. */
+bool job_is_busy(const struct instance *pg);
 bool job_is_restarting(const struct instance *pg);
 /* Whether it is time for work that is repeated. */
 bool job_is_due(const struct instance *pg);

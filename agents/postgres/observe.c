@@ -13,6 +13,7 @@
 #include "agents/postgres/senders.h"
 #include "agents/postgres/server.h"
 #include "agents/postgres/settings.h"
+#include "agents/postgres/values.h"
 #include "proto/facts/facts.h"
 
 enum {
@@ -268,7 +269,13 @@ static void observe_durability(struct observation *seen)
 static void observe_permissions(struct observation *seen, bool is_standby)
 {
     const char *obstacle = seen->sql->connection != NULL ? settings_find_obstacle(seen->sql) : NULL;
+    const char *unreadable = values_find_unreadable_file(seen->sql);
 
+    if (unreadable != NULL)
+        PROBLEM(seen, DATABASE_CONFIG_ERROR,
+                "the next start of PostgreSQL on %s will fail, because it cannot read %s; hint: check that "
+                "file, or change the setting",
+                seen->pg->node, unreadable);
     if (obstacle != NULL)
         PROBLEM(seen, is_standby ? DATABASE_NOT_PROMOTABLE : DATABASE_CONFIG_ERROR,
                 "the agent cannot reconfigure PostgreSQL on %s: %s; hint: check the owner and the mode",

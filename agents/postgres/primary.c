@@ -323,7 +323,7 @@ struct hf_error *primary_monitor(const struct instance *pg, bool is_probe)
         return NULL;
     note_report(pg, NOTE_PROBLEM, instance_reason(pg, grant_maintain(&cluster, &copy, &sql, &senders)));
     if (primary_has_work(pg))
-        job_start(pg, note_exists(pg, NOTE_RESTART));
+        job_start(pg, note_exists(pg, NOTE_RESTART) ? JOB_RESTART : JOB_CHORES);
     return NULL;
 }
 
@@ -346,6 +346,7 @@ void primary_work(const struct instance *pg)
             note_set(pg, NOTE_ACCESS, NULL);
         instance_warn(error);
     }
+    job_begin_chores(pg);
     /* Before version 16, pg_rewind takes the primary's timeline from its last checkpoint.  Waiting clients go
      * first. */
     if (note_exists(pg, NOTE_CHECKPOINT)) {

@@ -18,7 +18,14 @@
 /* The lines of postmaster.pid. */
 enum { LINE_PID = 1, LINE_PORT = 4, LINE_SOCKETS = 5, LINE_STATE = 8 };
 
-enum { LOG_TAIL = 4096, LINGER_MS = 2000, QUIT_MS = 2000, INODE_TEXT = 48, LOCKED_MS = 30000 };
+enum {
+    LOG_TAIL = 4096,
+    LINGER_MS = 2000,
+    COMMAND_MS = 13000,
+    QUIT_MS = 2000,
+    INODE_TEXT = 48,
+    LOCKED_MS = 30000
+};
 
 #define NOTE_LOCKED "locked"
 
@@ -268,14 +275,15 @@ bool server_runs_command(const struct instance *pg)
  * archive command is given time, because it may leave a truncated file if it is killed. */
 static void server_shut_down(const struct instance *pg, pid_t pid)
 {
-    int64_t busy_at = hf_monotonic_ms();
+    int64_t began = hf_monotonic_ms(), busy_at = began;
     struct wal_control control;
 
     server_signal_all(pg, SIGCONT);
     kill(pid, SIGINT);
     POLL_FOR (pg->timeout_ms / 4) {
         if (wal_read_control(pg->pgdata, &control) &&
-            (control.state != WAL_SHUT_DOWN || server_runs_command(pg)))
+            (control.state != WAL_SHUT_DOWN ||
+             (hf_monotonic_ms() < began + COMMAND_MS && server_runs_command(pg))))
             busy_at = hf_monotonic_ms();
         if (!server_has_process(pg, pid) || hf_monotonic_ms() > busy_at + LINGER_MS)
             break;

@@ -14,7 +14,7 @@
 #include "agents/postgres/settings.h"
 #include "agents/postgres/slots.h"
 
-enum { HEAD_START_MS = 5000 };
+enum { HEAD_START_MS = 5000, HANG_MS = 15000 };
 
 /* Stops a server that someone has started or promoted by hand.  Its commits were waiting for a standby. */
 static struct hf_error *standby_stop_stray(const struct instance *pg, struct copy *copy)
@@ -101,7 +101,7 @@ struct hf_error *standby_start(const struct instance *pg)
     instance_warn(witness_hear(pg, NULL, WITNESS_PATIENT_MS, witnesses));
     cluster = cluster_read(pg);
     instance_warn(standby_stand(&cluster, &copy, witnesses, obstacle));
-    job_start(pg, false);
+    job_start(pg, JOB_REJOIN);
     return NULL;
 }
 
@@ -120,6 +120,13 @@ static bool standby_lacks_segment(const struct instance *pg, const struct copy *
            copy_first_gap(pg, copy, replay->replayed) < replay->received;
 }
 
+/* A receiver that works gives up by itself after one timeout without a message. */
+static bool standby_receiver_hangs(const struct instance *pg, const struct replay *replay)
+{
+    return note_lasted_ms(pg, "heard", replay->upstream != NULL ? replay->heard_at : NULL) >
+           pg->replication_timeout_ms + HANG_MS;
+}
+
 /* A server that someone else has started is outside the service gate. */
 static bool standby_needs_restart(struct sql *sql, const struct copy *copy, const struct replay *replay)
 {
@@ -127,7 +134,7 @@ static bool standby_needs_restart(struct sql *sql, const struct copy *copy, cons
 
     return copy_is_proven(copy, DATA_STANDBY) && server_pid(pg) != 0 &&
            (note_exists(pg, NOTE_RESTART) || replay_needs_restart(sql, replay) ||
-            standby_lacks_segment(pg, copy, replay) ||
+            standby_lacks_segment(pg, copy, replay) || standby_receiver_hangs(pg, replay) ||
             (note_exists(pg, NOTE_LAUNCHED) && !server_is_noted(pg, NOTE_LAUNCHED)));
 }
 
@@ -138,7 +145,7 @@ static void standby_note_progress(const struct cluster *cluster, struct copy *co
 
     copy_advance(pg, copy, replay->received, cluster_is_granted(cluster, pg->node) ? replay->received : 0);
     note_set(pg, NOTE_STREAMED, TEXT(pg, "%d", server_pid(pg)));
-    if (!job_is_running(pg)) {
+    if (!job_is_busy(pg)) {
         note_set(pg, NOTE_PROBLEM, NULL);
         instance_warn(follow_configure(pg, replay->upstream));
     }
@@ -148,7 +155,7 @@ struct hf_error *standby_monitor(const struct instance *pg, bool is_probe)
 {
     HF_CLEANUP(cluster_clear) struct cluster cluster = cluster_read(pg);
     HF_CLEANUP(sql_close) struct sql sql = {.pg = pg};
-    bool is_idle = !job_is_running(pg), is_following, restarts;
+    bool is_idle = !job_is_busy(pg), is_following;
     struct copy copy = copy_inspect(pg);
     struct replay replay = {0};
 
@@ -168,11 +175,13 @@ struct hf_error *standby_monitor(const struct instance *pg, bool is_probe)
         return NULL;
     if (is_idle && replay.replayed != 0 && replay.upstream == NULL)
         instance_warn(follow_configure(pg, NULL));
-    restarts = standby_needs_restart(&sql, &copy, &replay);
-    if (!is_following || restarts || note_exists(pg, NOTE_REINIT) ||
-        (job_is_due(pg) && (!cluster_has_claim(&cluster, replay.upstream->name) || archive_has_spool(pg) ||
-                            slots_can_fail_over(&sql))))
-        job_start(pg, restarts);
+    if (standby_needs_restart(&sql, &copy, &replay))
+        job_start(pg, JOB_RESTART);
+    else if (!is_following || note_exists(pg, NOTE_REINIT) ||
+             (job_is_due(pg) && !cluster_has_claim(&cluster, replay.upstream->name)))
+        job_start(pg, JOB_REJOIN);
+    else if (job_is_due(pg) && (archive_has_spool(pg) || slots_can_fail_over(&sql)))
+        job_start(pg, JOB_CHORES);
     return NULL;
 }
 
@@ -191,6 +200,7 @@ static bool standby_do_chores(const struct instance *pg, const struct copy *copy
     primary = peer_connect(pg, replay.upstream);
     if (slots_can_fail_over(&sql))
         instance_warn(slots_synchronize(&sql, &primary));
+    job_begin_chores(pg);
     archive_drain_spool(&primary);
     return true;
 }

@@ -76,7 +76,7 @@ void unmanaged_tend(const struct cluster *cluster)
     struct senders senders;
     struct copy copy;
 
-    if (note_age_ms(pg, NOTE_PARAMETERS) < IDLE_MS || job_is_running(pg))
+    if (note_age_ms(pg, NOTE_PARAMETERS) < IDLE_MS || job_is_busy(pg))
         return;
     sql = server_connect(pg, SQL_SHORT_MS);
     copy = copy_inspect(pg);

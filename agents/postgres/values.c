@@ -67,15 +67,19 @@ static struct hf_error *check_conflicts(const struct instance *pg, const struct 
     return NULL;
 }
 
+static bool is_readable(const struct instance *pg, const char *name)
+{
+    return faccessat(AT_FDCWD, *name == '/' ? name : instance_path(pg, name), R_OK, AT_EACCESS) == 0;
+}
+
 static bool names_unreadable_file(const struct instance *pg, const struct setting *setting)
 {
     static const char *const files[] = {"hba_file", "ssl_ca_file", "ssl_cert_file", "ssl_crl_file",
                                         "ssl_key_file"};
-    const char *path = *setting->value == '/' ? setting->value : instance_path(pg, setting->value);
 
     for (size_t i = 0; i < HF_ARRAY_LENGTH(files); i++)
         if (strcasecmp(setting->name, files[i]) == 0)
-            return faccessat(AT_FDCWD, path, R_OK, AT_EACCESS) != 0;
+            return !is_readable(pg, setting->value);
     return false;
 }
 
@@ -91,4 +95,15 @@ struct hf_error *values_check(const struct instance *pg, const struct setting *s
     if (error == NULL)
         error = check_conflicts(pg, setting);
     return error != NULL ? error : check_libraries(pg, setting);
+}
+
+const char *values_find_unreadable_file(struct sql *sql)
+{
+    sql_run(sql, "SELECT current_setting(name) FROM unnest('{hba_file, ssl_ca_file, ssl_cert_file, "
+                 "ssl_crl_file, ssl_key_file}'::text[]) AS name "
+                 "WHERE name = 'hba_file' OR current_setting('ssl')::bool");
+    for (int row = 0; row < sql_count(sql); row++)
+        if (!is_readable(sql->pg, sql_text(sql, row, 0)))
+            return sql_text(sql, row, 0);
+    return NULL;
 }

@@ -6,5 +6,7 @@
 #include "agents/postgres/settings.h"
 
 struct hf_error *values_check(const struct instance *pg, const struct setting *setting) HF_MUST_CHECK;
+/* Returns a file that the running server would need at its next start and cannot read, or NULL. */
+const char *values_find_unreadable_file(struct sql *sql);
 
 #endif

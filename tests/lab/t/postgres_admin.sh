@@ -73,6 +73,7 @@ commands() {
 settings() {
     story "a setting that keeps the server from starting stops at the standby"
     check "set" hf n1 postgres set ssl=on
+    check "status reports the missing certificate" prints 'cannot read server.crt' hf n1 postgres status
     check "restart" says 'could not load server certificate' hf n1 postgres restart
     check "a second attempt is refused" says 'no standby' hf n1 postgres restart
     check "the setting is removed" hf n1 postgres set ssl=DEFAULT
@@ -238,7 +239,21 @@ stalls() {
     check "restart" hf n1 postgres restart
     on n1 touch /tmp/hang && write_wal n1 2
     within 60 "is reported" finds n1 database-archive-failing
+    check "a restart does not wait for it" hf n1 --wait=50 postgres restart
     on n1 rm /tmp/hang
+
+    story "it hangs for the segments that a new primary has inherited"
+    check "set" hf n1 postgres set archive_command='case %p in ../*) sleep 200; esac'
+    within 30 "switchover" hf n1 postgres switchover
+    within 30 "the agent waits for it" on n2 pgrep -u postgres -x sleep
+    check "it is corrected" hf n1 postgres set archive_command=true
+    check "a restart does not wait" hf n1 --wait=40 postgres restart
+    back_to_n1
+
+    story "a standby whose WAL receiver hangs is restarted"
+    signal_child n2 STOP walreceiver
+    within 30 "it loses its grant" exits 1 is_granted n1 n2
+    serves n1 n2
 
     story "a disk that is nearly full"
     on n2 sh -c "fallocate -l \$((\$(df -m --output=avail $data | tail -n 1) - 25))M $data.filler"
