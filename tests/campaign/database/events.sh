@@ -10,6 +10,7 @@ events=(
     standby_is_cloned recovery_target_is_left limit_is_changed limit_is_raised_on_primary configuration_has_typo
     replay_is_paused primary_is_restarted standby_is_restarted standby_is_promoted packages_are_upgraded maintenance
     rollback_in_maintenance standby_misses_wal
+    switchover_is_interrupted restart_is_interrupted failover_is_interrupted rejoin_is_interrupted
 )
 
 is_written_by() { await 90 first_ack "quick-$1" "$(now)" || { echo "$1 accepts no writes"; false; }; } # NODE
@@ -29,6 +30,22 @@ primary_is_killed() { signal_server "$1" KILL && sleep 1 && some_writes; }
 standby_is_killed() { signal_server "$2" KILL && sleep 1 && some_writes; }
 backend_is_killed() { signal_child "$1" KILL walwriter && sleep 1 && some_writes; }
 wal_sender_hangs() { signal_child "$1" STOP walsender && is_written_by "$1"; finally signal_child "$1" CONT walsender; }
+
+# --- a power cut at a random moment of another event ---
+
+interrupt() { # VICTIM SECONDS COMMAND...: the command may fail
+    local command tenths=$((RANDOM % (10 * $2)))
+    "${@:3}" &
+    command=$!
+    sleep "$((tenths / 10)).$((tenths % 10))"
+    lab off "$1" && boot "$1" || return
+    wait "$command" || true
+}
+
+switchover_is_interrupted() { interrupt "n$((RANDOM % 2 + 1))" 3 switchover "$1" "$2"; }
+restart_is_interrupted() { interrupt "n$((RANDOM % 2 + 1))" 8 restart_primary "$1"; }
+failover_is_interrupted() { interrupt "$2" 3 signal_server "$1" KILL; }
+rejoin_is_interrupted() { primary_is_cut_off "$1" "$2" && interrupt "n$((RANDOM % 2 + 1))" 12 true; }
 
 # --- restores: in each, the node with the old data gets a head start ---
 

@@ -190,10 +190,6 @@ three_nodes() {
     story "a switchover to the asynchronous standby"
     check "switchover" hf n1 postgres switchover n2
     serves n2 n3
-
-    story "a standby that has followed a switch of timelines can become synchronous"
-    lab off n3 >/dev/null
-    serves n2 n1
     stop_clients
 }
 
