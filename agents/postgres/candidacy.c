@@ -64,16 +64,16 @@ static struct testimony candidacy_compare(const struct copy *copy, const struct 
     };
 }
 
-/* Returns the node that was last known to be the primary, in words that fit a hint. */
-static const char *candidacy_last_primary(const struct cluster *cluster)
+/* Returns a copy that should have every commit, in words that fit a hint. */
+static const char *candidacy_best_copy(const struct cluster *cluster)
 {
+    if (cluster_granted_peer(cluster) != NULL)
+        return TEXT(cluster->pg, "the database on the synchronous standby, %s",
+                    cluster_granted_peer(cluster));
     EACH_PEER (peer, cluster->pg)
         if (cluster_floor(cluster, peer->name).mark.timeline != 0)
             return TEXT(cluster->pg, "the database on the last primary, %s", peer->name);
-    return cluster_granted_peer(cluster) != NULL
-               ? TEXT(cluster->pg, "the database on the synchronous standby, %s",
-                      cluster_granted_peer(cluster))
-               : "the newest data";
+    return "the newest data";
 }
 
 static struct hf_error *candidacy_explain(const struct cluster *cluster, const struct copy *copy,
@@ -82,7 +82,7 @@ static struct hf_error *candidacy_explain(const struct cluster *cluster, const s
     const struct instance *pg = cluster->pg;
     const char *force = TEXT(pg, "or accept the loss of the commits that %s lacks with %s", pg->node,
                              instance_command(pg, "promote", pg->node));
-    const char *wait = TEXT(pg, "bring back %s, %s", candidacy_last_primary(cluster), force);
+    const char *wait = TEXT(pg, "bring back %s, %s", candidacy_best_copy(cluster), force);
     const char *choose = TEXT(pg, "choose the node whose data is right with %s; the other data is kept",
                               instance_command(pg, "promote", "NODE"));
 
@@ -97,7 +97,7 @@ static struct hf_error *candidacy_explain(const struct cluster *cluster, const s
         return hf_error_new(HF_REFUSED,
                             "%s on %s is a restored backup, which may lack acknowledged commits\nhint: bring "
                             "back %s, or stop the resource, finish the recovery with pg_ctl and run %s",
-                            pg->pgdata, pg->node, candidacy_last_primary(cluster),
+                            pg->pgdata, pg->node, candidacy_best_copy(cluster),
                             instance_command(pg, "promote", pg->node));
     case PROMOTION_UNPROVEN:
         return hf_error_new(HF_REFUSED, "%s, so it may lack acknowledged commits\nhint: %s",

@@ -226,6 +226,8 @@ struct hf_error *launch_standby(const struct instance *pg, uint32_t timeline, in
     note_set(pg, NOTE_TIMELINE, target);
     if (!note_exists(pg, NOTE_RESTORING))
         add(&line, "--restore-command=");
+    if (note_exists(pg, NOTE_RETRYING))
+        add(&line, "--recovery-end-command=");
     launch_read_limits(pg, required);
     for (size_t i = 0; i < HF_ARRAY_LENGTH(limits); i++)
         if (strtol(settings_lookup(pg, limits[i].name), NULL, 10) < required[i])

@@ -20,6 +20,7 @@
 #define NOTE_VERIFIED "verified"     /* the pid of the synchronous standby's verified WAL sender */
 #define NOTE_APPLIED "applied"       /* the synchronous_standby_names that the checkpointer has read */
 #define NOTE_RESTORING "restoring"   /* the standby may use restore_command */
+#define NOTE_RETRYING "retrying"     /* a promotion is repeated without recovery_end_command */
 #define NOTE_RESTARTING "restarting" /* the background job is restarting the server */
 #define NOTE_FAILURE "failure"       /* why the last order or the last new copy failed */
 

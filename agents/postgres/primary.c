@@ -69,7 +69,7 @@ static struct hf_error *primary_request_promotion(struct sql *sql, int64_t patie
         if (sql->error != NULL)
             break;
         if (hf_monotonic_ms() > began + patience_ms && server_runs_command(pg))
-            return hf_error_new(HF_TIMED_OUT, "the promotion is waiting for the archive");
+            return hf_error_new(HF_TIMED_OUT, "the promotion is waiting for a shell command");
         /* A standby that has just lost its primary pauses before it looks at the request. */
         if (++polls % POLLS_PER_WAKE == 0)
             server_reload(pg);
@@ -78,7 +78,7 @@ static struct hf_error *primary_request_promotion(struct sql *sql, int64_t patie
 }
 
 /* The server may already have removed its signal file, and begun a timeline. */
-static struct hf_error *primary_promote_without_archive(struct sql *sql, struct copy *copy)
+static struct hf_error *primary_promote_without_commands(struct sql *sql, struct copy *copy)
 {
     const struct instance *pg = sql->pg;
     struct hf_error *error = server_stop(pg, SERVER_IMMEDIATE);
@@ -86,6 +86,7 @@ static struct hf_error *primary_promote_without_archive(struct sql *sql, struct 
     if (error == NULL)
         error = files_write(pg, instance_path(pg, "standby.signal"), "");
     note_set(pg, NOTE_RESTORING, NULL);
+    note_set(pg, NOTE_RETRYING, "");
     *copy = copy_inspect(pg);
     if (error == NULL)
         error = replay_finish(sql, copy);
@@ -129,9 +130,10 @@ static struct hf_error *primary_end_recovery(const struct cluster *cluster, stru
     if (error != NULL)
         return error;
     error = primary_request_promotion(&sql, is_forced ? pg->timeout_ms / 2 : ARCHIVE_MS);
-    if (hf_error_kind(error) == HF_TIMED_OUT) {
+    if (hf_error_kind(error) == HF_TIMED_OUT ||
+        (error != NULL && *settings_lookup(pg, "recovery_end_command") != '\0')) {
         instance_warn(error);
-        error = primary_promote_without_archive(&sql, copy);
+        error = primary_promote_without_commands(&sql, copy);
     }
     if (error == NULL)
         instance_warn(grant_apply(&sql, grant_awaited(pg, copy)));

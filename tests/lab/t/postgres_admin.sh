@@ -312,6 +312,17 @@ obstacles() {
     back_to_n1
 }
 
+hooks() {
+    local command
+    for command in /missing 'sleep 300'; do
+        story "recovery_end_command='$command' does not prevent a promotion"
+        check "set" hf n1 postgres set recovery_end_command="$command"
+        check "switchover" hf n1 postgres switchover
+        check "reset" hf n1 postgres set recovery_end_command=DEFAULT
+        back_to_n1
+    done
+}
+
 # Leaves several segments unreplayed on n2, and prints the path of one in the middle.
 unreplayed_segment() {
     sql n2 'select pg_wal_replay_pause()' >/dev/null && write_wal n1 2 &&
