@@ -13,7 +13,7 @@ struct status_report;
 struct status_database_node {
     const struct status_node *node;
     struct facts facts;
-    const char *role; /* "primary", "standby", "stopped", "empty", "offline" or "unknown" */
+    const char *role; /* "primary", "standby", "stopped", "empty", "invalid", "offline" or "unknown" */
     int64_t timeline; /* 0 if it is unknown */
     bool is_started, is_promoted;
     const char *pending; /* the settings that need a restart, or NULL */

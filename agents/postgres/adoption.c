@@ -81,6 +81,9 @@ struct hf_error *adoption_discover(struct instance *pg, const char *given, struc
         if (config == NULL &&
             same(files_resolve(pg, adoption_debian_data(pg, path)), files_resolve(pg, pg->pgdata)))
             config = path;
+    /* A data directory that was moved keeps its separate configuration. */
+    if (config == NULL && !files_exist(instance_path(pg, "postgresql.conf")))
+        config = parameters_from_text(pg, given, "former-config");
     pg->config = config != NULL ? config : instance_path(pg, "postgresql.conf");
     port = settings_lookup(pg, "port");
     database_answer_put(answer, "pgdata", "%s", pg->pgdata);

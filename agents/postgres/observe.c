@@ -418,7 +418,9 @@ static const char *observe_role(const struct observation *seen)
     const char *in_recovery = PQparameterStatus(seen->sql->connection, "in_hot_standby");
 
     if (server_pid(seen->pg) == 0)
-        return data_is_database(seen->copy.kind) ? "stopped" : "empty";
+        return data_is_database(seen->copy.kind) ? "stopped"
+               : seen->copy.kind == DATA_NONE    ? "empty"
+                                                 : "invalid";
     return (in_recovery != NULL ? same(in_recovery, "off") : seen->copy.kind == DATA_PRIMARY) ? "primary"
                                                                                               : "standby";
 }

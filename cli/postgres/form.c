@@ -136,6 +136,8 @@ static struct hf_error *form_list_values(const struct crm_edit *edit, const stru
         if (value != NULL)
             database_answer_put(values, parameters[i], "%s", value);
     }
+    if (!stays && cib_parameter(old, "config") != NULL)
+        database_answer_put(values, "former-config", "%s", cib_parameter(old, "config"));
     if (!stays && geteuid() == 0 && access(DATABASE_HELPER, X_OK) == 0)
         error = helpers_ask_local(form->id, "discover", hf_buf_text(values), &found);
     else if (!stays && pgdata == NULL)

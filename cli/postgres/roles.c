@@ -202,7 +202,7 @@ static struct hf_error *promote_check(const struct postgres_view *view,
                                 "%s is the primary of %s\nhint: use 'holdfast postgres switchover %s'; to "
                                 "replace its data, run 'holdfast resource stop %s' first",
                                 other->node->name, view->id, node->node->name, database->clone);
-    if (!node->node->online || strcmp(node->role, "empty") == 0)
+    if (!node->node->online || strcmp(node->role, "empty") == 0 || strcmp(node->role, "invalid") == 0)
         return hf_error_new(HF_REFUSED, "%s is offline or has no database", node->node->name);
     if (node->node->standby)
         hf_print_message("holdfast: warning: %s is in standby, and no other node will be promoted\nhint: run "

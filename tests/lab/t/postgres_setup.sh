@@ -37,6 +37,14 @@ debian() {
     refute "systemd no longer starts the server" check_names n1 'starts postgresql'
     put n1 "/etc/postgresql/$version/main/start.conf" <<<auto
     check "check notices when it does again" check_names n1 'starts postgresql at boot on n1'
+    put n1 "/etc/postgresql/$version/main/start.conf" <<<manual
+
+    story "the data directories are moved"
+    check "stop" hf n2 --wait=60 resource stop db-clone
+    for n in n1 n2; do on $n mv "/var/lib/postgresql/$version/main" "$data"; done
+    check "the new directory" hf n2 configure postgres "$vip/24" pgdata="$data"
+    check "start" hf n2 --wait=60 resource start db-clone
+    within 60 "status says healthy" reports n2 '^Health: healthy'
 }
 
 unknown() {
