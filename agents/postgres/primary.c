@@ -245,7 +245,8 @@ static struct hf_error *primary_monitor_blindly(const struct cluster *cluster, s
     if (ping == PQPING_OK && may_act && (sql->has_timed_out || lasted_ms >= BLIND_MS))
         note_report(pg, NOTE_PROBLEM, instance_reason(pg, grant_maintain_blindly(cluster, copy)));
     if ((ping == PQPING_OK && (!sql->has_timed_out || lasted_ms < RECOVERY_MS)) ||
-        (ping == PQPING_REJECT && (lasted_ms < RECOVERY_MS || copy->record.successor == NULL)))
+        (ping == PQPING_REJECT &&
+         (lasted_ms < RECOVERY_MS || (copy->record.successor == NULL && !server_is_broken(pg)))))
         return NULL;
     return hf_error_new(HF_FAILED, "PostgreSQL accepts no connections: %s", sql->error);
 }
@@ -279,9 +280,9 @@ static struct hf_error *primary_accept_server(const struct cluster *cluster, con
     return NULL;
 }
 
-static bool primary_has_work(const struct instance *pg)
+static bool primary_has_chores(const struct instance *pg)
 {
-    return note_exists(pg, NOTE_RESTART) || note_exists(pg, NOTE_CHECKPOINT) ||
+    return note_exists(pg, NOTE_CHECKPOINT) ||
            (job_is_due(pg) &&
             (note_exists(pg, NOTE_ACCESS) || note_exists(pg, NOTE_ARCHIVE) || archive_has_spool(pg)));
 }
@@ -315,6 +316,10 @@ struct hf_error *primary_monitor(const struct instance *pg, bool is_probe)
     if (error != NULL)
         return error;
     may_act = tenure == TENURE_HELD && primary_knows_server(pg);
+    if (may_act && note_exists(pg, NOTE_RESTART)) {
+        job_start(pg, JOB_RESTART);
+        return NULL;
+    }
     if (!senders_read(&sql, &senders))
         return primary_monitor_blindly(&cluster, &copy, &sql, may_act);
     note_set(pg, "blind", NULL);
@@ -324,8 +329,8 @@ struct hf_error *primary_monitor(const struct instance *pg, bool is_probe)
     if (!may_act)
         return NULL;
     note_report(pg, NOTE_PROBLEM, instance_reason(pg, grant_maintain(&cluster, &copy, &sql, &senders)));
-    if (primary_has_work(pg))
-        job_start(pg, note_exists(pg, NOTE_RESTART) ? JOB_RESTART : JOB_CHORES);
+    if (primary_has_chores(pg))
+        job_start(pg, JOB_CHORES);
     return NULL;
 }
 

@@ -204,6 +204,19 @@ struct sql server_connect(const struct instance *pg, int64_t limit_ms)
     return sql;
 }
 
+/* These errors affect every client: system and internal errors, inaccessible files, and a lack of disk space,
+ * memory or descriptors. */
+bool server_is_broken(const struct instance *pg)
+{
+    static const char *const classes[] = {"58", "XX", "F0", "42501", "53000", "53100", "53200"};
+    const char *state = sql_refusal_state(pg, server_conninfo(pg));
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(classes); i++)
+        if (strncmp(state, classes[i], strlen(classes[i])) == 0)
+            return true;
+    return false;
+}
+
 /* The server rejects an invalid value of `replication' before it reads any catalog. */
 PGPing server_ping(const struct sql *sql)
 {
@@ -213,6 +226,8 @@ PGPing server_ping(const struct sql *sql)
         return PQPING_REJECT;
     if (server_pid(pg) == 0)
         return PQPING_NO_RESPONSE;
+    if (sql->connection == NULL && !sql->has_timed_out && server_is_broken(pg))
+        return PQPING_REJECT;
     return PQping(TEXT(pg, "%s%s", server_conninfo(pg), sql->has_timed_out ? " replication=ping" : ""));
 }
 

@@ -24,6 +24,8 @@ const char *server_last_error(const struct instance *pg);
 
 /* Connects as the superuser.  This works even if all ordinary connections are in use. */
 struct sql server_connect(const struct instance *pg, int64_t limit_ms);
+/* Whether the server refuses connections because of a fault that will not pass by itself. */
+bool server_is_broken(const struct instance *pg);
 /* Tells why there is no connection.  PQPING_OK means that the server may still be serving other clients. */
 PGPing server_ping(const struct sql *sql);
 

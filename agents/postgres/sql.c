@@ -38,7 +38,8 @@ static void sql_ignore_notice(void *context, const char *message)
 {
 }
 
-struct sql sql_connect(const struct instance *pg, const char *conninfo, int64_t limit_ms)
+static struct sql sql_open(const struct instance *pg, const char *conninfo, int64_t limit_ms,
+                           PGVerbosity verbosity)
 {
     struct sql sql = {.pg = pg,
                       .limit_ms = limit_ms,
@@ -48,12 +49,27 @@ struct sql sql_connect(const struct instance *pg, const char *conninfo, int64_t 
     int64_t deadline = hf_monotonic_ms() + limit_ms;
 
     PQsetNoticeProcessor(sql.connection, sql_ignore_notice, NULL);
+    PQsetErrorVerbosity(sql.connection, verbosity);
     while (state != PGRES_POLLING_OK && state != PGRES_POLLING_FAILED &&
            sql_wait(&sql, state == PGRES_POLLING_READING ? POLLIN : POLLOUT, deadline))
         state = PQconnectPoll(sql.connection);
     if (state != PGRES_POLLING_OK)
         sql_disconnect(&sql);
     return sql;
+}
+
+struct sql sql_connect(const struct instance *pg, const char *conninfo, int64_t limit_ms)
+{
+    return sql_open(pg, conninfo, limit_ms, PQERRORS_DEFAULT);
+}
+
+/* libpq has no function for the SQLSTATE of a connection, but can put it in place of the server's message. */
+const char *sql_refusal_state(const struct instance *pg, const char *conninfo)
+{
+    HF_CLEANUP(sql_close) struct sql sql = sql_open(pg, conninfo, SQL_SHORT_MS, PQERRORS_SQLSTATE);
+    const char *space = sql.error != NULL ? strrchr(sql.error, ' ') : NULL;
+
+    return space != NULL && strlen(space + 1) == strlen(SQL_UNDEFINED_FILE) ? space + 1 : "";
 }
 
 void sql_close(struct sql *sql)

@@ -22,6 +22,8 @@ struct sql {
 
 /* A later setting in conninfo overrides an earlier one. */
 struct sql sql_connect(const struct instance *pg, const char *conninfo, int64_t limit_ms);
+/* Connects, and returns the SQLSTATE with which the server refuses that, or "". */
+const char *sql_refusal_state(const struct instance *pg, const char *conninfo);
 void sql_close(struct sql *sql);
 
 /* Returns the text as a quoted SQL string. */

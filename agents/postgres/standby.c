@@ -163,7 +163,8 @@ struct hf_error *standby_monitor(const struct instance *pg, bool is_probe)
         return hf_error_new(HF_FAILED, "PostgreSQL has exited\nhint: see %s", pg->logfile);
     if (copy.kind == DATA_STANDBY && server_is(pg, "ready")) {
         sql = server_connect(pg, SQL_PATIENT_MS);
-        if (!replay_read(&sql, &replay) && is_idle && server_ping(&sql) == PQPING_NO_RESPONSE)
+        if (!replay_read(&sql, &replay) && is_idle &&
+            (server_ping(&sql) == PQPING_NO_RESPONSE || server_is_broken(pg)))
             return hf_error_new(HF_FAILED, "PostgreSQL accepts no connections: %s", sql.error);
     }
     is_following = standby_is_following(&copy, &replay);

@@ -110,6 +110,8 @@ settings() {
     within 30 "status says so" finds n1 database-no-connection
     check "the standby stops" hf n1 --wait=60 node standby n2
     check "the commits are released" writes
+    hf n1 --force --wait=20 postgres restart >/dev/null 2>&1
+    refute "an ordered restart is carried out" on n1 test -e /run/resource-agents/holdfast-postgres-db/restart
     as_postgres n1 "sed -i /reject\$/d $data/pg_hba.conf" && signal_server n1 HUP
 
     story "an old configuration does not bring back a grant"
@@ -310,6 +312,18 @@ obstacles() {
     serves n2 n1
     check "reset" hf n2 postgres set restore_command=DEFAULT
     back_to_n1
+}
+
+logins() {
+    story "a primary that can admit nobody is replaced"
+    on n1 sh -c 'rm /dev/shm/PostgreSQL.*'
+    check "status reports it" prints 'accepts no connections' hf n1 postgres status
+    back_to_n1
+
+    story "such a standby is restarted"
+    on n2 sh -c 'rm /dev/shm/PostgreSQL.*'
+    within 60 "it answers again" sql n2 select
+    serves n1 n2
 }
 
 hooks() {
