@@ -272,15 +272,21 @@ struct hf_error *grant_maintain(const struct cluster *cluster, struct copy *copy
     return error;
 }
 
+bool grant_seems_intact(const struct instance *pg, const struct copy *copy)
+{
+    const char *sender = note_get(pg, NOTE_VERIFIED);
+
+    return sender != NULL && server_has_process(pg, (pid_t)strtol(sender, NULL, 10)) &&
+           settings_await(pg, copy->record.successor);
+}
+
 struct hf_error *grant_maintain_blindly(const struct cluster *cluster, struct copy *copy)
 {
     const struct instance *pg = cluster->pg;
-    const char *sender = note_get(pg, NOTE_VERIFIED);
-    bool is_connected = sender != NULL && server_has_process(pg, (pid_t)strtol(sender, NULL, 10)) &&
-                        settings_await(pg, copy->record.successor);
     struct hf_error *error = cluster_override(cluster, DATABASE_ELIGIBLE);
 
-    if (error == NULL && !is_connected && !pg->is_strict)
+    if (error == NULL &&
+        !(pg->is_strict ? settings_await(pg, grant_awaited(pg, copy)) : grant_seems_intact(pg, copy)))
         error = grant_withdraw(cluster, copy);
     if (error == NULL)
         error = settings_write_common(pg, grant_awaited(pg, copy));

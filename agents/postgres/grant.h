@@ -21,5 +21,8 @@ struct hf_error *grant_apply(struct sql *sql, const char *awaited) HF_MUST_CHECK
  * that it has flushed. */
 struct hf_error *grant_check_identity(const struct instance *pg, const struct instance_node *node,
                                       const struct sender *sender, struct mark recent) HF_MUST_CHECK;
+/* Whether the verified WAL sender still runs, and the files make commits wait for it.  This needs no
+ * connection. */
+bool grant_seems_intact(const struct instance *pg, const struct copy *copy);
 
 #endif

@@ -41,13 +41,17 @@ static bool unmanaged_was_last_primary(const struct cluster *cluster, const stru
     return copy_is_proven(copy, DATA_PRIMARY) && cluster_floor(cluster, cluster->pg->node).mark.timeline != 0;
 }
 
-/* Someone may have run the stopped primary between two looks, or in single-user mode. */
-static void unmanaged_check_seal(const struct cluster *cluster, const struct copy *copy)
+/* Someone may have run the stopped primary between two looks, or in single-user mode.  A running one may
+ * refuse only the agent. */
+static void unmanaged_check_blindly(const struct cluster *cluster, const struct copy *copy,
+                                    const struct sql *sql)
 {
     const char *successor = cluster_granted_peer(cluster);
 
-    if (successor != NULL && copy->record.is_sealed &&
-        copy_last(copy).position > copy->record.reached.position)
+    if (successor == NULL)
+        return;
+    if ((copy->record.is_sealed && copy_last(copy).position > copy->record.reached.position) ||
+        (!grant_seems_intact(cluster->pg, copy) && server_ping(sql) == PQPING_OK))
         instance_warn(cluster_set_score(cluster, successor, DATABASE_INELIGIBLE));
 }
 
@@ -87,7 +91,7 @@ void unmanaged_tend(const struct cluster *cluster)
         if (note_exists(pg, NOTE_PROMOTED) || unmanaged_was_last_primary(cluster, &copy))
             unmanaged_check_grant(cluster, &copy, &senders);
     } else if (unmanaged_was_last_primary(cluster, &copy)) {
-        unmanaged_check_seal(cluster, &copy);
+        unmanaged_check_blindly(cluster, &copy, &sql);
     } else if (copy_is_proven(&copy, DATA_STANDBY) && note_exists(pg, NOTE_STARTED) &&
                !note_exists(pg, NOTE_PROMOTED)) {
         unmanaged_tend_standby(cluster, &copy, &sql);

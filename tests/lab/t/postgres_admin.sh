@@ -324,6 +324,15 @@ logins() {
     on n2 sh -c 'rm /dev/shm/PostgreSQL.*'
     within 60 "it answers again" sql n2 select
     serves n1 n2
+
+    story "commits are released by hand during a maintenance, while the server refuses the agent"
+    check "on" hf n1 --wait=60 resource maintenance db-clone on
+    as_postgres n1 "sed -i '1i local all all reject' $data/pg_hba.conf; sed -i /^synchronous_standby_names/d $data/postgresql.auto.conf"
+    signal_server n1 HUP
+    within 30 "the grant ends" exits 1 is_granted n1 n2
+    as_postgres n1 "sed -i /reject\$/d $data/pg_hba.conf" && signal_server n1 HUP
+    check "off" hf n1 resource maintenance db-clone off
+    serves n1 n2
 }
 
 hooks() {
