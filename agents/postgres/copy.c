@@ -55,6 +55,20 @@ static enum data_kind copy_classify(const struct instance *pg, const struct copy
                                                                                      : DATA_PRIMARY;
 }
 
+/* Whether someone has run the server since the agent stopped it, and has committed with unknown settings. */
+static bool copy_has_unobserved_commits(const struct copy *copy)
+{
+    struct wal_record sealed;
+    struct mark last;
+
+    if (!copy->record.is_sealed || copy->proof != PROOF_VALID || copy->kind != DATA_PRIMARY)
+        return false;
+    last = copy_last(copy);
+    return last.position > copy->record.reached.position &&
+           (!wal_read(&copy->wal, copy->record.reached.position, &sealed) ||
+            wal_has_commit(&copy->wal, sealed.next, last));
+}
+
 struct copy copy_inspect(const struct instance *pg)
 {
     struct copy copy = {.record = record_read(pg), .files = copy_identify_files(pg)};
@@ -71,6 +85,8 @@ struct copy copy_inspect(const struct instance *pg)
         .is_sealed = record->is_sealed && !has_label,
     });
     copy.kind = copy_classify(pg, &copy, has_label);
+    if (copy_has_unobserved_commits(&copy))
+        copy.record.acknowledged = copy_last(&copy);
     return copy;
 }
 
@@ -128,6 +144,15 @@ uint64_t copy_first_gap(const struct instance *pg, const struct copy *copy, uint
     return position;
 }
 
+/* The server's last command line takes precedence over the files. */
+static bool copy_had_to_await(const struct instance *pg, const char *awaited)
+{
+    const char *options = files_read(pg, instance_path(pg, "postmaster.opts"));
+
+    return settings_await(pg, awaited) && (options == NULL || (strcasestr(options, "synchronous_") == NULL &&
+                                                               strcasestr(options, "synchronous-") == NULL));
+}
+
 struct mark copy_acknowledged(const struct instance *pg, const struct copy *copy)
 {
     const struct record *record = &copy->record;
@@ -135,7 +160,7 @@ struct mark copy_acknowledged(const struct instance *pg, const struct copy *copy
 
     if (copy->proof != PROOF_VALID || (copy->kind == DATA_STANDBY && record->kind == DATA_STANDBY))
         return record->acknowledged;
-    return awaited != NULL && settings_await(pg, awaited) ? record->acknowledged : copy_last(copy);
+    return awaited != NULL && copy_had_to_await(pg, awaited) ? record->acknowledged : copy_last(copy);
 }
 
 struct hf_error *copy_bind(const struct instance *pg, struct copy *copy, enum data_kind kind,
