@@ -47,12 +47,19 @@ static enum promotion hear_for_standby(const struct candidate *candidate, const 
     return PROMOTION_ALLOWED;
 }
 
+/* A standby that was promoted by hand next to the running primary, and whose commits all had to wait. */
+static bool is_stray(const struct testimony *witness)
+{
+    return witness->proof == PROOF_VALID && witness->recorded == DATA_STANDBY &&
+           witness->kind == DATA_PRIMARY && witness->has_branched_off && !witness->has_more_acknowledged;
+}
+
 /* A promotion writes nothing to the cluster, so only the successor knows whether it has taken over. */
 static enum promotion hear_for_primary(const struct candidate *candidate, const struct testimony *witness)
 {
     if (!witness->is_present)
         return witness->is_successor ? PROMOTION_OTHER_ABSENT : PROMOTION_ALLOWED;
-    if (!witness->is_successor && !is_reliable(witness))
+    if ((!witness->is_successor && !is_reliable(witness)) || is_stray(witness))
         return PROMOTION_ALLOWED;
     /* A node that was removed and installed again has lost both its record and its floor. */
     if (witness->is_successor && witness->recorded == DATA_NONE && !candidate->owns_floor)

@@ -54,9 +54,10 @@ struct testimony {
     enum data_kind recorded; /* DATA_NONE unless its record is about the candidate's database */
     enum proof proof;
     bool is_same_database;
-    bool is_obsolete;  /* its history ends before the candidate's timeline, or it lacks the floor */
-    bool was_promoted; /* its copy or its record has a later timeline than the candidate's */
-    bool has_more;     /* it has, or once had, log records that the candidate lacks */
+    bool is_obsolete;      /* its history ends before the candidate's timeline, or it lacks the floor */
+    bool was_promoted;     /* its copy or its record has a later timeline than the candidate's */
+    bool has_branched_off; /* that timeline begins before the end of the candidate's log */
+    bool has_more;         /* it has, or once had, log records that the candidate lacks */
     bool has_more_acknowledged;
 };
 

@@ -58,6 +58,7 @@ static struct testimony candidacy_compare(const struct copy *copy, const struct 
         .is_obsolete = witness->proof == PROOF_VALID ? theirs < own || !witness->has_floor
                                                      : own > witness->reached.timeline,
         .was_promoted = theirs > own,
+        .has_branched_off = theirs > own && witness->fork != 0 && witness->fork <= copy_last(copy).position,
         .has_more = !witness->is_old && ((is_same && candidacy_lacks(copy, witness->last)) ||
                                          candidacy_lacks(copy, witness->reached)),
         .has_more_acknowledged = candidacy_lacks(copy, witness->acknowledged),

@@ -26,6 +26,9 @@ void witness_testify(const struct cluster *cluster, struct hf_buf *answer)
                         copy.proof == PROOF_VALID ? copy.wal.control.system : copy.record.system);
     database_answer_put(answer, "proof", "%d", copy.proof);
     database_answer_put(answer, "timeline", "%" PRIu32, history_current(&copy.wal.history));
+    if (copy.wal.history.count > 0)
+        database_answer_put(answer, "fork", "%" PRIu64,
+                            copy.wal.history.at[copy.wal.history.count - 1].begin);
     database_answer_put(answer, "last", "%s", MARK_FORMAT(copy_last(&copy)));
     database_answer_put(answer, "reached", "%s", MARK_FORMAT(copy.record.reached));
     database_answer_put(answer, "acknowledged", "%s", MARK_FORMAT(copy_acknowledged(pg, &copy)));
@@ -56,6 +59,7 @@ static struct witness witness_parse(const struct instance *pg, const char *answe
         .proof = (enum proof)witness_number(pg, answer, "proof"),
         .recorded_system = witness_number(pg, answer, "recorded-system"),
         .timeline = (uint32_t)witness_number(pg, answer, "timeline"),
+        .fork = witness_number(pg, answer, "fork"),
         .last = mark_parse(witness_text(pg, answer, "last")),
         .reached = mark_parse(witness_text(pg, answer, "reached")),
         .acknowledged = mark_parse(witness_text(pg, answer, "acknowledged")),

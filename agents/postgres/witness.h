@@ -16,6 +16,7 @@ struct witness {
     enum proof proof;
     uint64_t recorded_system;
     uint32_t timeline;
+    uint64_t fork; /* where that timeline begins */
     struct mark last, reached, acknowledged;
     bool has_floor;
     bool is_promoted;

@@ -111,6 +111,20 @@ static void test_promotion_of_standby(void **state)
 static void test_promotion_of_primary(void **state)
 {
     static const struct promotion_case cases[] = {
+        {"the standby was promoted by hand before the failure",
+         {PRIMARY, INTACT},
+         {RELIABLE, PROMOTED_BY_HAND, .is_successor = true, .was_promoted = true, .has_more = true,
+          .has_branched_off = true},
+         PROMOTION_ALLOWED},
+        {"it has acknowledged commits",
+         {PRIMARY, INTACT},
+         {RELIABLE, PROMOTED_BY_HAND, .is_successor = true, .was_promoted = true, .has_more = true,
+          .has_branched_off = true, .has_more_acknowledged = true},
+         PROMOTION_OTHER_PROMOTED},
+        {"it was promoted by hand after the failure",
+         {PRIMARY, INTACT},
+         {RELIABLE, PROMOTED_BY_HAND, .is_successor = true, .was_promoted = true, .has_more = true},
+         PROMOTION_OTHER_PROMOTED},
         {"the only copy", {PRIMARY, INTACT}, {0}, PROMOTION_ALLOWED},
         {"the only copy was restored",
          {PRIMARY, .proof = PROOF_REPLACED, .has_floor = true},
