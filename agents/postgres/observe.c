@@ -187,7 +187,8 @@ static void observe_primary(struct observation *seen, const struct senders *send
     if (SQL_HOLDS(seen->sql,
                   "SELECT count(*) = 0 FROM pg_database WHERE datname = 'postgres' AND datallowconn"))
         PROBLEM(seen, DATABASE_NO_CONNECTION,
-                "the database postgres is missing or closed, so no node can rejoin; hint: create it, or "
+                "the database postgres is missing or closed, so a former primary may be unable to rejoin; "
+                "hint: create it, or "
                 "allow connections to it");
 }
 
@@ -287,6 +288,7 @@ static void observe_configuration(struct observation *seen)
 {
     const struct instance *pg = seen->pg;
     struct sql *sql = seen->sql;
+    const char *edited = settings_find_edited_file(sql);
 
     sql_run(
         sql,
@@ -296,15 +298,15 @@ static void observe_configuration(struct observation *seen)
         "AND NOT EXISTS (SELECT FROM pg_settings WHERE pending_restart AND lower(pg_settings.name) = "
         "lower(pg_file_settings.name)) "
         "UNION ALL SELECT 'line ' || line_number || ' of pg_hba.conf: ' || error FROM pg_hba_file_rules "
-        "WHERE error IS NOT NULL AND type IS NULL "
-        "UNION ALL SELECT file || ' has a line that begins with \"" SETTINGS_DISABLED "\"' "
-        "FROM (SELECT DISTINCT sourcefile FROM pg_file_settings) AS files (file) "
-        "WHERE position('" SETTINGS_DISABLED "'::bytea IN pg_read_binary_file(file, 0, 1000000, true)) > 0");
-    if (sql_count(sql) > 0)
+        "WHERE error IS NOT NULL AND type IS NULL");
+    if (sql_count(sql) > 0 || edited != NULL)
         PROBLEM(seen, DATABASE_CONFIG_ERROR,
                 "PostgreSQL's configuration on %s has an error: %s; hint: correct or remove that line before "
                 "the next restart",
-                pg->node, sql_text(sql, 0, 0));
+                pg->node,
+                sql_count(sql) > 0
+                    ? sql_text(sql, 0, 0)
+                    : TEXT(pg, "%s has a line that begins with \"" SETTINGS_DISABLED "\"", edited));
 }
 
 /* Reports digests of what clients and backups depend on, so that the report can compare the nodes. */

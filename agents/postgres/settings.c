@@ -11,8 +11,10 @@
 #include "agents/postgres/files.h"
 #include "agents/postgres/server.h"
 #include "lib/buf.h"
+#include "lib/fnv.h"
 
 #define AUTO_CONF "postgresql.auto.conf"
+#define EDITED "edited-files"
 #define BLOCKING_ERRORS                                                                                      \
     "FROM pg_file_settings WHERE error IS NOT NULL AND NOT EXISTS (SELECT FROM pg_file_settings WHERE "      \
     "applied)"
@@ -145,6 +147,38 @@ bool settings_is_reserved(const char *name)
 
 /* --- checking --- */
 
+/* The server does not list a file that has no active line. */
+static void settings_remember_edit(const struct instance *pg, const char *path)
+{
+    const char *link =
+        files_annex(pg, pg->pgdata, TEXT(pg, EDITED "/%08" PRIx32, hf_fnv32_text(HF_FNV32_START, path)));
+
+    instance_warn(files_make_directory(pg, files_parent(pg, link), 0700));
+    if (symlink(path, link) != 0 && errno != EEXIST)
+        instance_warn(hf_error_errno(errno, "cannot create %s", link));
+}
+
+static bool settings_has_disabled_line(const struct instance *pg, const char *path)
+{
+    const char *text = files_read(pg, path);
+
+    return text != NULL && strstr(text, SETTINGS_DISABLED) != NULL;
+}
+
+const char *settings_find_edited_file(struct sql *sql)
+{
+    const struct instance *pg = sql->pg;
+
+    sql_run(sql, "SELECT DISTINCT sourcefile FROM pg_file_settings");
+    for (int row = 0; row < sql_count(sql); row++)
+        if (settings_has_disabled_line(pg, sql_text(sql, row, 0)))
+            return sql_text(sql, row, 0);
+    EACH_PATH (link, pg, files_annex(pg, pg->pgdata, EDITED "/[0-9a-f]*"))
+        if (settings_has_disabled_line(pg, files_resolve(pg, link)))
+            return files_resolve(pg, link);
+    return NULL;
+}
+
 static struct hf_error *settings_disable_line(const struct instance *pg, const char *path, int64_t number)
 {
     const char *text = files_read(pg, path), *line = text;
@@ -156,6 +190,7 @@ static struct hf_error *settings_disable_line(const struct instance *pg, const c
         return NULL;
     instance_log("disabling line %" PRId64 " of %s, because it keeps PostgreSQL from reloading any setting",
                  number, path);
+    settings_remember_edit(pg, path);
     return files_write(pg, path, TEXT(pg, "%.*s" SETTINGS_DISABLED "%s", (int)(line - text), text, line));
 }
 

@@ -50,5 +50,7 @@ const char *settings_lookup(const struct instance *pg, const char *name);
 /* Checks that the server can read its configuration.  The assignment, NAME=VALUE, is checked too unless it is
  * NULL. */
 struct hf_error *settings_check(const struct instance *pg, const char *assignment) HF_MUST_CHECK;
+/* Returns a file that has a line with SETTINGS_DISABLED, or NULL. */
+const char *settings_find_edited_file(struct sql *sql);
 
 #endif
