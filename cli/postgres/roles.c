@@ -74,6 +74,30 @@ static struct hf_error *switchover_clear(struct crm_edit *edit, void *context)
     return NULL;
 }
 
+/* The scheduler avoids a node whose promotion has failed, but this one has just proved its data. */
+static struct hf_error *switchover_forget_failure(const struct postgres_view *view, const char *target)
+{
+    const struct status_model *model = view->snapshot.report->model;
+
+    for (const struct status_failure *failure = model->failures;
+         failure < model->failures + model->n_failures; failure++) {
+        HF_CLEANUP(hf_xml_node_freep) xmlNode *request = NULL;
+        HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;
+        HF_CLEANUP(hf_freep) char *text = NULL;
+        struct hf_error *error;
+
+        if (strcmp(failure->resource, view->id) != 0 || strcmp(failure->node, target) != 0)
+            continue;
+        request = xmlNewNode(NULL, (const xmlChar *)"cleanup");
+        hf_xml_set(request, "resource", view->id);
+        hf_xml_set(request, "node", target);
+        text = hf_xml_text(request, false);
+        error = session_call(view->session, text, SESSION_CALL_MS, &reply);
+        return error != NULL ? error : session_settle(view->session, GRANT_MS);
+    }
+    return NULL;
+}
+
 /* The move expires, so even a command that is killed leaves no preference behind. */
 static struct hf_error *switchover_move(struct postgres_view *view, char *target)
 {
@@ -163,6 +187,8 @@ struct hf_error *postgres_switchover(struct postgres_view *view, int count, char
         error = helpers_ask(view->session, former, view->id, question, NULL, NULL);
     if (error == NULL)
         error = postgres_view_await(view, target, POSTGRES_SUCCESSOR, GRANT_MS);
+    if (error == NULL)
+        error = switchover_forget_failure(view, target);
     if (error == NULL)
         error = switchover_move(view, target);
     return error != NULL ? error : switchover_confirm(view, former, target);

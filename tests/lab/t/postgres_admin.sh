@@ -335,6 +335,32 @@ logins() {
     serves n1 n2
 }
 
+strays() {
+    story "the primary fails next to a standby that was promoted by hand"
+    check "maintenance" hf n1 --wait=60 resource maintenance db-clone on
+    check "the promotion" pg_ctl_on n2 promote
+    write_wal n1 1 && signal_server n1 KILL
+    check "the maintenance ends" hf n1 resource maintenance db-clone off
+    serves n1 n2
+
+    story "the agent disables the only line of an included file"
+    as_postgres n1 "echo 'work_mem = 8 MB' >$data.conf && echo \"include_if_exists '$data.conf'\" >>$data/postgresql.conf"
+    check "the standby stops" hf n1 --wait=60 node standby n2
+    within 30 "that is reported" reports n1 "$data.conf has a line"
+    on n1 rm "$data.conf"
+    check "the standby starts" hf n1 node online n2
+    serves n1 n2
+
+    story "the former primary commits by hand, unknown to the cluster"
+    check "it stops" hf n1 --wait=60 node standby n1
+    serves n2
+    check "the commit" as_postgres n1 "echo 'create table solo ()' | $bin/postgres --single -D $data -c synchronous_standby_names= postgres"
+    check "it returns" hf n1 node online n1
+    within 30 "it keeps its data" reports n2 'on n1 may have commits'
+    check "reinit" hf n2 postgres reinit n1
+    back_to_n1
+}
+
 hooks() {
     local command
     for command in /missing 'sleep 300'; do
@@ -376,6 +402,9 @@ gaps() {
     signal_server n1 KILL
     within 60 "the promotion fails" reports n1 'cannot replay its WAL'
     serves n1 n2
+    check "it gets a new copy" hf n1 postgres reinit n2
+    check "the old failure does not prevent a switchover" hf n1 postgres switchover
+    back_to_n1
 }
 
 renames() {
