@@ -1,0 +1,161 @@
+# hangs.sh - the parts of t/postgres_admin.sh about servers, sessions and commands that hang or admit nobody; sourced.
+# shellcheck shell=bash disable=SC2154
+
+# Delays a process of the server in a system call, as a hung disk would.
+stall_child() { # NODE TITLE CALL
+    on "$1" sh -c "pid=\$(pgrep -n -u postgres -f '$2') || exit
+        strace -o /dev/null -e inject=$3:delay_enter=120s -p \$pid >/dev/null 2>&1 & echo \$! >/run/stall"
+}
+end_stall() { on "$1" sh -c 'kill -KILL $(cat /run/stall)'; } # NODE
+
+checkpointer() {
+    story "a stopped checkpointer does not keep commits waiting"
+    signal_child n1 STOP checkpointer
+    check "the standby stops" hf n1 --wait=60 node standby n2
+    check "clients write" writes
+
+    story "commits do not wait while the checkpointer is stalled"
+    check "it is stalled" stall_child n1 checkpointer all
+    check "strict mode" hf n1 --wait=60 resource param db set strict true
+    within 30 "status says that it is not in effect" reports n1 'strict mode has not taken effect'
+    check "no strict mode" hf n1 --wait=60 resource param db set strict false
+    check "the standby starts" hf n1 node online n2
+    within 30 "status says why it cannot take over" reports n1 'commits do not wait for it'
+    refute "it has no grant" is_granted n1 n2
+    end_stall n1
+    serves n1 n2
+
+    story "a slow archive_cleanup_command does not delay commits after a failover"
+    sql n2 "alter system set archive_cleanup_command = 'sleep 300'" && signal_server n2 HUP
+    sql n1 checkpoint && writes && { sql n2 checkpoint >/dev/null 2>&1 & }
+    within 30 "it runs" on n2 pgrep -u postgres -x sleep
+    settled n1 >/dev/null
+    arbiter=yes inject partition n1
+    serves n2
+    sql n2 'alter system reset archive_cleanup_command'
+    repair partition n1
+    back_to_n1
+}
+
+stalls() {
+    story "a primary that cannot write its WAL is replaced"
+    check "the client's session is stalled" stall_child n1 'postgres postgres 10' fdatasync
+    within 30 "status reports it" reports n1 'cannot write its WAL'
+    within 60 "the monitor fails" finds n1 operation-failed
+    end_stall n1
+    back_to_n1
+
+    story "an archive_command that hangs"
+    check "set" hf n1 postgres set archive_mode=on archive_command='while test -e /tmp/hang; do sleep 1; done'
+    check "restart" hf n1 postgres restart
+    on n1 touch /tmp/hang && write_wal n1 2
+    within 60 "is reported" finds n1 database-archive-failing
+    check "a restart does not wait for it" hf n1 --wait=50 postgres restart
+    on n1 rm /tmp/hang
+
+    story "it hangs for the segments that a new primary has inherited"
+    check "set" hf n1 postgres set archive_command='case %p in ../*) sleep 200; esac'
+    within 30 "switchover" hf n1 postgres switchover
+    within 30 "the agent waits for it" on n2 pgrep -u postgres -x sleep
+    check "it is corrected" hf n1 postgres set archive_command=true
+    check "a restart does not wait" hf n1 --wait=40 postgres restart
+    back_to_n1
+
+    story "a standby whose WAL receiver hangs is restarted"
+    signal_child n2 STOP walreceiver
+    within 30 "it loses its grant" exits 1 is_granted n1 n2
+    serves n1 n2
+
+    story "a disk that is nearly full"
+    on n2 sh -c "fallocate -l \$((\$(df -m --output=avail $data | tail -n 1) - 25))M $data.filler"
+    within 30 "is reported" finds n1 database-disk-full
+    on n2 rm "$data.filler"
+
+    story "an interrupted switchover leaves no preference"
+    on n1 sh -c 'holdfast postgres switchover & for i in $(seq 200); do holdfast configure show | grep -q cli-prefer && break; done; kill $!; wait'
+    refute "there is no constraint" prints cli-prefer hf n1 configure show
+    back_to_n1
+}
+
+catalogs() {
+    local started
+    story "a locked catalog of one database is no failure"
+    started=$(sql n1 'select pg_postmaster_start_time()')
+    check "it is locked" sql n1 'begin; lock pg_class; select pg_sleep(30)'
+    serves n1 n2
+
+    story "a commit that waits for a lost standby has locked a shared catalog"
+    lab off n2 >/dev/null
+    check "it finishes" sql n1 'vacuum full pg_authid'
+    equal "the server was not restarted" "$started" "$(sql n1 'select pg_postmaster_start_time()')"
+    lab on n2
+    within 90 "status says healthy" is_healthy n1
+
+    story "the primary fails with such a lock"
+    sql n1 'begin; lock pg_authid; select pg_switch_wal(), pg_sleep(60)' >/dev/null 2>&1 &
+    within 30 "the standby admits nobody" exits 124 on n2 timeout 2 "$bin/psql" -U postgres -c select
+    lab off n1 >/dev/null
+    check "clients write" writes
+    lab on n1
+    within 90 "status says healthy" is_healthy n2
+    back_to_n1
+}
+
+deadlock() {
+    story "in strict mode, waiting commits occupy the connections that a rewind needs"
+    check "few connections" hf n1 postgres set max_connections=12
+    check "restart" hf n1 postgres restart
+    check "strict mode" hf n1 --wait=60 resource param db set strict true
+    within 30 "status says healthy" is_healthy n1
+    check "n1 fails with WAL of its own" diverge n1
+    within 60 "n2 is the primary" is_primary n2
+    within 90 "the client's attempts fill the server" finds n2 database-not-serving
+    lab on n1
+    within 120 "n1 rejoins" protected n2 n1
+    serves n2 n1
+}
+
+logins() {
+    story "a primary that can admit nobody is replaced"
+    on n1 sh -c 'rm /dev/shm/PostgreSQL.*'
+    check "status reports it" prints 'accepts no connections' hf n1 postgres status
+    back_to_n1
+
+    story "such a standby is restarted"
+    on n2 sh -c 'rm /dev/shm/PostgreSQL.*'
+    within 60 "it answers again" sql n2 select
+    serves n1 n2
+
+    story "commits are released by hand during a maintenance, while the server refuses the agent"
+    check "on" hf n1 --wait=60 resource maintenance db-clone on
+    as_postgres n1 "sed -i '1i local all all reject' $data/pg_hba.conf; sed -i /^synchronous_standby_names/d $data/postgresql.auto.conf"
+    signal_server n1 HUP
+    within 30 "the grant ends" exits 1 is_granted n1 n2
+    as_postgres n1 "sed -i /reject\$/d $data/pg_hba.conf" && signal_server n1 HUP
+    check "off" hf n1 resource maintenance db-clone off
+    serves n1 n2
+}
+
+pooled() { on client timeout 2 "$bin/psql" -h 127.0.0.1 -p 6432 -U postgres -c 'select pg_current_wal_lsn()' postgres; }
+
+pooler() {
+    story "the primary loses power during a switchover that it runs"
+    need pgbouncer
+    put client /tmp/users <<<'"postgres" ""'
+    printf '%s\n' '[databases]' "postgres = host=$vip" '[pgbouncer]' 'listen_addr = *' 'pool_mode = transaction' 'auth_type = trust' \
+        'auth_file = /tmp/users' 'admin_users = postgres' 'server_login_retry = 1' | put client /tmp/pgbouncer.ini
+    on client sh -c 'setsid pgbouncer -u postgres /tmp/pgbouncer.ini >/dev/null 2>&1 </dev/null &'
+    within 30 "PgBouncer serves" pooled
+    check "the cluster knows it" hf n1 --wait=60 resource param db set pgbouncer "host=$(lab ip client) user=postgres"
+    check "an archive that delays the shutdown" hf n1 postgres set archive_mode=on archive_command='test ! -e /run/slow || sleep 20'
+    check "restart" hf n1 postgres restart
+    on n1 touch /run/slow
+    hf n1 postgres switchover >/dev/null 2>&1 &
+    within 30 "the primary is stopping" on n1 grep -q stopping "$data/postmaster.pid"
+    lab off n1 >/dev/null
+    within 30 "n2 does not wait for the stop timeout" is_primary n2
+    within 40 "PgBouncer is resumed" pooled
+    lab on n1
+    within 90 "status says healthy" is_healthy n2
+    back_to_n1
+}
