@@ -5,6 +5,7 @@
 #include <inttypes.h>
 
 #include "agents/postgres/files.h"
+#include "agents/postgres/server.h"
 #include "agents/postgres/settings.h"
 
 /* The server overwrites its control file in place, whereas a restore creates a new one.  An inode's number
@@ -55,18 +56,23 @@ static enum data_kind copy_classify(const struct instance *pg, const struct copy
                                                                                      : DATA_PRIMARY;
 }
 
-/* Whether someone has run the server since the agent stopped it, and has committed with unknown settings. */
-static bool copy_has_unobserved_commits(const struct copy *copy)
+/* Whether the log has commits from a run of the server that the agent has not seen, and whose settings are
+ * therefore unknown. */
+static bool copy_has_unobserved_commits(const struct instance *pg, const struct copy *copy)
 {
-    struct wal_record sealed;
+    const struct record *record = &copy->record;
+    struct wal_record seen;
     struct mark last;
+    uint64_t restart;
 
-    if (!copy->record.is_sealed || copy->proof != PROOF_VALID || copy->kind != DATA_PRIMARY)
+    if (copy->proof != PROOF_VALID || copy->kind != DATA_PRIMARY || record->reached.timeline == 0 ||
+        (!record->is_sealed && server_pid(pg) != 0))
         return false;
     last = copy_last(copy);
-    return last.position > copy->record.reached.position &&
-           (!wal_read(&copy->wal, copy->record.reached.position, &sealed) ||
-            wal_has_commit(&copy->wal, sealed.next, last));
+    if (!wal_read(&copy->wal, record->reached.position, &seen))
+        return last.position > record->reached.position;
+    restart = record->is_sealed ? seen.next : wal_find_restart(&copy->wal, seen.next);
+    return restart <= last.position && wal_has_commit(&copy->wal, restart, last);
 }
 
 struct copy copy_inspect(const struct instance *pg)
@@ -85,7 +91,7 @@ struct copy copy_inspect(const struct instance *pg)
         .is_sealed = record->is_sealed && !has_label,
     });
     copy.kind = copy_classify(pg, &copy, has_label);
-    if (copy_has_unobserved_commits(&copy))
+    if (copy_has_unobserved_commits(pg, &copy))
         copy.record.acknowledged = copy_last(&copy);
     return copy;
 }

@@ -50,7 +50,8 @@ static void unmanaged_check_blindly(const struct cluster *cluster, const struct 
 
     if (successor == NULL)
         return;
-    if ((copy->record.is_sealed && copy_last(copy).position > copy->record.reached.position) ||
+    if (copy->record.acknowledged.position > copy->record.reached.position ||
+        (copy->record.is_sealed && copy_last(copy).position > copy->record.reached.position) ||
         (!grant_seems_intact(cluster->pg, copy) && server_ping(sql) == PQPING_OK))
         instance_warn(cluster_set_score(cluster, successor, DATABASE_INELIGIBLE));
 }

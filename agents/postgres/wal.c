@@ -38,6 +38,7 @@ enum {
     PAGE_OVERWRITES = 0x8, /* the record on the previous page was left incomplete by a crash */
     MANAGER_XLOG = 0,
     XLOG_KIND = 0xf0,
+    XLOG_SHUTDOWN = 0x00,
     XLOG_SWITCH = 0x40,
     MANAGER_TRANSACTION = 1,
     TRANSACTION_KIND = 0x70,
@@ -289,6 +290,7 @@ static bool reader_decode(struct reader *reader, uint32_t newest, uint64_t posit
                                  header.checksum};
     record->previous = header.previous;
     record->is_commit = is_commit(&header);
+    record->is_shutdown = header.manager == MANAGER_XLOG && (header.info & XLOG_KIND) == XLOG_SHUTDOWN;
     record->next =
         round_up(record->end, header.manager == MANAGER_XLOG && (header.info & XLOG_KIND) == XLOG_SWITCH
                                   ? wal->segment_size
@@ -403,6 +405,18 @@ bool wal_has_commit(const struct wal *wal, uint64_t position, struct mark last)
         if (record.mark.position >= last.position)
             return false;
     return true;
+}
+
+uint64_t wal_find_restart(const struct wal *wal, uint64_t position)
+{
+    struct wal_record record;
+    struct reader reader;
+
+    reader_init(&reader, wal);
+    for (bool more = reader_read(&reader, position, &record); more; more = reader_advance(&reader, &record))
+        if (record.is_shutdown)
+            return record.next;
+    return HISTORY_OPEN_END;
 }
 
 void wal_sync(const struct wal *wal, uint64_t position)

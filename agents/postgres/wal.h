@@ -38,6 +38,7 @@ struct wal_record {
     struct mark mark;
     uint64_t previous, end, next;
     bool is_commit;
+    bool is_shutdown; /* the checkpoint of a shutdown, or of the end of a crash recovery */
     /* The first bytes, as they are in the file. */
     unsigned char sample[WAL_SAMPLE];
     size_t sample_length;
@@ -64,6 +65,8 @@ struct mark wal_last(const struct wal *wal, struct mark known, uint64_t limit);
 /* Whether a transaction commits between the position and the last record.  If the log cannot be read, the
  * answer is yes. */
 bool wal_has_commit(const struct wal *wal, uint64_t position, struct mark last);
+/* Returns the position after the first shutdown from this position on, or HISTORY_OPEN_END. */
+uint64_t wal_find_restart(const struct wal *wal, uint64_t position);
 /* Makes the log durable from this position on. */
 void wal_sync(const struct wal *wal, uint64_t position);
 
