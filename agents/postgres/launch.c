@@ -19,7 +19,7 @@
 
 #define NOTE_TIMELINE "timeline"
 
-enum { ARGUMENTS_MAX = 32 };
+enum { ARGUMENTS_MAX = 32, DEFAULT_SENDERS = 10 };
 
 struct command_line {
     const char *argv[ARGUMENTS_MAX];
@@ -39,6 +39,17 @@ static const struct {
 static void add(struct command_line *line, const char *argument)
 {
     line->argv[line->count++] = argument;
+}
+
+/* With max_wal_senders=0, commits would not wait for the standby. */
+static void launch_keep_replication(const struct instance *pg, struct command_line *line)
+{
+    if (pg->node_count == 1 || !same(settings_lookup(pg, "max_wal_senders"), "0"))
+        return;
+    instance_log("ignoring max_wal_senders=0 on %s", pg->node);
+    add(line, TEXT(pg, "--max_wal_senders=%d", DEFAULT_SENDERS));
+    if (same(settings_lookup(pg, "wal_level"), "minimal"))
+        add(line, "--wal_level=replica");
 }
 
 /* Does what the distribution's unit would do before a start.  mode is the first argument, or NULL. */
@@ -66,6 +77,7 @@ static struct hf_error *launch_prepare(const struct instance *pg, const char *mo
     add(line, TEXT(pg, "--port=%s", pg->port));
     if (server_would_hide(pg, settings_lookup(pg, "listen_addresses")))
         add(line, "--listen-addresses=*");
+    launch_keep_replication(pg, line);
     return NULL;
 }
 

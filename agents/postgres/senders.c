@@ -6,12 +6,14 @@
 #include "agents/postgres/notes.h"
 #include "agents/postgres/settings.h"
 
+/* With max_wal_senders=0, commits ignore synchronous_standby_names. */
 bool senders_read(struct sql *sql, struct senders *senders)
 {
     const struct instance *pg = sql->pg;
 
     *senders = (struct senders){0};
-    if (!sql_run(sql, "SELECT current_setting('synchronous_standby_names'), pg_current_wal_flush_lsn(), "
+    if (!sql_run(sql, "SELECT CASE WHEN current_setting('max_wal_senders') <> '0' THEN "
+                      "current_setting('synchronous_standby_names') END, pg_current_wal_flush_lsn(), "
                       "(SELECT 1000 * abs(extract(epoch FROM now() - backend_start)) "
                       "FROM pg_stat_activity WHERE backend_type = 'walwriter'), "
                       "application_name, pid, state, coalesce(host(client_addr), 'a local socket'), "

@@ -242,7 +242,7 @@ bool server_would_hide(const struct instance *pg, const char *addresses)
             (!is_local && *pg->replication_user == '\0'))
             return false;
     }
-    return pg->node_count > 1;
+    return pg->node_count > 1 || *pg->replication_user != '\0';
 }
 
 bool server_is_public(struct sql *sql)

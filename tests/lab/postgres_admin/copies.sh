@@ -52,6 +52,23 @@ strays() {
     check "the standby starts" hf n1 node online n2
     serves n1 n2
 
+    story "single-user work on the primary during a maintenance"
+    check "maintenance" hf n1 --wait=60 resource maintenance db-clone on
+    check "the work" as_postgres n1 "$bin/pg_ctl stop -D $data &&
+        echo 'create table single ()' | $bin/postgres --single -D $data -c synchronous_commit=local postgres"
+    check "the maintenance ends" hf n1 resource maintenance db-clone off
+    serves n1 n2
+    check "the table exists" sql n1 'table single'
+
+    story "a bulk load without WAL senders"
+    check "maintenance" hf n1 --wait=60 resource maintenance db-clone on
+    check "the restart" pg_ctl_on n1 restart -o --max_wal_senders=0
+    within 30 "the grant ends" exits 1 is_granted n1 n2
+    check "clients write" writes
+    check "the stop" pg_ctl_on n1 stop
+    check "the maintenance ends" hf n1 resource maintenance db-clone off
+    serves n1 n2
+
     story "the former primary commits by hand, unknown to the cluster"
     check "it stops" hf n1 --wait=60 node standby n1
     serves n2

@@ -262,6 +262,22 @@ sessions() {
     serves n1 n2
 }
 
+overrides() {
+    story "max_wal_senders=0 does not end the replication"
+    sql n1 'alter system set max_wal_senders = 0' && sql n1 'alter system set wal_level = minimal'
+    check "restart" hf n1 postgres restart
+    serves n1 n2
+    check "reset" hf n1 postgres set max_wal_senders=DEFAULT wal_level=DEFAULT
+
+    story "a database with one node still listens on the VIP"
+    check "n2 is removed" adopt n1 nodes=n1
+    sql n1 "alter system set listen_addresses = 'localhost'"
+    check "restart" hf n1 postgres restart
+    serves n1
+    check "n2 is added" adopt n1 nodes=n1,n2
+    serves n1 n2
+}
+
 hooks() {
     local command
     for command in /missing 'sleep 300'; do
