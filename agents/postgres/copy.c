@@ -5,6 +5,7 @@
 #include <inttypes.h>
 
 #include "agents/postgres/files.h"
+#include "agents/postgres/notes.h"
 #include "agents/postgres/server.h"
 #include "agents/postgres/settings.h"
 
@@ -75,6 +76,23 @@ static bool copy_has_unobserved_commits(const struct instance *pg, const struct 
     return restart <= last.position && wal_has_commit(&copy->wal, restart, last);
 }
 
+/* A server that ran while the agent could not look may have recycled the recorded WAL.  In any other case,
+ * its absence may hide a restore or pg_resetwal. */
+static bool copy_has_recorded_position(const struct instance *pg, const struct copy *copy)
+{
+    const struct record *record = &copy->record;
+
+    if (copy->wal.control.checkpoint < record->checkpoint || !wal_has(&copy->wal, record->reached))
+        return false;
+    if (record->reached.timeline == 0 ||
+        wal_read(&copy->wal, record->reached.position, &(struct wal_record){0}))
+        return true;
+    if (server_pid(pg) != 0)
+        return server_is_noted(pg, NOTE_LAUNCHED) || server_is_noted(pg, NOTE_ACCEPTED) ||
+               server_is_noted(pg, NOTE_STREAMED);
+    return !record->is_sealed && copy->wal.control.state != WAL_SHUT_DOWN;
+}
+
 struct copy copy_inspect(const struct instance *pg)
 {
     struct copy copy = {.record = record_read(pg), .files = copy_identify_files(pg)};
@@ -86,8 +104,7 @@ struct copy copy_inspect(const struct instance *pg)
         .has_record = record->kind == DATA_PRIMARY || record->kind == DATA_STANDBY,
         .is_same_database = has_control && (record->system == 0 || record->system == copy.wal.control.system),
         .has_same_files = record->files != NULL ? same(record->files, copy.files) : !has_label,
-        .has_recorded_position = has_control && copy.wal.control.checkpoint >= record->checkpoint &&
-                                 wal_has(&copy.wal, record->reached),
+        .has_recorded_position = has_control && copy_has_recorded_position(pg, &copy),
         .is_sealed = record->is_sealed && !has_label,
     });
     copy.kind = copy_classify(pg, &copy, has_label);

@@ -36,6 +36,26 @@ gaps() {
     back_to_n1
 }
 
+resets() {
+    story "pg_resetwal on the primary"
+    check "maintenance" hf n1 --wait=60 resource maintenance db-clone on
+    check "the reset" as_postgres n1 "$bin/pg_ctl stop -m immediate -D $data && $bin/pg_resetwal -f $data"
+    check "the maintenance ends" hf n1 resource maintenance db-clone off
+    serves n2
+    check "reinit" hf n2 postgres reinit n1
+    back_to_n1
+
+    story "pg_resetwal on the standby, while the primary is down"
+    check "maintenance" hf n1 --wait=60 resource maintenance db-clone on
+    check "the primary stops" pg_ctl_on n1 stop -m immediate
+    check "the reset" as_postgres n2 "$bin/pg_ctl stop -m immediate -D $data && $bin/pg_resetwal -f $data"
+    check "the maintenance ends" hf n1 resource maintenance db-clone off
+    within 60 "the standby is not promoted" reports n1 'on n2 was restored or rolled back'
+    check "the administrator chooses the primary" hf n1 postgres promote n1
+    check "reinit" hf n1 postgres reinit n2
+    serves n1 n2
+}
+
 strays() {
     story "the primary fails next to a standby that was promoted by hand"
     check "maintenance" hf n1 --wait=60 resource maintenance db-clone on
