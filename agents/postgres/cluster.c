@@ -236,6 +236,19 @@ static struct hf_error *cluster_check_not_lost(const char *node)
     return NULL;
 }
 
+/* The question ends when the node answers, or when the membership excludes it. */
+bool cluster_has_lost(const struct instance *pg, const struct instance_node *node, int limit_ms)
+{
+    const char *answers[INSTANCE_NODES_MAX];
+    HF_CLEANUP(hf_error_freep)
+    struct hf_error *error = cluster_ask(pg, false, node->name, "idle", limit_ms, answers);
+
+    if (error != NULL || answers[node - pg->nodes] != NULL)
+        return false;
+    error = cluster_check_not_lost(node->name);
+    return error != NULL;
+}
+
 static struct hf_error *cluster_check_tenure(const struct instance *pg)
 {
     return cluster_tenure(pg) == TENURE_HELD ? NULL

@@ -77,5 +77,7 @@ enum tenure cluster_tenure(const struct instance *pg);
 struct hf_error *cluster_ask(const struct instance *pg, bool is_privileged, const char *node,
                              const char *question, int limit_ms,
                              const char *answers[INSTANCE_NODES_MAX]) HF_MUST_CHECK;
+/* Whether the node has failed, even if corosync has yet to notice that. */
+bool cluster_has_lost(const struct instance *pg, const struct instance_node *node, int limit_ms);
 
 #endif

@@ -150,7 +150,7 @@ static struct hf_error *grant_verify(struct sql *sql, struct copy *copy, const s
 
 /* --- changing the cluster --- */
 
-static struct hf_error *grant_withdraw(const struct cluster *cluster, struct copy *copy)
+struct hf_error *grant_withdraw(const struct cluster *cluster, struct copy *copy)
 {
     const char *successor = copy->record.successor;
     struct hf_error *error;

@@ -13,6 +13,8 @@ struct hf_error *grant_maintain(const struct cluster *cluster, struct copy *copy
                                 const struct senders *senders) HF_MUST_CHECK;
 /* Releases waiting commits once the standby is gone, for a server that refuses the agent's connections. */
 struct hf_error *grant_maintain_blindly(const struct cluster *cluster, struct copy *copy) HF_MUST_CHECK;
+/* Ends the successor's right to be promoted.  Commits keep waiting for it. */
+struct hf_error *grant_withdraw(const struct cluster *cluster, struct copy *copy) HF_MUST_CHECK;
 /* Returns the standby that commits must wait for if there is no other choice, or NULL. */
 const char *grant_awaited(const struct instance *pg, const struct copy *copy);
 /* Makes commits wait for this standby, or for none if it is NULL. */

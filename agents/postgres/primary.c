@@ -119,8 +119,11 @@ static struct hf_error *primary_end_recovery(const struct cluster *cluster, stru
     const struct instance *pg = cluster->pg;
     HF_CLEANUP(sql_close) struct sql sql = server_connect(pg, SQL_PATIENT_MS);
     bool is_forced = cluster_is_forced(cluster, pg->node);
+    const char *obstacle = is_forced ? NULL : settings_find_obstacle(&sql);
     struct hf_error *error;
 
+    if (obstacle != NULL)
+        return hf_error_new(HF_FAILED, "%s\nhint: check the owner and the mode", obstacle);
     archive_reserve_timelines(&sql, history_current(&copy->wal.history));
     error = is_forced ? primary_replay_forced(&sql, copy) : replay_finish(&sql, copy);
     if (hf_error_kind(error) == HF_REFUSED)
@@ -183,6 +186,20 @@ static void primary_record_last_commits(const struct instance *pg)
         senders_record(pg, &senders, &copy);
 }
 
+/* Once the lease has ended, only the successor can testify that it has not taken over.  If it has failed
+ * during the shutdown, this is the last chance to exclude it. */
+static void primary_check_successor(const struct instance *pg, struct copy *copy)
+{
+    const struct instance_node *successor = instance_find_node(pg, copy->record.successor);
+    HF_CLEANUP(cluster_clear) struct cluster cluster = {0};
+
+    if (successor == NULL || pg->is_strict || !copy_is_proven(copy, DATA_PRIMARY) ||
+        copy->wal.control.state != WAL_SHUT_DOWN || !cluster_has_lost(pg, successor, WITNESS_PATIENT_MS))
+        return;
+    cluster = cluster_read(pg);
+    instance_warn(grant_withdraw(&cluster, copy));
+}
+
 /* The successor compares its data with this floor when it is promoted. */
 static void primary_hand_over(const struct instance *pg, const struct copy *copy, bool has_tenure)
 {
@@ -212,6 +229,8 @@ struct hf_error *primary_demote(const struct instance *pg)
     if (error != NULL)
         return error;
     copy = copy_inspect(pg);
+    if (has_tenure)
+        primary_check_successor(pg, &copy);
     copy_seal(pg, &copy);
     primary_hand_over(pg, &copy, has_tenure);
     notes_remove(pg);

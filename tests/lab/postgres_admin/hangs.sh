@@ -159,3 +159,17 @@ pooler() {
     within 90 "status says healthy" is_healthy n2
     back_to_n1
 }
+
+handover() {
+    story "the standby fails while the primary stops for a switchover"
+    check "the shutdown is made slow" hf n1 postgres set archive_mode=on archive_command='sleep 5'
+    check "restart" hf n1 postgres restart
+    check "the move" hf n1 resource move db-clone n2
+    within 30 "the primary is stopping" on n1 grep -q stopping "$data/postmaster.pid"
+    lab off n2 >/dev/null
+    serves n1
+    check "clear" hf n1 resource clear db-clone
+    lab on n2
+    serves n1 n2
+    check "reset" hf n1 postgres set archive_command=true
+}
