@@ -76,8 +76,8 @@ static bool copy_has_unobserved_commits(const struct instance *pg, const struct 
     return restart <= last.position && wal_has_commit(&copy->wal, restart, last);
 }
 
-/* A server that ran while the agent could not look may have recycled the recorded WAL.  In any other case,
- * its absence may hide a restore or pg_resetwal. */
+/* A known server may have recycled the recorded WAL while the agent could not look.  In any other case, its
+ * absence may hide a restore or pg_resetwal.  Every start rewrites postmaster.opts. */
 static bool copy_has_recorded_position(const struct instance *pg, const struct copy *copy)
 {
     const struct record *record = &copy->record;
@@ -90,7 +90,8 @@ static bool copy_has_recorded_position(const struct instance *pg, const struct c
     if (server_pid(pg) != 0)
         return server_is_noted(pg, NOTE_LAUNCHED) || server_is_noted(pg, NOTE_ACCEPTED) ||
                server_is_noted(pg, NOTE_STREAMED);
-    return !record->is_sealed && copy->wal.control.state != WAL_SHUT_DOWN;
+    return !record->is_sealed && copy->wal.control.state != WAL_SHUT_DOWN &&
+           record_is_newer(pg, instance_path(pg, "postmaster.opts"));
 }
 
 struct copy copy_inspect(const struct instance *pg)

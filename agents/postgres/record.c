@@ -89,6 +89,15 @@ struct record record_read(const struct instance *pg)
     return record;
 }
 
+bool record_is_newer(const struct instance *pg, const char *path)
+{
+    struct stat record, other;
+    AS_ROOT;
+
+    return stat(record_path(pg), &record) == 0 && stat(path, &other) == 0 &&
+           record.st_mtime >= other.st_ctime;
+}
+
 struct hf_error *record_write(const struct instance *pg, struct record *record)
 {
     AS_ROOT;

@@ -24,6 +24,8 @@ struct record {
 
 struct record record_parse(const struct instance *pg, const char *text);
 struct record record_read(const struct instance *pg);
+/* Whether the record was written after the last change of this file. */
+bool record_is_newer(const struct instance *pg, const char *path);
 /* Writes the record durably. */
 struct hf_error *record_write(const struct instance *pg, struct record *record) HF_MUST_CHECK;
 /* Writes newer positions, unless another process has changed the record since it was read.  A power cut may
