@@ -79,11 +79,18 @@ static struct hf_error *follow_launch(const struct instance *pg, struct copy *co
 {
     uint32_t timeline = history_current(&primary->history);
     struct hf_error *error = copy_bind(pg, copy, DATA_STANDBY, NULL);
+    const char *failure;
 
     if (error == NULL && timeline > 1)
         error = files_write(pg, TEXT(pg, "%s/pg_wal/%08" PRIX32 ".history", pg->pgdata, timeline),
                             primary->history_file);
-    return error != NULL ? error : launch_standby(pg, timeline, START_MS);
+    if (error != NULL)
+        return error;
+    failure = instance_reason(pg, launch_standby(pg, timeline, START_MS));
+    return failure == NULL
+               ? NULL
+               : hf_error_new(HF_FAILED, "%s\nhint: see %s; if the cause is in the data or the WAL, run %s",
+                              failure, pg->logfile, instance_command(pg, "reinit", pg->node));
 }
 
 static struct hf_error *follow_await(const struct instance *pg, const struct peer *primary)

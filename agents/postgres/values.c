@@ -83,6 +83,19 @@ static bool names_unreadable_file(const struct instance *pg, const struct settin
     return false;
 }
 
+/* A name that begins with @ is in the abstract namespace. */
+static struct hf_error *check_sockets(const struct instance *pg, const char *directories)
+{
+    for (char *rest = TEXT(pg, "%s", directories), *path; (path = strsep(&rest, ",")) != NULL;) {
+        path += strspn(path, " \"");
+        for (size_t length = strlen(path); length > 0 && strchr(" \"", path[length - 1]) != NULL; length--)
+            path[length - 1] = '\0';
+        if (*path != '@' && (*path != '/' || faccessat(AT_FDCWD, path, W_OK | X_OK, AT_EACCESS) != 0))
+            return hf_error_new(HF_REFUSED, "the user %s cannot create a socket in '%s'", pg->user, path);
+    }
+    return NULL;
+}
+
 struct hf_error *values_check(const struct instance *pg, const struct setting *setting)
 {
     struct hf_error *error = settings_check(pg, TEXT(pg, "%s=%s", setting->name, setting->value));
@@ -92,6 +105,8 @@ struct hf_error *values_check(const struct instance *pg, const struct setting *s
                             setting->value);
     if (error == NULL && names_unreadable_file(pg, setting))
         return hf_error_new(HF_REFUSED, "the user %s cannot read %s", pg->user, setting->value);
+    if (error == NULL && strcasecmp(setting->name, "unix_socket_directories") == 0)
+        error = check_sockets(pg, setting->value);
     if (error == NULL)
         error = check_conflicts(pg, setting);
     return error != NULL ? error : check_libraries(pg, setting);

@@ -7,6 +7,7 @@
 
 #include "cli/postgres/helpers.h"
 #include "daemon/cib/databases.h"
+#include "proto/database.h"
 
 static long review_promoted_max(const xmlNode *primitive)
 {
@@ -50,9 +51,33 @@ static struct hf_error *review_ask_nodes(struct session *session, const xmlNode 
     return NULL;
 }
 
+/* Returns the last primary or its synchronous standby if the parameter `nodes' lists it, or else NULL. */
+static const char *review_find_current_copy(const xmlNode *configuration, const xmlNode *primitive)
+{
+    HF_CLEANUP(hf_freep) char *floor = hf_asprintf(DATABASE_FLOOR, hf_xml_get(primitive, "id"));
+    HF_CLEANUP(hf_freep) char *grant = hf_asprintf(DATABASE_SCORE, hf_xml_get(primitive, "id"));
+
+    HF_XML_EACH (node, hf_xml_child(configuration, "nodes"), "node") {
+        const char *name = hf_xml_get_or(node, "uname", ""), *score = cib_node_attribute(node, grant);
+
+        if (cib_database_has_node(primitive, name) &&
+            (cib_node_attribute(node, floor) != NULL ||
+             (score != NULL && strcmp(score, DATABASE_INELIGIBLE) != 0)))
+            return name;
+    }
+    return NULL;
+}
+
 static struct hf_error *review_database(struct session *session, const xmlNode *configuration,
                                         const xmlNode *old, const xmlNode *new)
 {
+    const char *current = review_find_current_copy(configuration, old);
+
+    if (current != NULL && review_find_current_copy(configuration, new) == NULL)
+        return hf_error_new(HF_REFUSED,
+                            "refused (--force overrides): no remaining node is known to have every commit of "
+                            "%s\nhint: keep %s in the list until you have switched over",
+                            hf_xml_get(new, "id"), current);
     if (review_promoted_max(new) > 1 && review_promoted_max(old) <= 1)
         return hf_error_new(HF_REFUSED, "refused (--force overrides): %s can have only one primary",
                             hf_xml_get(new, "id"));

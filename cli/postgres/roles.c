@@ -221,13 +221,19 @@ static struct hf_error *promote_check(const struct postgres_view *view,
     const struct status_database *database = view->database;
 
     for (const struct status_database_node *other = database->nodes;
-         other < database->nodes + database->n_nodes; other++)
-        if (other != node && (other == database->primary || other->is_promoted) &&
-            strcmp(other->role, "stopped") != 0)
+         other < database->nodes + database->n_nodes; other++) {
+        if (other == node || strcmp(other->role, "stopped") == 0)
+            continue;
+        if (other != database->primary && other->is_promoted)
+            return hf_error_new(HF_REFUSED,
+                                "the cluster is changing the role of %s\nhint: try again in a few seconds",
+                                other->node->name);
+        if (other == database->primary)
             return hf_error_new(HF_REFUSED,
                                 "%s is the primary of %s\nhint: use 'holdfast postgres switchover %s'; to "
                                 "replace its data, run 'holdfast resource stop %s' first",
                                 other->node->name, view->id, node->node->name, database->clone);
+    }
     if (!node->node->online || strcmp(node->role, "empty") == 0 || strcmp(node->role, "invalid") == 0)
         return hf_error_new(HF_REFUSED, "%s is offline or has no database", node->node->name);
     if (node->node->standby)

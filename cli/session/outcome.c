@@ -8,6 +8,7 @@
 #include "cli/check/answers.h"
 #include "cli/config/resources.h"
 #include "cli/session/stuck.h"
+#include "daemon/cib/databases.h"
 #include "daemon/cib/query.h"
 #include "daemon/sched/sched.h"
 #include "daemon/sched/services.h"
@@ -23,6 +24,7 @@ enum {
     TOLD = 3, /* how many failed resources are named */
     LOOK_MS = 250,
     NOTICED_MS = 3000,
+    VERIFIED_MS = 15000, /* how long a database's nodes may take to compare their data */
 };
 
 /* The resources that a command has named. */
@@ -251,9 +253,45 @@ static bool counts(const struct view *before, const struct view *now, const stru
     return failed && before->cib != NULL && (old == NULL || old->reason.rank != SCHED_RANK_FAILURE);
 }
 
-static void tell(const struct sched_trouble *trouble, struct hf_buf *text)
+/* Its nodes choose the primary in the background, and know the reason better than the scheduler does. */
+static bool is_database_without_primary(const struct view *view, const struct sched_trouble *trouble)
 {
-    const struct sched_reason *reason = &trouble->reason;
+    return trouble->kind == SCHED_TROUBLE_NOT_PROMOTED && trouble->reason.kind != SCHED_CAUSE_CONSTRAINT &&
+           cib_database(xmlDocGetRootElement(view->cib), trouble->resource) != NULL;
+}
+
+static bool expects_primary(const struct view *before, const struct view *now, const char *named)
+{
+    for (int i = 0; i < now->count; i++)
+        if (is_database_without_primary(now, &now->troubles[i]) &&
+            counts(before, now, &now->troubles[i], named))
+            return true;
+    return false;
+}
+
+static struct hf_error *await_primaries(struct session *session, const struct view *before, const char *named,
+                                        xmlDoc **cib, struct view *now)
+{
+    int64_t deadline = hf_monotonic_ms() + (session->wait_ms < VERIFIED_MS ? session->wait_ms : VERIFIED_MS);
+    const struct request request = now->request;
+    struct hf_error *error = NULL;
+
+    while (error == NULL && expects_primary(before, now, named) && hf_monotonic_ms() < deadline) {
+        view_clear(now);
+        xmlFreeDoc(HF_STEAL(*cib));
+        hf_sleep_ms(LOOK_MS);
+        error = look_when_done(session, cib, now);
+        now->request = request;
+    }
+    return error;
+}
+
+static void tell(const struct view *now, const struct sched_trouble *trouble, struct hf_buf *text)
+{
+    static const struct sched_reason unproven = {.cause = "no node can become the primary yet",
+                                                 .remedy = "run 'holdfast postgres status'"};
+    const struct sched_reason *reason =
+        is_database_without_primary(now, trouble) ? &unproven : &trouble->reason;
 
     hf_buf_printf(text, "%s'%s' is %s: %s%s%s%s%s", text->length > 0 ? "\n" : "", trouble->resource,
                   trouble->what, reason->node != NULL ? reason->node : "", reason->node != NULL ? ": " : "",
@@ -383,9 +421,11 @@ static struct hf_error *check(struct session *session, const xmlDoc *before, con
     if (error == NULL && now.output != NULL)
         error = look(before, &then);
     now.request = request;
+    if (error == NULL)
+        error = await_primaries(session, &then, named, &cib, &now);
     for (int i = 0; i < now.count; i++)
         if (counts(&then, &now, &now.troubles[i], named) && ++bad <= TOLD)
-            tell(&now.troubles[i], &text);
+            tell(&now, &now.troubles[i], &text);
     if (error == NULL && now.output != NULL && bad == 0)
         bad = tell_refusals(session, &then, &now, named, &text);
     if (error == NULL && now.output != NULL && bad == 0)

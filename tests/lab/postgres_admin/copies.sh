@@ -37,6 +37,20 @@ gaps() {
 }
 
 resets() {
+    story "a primary is rolled back, recycles its WAL and crashes"
+    take_snapshot n1 && writes && sleep 2
+    check "maintenance" hf n1 --wait=60 resource maintenance db-clone on
+    check "it stops" pg_ctl_on n1 stop -m immediate
+    check "the rollback" roll_back n1 data
+    sleep 1
+    check "it runs on another port" pg_ctl_on n1 start "-o '-p 5433 --wal_keep_size=0 --synchronous_commit=local'"
+    check "it writes" as_postgres n1 "seq 8 | sed 's/.*/create table t& (); select pg_switch_wal(); checkpoint;/' | $bin/psql -p 5433"
+    check "it crashes" pg_ctl_on n1 stop -m immediate
+    check "the maintenance ends" hf n1 resource maintenance db-clone off
+    serves n2
+    check "reinit" hf n2 postgres reinit n1
+    back_to_n1
+
     story "pg_resetwal on the primary"
     check "maintenance" hf n1 --wait=60 resource maintenance db-clone on
     check "the reset" as_postgres n1 "$bin/pg_ctl stop -m immediate -D $data && $bin/pg_resetwal -f $data"
@@ -61,7 +75,16 @@ strays() {
     check "maintenance" hf n1 --wait=60 resource maintenance db-clone on
     check "the promotion" pg_ctl_on n2 promote
     write_wal n1 1 && signal_server n1 KILL
-    check "the maintenance ends" hf n1 resource maintenance db-clone off
+    check "the end of the maintenance waits for a primary" hf n1 --wait=90 resource maintenance db-clone off
+    serves n1 n2
+
+    story "an old failure is not blamed for a missing primary"
+    check "the standby stops" hf n1 --wait=60 node standby n2
+    check "clients write" writes
+    check "stop" hf n1 --wait=60 resource stop db-clone
+    hf n1 node standby n1 >/dev/null && hf n1 node online n2 >/dev/null
+    check "start" says 'no node can become the primary' hf n1 --wait=60 resource start db-clone
+    check "the primary returns" hf n1 node online n1
     serves n1 n2
 
     story "the agent disables the only line of an included file"

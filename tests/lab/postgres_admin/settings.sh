@@ -24,6 +24,7 @@ commands() {
     check "an invalid value is refused" says 'invalid value' hf n1 postgres set work_mem=much
     check "a conflict is refused" says 'would not start' hf n1 postgres set max_connections=3
     check "a missing file is refused" says 'cannot read' hf n1 postgres set ssl_cert_file=missing
+    check "a missing directory is refused" says 'cannot create a socket' hf n1 postgres set 'unix_socket_directories=/tmp, /missing'
     check "a missing library is refused" says 'could not access' hf n1 postgres set 'shared_preload_libraries=auto_explain, missing'
     check "a setting of the agent is refused" says controls hf n1 postgres set Synchronous_Standby_Names=
     check "text stays text" hf n1 postgres set "shop.motto=it's \\ <b>" max_connections=120
@@ -242,6 +243,14 @@ sessions() {
         on n2 chown postgres "$data/$file"
     done
 
+    story "such a standby leaves the database to a primary that has crashed"
+    on n2 chown root "$data/postgresql.conf"
+    signal_server n1 KILL
+    within 60 "its promotion fails" reports n1 'promote.*postgresql.conf'
+    serves n1
+    on n2 chown postgres "$data/postgresql.conf"
+    serves n1 n2
+
     story "a reload is forgotten"
     check "set" hf n1 postgres set synchronous_commit=local default_transaction_read_only=on
     as_postgres n1 "sed -i '/synchronous_commit/d; /read_only/d' $data/postgresql.auto.conf"
@@ -274,6 +283,7 @@ overrides() {
     sql n1 "alter system set listen_addresses = 'localhost'"
     check "restart" hf n1 postgres restart
     serves n1
+    check "n2 cannot replace n1" says 'keep n1 in the list' on n1 holdfast resource param db set nodes n2
     check "n2 is added" adopt n1 nodes=n1,n2
     serves n1 n2
 }
