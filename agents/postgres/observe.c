@@ -2,55 +2,18 @@
 #include "agents/postgres/observe.h"
 
 #include <inttypes.h>
-#include <sys/statvfs.h>
 
-#include "agents/postgres/archive.h"
+#include "agents/postgres/audit.h"
 #include "agents/postgres/checkpointer.h"
 #include "agents/postgres/files.h"
-#include "agents/postgres/job.h"
 #include "agents/postgres/notes.h"
 #include "agents/postgres/replay.h"
 #include "agents/postgres/senders.h"
 #include "agents/postgres/server.h"
 #include "agents/postgres/settings.h"
-#include "agents/postgres/values.h"
 #include "proto/facts/facts.h"
 
-enum {
-    MEGABYTE = 1 << 20,
-    LAG_BYTES = 64 * MEGABYTE,
-    LAG_MS = 10000,
-    WAIT_MS = 1500,
-    ARCHIVE_MS = 30000,
-    SPARE_BYTES = 32 * MEGABYTE
-};
-
-/* A promotion reloads the files. */
-#define FILES_SAY_READ_ONLY                                                                                  \
-    "coalesce((SELECT setting ~* '^(on|t|y|1)' FROM pg_file_settings WHERE lower(name) = "                   \
-    "'default_transaction_read_only' ORDER BY seqno DESC LIMIT 1), false)"
-
-struct observation {
-    const struct instance *pg;
-    const struct cluster *cluster;
-    struct copy copy;
-    struct sql *sql;
-    bool is_for_cib;
-    struct hf_buf *facts;
-};
-
-#define PROBLEM(seen, problem, ...)                                                                          \
-    FACT_WRITE((seen)->facts, FACT_DATABASE_PROBLEM, (seen)->pg->id, database_problem_name(problem),         \
-               TEXT((seen)->pg, __VA_ARGS__))
-
-static uint64_t observe_distance(const struct observation *seen, uint64_t from, uint64_t to)
-{
-    uint64_t bytes = to > from ? to - from : 0;
-
-    if (!seen->is_for_cib)
-        return bytes;
-    return bytes < MEGABYTE ? 0 : UINT64_C(1) << (63 - __builtin_clzll(bytes));
-}
+enum { LAG_MS = 10000, WAIT_MS = 1500, ARCHIVE_MS = 30000 };
 
 /* --- a primary --- */
 
@@ -72,8 +35,8 @@ static void observe_standbys(struct observation *seen, const struct senders *sen
 
     EACH_PEER (peer, pg) {
         const struct sender *sender = &senders->of[peer - pg->nodes];
-        uint64_t lag = observe_distance(seen, sender->flushed, senders->flushed),
-                 replay_lag = observe_distance(seen, sender->replayed, senders->flushed);
+        uint64_t lag = observation_distance(seen, sender->flushed, senders->flushed),
+                 replay_lag = observation_distance(seen, sender->replayed, senders->flushed);
 
         if (observe_lag(pg, peer->name, sender, senders->flushed))
             PROBLEM(seen, DATABASE_LAG,
@@ -192,147 +155,7 @@ static void observe_primary(struct observation *seen, const struct senders *send
                 "allow connections to it");
 }
 
-/* --- either role --- */
-
-static void observe_annex(struct observation *seen)
-{
-    const struct instance *pg = seen->pg;
-    const char *old = *files_match(pg, files_annex(pg, pg->pgdata, "old-*"));
-    const char *refused = *files_match(pg, files_annex(pg, pg->pgdata, ARCHIVE_REFUSED "/*"));
-
-    if (old != NULL)
-        PROBLEM(seen, DATABASE_OLD_DATA,
-                "%s on %s has the data from before a new copy; hint: remove it when you no longer need it",
-                old, pg->node);
-    if (refused != NULL)
-        PROBLEM(seen, DATABASE_ARCHIVE_FAILING,
-                "the archive has refused %s on %s, and may lack it or have a truncated copy; hint: compare "
-                "the files in that directory with the archive, and then remove them",
-                refused, pg->node);
-}
-
-static void observe_disks(struct observation *seen)
-{
-    const struct instance *pg = seen->pg;
-    struct statvfs space;
-
-    EACH_PATH (path, pg, instance_path(pg, "{base,pg_wal,pg_tblspc/*}")) {
-        bool is_usable = statvfs(path, &space) == 0 && !(space.f_flag & ST_RDONLY);
-
-        if (is_usable && (uint64_t)space.f_bavail * space.f_frsize >= SPARE_BYTES)
-            continue;
-        PROBLEM(seen, DATABASE_DISK_FULL, "the file system of %s on %s is %s, so writes can fail",
-                files_resolve(pg, path), pg->node,
-                is_usable ? "full or nearly full" : "missing or read-only");
-        return;
-    }
-}
-
-static void observe_slots(struct observation *seen)
-{
-    struct sql *sql = seen->sql;
-
-    sql_run(
-        sql,
-        "SELECT slot_name, bytes FROM pg_replication_slots, pg_wal_lsn_diff(CASE WHEN pg_is_in_recovery() "
-        "THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END, restart_lsn) AS bytes "
-        "WHERE NOT temporary AND bytes > least(pg_size_bytes(current_setting('wal_keep_size')), "
-        "CASE WHEN NOT active AND NOT pg_is_in_recovery() THEN %d END) ORDER BY bytes DESC",
-        LAG_BYTES);
-    if (sql_count(sql) > 0)
-        PROBLEM(seen, DATABASE_SLOT_RETAINS_WAL,
-                "the replication slot %s retains at least %" PRIu64
-                " MB of WAL on %s; hint: start its consumer, or drop it with pg_drop_replication_slot()",
-                sql_text(sql, 0, 0), observe_distance(seen, 0, (uint64_t)sql_number(sql, 0, 1)) / MEGABYTE,
-                seen->pg->node);
-}
-
-/* The files count too, because the agent may reload them at any time. */
-static void observe_durability(struct observation *seen)
-{
-    struct sql *sql = seen->sql;
-
-    sql_run(sql, "SELECT setting FROM ("
-                 "SELECT 'fsync=' || current_setting('fsync') "
-                 "UNION ALL SELECT 'synchronous_commit=' || current_setting('synchronous_commit') "
-                 "UNION ALL (SELECT 'synchronous_commit=' || setting FROM pg_file_settings WHERE lower(name) "
-                 "= 'synchronous_commit' ORDER BY seqno DESC LIMIT 1) "
-                 "UNION ALL SELECT unnest(setconfig) || ' for a role or database' FROM pg_db_role_setting) "
-                 "AS settings (setting) "
-                 "WHERE setting ~* '^(fsync|synchronous_commit)=(off|false|no|0|local|remote_write)'");
-    if (sql_count(sql) > 0)
-        PROBLEM(seen, DATABASE_UNSAFE_SETTING,
-                "%s has %s, so a failure can lose acknowledged commits; hint: set it to on, and turn "
-                "synchronous_commit off only in sessions that can afford that",
-                seen->pg->node, sql_text(sql, 0, 0));
-}
-
-static void observe_permissions(struct observation *seen, bool is_standby)
-{
-    const char *obstacle = seen->sql->connection != NULL ? settings_find_obstacle(seen->sql) : NULL;
-    const char *unreadable = values_find_unreadable_file(seen->sql);
-
-    if (unreadable != NULL)
-        PROBLEM(seen, DATABASE_CONFIG_ERROR,
-                "the next start of PostgreSQL on %s will fail, because it cannot read %s; hint: check that "
-                "file, or change the setting",
-                seen->pg->node, unreadable);
-    if (obstacle != NULL)
-        PROBLEM(seen, is_standby ? DATABASE_NOT_PROMOTABLE : DATABASE_CONFIG_ERROR,
-                "the agent cannot reconfigure PostgreSQL on %s: %s; hint: check the owner and the mode",
-                seen->pg->node, obstacle);
-}
-
-/* Reading pg_file_settings also updates pending_restart, which tells a valid change from an invalid one. */
-static void observe_configuration(struct observation *seen)
-{
-    const struct instance *pg = seen->pg;
-    struct sql *sql = seen->sql;
-    const char *edited = settings_find_edited_file(sql);
-
-    sql_run(
-        sql,
-        "SELECT FROM pg_file_settings; "
-        "SELECT concat('line ' || sourceline || ' of ' || sourcefile || ': ', error) FROM pg_file_settings "
-        "WHERE error IS NOT NULL AND sourcefile IS NOT NULL "
-        "AND NOT EXISTS (SELECT FROM pg_settings WHERE pending_restart AND lower(pg_settings.name) = "
-        "lower(pg_file_settings.name)) "
-        "UNION ALL SELECT 'line ' || line_number || ' of pg_hba.conf: ' || error FROM pg_hba_file_rules "
-        "WHERE error IS NOT NULL AND type IS NULL");
-    if (sql_count(sql) > 0 || edited != NULL)
-        PROBLEM(seen, DATABASE_CONFIG_ERROR,
-                "PostgreSQL's configuration on %s has an error: %s; hint: correct or remove that line before "
-                "the next restart",
-                pg->node,
-                sql_count(sql) > 0
-                    ? sql_text(sql, 0, 0)
-                    : TEXT(pg, "%s has a line that begins with \"" SETTINGS_DISABLED "\"", edited));
-}
-
-/* Reports digests of what clients and backups depend on, so that the report can compare the nodes. */
-static void observe_shared_settings(struct observation *seen)
-{
-    if (sql_run(
-            seen->sql,
-            "SELECT string_agg(name || '=' || left(md5(value), 4), ' ' ORDER BY name) FROM ("
-            "SELECT name, current_setting(name) FROM unnest('{archive_command, archive_mode, "
-            "shared_preload_libraries, ssl, wal_level}'::text[]) AS name "
-            "UNION ALL SELECT 'listen_addresses', (current_setting('listen_addresses') ~ "
-            "'[*]|0.0.0.0')::text "
-            "UNION ALL SELECT 'default_transaction_read_only', " FILES_SAY_READ_ONLY "::text "
-            "UNION ALL SELECT '" DATABASE_SLOTS_DIGEST
-            "', coalesce(string_agg(slot_name, ' ' ORDER BY slot_name), '') "
-            "FROM pg_replication_slots AS slot WHERE NOT temporary AND to_json(slot)->>'failover' = 'true' "
-            "AND to_json(slot)->>'invalidation_reason' IS NULL "
-            "UNION ALL SELECT 'pg_hba.conf', coalesce(string_agg(rule, '' ORDER BY place), '') FROM ("
-            "SELECT (type, database, user_name, address, netmask, auth_method, options)::text, "
-            "min(ordinality) "
-            "FROM pg_hba_file_rules() WITH ORDINALITY WHERE type <> 'local' AND NOT database <@ "
-            "'{replication}' "
-            "AND user_name <> '{\"%s\"}' GROUP BY 1) AS rules (rule, place)) AS settings (name, value)",
-            seen->pg->replication_user))
-        FACT_WRITE(seen->facts, FACT_DATABASE_SETTINGS, seen->pg->id, sql_text(seen->sql, 0, 0));
-}
+/* --- the instance --- */
 
 /* Leaves a row with the settings that need a restart, and "raised" or "lowered" if a limit is among them. */
 static void observe_pending(struct sql *sql)
@@ -445,13 +268,7 @@ void observe_instance(const struct cluster *cluster, bool is_for_cib, struct hf_
         PROBLEM(&seen, DATABASE_CONFIG_ERROR,
                 "the old parameters stay in effect on %s, and its next start will fail: %s", pg->node,
                 invalid);
-    observe_annex(&seen);
-    observe_disks(&seen);
-    observe_slots(&seen);
-    observe_durability(&seen);
-    observe_permissions(&seen, same(role, "standby"));
-    observe_configuration(&seen);
-    observe_shared_settings(&seen);
+    audit_instance(&seen, same(role, "standby"));
     observe_pending(&sql);
     FACT_WRITE(facts, FACT_DATABASE, pg->id, role, FACT_NUMBER(history_current(&seen.copy.wal.history)),
                is_promoted  ? "promoted"
