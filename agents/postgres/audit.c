@@ -89,9 +89,21 @@ static void audit_durability(struct observation *seen)
                 seen->pg->node, sql_text(sql, 0, 0));
 }
 
+struct hf_error *audit_check_files(struct sql *sql)
+{
+    const char *obstacle = settings_find_obstacle(sql);
+
+    if (obstacle == NULL)
+        return copy_check_tablespaces(sql->pg);
+    return hf_error_new(
+        HF_FAILED, "the agent cannot reconfigure PostgreSQL on %s: %s\nhint: check the owner and the mode",
+        sql->pg->node, obstacle);
+}
+
 static void audit_permissions(struct observation *seen, bool is_standby)
 {
-    const char *obstacle = seen->sql->connection != NULL ? settings_find_obstacle(seen->sql) : NULL;
+    const char *obstacle =
+        seen->sql->connection != NULL ? instance_reason(seen->pg, audit_check_files(seen->sql)) : NULL;
     const char *unreadable = values_find_unreadable_file(seen->sql);
 
     if (unreadable != NULL)
@@ -100,9 +112,7 @@ static void audit_permissions(struct observation *seen, bool is_standby)
                 "file, or change the setting",
                 seen->pg->node, unreadable);
     if (obstacle != NULL)
-        PROBLEM(seen, is_standby ? DATABASE_NOT_PROMOTABLE : DATABASE_CONFIG_ERROR,
-                "the agent cannot reconfigure PostgreSQL on %s: %s; hint: check the owner and the mode",
-                seen->pg->node, obstacle);
+        PROBLEM(seen, is_standby ? DATABASE_NOT_PROMOTABLE : DATABASE_CONFIG_ERROR, "%s", obstacle);
 }
 
 /* Reading pg_file_settings also updates pending_restart, which tells a valid change from an invalid one. */

@@ -138,6 +138,25 @@ const char *copy_describe_doubt(const struct instance *pg, const struct copy *co
     return TEXT(pg, "%s on %s %s", pg->pgdata, pg->node, doubt);
 }
 
+struct hf_error *copy_check_tablespaces(const struct instance *pg)
+{
+    struct wal_control control;
+
+    if (!wal_read_control(pg->pgdata, &control))
+        return NULL;
+    EACH_PATH (link, pg, instance_path(pg, "pg_tblspc/[1-9]*")) {
+        const char *path = TEXT(pg, "%s/PG_%d_%" PRIu32, files_resolve(pg, link), instance_version(pg),
+                                control.catalog_version);
+
+        if (!files_exist(path))
+            return hf_error_new(HF_FAILED,
+                                "the tablespace %s is missing on %s\nhint: mount its file system, or create "
+                                "that directory if it had no tables",
+                                path, pg->node);
+    }
+    return NULL;
+}
+
 struct mark copy_last(const struct copy *copy)
 {
     const struct wal_control *control = &copy->wal.control;

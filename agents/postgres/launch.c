@@ -11,6 +11,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "agents/postgres/copy.h"
 #include "agents/postgres/files.h"
 #include "agents/postgres/notes.h"
 #include "agents/postgres/server.h"
@@ -58,6 +59,9 @@ static struct hf_error *launch_prepare(const struct instance *pg, const char *mo
     const char *statistics = instance_version(pg) == 14 ? settings_lookup(pg, "stats_temp_directory") : "";
     struct hf_error *error = server_stop(pg, SERVER_FAST);
 
+    /* The server would start, and replay WAL into new files that lack all other pages. */
+    if (error == NULL)
+        error = copy_check_tablespaces(pg);
     if (error == NULL)
         error = files_make_directory(pg, "/run/postgresql", 02775);
     if (error == NULL)

@@ -6,6 +6,7 @@
 
 #include "agents/postgres/access.h"
 #include "agents/postgres/archive.h"
+#include "agents/postgres/audit.h"
 #include "agents/postgres/candidacy.h"
 #include "agents/postgres/files.h"
 #include "agents/postgres/grant.h"
@@ -119,11 +120,10 @@ static struct hf_error *primary_end_recovery(const struct cluster *cluster, stru
     const struct instance *pg = cluster->pg;
     HF_CLEANUP(sql_close) struct sql sql = server_connect(pg, SQL_PATIENT_MS);
     bool is_forced = cluster_is_forced(cluster, pg->node);
-    const char *obstacle = is_forced ? NULL : settings_find_obstacle(&sql);
-    struct hf_error *error;
+    struct hf_error *error = is_forced ? NULL : audit_check_files(&sql);
 
-    if (obstacle != NULL)
-        return hf_error_new(HF_FAILED, "%s\nhint: check the owner and the mode", obstacle);
+    if (error != NULL)
+        return error;
     archive_reserve_timelines(&sql, history_current(&copy->wal.history));
     error = is_forced ? primary_replay_forced(&sql, copy) : replay_finish(&sql, copy);
     if (hf_error_kind(error) == HF_REFUSED)

@@ -151,6 +151,16 @@ copies() {
     equal "the new copy has the tablespace" 1 "$(sql n2 'select count(*) from spaced')"
     check "the old copy still starts" old_copy_starts n2
 
+    story "the standby's tablespace is not mounted"
+    as_postgres n2 "mv $data.space $data.unmounted && mkdir $data.space"
+    check "no failover is promised" prints 'not possible, because n2 cannot be promoted' hf n1 postgres status
+    signal_server n2 QUIT
+    within 30 "the grant ends" exits 1 is_granted n1 n2
+    within 30 "status names the cause" reports n1 'db: the tablespace .* is missing on n2'
+    check "the server stays down" has_no_server n2
+    check "it is mounted" as_postgres n2 "mv -T $data.unmounted $data.space"
+    serves n1 n2
+
     story "a directory that is moved back after a failed copy stays"
     check "the standby stops" hf n1 --wait=60 node standby n2
     as_postgres n2 "mv $data $data.old && touch $data.old/mark"

@@ -164,9 +164,10 @@ handover() {
     story "the standby fails while the primary stops for a switchover"
     check "the shutdown is made slow" hf n1 postgres set archive_mode=on archive_command='sleep 5'
     check "restart" hf n1 postgres restart
-    check "the move" hf n1 resource move db-clone n2
+    hf n1 resource move db-clone n2 >/dev/null 2>&1 &
     within 30 "the primary is stopping" on n1 grep -q stopping "$data/postmaster.pid"
     lab off n2 >/dev/null
+    wait $!
     serves n1
     check "clear" hf n1 resource clear db-clone
     lab on n2
