@@ -23,7 +23,7 @@ struct observations {
     bool ready;         /* the node can update the CIB */
     int64_t compare_at; /* when the CIB must be compared with the texts */
     int64_t compared_at, resend_at;
-    uint64_t sent_version; /* the CIB's num_updates at the last update */
+    struct cib_version sent_version; /* the CIB's version at the last update */
 };
 
 struct observations *observations_new(void)
@@ -74,10 +74,11 @@ static void observations_publish(struct node *node)
 {
     struct observations *observations = node->local->observations;
     struct hf_buf update = {0};
-    uint64_t version = cib_document_version(cib_replica_document(node->replica)).num_updates;
+    struct cib_version version = cib_document_version(cib_replica_document(node->replica));
     char id[12];
 
-    if (version == observations->sent_version && node->now < observations->resend_at) {
+    if (cib_version_compare(version, observations->sent_version) == 0 &&
+        node->now < observations->resend_at) {
         observations->compare_at = node->now + VERIFY_MS;
         return;
     }

@@ -57,7 +57,7 @@ struct units {
     size_t count, capacity;
     xmlHashTable *by_resource; /* points into at */
     struct cib_digest configuration;
-    uint64_t status_version;
+    struct cib_version status_version;
     int64_t look_at;
     char *list;
     uint64_t generation;
@@ -620,12 +620,12 @@ void units_changed(struct node *node, const char *resource, bool active, bool is
 void units_settle(struct node *node)
 {
     struct units *units = node->local->units;
-    uint64_t version = cib_document_version(cib_replica_document(node->replica)).num_updates;
+    struct cib_version version = cib_document_version(cib_replica_document(node->replica));
 
     if (!units_can_look(node))
         return;
     units_refresh(node);
-    if (version != units->status_version && units->count > 0)
+    if (cib_version_compare(version, units->status_version) != 0 && units->count > 0)
         units_look_by(units, node->now + LOOK_MS);
     units->status_version = version;
     if (node->now < units->look_at && !node->dismissed)

@@ -177,7 +177,18 @@ findings() {
     within 30 "status says healthy" is_healthy n1
 }
 
+after_change() { hf n1 node attribute n1 set touched "$RANDOM" && "$@"; } # COMMAND...
+
 obstacles() {
+    story "changes of the configuration do not delay the findings"
+    check "the standby stops" hf n1 --wait=60 node standby n2
+    check "set" hf n1 postgres set fsync=off
+    within 15 "a finding appears" after_change finds n1 database-unsafe-setting
+    check "reset" after_change hf n1 postgres set fsync=DEFAULT
+    within 15 "it disappears" after_change exits 4 finds n1 database-unsafe-setting
+    check "the standby starts" hf n1 node online n2
+    serves n1 n2
+
     story "a primary that refuses new connections"
     sql n1 'alter system set session_preload_libraries = missing' && signal_server n1 HUP
     within 30 "is reported" finds n1 database-not-serving
