@@ -84,9 +84,8 @@ static void audit_durability(struct observation *seen)
                  "WHERE setting ~* '^(fsync|synchronous_commit)=(off|false|no|0|local|remote_write)'");
     if (sql_count(sql) > 0)
         PROBLEM(seen, DATABASE_UNSAFE_SETTING,
-                "%s has %s, so a failure can lose acknowledged commits; hint: set it to on, and turn "
-                "synchronous_commit off only in sessions that can afford that",
-                seen->pg->node, sql_text(sql, 0, 0));
+                "%s has %s, so a failure can lose acknowledged commits; hint: set it to on", seen->pg->node,
+                sql_text(sql, 0, 0));
 }
 
 struct hf_error *audit_check_files(struct sql *sql)

@@ -187,12 +187,14 @@ static struct hf_error *rejoin_by_rewind(const struct instance *pg, struct copy 
     return hf_error_wrap(error, "%s cannot rewind to follow %s", pg->node, primary->node->name);
 }
 
-/* A grant belongs to the data that earned it, so it ends before the record describes other data. */
+/* A grant belongs to the data that earned it, so it ends before the record describes other data.  Each
+ * write is a revision, so retries must not repeat it. */
 static struct hf_error *rejoin_change_data(const struct cluster *cluster, struct copy *copy,
                                            const struct peer *primary, enum rejoin verdict, uint64_t fork)
 {
     const struct instance *pg = cluster->pg;
-    struct hf_error *error = cluster_set_score(cluster, pg->node, DATABASE_INELIGIBLE);
+    bool is_excluded = server_pid(pg) == 0 && same(cluster_score(cluster, pg->node), DATABASE_INELIGIBLE);
+    struct hf_error *error = is_excluded ? NULL : cluster_set_score(cluster, pg->node, DATABASE_INELIGIBLE);
 
     if (error == NULL)
         error = server_stop(pg, SERVER_FAST);

@@ -166,6 +166,9 @@ copies() {
     as_postgres n2 "mv $data $data.old && touch $data.old/mark"
     check "it starts without data" hf n1 node online n2
     within 30 "the tablespace is in the way" reports n1 'files of another copy'
+    before=$(hf n1 configure history)
+    sleep 5
+    equal "the retries add no revision" "$before" "$(hf n1 configure history)"
     check "the standby stops" hf n1 --wait=60 node standby n2
     as_postgres n2 "rmdir $data && mv $data.old $data && mv $data/pg_wal $data.wal && ln -s $data.wal $data/pg_wal"
     check "it starts with its old data" hf n1 node online n2
