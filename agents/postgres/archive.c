@@ -110,15 +110,29 @@ static bool archive_is_inherited(const struct wal *wal, const char *path)
            archive_needs(wal, files_name(path), wal->history.at[wal->history.count - 1].begin);
 }
 
-static void archive_mark_inherited(const struct instance *pg, const struct wal *wal, const char *old,
-                                   const char *new)
+static void archive_mark(const struct instance *pg, const char *name, bool is_ready)
 {
-    EACH_PATH (path, pg, instance_path(pg, "pg_wal/*")) {
-        const char *status = archive_status_file(pg, files_name(path), new);
+    const char *status = archive_status_file(pg, name, is_ready ? "ready" : "done");
 
-        if (archive_is_inherited(wal, path) &&
-            rename(archive_status_file(pg, files_name(path), old), status) != 0 && !files_exist(status))
-            instance_warn(files_write(pg, status, ""));
+    if (rename(archive_status_file(pg, name, is_ready ? "done" : "ready"), status) != 0 &&
+        !files_exist(status))
+        instance_warn(files_write(pg, status, ""));
+}
+
+/* The last segment of an earlier timeline differs between the nodes, and the next timeline repeats its
+ * records. */
+static void archive_mark_inherited(const struct instance *pg, const struct wal *wal, bool is_ready)
+{
+    struct timeline segment;
+
+    EACH_PATH (path, pg, instance_path(pg, "pg_wal/*")) {
+        const char *name = files_name(path);
+
+        if (archive_is_inherited(wal, path))
+            archive_mark(pg, name, is_ready);
+        else if (strchr(name, '.') == NULL && wal_parse_name(wal, name, &segment) &&
+                 segment.id < history_current(&wal->history))
+            archive_mark(pg, name, false);
     }
 }
 
@@ -137,7 +151,7 @@ bool archive_inherited(struct sql *sql)
     has_library = sql_flag(sql, 0, 1);
     /* Only the server can call an archive module, and a module must accept a file that it already has.  A
      * command need not, and the server would retry it forever. */
-    archive_mark_inherited(pg, &wal, has_library ? "done" : "ready", has_library ? "ready" : "done");
+    archive_mark_inherited(pg, &wal, has_library);
     if (has_library || !archive_works(sql))
         return has_library;
     EACH_PATH (path, pg, instance_path(pg, "pg_wal/*"))

@@ -82,6 +82,19 @@ archive() {
     check "the archive is turned off" hf n1 postgres set archive_command=true
 }
 
+tails() {
+    local last
+    story "the archive has another node's last segment of an earlier timeline"
+    last=$(sql n1 'select pg_switch_wal(); create table tail (); select pg_walfile_name(pg_current_wal_lsn())' | tail -n 1)
+    check "switchover" hf n1 postgres switchover
+    on n1 install -d -o postgres /mnt/tails && on n1 touch "/mnt/tails/$last"
+    check "set" hf n1 postgres set archive_mode=on archive_command='test ! -e /mnt/tails/%f && cp %p /mnt/tails/%f'
+    check "restart" hf n1 postgres restart
+    back_to_n1
+    write_wal n1 40 && sql n1 checkpoint && write_wal n1 2
+    within 30 "archiving continues" on n1 test -e "/mnt/tails/$(sql n1 'select pg_walfile_name(pg_switch_wal())')"
+}
+
 forced() {
     story "a forced standby gets the commits that it lacks from the archive"
     on n1 install -d -o postgres /mnt/forced
