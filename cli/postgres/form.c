@@ -251,6 +251,11 @@ static struct hf_error *form_attach_vip(struct crm_edit *edit, const struct post
                                   "%s has the address %s\nhint: add id=NAME for a second database, or change "
                                   "the parameter ip of %s",
                                   form->id, cib_parameter(attached, "ip"), hf_xml_get(attached, "id"));
+    CIB_EACH_DATABASE (other, edit->configuration)
+        if (vip != NULL && form_find_vip(edit, other, &(xmlNode *){NULL}) == vip)
+            return hf_error_new(HF_REFUSED,
+                                "%s follows the primary of %s\nhint: give each database its own address",
+                                address, hf_xml_get(other, "id"));
     error = vip == NULL ? form_create_vip(edit, form, address) : NULL;
     if (error != NULL)
         return error;

@@ -16,6 +16,47 @@ static long review_promoted_max(const xmlNode *primitive)
     return value != NULL ? strtol(value, NULL, 10) : 1;
 }
 
+static long review_port(const xmlNode *primitive)
+{
+    const char *value = cib_parameter(primitive, "port");
+
+    return strtol(value != NULL ? value : "5432", NULL, 10);
+}
+
+/* Returns the data directory with a final slash.  Links are resolved as on this node. */
+static char *review_directory(const xmlNode *primitive)
+{
+    const char *path = cib_parameter(primitive, "pgdata");
+    HF_CLEANUP(hf_freep) char *resolved = path != NULL ? realpath(path, NULL) : NULL;
+
+    return hf_asprintf("%s/", resolved != NULL ? resolved
+                              : path != NULL   ? path
+                                               : hf_xml_get(primitive, "id"));
+}
+
+static bool review_overlaps(const xmlNode *one, const xmlNode *other)
+{
+    HF_CLEANUP(hf_freep) char *first = review_directory(one), *second = review_directory(other);
+
+    return review_port(one) == review_port(other) || strncmp(first, second, strlen(first)) == 0 ||
+           strncmp(first, second, strlen(second)) == 0;
+}
+
+struct hf_error *postgres_review_overlap(const xmlNode *configuration, const xmlNode *primitive)
+{
+    HF_XML_EACH (node, hf_xml_child(configuration, "nodes"), "node") {
+        const char *name = hf_xml_get_or(node, "uname", "");
+
+        CIB_EACH_DATABASE (other, configuration)
+            if (other != primitive && cib_database_has_node(other, name) &&
+                cib_database_has_node(primitive, name) && review_overlaps(primitive, other))
+                return hf_error_new(
+                    HF_REFUSED, "the database %s has the same directory or port\nhint: set pgdata= and port=",
+                    hf_xml_get(other, "id"));
+    }
+    return NULL;
+}
+
 static bool review_needs_restart(const xmlNode *old, const xmlNode *new)
 {
     static const char *const names[] = {"bindir", "config", "logfile", "pgdata", "port", "user"};
@@ -72,6 +113,7 @@ static struct hf_error *review_database(struct session *session, const xmlNode *
                                         const xmlNode *old, const xmlNode *new)
 {
     const char *current = review_find_current_copy(configuration, old);
+    struct hf_error *error;
 
     if (current != NULL && review_find_current_copy(configuration, new) == NULL)
         return hf_error_new(HF_REFUSED,
@@ -81,7 +123,10 @@ static struct hf_error *review_database(struct session *session, const xmlNode *
     if (review_promoted_max(new) > 1 && review_promoted_max(old) <= 1)
         return hf_error_new(HF_REFUSED, "refused (--force overrides): %s can have only one primary",
                             hf_xml_get(new, "id"));
-    return review_needs_restart(old, new) ? review_ask_nodes(session, configuration, new) : NULL;
+    if (!review_needs_restart(old, new))
+        return NULL;
+    error = postgres_review_overlap(configuration, new);
+    return error != NULL ? error : review_ask_nodes(session, configuration, new);
 }
 
 struct hf_error *postgres_review(struct session *session, const xmlNode *before, const xmlNode *after)

@@ -9,5 +9,8 @@
  * of it. */
 struct hf_error *postgres_review(struct session *session, const xmlNode *before,
                                  const xmlNode *after) HF_MUST_CHECK;
+/* Refuses a database that shares its directory or its port with another one on the same node. */
+struct hf_error *postgres_review_overlap(const xmlNode *configuration,
+                                         const xmlNode *primitive) HF_MUST_CHECK;
 
 #endif

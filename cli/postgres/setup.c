@@ -7,6 +7,7 @@
 #include "cli/config/gate_support.h"
 #include "cli/config/services.h"
 #include "cli/postgres/helpers.h"
+#include "cli/postgres/review.h"
 #include "cli/session/result.h"
 #include "cli/session/snapshot.h"
 #include "cli/shell/command.h"
@@ -36,11 +37,6 @@ static struct hf_error *setup_each_other_node(const struct setup *setup, setup_s
     return error;
 }
 
-static const char *port_of(const xmlNode *primitive)
-{
-    return cib_parameter(primitive, "port") != NULL ? cib_parameter(primitive, "port") : "5432";
-}
-
 static struct hf_error *setup_check_cluster(const struct setup *setup)
 {
     HF_CLEANUP(gate_support_clear) struct gate_support support = gate_support_read(setup->report);
@@ -62,22 +58,12 @@ static struct hf_error *setup_check_cluster(const struct setup *setup)
         return hf_error_new(HF_REFUSED,
                             "%s is in standby or maintenance, so the cluster could not start the database",
                             setup->local);
-    CIB_EACH_DATABASE (other, setup->report->root) {
-        const char *pgdata = cib_parameter(other, "pgdata");
-
-        if (cib_database_has_node(other, setup->local) &&
-            (strcmp(port_of(other), port_of(setup->primitive)) == 0 ||
-             (pgdata != NULL && strcmp(pgdata, setup->pgdata) == 0)))
-            return hf_error_new(HF_REFUSED,
-                                "the database %s has the same directory or port\nhint: set pgdata= and port=",
-                                hf_xml_get(other, "id"));
-    }
     if (unit_service_is_gated(setup->primitive) && support.is_certain)
         return hf_error_new(HF_REFUSED,
                             "%s cannot use the service gate, because %s\nhint: add an arbiter, or configure "
                             "a fence device and add gated=false",
                             setup->id, support.obstacle);
-    return NULL;
+    return postgres_review_overlap(hf_xml_child(setup->report->root, "configuration"), setup->primitive);
 }
 
 static struct hf_error *setup_inspect_local(const struct setup *setup)

@@ -19,6 +19,12 @@ commands() {
     done
     check "a second primary is refused" says 'only one primary' hf n1 resource meta db-clone set promoted-max 2
 
+    story "a second database"
+    for slip in "$data/" "$data/../ha" "$data/second"; do
+        check "pgdata=$slip is refused" says 'same directory' hf n1 configure postgres 10.77.0.101/24 id=second port=5433 pgdata="$slip"
+    done
+    check "the same address is refused" says 'its own address' hf n1 configure postgres "$vip/24" id=second port=5433 pgdata="$data.second"
+
     story "settings"
     check "an unknown name is refused" says unrecognized hf n1 postgres set wrok_mem=8MB
     check "an invalid value is refused" says 'invalid value' hf n1 postgres set work_mem=much
