@@ -120,6 +120,15 @@ static struct hf_error *access_write_hba(struct sql *sql)
     return error;
 }
 
+bool access_is_obstructed(struct sql *sql)
+{
+    const struct instance *pg = sql->pg;
+    const char *path = access_is_managed(pg) && sql_run(sql, "SHOW hba_file") ? sql_text(sql, 0, 0) : NULL;
+    const char *text = path != NULL && !files_can_write(pg, path) ? files_read(pg, path) : NULL;
+
+    return text != NULL && strstr(text, pg->replication_user) == NULL;
+}
+
 struct hf_error *access_grant(struct sql *sql)
 {
     const struct instance *pg = sql->pg;

@@ -10,6 +10,8 @@
 #include "lib/buf.h"
 
 bool access_is_managed(const struct instance *pg);
+/* Whether pg_hba.conf lacks the role, and the agent cannot add it. */
+bool access_is_obstructed(struct sql *sql);
 const char *access_password_file(const struct instance *pg);
 /* Lets the other nodes connect to the local primary. */
 struct hf_error *access_grant(struct sql *sql) HF_MUST_CHECK;

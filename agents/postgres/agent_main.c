@@ -17,6 +17,7 @@
 #include "agents/postgres/primary.h"
 #include "agents/postgres/server.h"
 #include "agents/postgres/standby.h"
+#include "agents/postgres/tablespaces.h"
 #include "daemon/operation/operation.h"
 #include "lib/print.h"
 #include "lib/xml.h"
@@ -107,6 +108,7 @@ static int action_stop(const struct instance *pg)
     struct copy copy;
 
     job_end(pg);
+    instance_warn(tablespaces_protect(pg));
     error = note_exists(pg, NOTE_PROMOTED) ? primary_demote(pg) : server_stop(pg, SERVER_FAST);
     if (error != NULL)
         return outcome(pg, error, RUNNER_OCF_OK, RUNNER_OCF_ERROR);

@@ -4,9 +4,12 @@
 #include <inttypes.h>
 #include <sys/statvfs.h>
 
+#include "agents/postgres/access.h"
 #include "agents/postgres/archive.h"
 #include "agents/postgres/files.h"
+#include "agents/postgres/server.h"
 #include "agents/postgres/settings.h"
+#include "agents/postgres/tablespaces.h"
 #include "agents/postgres/values.h"
 
 enum { SPARE_BYTES = 32 * MEGABYTE };
@@ -48,6 +51,14 @@ static void audit_disks(struct observation *seen)
                 is_usable ? "full or nearly full" : "missing or read-only");
         return;
     }
+}
+
+static void audit_tablespaces(struct observation *seen, bool is_standby)
+{
+    const char *problem = instance_reason(seen->pg, tablespaces_check(seen->pg));
+
+    if (problem != NULL && server_pid(seen->pg) != 0)
+        PROBLEM(seen, is_standby ? DATABASE_NOT_PROMOTABLE : DATABASE_NOT_SERVING, "%s", problem);
 }
 
 static void audit_slots(struct observation *seen)
@@ -93,7 +104,7 @@ struct hf_error *audit_check_files(struct sql *sql)
     const char *obstacle = settings_find_obstacle(sql);
 
     if (obstacle == NULL)
-        return copy_check_tablespaces(sql->pg);
+        return NULL;
     return hf_error_new(
         HF_FAILED, "the agent cannot reconfigure PostgreSQL on %s: %s\nhint: check the owner and the mode",
         sql->pg->node, obstacle);
@@ -110,6 +121,11 @@ static void audit_permissions(struct observation *seen, bool is_standby)
                 "the next start of PostgreSQL on %s will fail, because it cannot read %s; hint: check that "
                 "file, or change the setting",
                 seen->pg->node, unreadable);
+    if (access_is_obstructed(seen->sql))
+        PROBLEM(
+            seen, DATABASE_CONFIG_ERROR,
+            "the agent cannot admit standbys in pg_hba.conf on %s; hint: let the user %s write to that file",
+            seen->pg->node, seen->pg->user);
     if (obstacle != NULL)
         PROBLEM(seen, is_standby ? DATABASE_NOT_PROMOTABLE : DATABASE_CONFIG_ERROR, "%s", obstacle);
 }
@@ -169,6 +185,7 @@ void audit_instance(struct observation *seen, bool is_standby)
 {
     audit_annex(seen);
     audit_disks(seen);
+    audit_tablespaces(seen, is_standby);
     audit_slots(seen);
     audit_durability(seen);
     audit_permissions(seen, is_standby);

@@ -6,6 +6,7 @@
 #include "agents/postgres/files.h"
 #include "agents/postgres/notes.h"
 #include "agents/postgres/server.h"
+#include "agents/postgres/tablespaces.h"
 #include "lib/durable.h"
 
 static const char *candidacy_exclusion(const struct instance *pg)
@@ -181,7 +182,8 @@ struct hf_error *candidacy_check(const struct cluster *cluster, const struct cop
         names[candidate.witness_count++] = successor;
     }
     verdict = rules_promote(&candidate, &other);
-    return candidacy_explain(cluster, copy, verdict, names[other]);
+    return verdict == PROMOTION_ALLOWED ? tablespaces_check(pg)
+                                        : candidacy_explain(cluster, copy, verdict, names[other]);
 }
 
 const char *candidacy_find_objector(const struct instance *pg, const struct copy *copy,

@@ -1,26 +1,10 @@
 /* copy.c - see copy.h. */
 #include "agents/postgres/copy.h"
 
-#include <fcntl.h>
-#include <inttypes.h>
-
 #include "agents/postgres/files.h"
 #include "agents/postgres/notes.h"
 #include "agents/postgres/server.h"
 #include "agents/postgres/settings.h"
-
-/* The server overwrites its control file in place, whereas a restore creates a new one.  An inode's number
- * can be reused, but not with the same time of birth. */
-static const char *copy_identify_files(const struct instance *pg)
-{
-    struct statx status = {0};
-
-    statx(AT_FDCWD, instance_path(pg, "global/pg_control"), 0, STATX_INO | STATX_BTIME, &status);
-    if (!(status.stx_mask & STATX_BTIME))
-        status.stx_btime = (struct statx_timestamp){0};
-    return TEXT(pg, "%" PRIu64 ":%" PRId64 ".%09u", (uint64_t)status.stx_ino,
-                (int64_t)status.stx_btime.tv_sec, status.stx_btime.tv_nsec);
-}
 
 bool copy_is_data(const char *path)
 {
@@ -57,6 +41,17 @@ static enum data_kind copy_classify(const struct instance *pg, const struct copy
                                                                                      : DATA_PRIMARY;
 }
 
+/* Returns where the WAL begins that this node may have written itself since its record's last position. */
+static uint64_t copy_own_log(const struct copy *copy, const struct wal_record *seen)
+{
+    const struct history *history = &copy->wal.history;
+
+    for (size_t i = 0; i < history->count && copy->record.kind == DATA_STANDBY; i++)
+        if (history->at[i].id > seen->mark.timeline)
+            return history->at[i].begin;
+    return seen->next;
+}
+
 /* Whether the log has commits from a run of the server that the agent has not seen, and whose settings are
  * therefore unknown. */
 static bool copy_has_unobserved_commits(const struct instance *pg, const struct copy *copy)
@@ -72,7 +67,7 @@ static bool copy_has_unobserved_commits(const struct instance *pg, const struct 
     last = copy_last(copy);
     if (!wal_read(&copy->wal, record->reached.position, &seen))
         return last.position > record->reached.position;
-    restart = record->is_sealed ? seen.next : wal_find_restart(&copy->wal, seen.next);
+    restart = record->is_sealed ? seen.next : wal_find_restart(&copy->wal, copy_own_log(copy, &seen));
     return restart <= last.position && wal_has_commit(&copy->wal, restart, last);
 }
 
@@ -94,9 +89,11 @@ static bool copy_has_recorded_position(const struct instance *pg, const struct c
            record_is_newer(pg, instance_path(pg, "postmaster.opts"));
 }
 
+/* The server overwrites its control file in place, whereas a restore creates a new one. */
 struct copy copy_inspect(const struct instance *pg)
 {
-    struct copy copy = {.record = record_read(pg), .files = copy_identify_files(pg)};
+    struct copy copy = {.record = record_read(pg),
+                        .files = files_identify(pg, instance_path(pg, "global/pg_control"))};
     const struct record *record = &copy.record;
     bool has_control = wal_open(&copy.wal, pg->arena, pg->pgdata),
          has_label = files_exist(instance_path(pg, "backup_label"));
@@ -136,25 +133,6 @@ const char *copy_describe_doubt(const struct instance *pg, const struct copy *co
             : doubts[copy->proof];
 
     return TEXT(pg, "%s on %s %s", pg->pgdata, pg->node, doubt);
-}
-
-struct hf_error *copy_check_tablespaces(const struct instance *pg)
-{
-    struct wal_control control;
-
-    if (!wal_read_control(pg->pgdata, &control))
-        return NULL;
-    EACH_PATH (link, pg, instance_path(pg, "pg_tblspc/[1-9]*")) {
-        const char *path = TEXT(pg, "%s/PG_%d_%" PRIu32, files_resolve(pg, link), instance_version(pg),
-                                control.catalog_version);
-
-        if (!files_exist(path))
-            return hf_error_new(HF_FAILED,
-                                "the tablespace %s is missing on %s\nhint: mount its file system, or create "
-                                "that directory if it had no tables",
-                                path, pg->node);
-    }
-    return NULL;
 }
 
 struct mark copy_last(const struct copy *copy)

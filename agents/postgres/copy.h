@@ -24,9 +24,6 @@ bool copy_is_proven(const struct copy *copy, enum data_kind kind);
 /* Describes a copy that is not proven, in a clause whose subject is the data directory. */
 const char *copy_describe_doubt(const struct instance *pg, const struct copy *copy);
 
-/* Fails if a tablespace's directory is missing, as it is if its file system is not mounted. */
-struct hf_error *copy_check_tablespaces(const struct instance *pg) HF_MUST_CHECK;
-
 /* Returns the last record on disk.  A backup without WAL yields the position of its checkpoint. */
 struct mark copy_last(const struct copy *copy);
 /* Returns the position at which the server would begin to replay. */

@@ -5,6 +5,7 @@
 #include <fcntl.h>
 #include <fts.h>
 #include <glob.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/sendfile.h>
@@ -33,6 +34,18 @@ const char **files_match(const struct instance *pg, const char *pattern)
 bool files_exist(const char *path)
 {
     return stat(path, &(struct stat){0}) == 0;
+}
+
+/* An inode's number can be reused, but not with the same time of birth. */
+const char *files_identify(const struct instance *pg, const char *path)
+{
+    struct statx status = {0};
+
+    statx(AT_FDCWD, path, 0, STATX_INO | STATX_BTIME, &status);
+    if (!(status.stx_mask & STATX_BTIME))
+        status.stx_btime = (struct statx_timestamp){0};
+    return TEXT(pg, "%" PRIu64 ":%" PRId64 ".%09u", (uint64_t)status.stx_ino,
+                (int64_t)status.stx_btime.tv_sec, status.stx_btime.tv_nsec);
 }
 
 const char *files_name(const char *path)
@@ -105,6 +118,12 @@ static int files_copy_from(int source, const char *path)
     number = sent == 0 && fsync(target) == 0 ? 0 : errno;
     close(target);
     return number;
+}
+
+bool files_can_write(const struct instance *pg, const char *path)
+{
+    return faccessat(AT_FDCWD, path, W_OK, AT_EACCESS) == 0 ||
+           faccessat(AT_FDCWD, files_parent(pg, files_resolve(pg, path)), W_OK, AT_EACCESS) == 0;
 }
 
 struct hf_error *files_copy(const struct instance *pg, const char *from, const char *to)

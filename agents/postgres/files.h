@@ -14,6 +14,8 @@
 /* The list ends with NULL.  It includes names that begin with a period, except for "." and "..". */
 const char **files_match(const struct instance *pg, const char *pattern);
 bool files_exist(const char *path);
+/* Returns a text that changes when the file is replaced, but not when it is written. */
+const char *files_identify(const struct instance *pg, const char *path);
 const char *files_name(const char *path);
 const char *files_parent(const struct instance *pg, const char *path);
 /* Resolves symbolic links.  Returns the path itself if it does not exist. */
@@ -24,6 +26,7 @@ char *files_read(const struct instance *pg, const char *path);
 /* Replaces a file durably, and keeps its mode.  It also works on a full disk if the file needs no further
  * block. */
 struct hf_error *files_write(const struct instance *pg, const char *path, const char *text) HF_MUST_CHECK;
+bool files_can_write(const struct instance *pg, const char *path);
 /* The copy is durable, and appears only when it is complete. */
 struct hf_error *files_copy(const struct instance *pg, const char *from, const char *to) HF_MUST_CHECK;
 /* Only a regular file can move to another file system. */

@@ -84,8 +84,6 @@ static struct hf_error *follow_launch(const struct instance *pg, struct copy *co
     if (error == NULL && timeline > 1)
         error = files_write(pg, TEXT(pg, "%s/pg_wal/%08" PRIX32 ".history", pg->pgdata, timeline),
                             primary->history_file);
-    if (error == NULL)
-        error = copy_check_tablespaces(pg);
     if (error != NULL)
         return error;
     failure = instance_reason(pg, launch_standby(pg, timeline, START_MS));

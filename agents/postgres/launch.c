@@ -11,11 +11,11 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "agents/postgres/copy.h"
 #include "agents/postgres/files.h"
 #include "agents/postgres/notes.h"
 #include "agents/postgres/server.h"
 #include "agents/postgres/settings.h"
+#include "agents/postgres/tablespaces.h"
 #include "lib/buf.h"
 
 #define NOTE_TIMELINE "timeline"
@@ -59,9 +59,8 @@ static struct hf_error *launch_prepare(const struct instance *pg, const char *mo
     const char *statistics = instance_version(pg) == 14 ? settings_lookup(pg, "stats_temp_directory") : "";
     struct hf_error *error = server_stop(pg, SERVER_FAST);
 
-    /* The server would start, and replay WAL into new files that lack all other pages. */
     if (error == NULL)
-        error = copy_check_tablespaces(pg);
+        error = tablespaces_check(pg);
     if (error == NULL)
         error = files_make_directory(pg, "/run/postgresql", 02775);
     if (error == NULL)
@@ -151,7 +150,7 @@ static struct hf_error *launch_and_wait(const struct instance *pg, const struct 
         if (server_is(pg, "ready"))
             break;
     }
-    return NULL;
+    return tablespaces_check(pg);
 }
 
 /* Only a primary of version 14 that crashed during an exclusive backup has these files.  They would keep it

@@ -47,6 +47,7 @@ static struct hf_error *areas_list(const struct instance *pg, const struct peer 
 {
     HF_CLEANUP(sql_close) struct sql sql = peer_connect(pg, primary->node);
     const char *wal = files_resolve(pg, instance_path(pg, "pg_wal"));
+    const char *inside = TEXT(pg, "%s/", files_resolve(pg, pg->pgdata));
     struct stat status;
 
     if (!sql_run(&sql, "SELECT oid, location FROM pg_catalog.pg_tablespace, "
@@ -61,6 +62,11 @@ static struct hf_error *areas_list(const struct instance *pg, const struct peer 
     for (int row = 0; row < sql_count(&sql); row++) {
         const char *location = sql_text(&sql, row, 1);
 
+        if (strncmp(files_resolve(pg, location), inside, strlen(inside)) == 0)
+            return hf_error_new(HF_REFUSED,
+                                "the tablespace %s is inside the data directory\nhint: move its tables "
+                                "elsewhere, and drop it",
+                                location);
         areas->at[areas->count++] = (struct area){
             location, TEXT(pg, "PG_%d_*", primary->version), TEXT(pg, "pg_tblspc/%s", sql_text(&sql, row, 0)),
             TEXT(pg, "--tablespace-mapping=%s=%s", location, area_staging(pg, location))};

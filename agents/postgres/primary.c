@@ -16,6 +16,7 @@
 #include "agents/postgres/replay.h"
 #include "agents/postgres/server.h"
 #include "agents/postgres/settings.h"
+#include "agents/postgres/tablespaces.h"
 #include "lib/clock.h"
 
 enum {
@@ -224,6 +225,7 @@ struct hf_error *primary_demote(const struct instance *pg)
         return NULL;
     job_end(pg);
     primary_record_last_commits(pg);
+    instance_warn(tablespaces_protect(pg));
     /* A clean shutdown sends the remaining WAL to the standby, which it cannot reach without the lease. */
     error = server_stop(pg, has_tenure || !was_promoted ? SERVER_FAST : SERVER_IMMEDIATE);
     if (error != NULL)
@@ -323,6 +325,8 @@ struct hf_error *primary_monitor(const struct instance *pg, bool is_probe)
     cluster = cluster_read(pg);
     copy = copy_inspect(pg);
     error = primary_check_copy(&cluster, &copy);
+    if (error == NULL && !is_probe && copy.record.successor != NULL)
+        error = tablespaces_protect(pg);
     if (error != NULL || copy.proof != PROOF_VALID)
         return error;
     tenure = is_probe ? TENURE_LOST : cluster_tenure(pg);

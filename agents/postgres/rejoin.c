@@ -13,6 +13,7 @@
 #include "agents/postgres/rewind.h"
 #include "agents/postgres/server.h"
 #include "agents/postgres/settings.h"
+#include "agents/postgres/tablespaces.h"
 
 #define NOTE_REWIND_FAILS "rewind-fails"
 
@@ -227,7 +228,7 @@ static struct hf_error *rejoin_connect(const struct instance *pg, const struct i
             error = peer_describe(pg, node, primary);
     }
     if (error == NULL && !primary->is_primary)
-        error = hf_error_new(HF_FAILED, "its promotion has not finished");
+        error = hf_error_new(HF_FAILED, "the server at %s is in recovery", node->host);
     return hf_error_wrap(error, "%s cannot connect to the primary %s", pg->node, node->name);
 }
 
@@ -243,6 +244,8 @@ struct hf_error *rejoin_primary(const struct cluster *cluster, struct copy *copy
     rewind_restore_files(pg);
     if (error == NULL && rejoin_is_being_restored(pg, copy))
         error = hf_error_new(HF_FAILED, "%s on %s is being changed by another program", pg->pgdata, pg->node);
+    if (error == NULL && data_is_database(copy->kind) && !note_exists(pg, NOTE_REINIT))
+        error = tablespaces_check(pg);
     if (error == NULL)
         error = rejoin_compare(cluster, copy, &primary, &comparison);
     if (error != NULL)

@@ -123,6 +123,14 @@ bool server_is(const struct instance *pg, const char *state)
     return server_pid(pg) != 0 && strncmp(server_line(pg, LINE_STATE), state, strlen(state)) == 0;
 }
 
+const char *server_identify_run(const struct instance *pg)
+{
+    struct stat status = {0};
+
+    stat(instance_path(pg, "postmaster.opts"), &status);
+    return TEXT(pg, "%" PRId64 ".%09ld", (int64_t)status.st_mtim.tv_sec, status.st_mtim.tv_nsec);
+}
+
 void server_note_launch(const struct instance *pg, pid_t pid)
 {
     note_set(pg, NOTE_LAUNCHED, TEXT(pg, "%d", pid));

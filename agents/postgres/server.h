@@ -8,6 +8,8 @@
 
 /* Returns the postmaster's pid, or 0 if it is not running. */
 pid_t server_pid(const struct instance *pg);
+/* Returns a text that changes with each start of the server. */
+const char *server_identify_run(const struct instance *pg);
 /* Whether the pid is that of one of the server's processes. */
 bool server_has_process(const struct instance *pg, pid_t pid);
 bool server_is_gone(const struct instance *pg);

@@ -236,7 +236,7 @@ const char *settings_find_obstacle(struct sql *sql)
 
         if (*path == '\0')
             return sql_text(sql, row, 1);
-        if (!settings_may(path, W_OK) && !settings_may(files_parent(pg, path), W_OK))
+        if (!files_can_write(pg, path))
             return TEXT(pg, "%s has an error, and the user %s cannot edit it", path, pg->user);
     }
     return NULL;

@@ -13,6 +13,7 @@
 #include "agents/postgres/server.h"
 #include "agents/postgres/settings.h"
 #include "agents/postgres/slots.h"
+#include "agents/postgres/tablespaces.h"
 
 enum { HEAD_START_MS = 5000, HANG_MS = 15000 };
 
@@ -158,7 +159,10 @@ struct hf_error *standby_monitor(const struct instance *pg, bool is_probe)
     bool is_idle = !job_is_busy(pg), is_following;
     struct copy copy = copy_inspect(pg);
     struct replay replay = {0};
+    struct hf_error *error = !is_probe && server_pid(pg) != 0 ? tablespaces_protect(pg) : NULL;
 
+    if (error != NULL)
+        return error;
     if (is_idle && note_exists(pg, NOTE_STREAMED) && server_pid(pg) == 0)
         return hf_error_new(HF_FAILED, "PostgreSQL has exited\nhint: see %s", pg->logfile);
     if (copy.kind == DATA_STANDBY && server_is(pg, "ready")) {

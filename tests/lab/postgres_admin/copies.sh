@@ -71,6 +71,20 @@ resets() {
 }
 
 strays() {
+    local before
+    story "a standby is promoted by hand just after it has replayed a restart"
+    before=$(on n2 cat /var/lib/holdfast/postgres/db)
+    check "maintenance" hf n1 --wait=60 resource maintenance db-clone on
+    check "the restart" pg_ctl_on n1 restart
+    check "clients write" writes
+    check "the promotion" pg_ctl_on n2 promote
+    as_postgres n2 "timeout 1 $bin/psql -c 'create table waiting ()'"
+    check "it stops" pg_ctl_on n2 stop
+    put n2 /var/lib/holdfast/postgres/db <<<"$before" # as if the agent had not looked in between
+    check "the maintenance ends" hf n1 resource maintenance db-clone off
+    serves n1 n2
+    check "restart" hf n1 postgres restart
+
     story "the primary fails next to a standby that was promoted by hand"
     check "maintenance" hf n1 --wait=60 resource maintenance db-clone on
     check "the promotion" pg_ctl_on n2 promote
@@ -151,16 +165,6 @@ copies() {
     equal "the new copy has the tablespace" 1 "$(sql n2 'select count(*) from spaced')"
     check "the old copy still starts" old_copy_starts n2
 
-    story "the standby's tablespace is not mounted"
-    as_postgres n2 "mv $data.space $data.unmounted && mkdir $data.space"
-    check "no failover is promised" prints 'not possible, because n2 cannot be promoted' hf n1 postgres status
-    signal_server n2 QUIT
-    within 30 "the grant ends" exits 1 is_granted n1 n2
-    within 30 "status names the cause" reports n1 'db: the tablespace .* is missing on n2'
-    check "the server stays down" has_no_server n2
-    check "it is mounted" as_postgres n2 "mv -T $data.unmounted $data.space"
-    serves n1 n2
-
     story "a directory that is moved back after a failed copy stays"
     check "the standby stops" hf n1 --wait=60 node standby n2
     as_postgres n2 "mv $data $data.old && touch $data.old/mark"
@@ -181,4 +185,47 @@ copies() {
     serves n1 n2
     equal "pg_wal is still separate" "$data.wal" "$(on n2 readlink "$data/pg_wal")"
     check "the old copy still starts" old_copy_starts n2
+}
+
+lose_volume() { on "$1" mount -t tmpfs -o "uid=$(id -u postgres),mode=700" lost "$data.volume"; } # NODE
+
+tablespaces() {
+    local n
+    for n in n1 n2; do as_postgres $n "mkdir $data.volume"; done
+    sql n1 "create tablespace volume location '$data.volume'" && sql n1 'create table cold tablespace volume as select 1; checkpoint'
+
+    story "the primary loses a tablespace"
+    check "the volume disappears" lose_volume n1
+    serves n2
+    within 30 "status names the cause" reports n1 'db: the tablespace .* is missing on n1'
+    check "the server stays down" has_no_server n1
+    check "the volume returns" on n1 umount "$data.volume"
+    back_to_n1
+
+    story "the standby's replay recreates a lost tablespace"
+    check "maintenance" hf n1 --wait=60 resource maintenance db-clone on
+    check "the volume disappears" lose_volume n2
+    sql n1 'create table warm tablespace volume as select 1'
+    within 30 "status reports the damage" reports n1 'on n2 was replaced while the server ran'
+    check "the volume returns" on n2 umount -l "$data.volume"
+    check "the maintenance ends" hf n1 resource maintenance db-clone off
+    within 30 "the grant ends" exits 1 is_granted n1 n2
+    within 30 "reinit" hf n1 postgres reinit n2
+    equal "it has both tables" '1|1' "$(sql n2 'select * from cold, warm')"
+
+    story "a tablespace is moved while its server is stopped"
+    check "maintenance" hf n1 --wait=60 resource maintenance db-clone on
+    check "the move" as_postgres n2 "$bin/pg_ctl stop -D $data && mv $data.volume $data.former && cp -a $data.former $data.volume"
+    check "the start" pg_ctl_on n2 start
+    check "the maintenance ends" hf n1 --wait=60 resource maintenance db-clone off
+    within 60 "switchover" hf n1 postgres switchover
+    back_to_n1
+
+    story "a tablespace inside the data directory"
+    for n in n1 n2; do as_postgres $n "mkdir $data/inner"; done
+    sql n1 "create tablespace inside location '$data/inner'" 2>/dev/null
+    check "reinit is refused" says 'inside the data directory' hf n1 postgres reinit n2
+    serves n1 n2
+    sql n1 'drop table cold, warm' && sql n1 'drop tablespace inside' && sql n1 'drop tablespace volume'
+    serves n1 n2
 }

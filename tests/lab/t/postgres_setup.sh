@@ -39,6 +39,11 @@ debian() {
     check "check notices when it does again" check_names n1 'starts postgresql at boot on n1'
     put n1 "/etc/postgresql/$version/main/start.conf" <<<manual
 
+    story "a configuration tool takes over pg_hba.conf"
+    on n1 sh -c "cd /etc/postgresql/$version/main && sed -i /Holdfast/d pg_hba.conf && chown root . pg_hba.conf"
+    within 30 "that is reported" reports n1 'cannot admit standbys'
+    on n1 chown -R postgres /etc/postgresql
+
     story "the data directories are moved"
     check "stop" hf n2 --wait=60 resource stop db-clone
     for n in n1 n2; do on $n mv "/var/lib/postgresql/$version/main" "$data"; done
