@@ -112,6 +112,7 @@ static struct hf_error *launch_spawn(const struct instance *pg, const struct com
 
     if (log < 0)
         return hf_error_errno(errno, "cannot open %s", pg->logfile);
+    dprintf(log, "holdfast: " SERVER_LOG_START "\n");
     if (pipe2(report, O_CLOEXEC) == 0) {
         child = fork();
         if (child == 0)

@@ -11,7 +11,7 @@
 #include "agents/postgres/notes.h"
 #include "agents/postgres/parameters.h"
 #include "agents/postgres/server.h"
-#include "agents/postgres/settings.h"
+#include "agents/postgres/values.h"
 
 enum { OLDEST_VERSION = 14 };
 
@@ -85,5 +85,5 @@ struct hf_error *machine_review(struct instance *pg, const char *given, struct h
         return hf_error_new(HF_REFUSED, "the user %s cannot write to %s", pg->user, pg->logfile);
     if (!same(parameters_from_text(pg, running, "port"), pg->port))
         error = machine_check_port(pg);
-    return error != NULL ? error : settings_check(pg, NULL);
+    return error != NULL ? error : values_check_files(pg);
 }

@@ -154,7 +154,7 @@ const char *server_last_error(const struct instance *pg)
         const char *found =
             strstr(line, "FATAL:  ") != NULL ? strstr(line, "FATAL:  ") : strstr(line, "PANIC:  ");
 
-        if (strstr(line, "starting PostgreSQL") != NULL)
+        if (strstr(line, SERVER_LOG_START) != NULL)
             last = TEXT(pg, "see %s", pg->logfile);
         else if (found != NULL && strstr(found, "the database system is") == NULL &&
                  strstr(found, "terminating") == NULL)

@@ -6,6 +6,9 @@
 
 #include "agents/postgres/sql.h"
 
+/* Separates the runs in the log.  With logging_collector, the server writes its own such line elsewhere. */
+#define SERVER_LOG_START "starting PostgreSQL"
+
 /* Returns the postmaster's pid, or 0 if it is not running. */
 pid_t server_pid(const struct instance *pg);
 /* Returns a text that changes with each start of the server. */

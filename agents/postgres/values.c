@@ -122,3 +122,31 @@ const char *values_find_unreadable_file(struct sql *sql)
             return sql_text(sql, row, 0);
     return NULL;
 }
+
+/* Only a running server can parse pg_hba.conf. */
+static struct hf_error *check_client_rules(const struct instance *pg)
+{
+    HF_CLEANUP(sql_close) struct sql sql = server_connect(pg, SQL_SHORT_MS);
+
+    sql_run(&sql,
+            "SELECT line_number, error FROM pg_hba_file_rules WHERE error IS NOT NULL AND type IS NULL AND "
+            "current_setting('hba_file') = %s",
+            sql_literal(&sql, settings_lookup(pg, "hba_file")));
+    return sql_count(&sql) == 0 ? NULL
+                                : hf_error_new(HF_REFUSED, "line %s of pg_hba.conf: %s", sql_text(&sql, 0, 0),
+                                               sql_text(&sql, 0, 1));
+}
+
+struct hf_error *values_check_files(const struct instance *pg)
+{
+    static const char *const names[] = {
+        "hba_file",      "max_connections", "shared_preload_libraries", "unix_socket_directories",
+        "ssl_cert_file", "ssl_key_file"};
+    bool has_ssl = same(settings_lookup(pg, "ssl"), "on");
+    struct hf_error *error = settings_check(pg, NULL);
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(names) && error == NULL; i++)
+        if (has_ssl || strncmp(names[i], "ssl_", strlen("ssl_")) != 0)
+            error = values_check(pg, &(struct setting){names[i], settings_lookup(pg, names[i])});
+    return error != NULL ? error : check_client_rules(pg);
+}

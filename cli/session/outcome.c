@@ -260,13 +260,37 @@ static bool is_database_without_primary(const struct view *view, const struct sc
            cib_database(xmlDocGetRootElement(view->cib), trouble->resource) != NULL;
 }
 
-static bool expects_primary(const struct view *before, const struct view *now, const char *named)
+/* Returns a changed database that the cluster is still trying to promote, or NULL. */
+static const char *find_unpromoted_database(const struct view *before, struct view *now)
+{
+    int count = 0;
+    const struct sched_service *services = now->output != NULL ? sched_services(now->output, &count) : NULL;
+
+    for (int i = 0; i < count; i++)
+        if (services[i].node == NULL && !services[i].is_disabled && has_more_to_do(now) &&
+            (services[i].is_coming || services[i].failed.cause != NULL) &&
+            cib_database(xmlDocGetRootElement(now->cib), services[i].id) != NULL &&
+            is_changed(before, now, services[i].id))
+            return services[i].id;
+    return NULL;
+}
+
+static int tell_unpromoted_database(const struct view *before, struct view *now, struct hf_buf *text)
+{
+    const char *id = find_unpromoted_database(before, now);
+
+    if (id != NULL)
+        hf_buf_printf(text, "'%s' has no primary yet\nhint: run 'holdfast postgres status'", id);
+    return id != NULL;
+}
+
+static bool expects_primary(const struct view *before, struct view *now, const char *named)
 {
     for (int i = 0; i < now->count; i++)
         if (is_database_without_primary(now, &now->troubles[i]) &&
             counts(before, now, &now->troubles[i], named))
             return true;
-    return false;
+    return find_unpromoted_database(before, now) != NULL;
 }
 
 static struct hf_error *await_primaries(struct session *session, const struct view *before, const char *named,
@@ -426,6 +450,8 @@ static struct hf_error *check(struct session *session, const xmlDoc *before, con
     for (int i = 0; i < now.count; i++)
         if (counts(&then, &now, &now.troubles[i], named) && ++bad <= TOLD)
             tell(&now, &now.troubles[i], &text);
+    if (error == NULL && now.output != NULL && bad == 0)
+        bad = tell_unpromoted_database(&then, &now, &text);
     if (error == NULL && now.output != NULL && bad == 0)
         bad = tell_refusals(session, &then, &now, named, &text);
     if (error == NULL && now.output != NULL && bad == 0)

@@ -305,6 +305,29 @@ overrides() {
     serves n1 n2
 }
 
+starts() {
+    local n slip
+    story "a new configuration file with which no server starts"
+    for slip in "hba_file = '/missing'" "shared_preload_libraries = missing"; do
+        for n in n1 n2; do put $n /etc/new.conf <<<"include '$data/postgresql.conf'"$'\n'"$slip"; done
+        check "$slip is refused" says 'cannot restart' hf n1 resource param db set config /etc/new.conf
+    done
+    refute "--wait fails after a forced change" hf n1 --force --wait=12 configure postgres "$vip/24" config=/etc/new.conf
+    within 30 "status names the cause" reports n1 'db.*could not access file'
+
+    story "the next error goes to the logging collector"
+    for n in n1 n2; do on $n sed -i "2c logging_collector = on\nhba_file = '/missing'" /etc/new.conf; done
+    within 60 "the old one is not blamed" prints 'did not start on n2: see' hf n1 postgres status
+    for n in n1 n2; do on $n sed -i '2,$d' /etc/new.conf; done
+    within 120 "the database recovers" hf n1 postgres switchover n1
+    serves n1 n2
+
+    story "a restart of all servers with an error in pg_hba.conf"
+    as_postgres n2 "echo typo >>$data/pg_hba.conf"
+    check "is refused" says 'of pg_hba.conf' hf n1 resource param db set logfile /tmp/db.log
+    as_postgres n2 "sed -i /^typo/d $data/pg_hba.conf"
+}
+
 hooks() {
     local command
     for command in /missing 'sleep 300'; do
