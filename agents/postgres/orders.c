@@ -52,8 +52,8 @@ struct hf_error *order_check(const struct cluster *cluster, const char *argument
         return hf_error_new(HF_REFUSED,
                             "there is no database yet\nhint: try again when the copy has finished");
     for (size_t i = 0; i < list.count && error == NULL; i++)
-        if (list.at[i].value != NULL)
-            error = values_check(pg, &list.at[i]);
+        error = list.at[i].value != NULL ? values_check(pg, &list.at[i])
+                                         : values_check_default(pg, list.at[i].name);
     return error;
 }
 

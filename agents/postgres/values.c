@@ -96,6 +96,18 @@ static struct hf_error *check_sockets(const struct instance *pg, const char *dir
     return NULL;
 }
 
+struct hf_error *values_check_default(const struct instance *pg, const char *name)
+{
+    HF_CLEANUP(sql_close) struct sql sql = server_connect(pg, SQL_SHORT_MS);
+
+    sql_run(&sql,
+            "SELECT coalesce((SELECT file.setting FROM pg_file_settings AS file WHERE lower(file.name) = "
+            "pg_settings.name AND file.sourcefile NOT LIKE '%%/postgresql.auto.conf' ORDER BY seqno DESC "
+            "LIMIT 1), boot_val) FROM pg_settings WHERE name = lower(%s)",
+            sql_literal(&sql, name));
+    return sql_count(&sql) > 0 ? check_conflicts(pg, &(struct setting){name, sql_text(&sql, 0, 0)}) : NULL;
+}
+
 struct hf_error *values_check(const struct instance *pg, const struct setting *setting)
 {
     struct hf_error *error = settings_check(pg, TEXT(pg, "%s=%s", setting->name, setting->value));

@@ -289,6 +289,13 @@ sessions() {
 }
 
 overrides() {
+    story "a default with which the server would not start"
+    check "set" hf n1 postgres set max_prepared_transactions=2
+    check "restart" hf n1 postgres restart
+    sql n1 "begin; prepare transaction 'open'"
+    check "it is refused" says 'would not start' hf n1 postgres set max_prepared_transactions=DEFAULT
+    sql n1 "rollback prepared 'open'"
+
     story "max_wal_senders=0 does not end the replication"
     sql n1 'alter system set max_wal_senders = 0' && sql n1 'alter system set wal_level = minimal'
     check "restart" hf n1 postgres restart
