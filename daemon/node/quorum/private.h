@@ -129,7 +129,7 @@ bool silence_is_stale(const struct node *node);
 /* Whether it has lasted longer than packet loss on another node explains. */
 bool silence_is_long(const struct node *node);
 /* How long after a delivery this node sends a message, at the latest. */
-int64_t silence_idle_ms(const struct node *node);
+int64_t silence_relaxed_ms(const struct node *node);
 
 /* --- yield.c --- */
 

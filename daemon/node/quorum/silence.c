@@ -36,12 +36,18 @@ static int64_t silence_scaled(const struct node *node, int64_t least_ms)
 }
 
 /* The limit of half of notice_ms keeps the delay in proportion if the token timeout is short. */
-int64_t silence_idle_ms(const struct node *node)
+int64_t silence_relaxed_ms(const struct node *node)
 {
     int64_t usual_ms = silence_scaled(node, IDLE_MIN_MS);
     int64_t relaxed_ms = node->notice_ms / 2 < IDLE_RELAXED_MS ? node->notice_ms / 2 : IDLE_RELAXED_MS;
 
-    return cib_replica_is_relaxed(node->replica) && relaxed_ms > usual_ms ? relaxed_ms : usual_ms;
+    return relaxed_ms > usual_ms ? relaxed_ms : usual_ms;
+}
+
+static int64_t silence_idle_ms(const struct node *node)
+{
+    return cib_replica_is_relaxed(node->replica) ? silence_relaxed_ms(node)
+                                                 : silence_scaled(node, IDLE_MIN_MS);
 }
 
 /* A healthy node receives nothing for drain_notice_ms() when another one fails, so the limit must be longer.

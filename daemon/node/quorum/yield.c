@@ -11,18 +11,20 @@
  * It repeats the offer whenever it gets the lock.  It still bids in between, because only a bidder learns who
  * holds the lock (silence.c).
  *
- * Only availability depends on this.  The node leases protect the resources whichever side continues. */
+ * Only availability depends on this.  The node leases or the timed wait protect the resources whichever side
+ * continues. */
 #include "daemon/node/quorum/private.h"
 
 #include "daemon/cib/query.h"
 #include "daemon/node/base/modes.h"
+#include "proto/attributes.h"
 
 enum { BID_MS = 250 }; /* for the other node to learn that the lock is free, and to bid */
 
 /* This is shortly after corosync has lost its token, and well before the next view. */
 static int64_t yield_time(const struct node *node)
 {
-    int64_t expected = node->quorum->silence.since + silence_idle_ms(node);
+    int64_t expected = node->quorum->silence.since + silence_relaxed_ms(node);
 
     return (expected > node->now ? expected : node->now) + node->notice_ms / 16;
 }
@@ -42,11 +44,13 @@ static int64_t yield_end(const struct node *node)
     return expired < next_view ? expired : next_view;
 }
 
-/* With more nodes, corosync's majority decides. */
+/* With more nodes, corosync's majority decides.  Without this node's claim, the other one could start
+ * nothing before the timed wait has ended. */
 static bool yield_is_useful(const struct node *node)
 {
     return node->n_names == 2 && node->n_members == 2 && node->quorum->lock.owned &&
-           serve_alone_member(node) == 0 && cib_replica_is_relaxed(node->replica);
+           serve_alone_member(node) == 0 &&
+           hf_xml_get(node_cib_state(node, node->self), NODE_LEASE_HOLD) != NULL;
 }
 
 bool yield_is_under_way(const struct node *node)

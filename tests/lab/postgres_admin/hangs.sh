@@ -174,3 +174,30 @@ handover() {
     serves n1 n2
     check "reset" hf n1 postgres set archive_command=true
 }
+
+links() {
+    local since
+    story "the standby holds the lock 'cluster', and only the link between the nodes fails"
+    check "switchover" hf n1 postgres switchover
+    serves n2 n1
+    check "n1 holds the lock" reports n1 'Lock cluster: owned here'
+    since=$(sql n2 'select pg_postmaster_start_time()')
+    settled n1 >/dev/null && lab cut n1 n2
+    within 30 "the primary continues alone" exits 1 is_granted n2 n1
+    serves n2
+    equal "it was not restarted" "$since" "$(sql n2 'select pg_postmaster_start_time()')"
+    lab heal
+    back_to_n1
+
+    story "the same while the standby's node is in standby"
+    check "the standby stops" hf n1 --wait=60 node standby n2
+    check "n2 holds the lock" reports n2 'Lock cluster: owned here'
+    since=$(sql n1 'select pg_postmaster_start_time()')
+    lab cut n1 n2
+    within 30 "n2 loses quorum" reports n2 'n2 has no quorum'
+    serves n1
+    equal "the primary was not restarted" "$since" "$(sql n1 'select pg_postmaster_start_time()')"
+    lab heal
+    within 30 "the standby starts" hf n1 node online n2
+    serves n1 n2
+}
