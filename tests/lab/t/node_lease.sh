@@ -107,7 +107,7 @@ undisturbed
 
 story "the node loses power"
 power_off "$a"
-within 30 "the resource starts on $b" marked "$b"
+within 90 "the resource starts on $b" marked "$b" # The servers have just granted their max-hold of 60 s.
 check "not before the lock was free" test $(($(last_time start) - $(last_time stop))) -gt $((hold_ms - 2000))
 check "never both" never_two
 finish
