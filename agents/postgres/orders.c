@@ -98,6 +98,8 @@ struct hf_error *order_restart(const struct cluster *cluster, const char *argume
 {
     struct hf_error *error = settings_check(cluster->pg, NULL);
 
+    if (error == NULL)
+        error = values_check_client_rules(cluster->pg);
     if (error != NULL)
         return error;
     order_checkpoint(cluster->pg);

@@ -301,6 +301,17 @@ static struct hf_error *primary_accept_server(const struct cluster *cluster, con
     return NULL;
 }
 
+/* A running primary ignores these files, but they would make its data look like a standby's or a backup. */
+static void primary_remove_signals(const struct instance *pg)
+{
+    struct wal_control control;
+
+    EACH_PATH (path, pg, instance_path(pg, "{standby,recovery}.signal"))
+        if (primary_knows_server(pg) && wal_read_control(pg->pgdata, &control) &&
+            control.state == WAL_IN_PRODUCTION && unlink(path) == 0)
+            instance_log("removed %s, because %s is the primary", path, pg->node);
+}
+
 static bool primary_has_chores(const struct instance *pg)
 {
     return note_exists(pg, NOTE_CHECKPOINT) ||
@@ -323,6 +334,7 @@ struct hf_error *primary_monitor(const struct instance *pg, bool is_probe)
     if (server_pid(pg) == 0 || server_is(pg, "stopping"))
         return hf_error_new(HF_FAILED, "PostgreSQL has exited\nhint: see %s", pg->logfile);
     cluster = cluster_read(pg);
+    primary_remove_signals(pg);
     copy = copy_inspect(pg);
     error = primary_check_copy(&cluster, &copy);
     if (error == NULL && !is_probe && copy.record.successor != NULL)

@@ -136,7 +136,7 @@ const char *values_find_unreadable_file(struct sql *sql)
 }
 
 /* Only a running server can parse pg_hba.conf. */
-static struct hf_error *check_client_rules(const struct instance *pg)
+struct hf_error *values_check_client_rules(const struct instance *pg)
 {
     HF_CLEANUP(sql_close) struct sql sql = server_connect(pg, SQL_SHORT_MS);
 
@@ -160,5 +160,5 @@ struct hf_error *values_check_files(const struct instance *pg)
     for (size_t i = 0; i < HF_ARRAY_LENGTH(names) && error == NULL; i++)
         if (has_ssl || strncmp(names[i], "ssl_", strlen("ssl_")) != 0)
             error = values_check(pg, &(struct setting){names[i], settings_lookup(pg, names[i])});
-    return error != NULL ? error : check_client_rules(pg);
+    return error != NULL ? error : values_check_client_rules(pg);
 }

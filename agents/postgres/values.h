@@ -10,6 +10,7 @@ struct hf_error *values_check(const struct instance *pg, const struct setting *s
 const char *values_find_unreadable_file(struct sql *sql);
 /* Checks the value that applies once the setting is removed from postgresql.auto.conf. */
 struct hf_error *values_check_default(const struct instance *pg, const char *name) HF_MUST_CHECK;
+struct hf_error *values_check_client_rules(const struct instance *pg) HF_MUST_CHECK;
 /* Looks in the configuration files for the common mistakes that make a start fail. */
 struct hf_error *values_check_files(const struct instance *pg) HF_MUST_CHECK;
 

@@ -289,6 +289,11 @@ sessions() {
 }
 
 overrides() {
+    story "a signal file is created on the wrong node"
+    as_postgres n1 "touch $data/standby.signal"
+    within 10 "the agent removes it" on n1 test ! -e "$data/standby.signal"
+    serves n1 n2
+
     story "a default with which the server would not start"
     check "set" hf n1 postgres set max_prepared_transactions=2
     check "restart" hf n1 postgres restart
@@ -332,6 +337,7 @@ starts() {
     story "a restart of all servers with an error in pg_hba.conf"
     as_postgres n2 "echo typo >>$data/pg_hba.conf"
     check "is refused" says 'of pg_hba.conf' hf n1 resource param db set logfile /tmp/db.log
+    check "so is a restart of one server" says 'of pg_hba.conf' hf n1 postgres restart
     as_postgres n2 "sed -i /^typo/d $data/pg_hba.conf"
 }
 
