@@ -1,6 +1,6 @@
 /* duplicates.c - lets one instance keep running when the history shows a resource on several nodes.
  *
- * By default, all instances are stopped.  That is a needless outage in the two cases here, unless the
+ * By default, all instances are stopped.  That is a needless outage in the cases here, unless the
  * administrator has chosen a policy with multiple-active. */
 #include "daemon/sched/takeover.h"
 
@@ -10,6 +10,26 @@ static void duplicates_keep_successor(struct run *run, struct resource *rsc)
 {
     rsc->multiply = MULTI_UNEXPECTED;
     sc_ban_role(run, SC_LOCK_LOST, rsc, rsc->stopping_on, false);
+}
+
+/* An instance counts as promoted until its demotion has ended, so it could win against its successor. */
+static void duplicates_keep_promoted_successor(struct run *run, struct resource *clone)
+{
+    struct node *former = NULL;
+    bool has_successor = false;
+
+    for (int i = 0; i < clone->children.n; i++) {
+        struct resource *instance = clone->children.at[i];
+
+        if (instance->children.n > 0 || instance->active.n != 1 || !sc_is_gated(instance))
+            continue;
+        if (instance->under_way == TASK_DEMOTE)
+            former = instance->active.at[0];
+        else if (instance->orig_role == ROLE_PROMOTED)
+            has_successor = true;
+    }
+    if (former != NULL && has_successor)
+        sc_ban_role(run, SC_LOCK_LOST, clone, former, true);
 }
 
 /* A node normally stops a second instance of a unit without recording it.  It cannot do so while the owner
@@ -36,6 +56,8 @@ void sc_resolve_duplicates(struct run *run, const struct resources *list)
 
         if (rsc->kind == KIND_GROUP)
             sc_resolve_duplicates(run, &rsc->children);
+        else if (rsc->kind == KIND_CLONE && (rsc->flags & RSC_PROMOTABLE))
+            duplicates_keep_promoted_successor(run, rsc);
         if (rsc->active.n < 2 || sc_attr(&rsc->meta, "multiple-active") != NULL)
             continue;
         if (rsc->stopping_on != NULL && sc_is_gated(rsc))
