@@ -164,7 +164,8 @@ handover() {
     story "the standby fails while the primary stops for a switchover"
     check "the shutdown is made slow" hf n1 postgres set archive_mode=on archive_command='sleep 5'
     check "restart" hf n1 postgres restart
-    hf n1 resource move db-clone n2 >/dev/null 2>&1 &
+    check "earlier failures are cleared" hf n1 --wait=60 resource cleanup db-clone
+    hf n1 resource move db-clone n2 >/dev/null &
     within 30 "the primary is stopping" on n1 grep -q stopping "$data/postmaster.pid"
     lab off n2 >/dev/null
     wait $!
