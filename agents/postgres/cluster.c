@@ -283,6 +283,13 @@ bool cluster_has_claim(const struct cluster *cluster, const char *node)
     return same(cluster_transient_score(cluster, node), DATABASE_ELIGIBLE);
 }
 
+bool cluster_can_promote(const struct cluster *cluster, const char *node)
+{
+    return cluster_is_granted(cluster, node) &&
+           !same(cluster_transient_score(cluster, node), DATABASE_INELIGIBLE) &&
+           same(hf_xml_get(cib_node_state(cluster->cib, node), "crmd"), "online");
+}
+
 struct hf_error *cluster_override(const struct cluster *cluster, const char *score)
 {
     const char *old = cluster_transient_score(cluster, cluster->pg->node);

@@ -170,8 +170,8 @@ struct hf_error *launch_primary(const struct instance *pg)
     if (error != NULL)
         return error;
     launch_cancel_backup(pg);
-    error = launch_and_wait(pg, &line, pg->timeout_ms);
-    return error != NULL || server_is(pg, "ready")
+    error = launch_and_wait(pg, &line, pg->timeout_ms / 2);
+    return error != NULL || server_is(pg, "ready") || server_is(pg, "starting")
                ? error
                : hf_error_new(HF_TIMED_OUT, "PostgreSQL is still starting on %s", pg->node);
 }

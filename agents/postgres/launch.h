@@ -4,7 +4,8 @@
 
 #include "agents/postgres/instance.h"
 
-/* Starts the server and waits until it accepts connections. */
+/* Starts the server and waits until it accepts connections.  A crash recovery may outlast any timeout, so
+ * it continues after half of the action's time, and the monitor judges it. */
 struct hf_error *launch_primary(const struct instance *pg) HF_MUST_CHECK;
 
 /* Starts the server with options that make it replay all WAL of the timeline.  It waits for at most wait_ms,

@@ -255,6 +255,13 @@ static struct hf_error *primary_check_copy(const struct cluster *cluster, struct
     return hf_error_new(HF_FAILED, "%s", copy_describe_doubt(pg, copy));
 }
 
+/* A server that is merely slow must not be stopped in vain, because a crash recovery then begins again. */
+static bool primary_is_replaceable(const struct cluster *cluster, const struct copy *copy)
+{
+    return copy->record.successor != NULL &&
+           (cluster->cib == NULL || cluster_can_promote(cluster, copy->record.successor));
+}
+
 /* The standby keeps its grant while the server recovers from a crash, because that recovery may fail. */
 static struct hf_error *primary_monitor_blindly(const struct cluster *cluster, struct copy *copy,
                                                 const struct sql *sql, bool may_act)
@@ -267,7 +274,7 @@ static struct hf_error *primary_monitor_blindly(const struct cluster *cluster, s
         note_report(pg, NOTE_PROBLEM, instance_reason(pg, grant_maintain_blindly(cluster, copy)));
     if ((ping == PQPING_OK && (!sql->has_timed_out || lasted_ms < RECOVERY_MS)) ||
         (ping == PQPING_REJECT &&
-         (lasted_ms < RECOVERY_MS || (copy->record.successor == NULL && !server_is_broken(pg)))))
+         (lasted_ms < RECOVERY_MS || (!primary_is_replaceable(cluster, copy) && !server_is_broken(pg)))))
         return NULL;
     return hf_error_new(HF_FAILED, "PostgreSQL accepts no connections: %s", sql->error);
 }
@@ -358,7 +365,7 @@ struct hf_error *primary_monitor(const struct instance *pg, bool is_probe)
     if (!senders_read(&sql, &senders))
         return primary_monitor_blindly(&cluster, &copy, &sql, may_act);
     note_set(pg, "blind", NULL);
-    if (senders.stalled_ms > RECOVERY_MS && copy.record.successor != NULL)
+    if (senders.stalled_ms > RECOVERY_MS && primary_is_replaceable(&cluster, &copy))
         return hf_error_new(HF_FAILED, "PostgreSQL cannot write its WAL\nhint: check the disk");
     senders_record(pg, &senders, &copy);
     if (!may_act)

@@ -115,6 +115,44 @@ deadlock() {
     serves n2 n1
 }
 
+set_promote_timeout() { # TIME
+    on n1 sh -c "holdfast configure show db | sed -E 's/(op promote [^\\]*timeout=)[0-9]+s/\\1$1/' | holdfast --wait=60 configure load update -"
+}
+
+# A recovery reads this file, and waits while it is a pipe.
+origins=$data/pg_logical/replorigin_checkpoint
+stall_recovery() { as_postgres "$1" "mv $origins $origins.saved && mkfifo $origins"; }                                     # NODE
+resume_recovery() { as_postgres "$1" "timeout 20 sh -c '{ mv $origins.saved $origins && cat $origins; } >$origins'"; } # NODE
+
+recovery() {
+    local server
+    story "a crash recovery that outlasts the promotion's timeout is not begun again"
+    check "a short timeout" set_promote_timeout 8s
+    check "the standby stops" hf n1 --wait=60 node standby n2
+    serves n1
+    stall_recovery n1 && signal_server n1 QUIT
+    within 60 "status reports the recovery" reports n1 'accepts no connections.*starting up'
+    server=$(on n1 head -n 1 "$data/postmaster.pid")
+    sleep 25
+    equal "it continues" "$server" "$(on n1 head -n 1 "$data/postmaster.pid")"
+    resume_recovery n1
+    serves n1
+    check "the usual timeout" set_promote_timeout 300s
+    check "the standby starts" hf n1 node online n2
+    serves n1 n2
+
+    story "nor is one during which the standby has failed"
+    server=$(on n1 head -n 1 "$data/postmaster.pid")
+    stall_recovery n1 && signal_child n1 KILL walwriter
+    lab off n2 >/dev/null
+    sleep 25
+    equal "it continues" "$server" "$(on n1 head -n 1 "$data/postmaster.pid")"
+    resume_recovery n1
+    serves n1
+    lab on n2
+    serves n1 n2
+}
+
 logins() {
     story "a primary that can admit nobody is replaced"
     on n1 sh -c 'rm /dev/shm/PostgreSQL.*'
