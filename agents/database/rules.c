@@ -1,6 +1,8 @@
 /* rules.c - see rules.h. */
 #include "agents/database/rules.h"
 
+enum { FUTILE_COPIES_MAX = 2 };
+
 bool data_is_database(enum data_kind kind)
 {
     return kind == DATA_PRIMARY || kind == DATA_STANDBY || kind == DATA_BACKUP;
@@ -131,6 +133,12 @@ enum promotion rules_promote(const struct candidate *candidate, size_t *witness)
 
 /* --- rejoining --- */
 
+/* Each copy leaves the previous one behind, so endless attempts would fill the disk. */
+static enum rejoin replace_data(const struct follower *follower)
+{
+    return follower->futile_copies < FUTILE_COPIES_MAX ? REJOIN_COPY : REJOIN_FUTILE;
+}
+
 enum rejoin rules_rejoin(const struct follower *follower)
 {
     if (follower->kind == DATA_FOREIGN)
@@ -142,12 +150,12 @@ enum rejoin rules_rejoin(const struct follower *follower)
     if (!follower->shares_log)
         return REJOIN_HAS_COMMITS;
     if (!follower->has_diverged)
-        return follower->can_catch_up ? REJOIN_FOLLOW : REJOIN_COPY;
+        return follower->can_catch_up ? REJOIN_FOLLOW : replace_data(follower);
     if (follower->proof != PROOF_VALID)
         return REJOIN_UNPROVEN;
     if (follower->has_own_commits && (follower->has_acknowledged || follower->predates_force))
         return REJOIN_HAS_COMMITS;
-    return follower->can_catch_up && !follower->cannot_rewind ? REJOIN_REWIND : REJOIN_COPY;
+    return follower->can_catch_up && !follower->cannot_rewind ? REJOIN_REWIND : replace_data(follower);
 }
 
 /* --- the synchronous standby --- */

@@ -108,6 +108,7 @@ struct follower {
                             one */
     bool can_catch_up;   /* the log that it needs is still available */
     bool cannot_rewind;
+    int futile_copies; /* how many new copies it has made since it last caught up */
 };
 
 enum rejoin {
@@ -119,6 +120,7 @@ enum rejoin {
     REJOIN_OTHER_DATABASE,
     REJOIN_HAS_COMMITS,
     REJOIN_UNPROVEN,
+    REJOIN_FUTILE,
 };
 
 enum rejoin rules_rejoin(const struct follower *follower);

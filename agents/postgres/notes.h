@@ -22,6 +22,7 @@
 #define NOTE_RESTORING "restoring"   /* the standby may use restore_command */
 #define NOTE_RETRYING "retrying"     /* a promotion is repeated without recovery_end_command */
 #define NOTE_RESTARTING "restarting" /* the background job is restarting the server */
+#define NOTE_COPIES "copies"         /* how many new copies were made since the standby last caught up */
 #define NOTE_FAILURE "failure"       /* why the last order or the last new copy failed */
 
 /* These are tasks for the background job.  The helper can order the first two. */

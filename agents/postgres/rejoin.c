@@ -89,6 +89,13 @@ static struct wal_record rejoin_last_shared(const struct copy *copy, struct mark
         .mark = {.timeline = history_timeline_at(&copy->wal.history, position), .position = position}};
 }
 
+static int rejoin_count_copies(const struct instance *pg)
+{
+    const char *count = note_get(pg, NOTE_COPIES);
+
+    return count != NULL ? (int)strtol(count, NULL, 10) : 0;
+}
+
 static struct hf_error *rejoin_compare(const struct cluster *cluster, const struct copy *copy,
                                        const struct peer *primary, struct comparison *result)
 {
@@ -125,6 +132,7 @@ static struct hf_error *rejoin_compare(const struct cluster *cluster, const stru
         rejoin_find_wal(pg, copy, primary, result);
     follower->cannot_rewind =
         note_exists(pg, NOTE_REWIND_FAILS) && note_age_ms(pg, NOTE_REWIND_FAILS) > REWIND_RETRY_MS;
+    follower->futile_copies = rejoin_count_copies(pg);
     return NULL;
 }
 
@@ -143,6 +151,13 @@ static struct hf_error *rejoin_refuse(const struct instance *pg, const struct co
         reason = TEXT(pg, "%s, and may have commits that the primary %s lacks", reason, primary);
     if (copy_is_proven(copy, DATA_STANDBY))
         instance_warn(follow_configure(pg, NULL));
+    if (verdict == REJOIN_FUTILE)
+        return hf_error_new(
+            HF_REFUSED,
+            "%s has made %d new copies, and none has caught up before %s removed the WAL\nhint: "
+            "look for errors in %s on %s, or raise the parameter wal_keep_size; then run %s",
+            pg->node, rejoin_count_copies(pg), primary, pg->logfile, pg->node,
+            instance_command(pg, "reinit", pg->node));
     return hf_error_new(HF_REFUSED,
                         "%s\nhint: if %s has all the data that you need, run %s, which keeps the old files",
                         reason, primary, instance_command(pg, "reinit", pg->node));
@@ -166,6 +181,8 @@ static struct hf_error *rejoin_by_copy(const struct instance *pg, const struct c
         failure = instance_reason(pg, new_copy_make(pg, copy, primary, is_ordered));
         note_set(pg, NOTE_FAILURE, failure);
         note_set(pg, NOTE_REINIT, NULL);
+        if (failure == NULL)
+            note_set(pg, NOTE_COPIES, TEXT(pg, "%d", is_ordered ? 1 : rejoin_count_copies(pg) + 1));
     }
     return failure == NULL
                ? NULL

@@ -32,7 +32,8 @@ bool replay_read(struct sql *sql, struct replay *replay)
                  "pg_is_wal_replay_paused(), "
                  "current_setting('recovery_min_apply_delay') <> '0' OR EXISTS ("
                  "SELECT FROM unnest('{\"\", _lsn, _name, _time, _xid}'::text[]) AS suffix "
-                 "WHERE current_setting('recovery_target' || suffix) <> ''), last_msg_receipt_time "
+                 "WHERE current_setting('recovery_target' || suffix) <> ''), last_msg_receipt_time, "
+                 "latest_end_lsn "
                  "FROM (SELECT) AS one LEFT JOIN pg_stat_wal_receiver ON status = 'streaming' AND "
                  "sender_port = %s",
                  pg->port))
@@ -44,6 +45,7 @@ bool replay_read(struct sql *sql, struct replay *replay)
     replay->heard_at = sql_text(sql, 0, 6);
     replay->received = sql_position(sql, 0, 2);
     replay->replayed = sql_position(sql, 0, 3);
+    replay->available = sql_position(sql, 0, 7);
     replay->is_paused = sql_flag(sql, 0, 4);
     replay->is_restricted = sql_flag(sql, 0, 5);
     return true;

@@ -10,6 +10,7 @@ struct replay {
     bool has_own_name;
     const char *heard_at; /* the time of the last message from that node */
     uint64_t received, replayed;
+    uint64_t available; /* how far that node had written at that time */
     bool is_paused;
     bool is_restricted; /* it has a recovery target or a delay */
 };

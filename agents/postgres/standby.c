@@ -15,7 +15,7 @@
 #include "agents/postgres/slots.h"
 #include "agents/postgres/tablespaces.h"
 
-enum { HEAD_START_MS = 5000, HANG_MS = 15000 };
+enum { HEAD_START_MS = 5000, HANG_MS = 15000, CLOSE_BYTES = 1 << 20 };
 
 /* Stops a server that someone has started or promoted by hand.  Its commits were waiting for a standby. */
 static struct hf_error *standby_stop_stray(const struct instance *pg, struct copy *copy)
@@ -146,6 +146,8 @@ static void standby_note_progress(const struct cluster *cluster, struct copy *co
 
     copy_advance(pg, copy, replay->received, cluster_is_granted(cluster, pg->node) ? replay->received : 0);
     note_set(pg, NOTE_STREAMED, TEXT(pg, "%d", server_pid(pg)));
+    if (replay->available < replay->received + CLOSE_BYTES)
+        note_set(pg, NOTE_COPIES, NULL);
     if (!job_is_busy(pg)) {
         note_set(pg, NOTE_PROBLEM, NULL);
         instance_warn(follow_configure(pg, replay->upstream));

@@ -246,6 +246,9 @@ static void test_rejoin(void **state)
          REJOIN_UNPROVEN},
         {"a rewind that could not catch up", {DIVERGED}, REJOIN_COPY},
         {"a rewind that keeps failing", {DIVERGED, .can_catch_up = true, .cannot_rewind = true}, REJOIN_COPY},
+        {"a new copy that fell behind", {RELATED, .futile_copies = 1}, REJOIN_COPY},
+        {"new copies that keep falling behind", {RELATED, .futile_copies = 2}, REJOIN_FUTILE},
+        {"a directory that was emptied after them", {.kind = DATA_NONE, .futile_copies = 2}, REJOIN_COPY},
     };
 
     for (size_t i = 0; i < HF_ARRAY_LENGTH(cases); i++)

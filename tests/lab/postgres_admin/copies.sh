@@ -187,6 +187,27 @@ copies() {
     check "the old copy still starts" old_copy_starts n2
 }
 
+outrun_standby() { write_wal n1 40 && sql n1 checkpoint && sql n1 checkpoint; }
+has_old_copies() { [ "$(on "$1" sh -c "ls -d $data.holdfast/old-*" | wc -l)" = "$2" ]; } # NODE COUNT
+
+futility() {
+    local count log=/var/log/postgresql/holdfast-db.log
+    story "a standby that cannot start does not fill its disk with new copies"
+    on n2 sh -c "rm -rf $data.holdfast/old-*; chown root $log"
+    signal_server n2 QUIT
+    within 30 "status names the cause" reports n1 "cannot open $log"
+    for count in 1 2; do
+        outrun_standby
+        within 60 "it makes copy $count" has_old_copies n2 $count
+    done
+    outrun_standby
+    within 60 "it gives up" reports n1 'n2 has made 2 new copies'
+    on n2 chown postgres $log
+    check "reinit" hf n1 postgres reinit n2
+    serves n1 n2
+    on n2 sh -c "rm -rf $data.holdfast/old-*"
+}
+
 lose_volume() { on "$1" mount -t tmpfs -o "uid=$(id -u postgres),mode=700" lost "$data.volume"; } # NODE
 
 tablespaces() {
