@@ -63,6 +63,12 @@ static struct status_database_node read_node(const struct status_report *report,
     result.is_promoted = fact_is(fact, 3, "promoted");
     result.pending = *fact->field[4] != '\0' ? fact->field[4] : NULL;
     result.lowers_limit = fact_is(fact, 5, "lowered");
+    fact = facts_find(&result.facts, FACT_DATABASE_END, id, NULL);
+    if (fact != NULL) {
+        result.system = fact_number(fact, 1);
+        result.wal_end = fact_number(fact, 2);
+        result.is_proven = fact_is(fact, 3, "proven");
+    }
     return result;
 }
 

@@ -20,6 +20,10 @@ struct status_database_node {
     bool lowers_limit; /* among them is a limit that the primary must lower first, and none that it must raise
                           last */
 
+    /* These are known only if an unpromoted node has just been asked. */
+    int64_t system, wal_end;
+    bool is_proven;
+
     /* The primary reports these for a standby that is connected. */
     const char *replication; /* a state of pg_stat_replication, or NULL */
     bool is_synchronous;

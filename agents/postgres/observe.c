@@ -250,6 +250,15 @@ static const char *observe_role(const struct observation *seen)
                                                                                               : "standby";
 }
 
+/* An administrator needs this to choose a primary.  It would change too often for the CIB. */
+static void observe_end(const struct observation *seen)
+{
+    struct mark last = copy_last(&seen->copy);
+
+    FACT_WRITE(seen->facts, FACT_DATABASE_END, seen->pg->id, FACT_NUMBER(last.system),
+               FACT_NUMBER(last.position), seen->copy.proof == PROOF_VALID ? "proven" : "unproven");
+}
+
 void observe_instance(const struct cluster *cluster, bool is_for_cib, struct hf_buf *facts)
 {
     const struct instance *pg = cluster->pg;
@@ -268,6 +277,8 @@ void observe_instance(const struct cluster *cluster, bool is_for_cib, struct hf_
         PROBLEM(&seen, DATABASE_CONFIG_ERROR,
                 "the old parameters stay in effect on %s, and its next start will fail: %s", pg->node,
                 invalid);
+    if (!is_for_cib && !is_promoted && data_is_database(seen.copy.kind))
+        observe_end(&seen);
     audit_instance(&seen, same(role, "standby"));
     observe_pending(&sql);
     FACT_WRITE(facts, FACT_DATABASE, pg->id, role, FACT_NUMBER(history_current(&seen.copy.wal.history)),

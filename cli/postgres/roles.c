@@ -215,10 +215,25 @@ static struct hf_error *promote_edit(struct crm_edit *edit, void *context)
     return NULL;
 }
 
+static struct hf_error *promote_compare(const struct status_database *database,
+                                        const struct status_database_node *node)
+{
+    for (const struct status_database_node *other = database->nodes;
+         other < database->nodes + database->n_nodes; other++)
+        if (other->is_proven && other->system == node->system &&
+            (other->wal_end > node->wal_end || other->timeline > node->timeline))
+            return hf_error_new(HF_REFUSED,
+                                "refused (--force overrides): %s has WAL that %s lacks\nhint: 'holdfast "
+                                "postgres status' shows each node's timeline and last WAL record",
+                                other->node->name, node->node->name);
+    return NULL;
+}
+
 static struct hf_error *promote_check(const struct postgres_view *view,
                                       const struct status_database_node *node)
 {
     const struct status_database *database = view->database;
+    struct hf_error *error;
 
     for (const struct status_database_node *other = database->nodes;
          other < database->nodes + database->n_nodes; other++) {
@@ -236,6 +251,9 @@ static struct hf_error *promote_check(const struct postgres_view *view,
     }
     if (!node->node->online || strcmp(node->role, "empty") == 0 || strcmp(node->role, "invalid") == 0)
         return hf_error_new(HF_REFUSED, "%s is offline or has no database", node->node->name);
+    error = view->session->force ? NULL : promote_compare(database, node);
+    if (error != NULL)
+        return error;
     if (node->node->standby)
         hf_print_message("holdfast: warning: %s is in standby, and no other node will be promoted\nhint: run "
                          "'holdfast node online %s'\n",

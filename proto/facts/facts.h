@@ -48,6 +48,7 @@ enum fact_source {
     X(COROSYNC_CONF, "corosync.conf", 1)                                                                     \
     X(DAEMON, "daemon", 1)                                                                                   \
     X(DATABASE, "database", 0)                                                                               \
+    X(DATABASE_END, "database-end", 0)                                                                       \
     X(DATABASE_PROBLEM, "database-problem", 2)                                                               \
     X(DATABASE_SETTINGS, "database-settings", 2)                                                             \
     X(DATABASE_STANDBY, "database-standby", 0)                                                               \

@@ -96,6 +96,21 @@ static const char *replication_text(const struct status_database_node *node)
                                                          : node->replication;
 }
 
+/* Without a primary, the administrator may have to choose among the copies. */
+static void write_ends(struct hf_writer *writer, const struct status_database *database)
+{
+    HF_CLEANUP(hf_buf_free) struct hf_buf list = {0};
+
+    for (const struct status_database_node *node = database->nodes;
+         node < database->nodes + database->n_nodes; node++)
+        if (node->wal_end > 0)
+            hf_buf_printf(&list, "%s%" PRIX64 "/%" PRIX64 " on %s%s", list.length > 0 ? ", " : "",
+                          (uint64_t)node->wal_end >> 32, (uint64_t)node->wal_end & UINT32_MAX,
+                          node->node->name, node->is_proven ? "" : " (unverified copy)");
+    if (list.length > 0)
+        hf_write_line(writer, "Last WAL record: %s", list.data);
+}
+
 #define ROW "  %-*s  %-7s  %8s  %-11s  %8s  %10s  %s"
 
 void database_write_text(struct hf_writer *writer, const struct status_report *report,
@@ -115,6 +130,8 @@ void database_write_text(struct hf_writer *writer, const struct status_report *r
                       node->timeline > 0 ? FACT_NUMBER(node->timeline) : "-", replication_text(node),
                       lag_text(report, node, node->lag_bytes), lag_text(report, node, node->replay_lag_bytes),
                       node->pending != NULL ? node->pending : "-");
+    if (database->primary == NULL)
+        write_ends(writer, database);
     if (database->obstacle == NULL)
         hf_write_line(
             writer, "Failover: possible, to %s%s%s", name_of(database->successor),

@@ -105,7 +105,9 @@ forced() {
     check "the primary stops" hf n1 --wait=60 node standby n1
     check "the standby starts" hf n1 node online n2
     within 30 "it is not promoted" finds n2 database-not-promotable
-    check "the administrator forces it" hf n1 postgres promote n2
+    check "status shows where each copy ends" prints 'Last WAL record: .* on n1, .* on n2' hf n1 postgres status
+    check "the older copy is not chosen by mistake" says 'n1 has WAL that n2 lacks' hf n1 postgres promote n2
+    check "the administrator forces it" hf n1 --force postgres promote n2
     check "the former primary starts" hf n1 node online n1
     back_to_n1
 }
