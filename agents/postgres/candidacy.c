@@ -133,6 +133,12 @@ static struct hf_error *candidacy_explain(const struct cluster *cluster, const s
                             "%s lacks WAL that %s has written or received, which may contain commits\nhint: "
                             "let %s run the database, %s",
                             pg->node, other, other, force);
+    case PROMOTION_STANDBY_HAS_MORE:
+        return hf_error_new(
+            HF_REFUSED,
+            "%s has restarted, and lacks WAL that the standby %s has received\nhint: bring back "
+            "the last primary; if it is lost, run %s",
+            pg->node, other, instance_command(pg, "promote", other));
     case PROMOTION_OTHER_DATABASE:
         return hf_error_new(HF_REFUSED, "%s and %s have different databases in %s\nhint: %s", pg->node, other,
                             pg->pgdata, choose);

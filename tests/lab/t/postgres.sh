@@ -190,7 +190,17 @@ three_nodes() {
     story "a switchover to the asynchronous standby"
     check "switchover" hf n1 postgres switchover n2
     serves n2 n3
+
+    story "the primary is lost, and the whole machine of its synchronous standby is rolled back"
+    take_snapshot n3 && writes && sleep 3
     stop_clients
+    within 30 "n1 has every row" none_lost n1
+    lab stop n3 && lab off n2 >/dev/null && roll_back n3 machine && lab off n3 >/dev/null && lab on n3
+    within 60 "n2 is confirmed to be off" hf n1 --force fence confirm n2
+    within 60 "n3 is not promoted" reports n1 'lacks WAL that the standby n1 has received'
+    check "the administrator follows the hint" hf n1 postgres promote n1
+    within 90 "n3 follows n1" protected n1 n3
+    check "no acknowledged row is lost" none_lost n1
 }
 
 if [ "${1:-}" = three ]; then three_nodes; else two_nodes; fi
