@@ -34,6 +34,22 @@ static const char *grant_suspicion(const struct instance *pg, const struct insta
     return TEXT(pg, "unverified-%s", node->name);
 }
 
+/* With synchronous_commit=remote_apply, commits also wait for the replay.  Once it has held them up, the
+ * standby is unfit until that replay moves. */
+static bool grant_replay_blocks(const struct instance *pg, const struct senders *senders,
+                                const struct instance_node *node)
+{
+    const struct sender *sender = &senders->of[node - pg->nodes];
+    const char *note = TEXT(pg, "blocking-%s", node->name),
+               *position = sender->replayed < sender->flushed ? TEXT(pg, "%" PRIu64, sender->replayed) : NULL;
+    int64_t stalled_ms = note_lasted_ms(pg, TEXT(pg, "replayed-%s", node->name), position);
+
+    if (sender->is_synchronous && stalled_ms >= pg->replication_timeout_ms &&
+        senders->waited_ms >= pg->replication_timeout_ms)
+        note_set(pg, note, position);
+    return same(note_get(pg, note), position);
+}
+
 /* PostgreSQL's own timeout covers neither a WAL sender that hangs nor a standby that answers but does not
  * flush.  If several servers use one name, commits may be waiting for any of them. */
 static struct replica grant_assess(const struct instance *pg, const struct copy *copy,
@@ -47,7 +63,8 @@ static struct replica grant_assess(const struct instance *pg, const struct copy 
 
     return (struct replica){
         .is_connected = sender->is_streaming,
-        .keeps_up = (sender->count == 1 || pg->is_strict) && stalled_ms < pg->replication_timeout_ms &&
+        .keeps_up = !grant_replay_blocks(pg, senders, node) && (sender->count == 1 || pg->is_strict) &&
+                    stalled_ms < pg->replication_timeout_ms &&
                     (sender->is_synchronous || senders->flushed < sender->flushed + MAX_LAG_BYTES),
         .is_suspect = sender->count > 1 ||
                       (same(note_get(pg, suspicion), sender->pid) && note_age_ms(pg, suspicion) > SUSPECT_MS),

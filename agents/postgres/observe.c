@@ -62,19 +62,18 @@ static bool observe_commits(struct observation *seen, const struct senders *send
     const struct instance *pg = seen->pg;
     const char *problem = note_get(pg, NOTE_PROBLEM);
     struct sql *sql = seen->sql;
-    bool lacks_standby, is_stalled;
+    bool lacks_standby;
 
     sql_run(sql, "SELECT count(*) = 0, "
-                 "EXISTS (SELECT FROM pg_stat_activity WHERE wait_event = 'SyncRep'), min(flush_lsn) "
+                 "EXISTS (SELECT FROM pg_stat_activity WHERE wait_event = 'SyncRep') "
                  "FROM pg_stat_replication WHERE sync_state IN ('sync', 'quorum')");
     lacks_standby = *senders->setting != '\0' && sql_flag(sql, 0, 0);
-    is_stalled = note_lasted_ms(pg, "waiting", sql_flag(sql, 0, 1) ? sql_text(sql, 0, 2) : NULL) >= WAIT_MS;
     if (pg->is_strict && !sql_flag(sql, 0, 1) &&
         (*senders->setting == '\0' || (!note_exists(pg, NOTE_APPLIED) && !checkpointer_await(sql, 0)))) {
         PROBLEM(seen, DATABASE_UNSAFE_SETTING, "strict mode has not taken effect on %s yet", pg->node);
         return false;
     }
-    if (!lacks_standby && !is_stalled)
+    if (!lacks_standby && senders->waited_ms < WAIT_MS)
         return false;
     PROBLEM(seen, DATABASE_COMMITS_WAITING, "commits on %s are waiting for %s", pg->node,
             *senders->setting == '\0' ? "a checkpoint to finish; hint: check the disk"

@@ -19,13 +19,16 @@ bool senders_read(struct sql *sql, struct senders *senders)
                       "application_name, pid, state, coalesce(host(client_addr), 'a local socket'), "
                       "sync_state = 'sync', flush_lsn, replay_lsn, "
                       "EXISTS (SELECT FROM pg_stat_activity WHERE wait_event ~* "
-                      "'^WAL(Write|Sync|Insert|BufMapping|Init.*)$') "
+                      "'^WAL(Write|Sync|Insert|BufMapping|Init.*)$'), "
+                      "(SELECT min(query_start) FROM pg_stat_activity WHERE wait_event = 'SyncRep') "
                       "FROM (SELECT) AS one LEFT JOIN pg_stat_replication ON true ORDER BY pid"))
         return false;
     senders->setting = sql_text(sql, 0, 0);
     senders->flushed = sql_position(sql, 0, 1);
     senders->uptime_ms = sql_number(sql, 0, 2);
     senders->stalled_ms = note_lasted_ms(pg, "writing", sql_flag(sql, 0, 10) ? sql_text(sql, 0, 1) : NULL);
+    senders->waited_ms =
+        note_lasted_ms(pg, "waiting", *sql_text(sql, 0, 11) != '\0' ? sql_text(sql, 0, 11) : NULL);
     for (int row = 0; row < sql_count(sql); row++) {
         EACH_PEER (peer, pg) {
             struct sender *sender = &senders->of[peer - pg->nodes];

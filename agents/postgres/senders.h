@@ -19,6 +19,7 @@ struct senders {
     uint64_t flushed;                     /* by the primary */
     int64_t uptime_ms;                    /* since the start or the last crash */
     int64_t stalled_ms;                   /* for how long processes have waited in vain to write WAL */
+    int64_t waited_ms;                    /* for how long one commit has waited for a standby */
 };
 
 /* Returns false if the server does not answer or is no primary. */

@@ -115,6 +115,31 @@ deadlock() {
     serves n2 n1
 }
 
+keeps_finding() { for _ in {1..12}; do finds "$@" && sleep 1 || return; done; } # NODE CODE
+
+replays() {
+    story "commits wait for a replay that hangs"
+    check "remote_apply" hf n1 postgres set synchronous_commit=remote_apply
+    signal_child n2 STOP startup
+    within 30 "the standby loses its grant" exits 1 is_granted n1 n2
+    check "clients write" writes
+    sleep 5
+    refute "commits do not wait for it again" sync_standby n1
+    signal_child n2 CONT startup
+    serves n1 n2
+
+    story "in strict mode, they keep waiting"
+    check "strict mode" hf n1 --wait=60 resource param db set strict true
+    sql n2 'select pg_wal_replay_pause()'
+    within 30 "status reports it" finds n1 database-commits-waiting
+    check "the report stays while new commits arrive" keeps_finding n1 database-commits-waiting
+    check "no strict mode" hf n1 --wait=60 resource param db set strict false
+    check "clients write" writes
+    sql n2 'select pg_wal_replay_resume()'
+    check "the default" hf n1 postgres set synchronous_commit=DEFAULT
+    serves n1 n2
+}
+
 set_promote_timeout() { # TIME
     on n1 sh -c "holdfast configure show db | sed -E 's/(op promote [^\\]*timeout=)[0-9]+s/\\1$1/' | holdfast --wait=60 configure load update -"
 }
