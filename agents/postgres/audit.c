@@ -2,6 +2,7 @@
 #include "agents/postgres/audit.h"
 
 #include <inttypes.h>
+#include <locale.h>
 #include <sys/statvfs.h>
 
 #include "agents/postgres/access.h"
@@ -156,6 +157,29 @@ static void audit_configuration(struct observation *seen)
                     : TEXT(pg, "%s has a line that begins with \"" SETTINGS_DISABLED "\"", edited));
 }
 
+/* A standby replays a database whose locale it lacks, but admits nobody to it. */
+static void audit_locales(struct observation *seen)
+{
+    struct sql *sql = seen->sql;
+
+    sql_run(sql,
+            "SELECT name, min(datname::text) FROM pg_database, unnest(ARRAY[datcollate, datctype]) AS name "
+            "WHERE datallowconn GROUP BY 1 ORDER BY 1");
+    for (int row = 0; row < sql_count(sql); row++) {
+        locale_t locale = newlocale(LC_COLLATE_MASK | LC_CTYPE_MASK, sql_text(sql, row, 0), NULL);
+
+        if (locale == NULL) {
+            PROBLEM(
+                seen, DATABASE_CONFIG_ERROR,
+                "clients cannot connect to the database %s on %s, which lacks the locale %s; hint: install "
+                "that locale",
+                sql_text(sql, row, 1), seen->pg->node, sql_text(sql, row, 0));
+            return;
+        }
+        freelocale(locale);
+    }
+}
+
 /* Reports digests of what clients and backups depend on, so that the report can compare the nodes. */
 static void audit_shared_settings(struct observation *seen)
 {
@@ -190,5 +214,6 @@ void audit_instance(struct observation *seen, bool is_standby)
     audit_durability(seen);
     audit_permissions(seen, is_standby);
     audit_configuration(seen);
+    audit_locales(seen);
     audit_shared_settings(seen);
 }

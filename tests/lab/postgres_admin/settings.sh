@@ -183,6 +183,19 @@ findings() {
     within 30 "status says healthy" is_healthy n1
 }
 
+install_locale() { on "$1" cp -a /usr/lib/locale/C.utf8 /usr/lib/locale/xx_XX.utf8; } # NODE
+
+locales() {
+    story "the standby lacks a database's locale"
+    install_locale n1
+    check "the database" sql n1 "create database abroad template template0 encoding utf8 locale 'xx_XX.utf8'"
+    within 30 "status reports it" reports n1 'abroad on n2, which lacks the locale'
+    check "a switchover is refused" says 'lacks the locale' hf n1 postgres switchover
+    install_locale n2
+    within 30 "status says healthy" is_healthy n1
+    sql n1 'drop database abroad'
+}
+
 after_change() { hf n1 node attribute n1 set touched "$RANDOM" && "$@"; } # COMMAND...
 
 obstacles() {
