@@ -60,11 +60,14 @@ static bool is_stray(const struct testimony *witness)
            witness->kind == DATA_PRIMARY && witness->has_branched_off && !witness->has_more_acknowledged;
 }
 
-/* A promotion writes nothing to the cluster, so only the successor knows whether it has taken over. */
+/* A promotion writes nothing to the cluster, so only the successor or the lock shows whether there was one.
+ */
 static enum promotion hear_for_primary(const struct candidate *candidate, const struct testimony *witness)
 {
     if (!witness->is_present)
-        return witness->is_successor ? PROMOTION_OTHER_ABSENT : PROMOTION_ALLOWED;
+        return witness->is_successor && (!candidate->was_last_owner || witness->was_promoted)
+                   ? PROMOTION_OTHER_ABSENT
+                   : PROMOTION_ALLOWED;
     if ((!witness->is_successor && !is_reliable(witness)) || is_stray(witness))
         return PROMOTION_ALLOWED;
     /* A node that was removed and installed again has lost both its record and its floor. */

@@ -67,9 +67,10 @@ struct candidate {
     bool is_granted, is_forced;
     bool is_first; /* the cluster has never had a primary */
     bool has_floor;
-    bool owns_floor;   /* no later primary has stored a floor */
-    bool has_streamed; /* the running server has streamed from the primary, so its files cannot have been
-                          restored */
+    bool owns_floor;     /* no later primary has stored a floor */
+    bool was_last_owner; /* no other node has had the lock since this one was demoted */
+    bool has_streamed;   /* the running server has streamed from the primary, so its files cannot have been
+                            restored */
     const struct testimony *witnesses;
     size_t witness_count;
 };

@@ -5,6 +5,7 @@
 
 #include "agents/postgres/files.h"
 #include "agents/postgres/notes.h"
+#include "agents/postgres/peer.h"
 #include "agents/postgres/server.h"
 #include "agents/postgres/tablespaces.h"
 #include "lib/durable.h"
@@ -146,6 +147,15 @@ static struct hf_error *candidacy_explain(const struct cluster *cluster, const s
     return NULL;
 }
 
+/* Someone may run the server of a node that is not in the cluster. */
+static bool candidacy_reaches_primary(const struct instance *pg, const struct instance_node *node)
+{
+    struct peer peer;
+
+    hf_error_free(peer_describe(pg, node, &peer));
+    return peer.is_primary;
+}
+
 struct hf_error *candidacy_check(const struct cluster *cluster, const struct copy *copy,
                                  const struct witness *witnesses)
 {
@@ -161,6 +171,7 @@ struct hf_error *candidacy_check(const struct cluster *cluster, const struct cop
         .is_first = cluster_is_new(cluster),
         .has_floor = cluster_floors_are_in(cluster, &copy->wal),
         .owns_floor = cluster_floor(cluster, pg->node).mark.timeline != 0,
+        .was_last_owner = cluster_floor(cluster, pg->node).token != 0,
         .has_streamed = server_is_noted(pg, NOTE_STREAMED),
         .witnesses = testimonies,
     };
@@ -178,6 +189,8 @@ struct hf_error *candidacy_check(const struct cluster *cluster, const struct cop
             *testimony = candidacy_compare(copy, &witnesses[peer - pg->nodes]);
         testimony->is_forced = cluster_is_forced(cluster, peer->name);
         testimony->is_successor = same(successor, peer->name) || cluster_is_granted(cluster, peer->name);
+        if (candidate.was_last_owner && testimony->is_successor && !testimony->is_present)
+            testimony->was_promoted = candidacy_reaches_primary(pg, peer);
         names[candidate.witness_count++] = peer->name;
     }
     /* A node may have taken over before it was removed. */
@@ -190,6 +203,22 @@ struct hf_error *candidacy_check(const struct cluster *cluster, const struct cop
     verdict = rules_promote(&candidate, &other);
     return verdict == PROMOTION_ALLOWED ? tablespaces_check(pg)
                                         : candidacy_explain(cluster, copy, verdict, names[other]);
+}
+
+/* Each owner's token is higher than the previous one's, so consecutive tokens leave no room for another. */
+struct hf_error *candidacy_check_token(struct cluster *cluster, const struct copy *copy, uint64_t token)
+{
+    const struct instance *pg = cluster->pg;
+    struct floor floor = cluster_floor(cluster, pg->node);
+    struct hf_error *error;
+
+    if (copy->kind != DATA_PRIMARY || floor.token == 0 || token == floor.token || token == floor.token + 1)
+        return NULL;
+    floor.token = 0;
+    error = cluster_set_floor(cluster, floor);
+    cluster_clear(cluster);
+    *cluster = cluster_read(pg);
+    return error;
 }
 
 const char *candidacy_find_objector(const struct instance *pg, const struct copy *copy,

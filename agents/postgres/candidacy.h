@@ -8,6 +8,10 @@
  * final only while this node holds the lock. */
 struct hf_error *candidacy_check(const struct cluster *cluster, const struct copy *copy,
                                  const struct witness *witnesses) HF_MUST_CHECK;
+/* A former primary offers itself on the assumption that nobody has had the lock since its demotion.  Unless
+ * the token of its promotion proves that, this removes the assumption from the cluster and the snapshot. */
+struct hf_error *candidacy_check_token(struct cluster *cluster, const struct copy *copy,
+                                       uint64_t token) HF_MUST_CHECK;
 /* Returns a standby that has WAL which this running primary lacks, or NULL. */
 const char *candidacy_find_objector(const struct instance *pg, const struct copy *copy,
                                     const struct witness *witnesses);

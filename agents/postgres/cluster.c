@@ -143,13 +143,19 @@ static struct guard_status cluster_ask_guard(void)
     return status;
 }
 
+uint64_t cluster_token(const struct instance *pg)
+{
+    const char *gate = getenv(GATE_TOKEN_VARIABLE),
+               *token = gate != NULL ? gate : note_get(pg, NOTE_PROMOTED);
+
+    return pg->requires_lease && token != NULL ? strtoull(token, NULL, 10) : 0;
+}
+
 /* Without a lease, fencing guarantees that there is one primary.  The token changes when the guard restarts,
  * and only the service gate knows whether the lease was interrupted then. */
 enum tenure cluster_tenure(const struct instance *pg)
 {
     HF_CLEANUP(guard_status_clear) struct guard_status guard = {0};
-    const char *gate = getenv(GATE_TOKEN_VARIABLE),
-               *expected = gate != NULL ? gate : note_get(pg, NOTE_PROMOTED);
 
     if (!pg->requires_lease)
         return TENURE_HELD;
@@ -160,9 +166,9 @@ enum tenure cluster_tenure(const struct instance *pg)
         if (!same(lock->want.lock, TEXT(pg, "rsc/%s", pg->id)) || lock->state != LEASE_OWNING ||
             lock->until <= hf_boottime_ns())
             continue;
-        if (same(expected, TEXT(pg, "%" PRIu64, lock->token)))
+        if (lock->token == cluster_token(pg))
             return TENURE_HELD;
-        return gate == NULL ? TENURE_INTERRUPTED : TENURE_LOST;
+        return getenv(GATE_TOKEN_VARIABLE) == NULL ? TENURE_INTERRUPTED : TENURE_LOST;
     }
     return TENURE_LOST;
 }
@@ -309,9 +315,11 @@ static const char *cluster_floor_name(const struct cluster *cluster)
 static struct floor cluster_floor_of(const struct cluster *cluster, const xmlNode *node)
 {
     const char *text = cib_node_attribute(node, cluster_floor_name(cluster)),
-               *forced = text != NULL ? strchr(text, '/') : NULL;
+               *forced = text != NULL ? strchr(text, '/') : NULL,
+               *token = forced != NULL ? strchr(forced + 1, '/') : NULL;
 
-    return (struct floor){mark_parse(text), forced != NULL ? (uint32_t)strtoul(forced + 1, NULL, 16) : 0};
+    return (struct floor){mark_parse(text), forced != NULL ? (uint32_t)strtoul(forced + 1, NULL, 16) : 0,
+                          token != NULL ? strtoull(token + 1, NULL, 16) : 0};
 }
 
 struct floor cluster_floor(const struct cluster *cluster, const char *node)
@@ -341,7 +349,8 @@ struct hf_error *cluster_set_floor(const struct cluster *cluster, struct floor f
 {
     const struct instance *pg = cluster->pg;
     const char *name = cluster_floor_name(cluster),
-               *value = TEXT(pg, "%s/%" PRIX32, MARK_FORMAT(floor.mark), floor.forced);
+               *value = TEXT(pg, "%s/%" PRIX32 "%s", MARK_FORMAT(floor.mark), floor.forced,
+                             floor.token != 0 ? TEXT(pg, "/%" PRIX64, floor.token) : "");
     struct hf_error *error = NULL;
 
     if (!same(cib_node_attribute(cib_node(cluster->cib, pg->node), name), value))

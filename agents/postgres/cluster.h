@@ -52,6 +52,7 @@ struct hf_error *cluster_override(const struct cluster *cluster, const char *sco
 struct floor {
     struct mark mark;
     uint32_t forced; /* the timeline of the last forced promotion, or 0 */
+    uint64_t token;  /* the lock's token at the demotion that stored this floor, or 0 */
 };
 
 struct wal;
@@ -71,6 +72,8 @@ enum tenure {
 };
 
 enum tenure cluster_tenure(const struct instance *pg);
+/* Returns the token under which this primary runs, or 0 if it needs no lease. */
+uint64_t cluster_token(const struct instance *pg);
 
 /* --- questions to the helpers on other nodes --- */
 

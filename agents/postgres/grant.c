@@ -202,6 +202,7 @@ static struct hf_error *grant_store_floor(const struct cluster *cluster, const s
     floor.forced = is_forced                 ? history_current(&copy->wal.history)
                    : cluster_is_new(cluster) ? 0
                                              : cluster_forced_timeline(cluster);
+    floor.token = 0;
     return cluster_set_floor(cluster, floor);
 }
 

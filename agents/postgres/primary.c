@@ -157,7 +157,9 @@ struct hf_error *primary_promote(const struct instance *pg, const char *token)
             break;
     job_end(pg);
     copy = copy_inspect(pg);
-    error = primary_check_right(&cluster, &copy);
+    error = candidacy_check_token(&cluster, &copy, strtoull(token, NULL, 10));
+    if (error == NULL)
+        error = primary_check_right(&cluster, &copy);
     if (error != NULL)
         return error;
     if (!note_set(pg, NOTE_PROMOTED, token))
@@ -187,8 +189,8 @@ static void primary_record_last_commits(const struct instance *pg)
         senders_record(pg, &senders, &copy);
 }
 
-/* Once the lease has ended, only the successor can testify that it has not taken over.  If it has failed
- * during the shutdown, this is the last chance to exclude it. */
+/* Without a lock, only the successor can testify that it has not taken over.  If it has failed during the
+ * shutdown, this is the last chance to exclude it. */
 static void primary_check_successor(const struct instance *pg, struct copy *copy)
 {
     const struct instance_node *successor = instance_find_node(pg, copy->record.successor);
@@ -205,7 +207,7 @@ static void primary_check_successor(const struct instance *pg, struct copy *copy
 static void primary_hand_over(const struct instance *pg, const struct copy *copy, bool has_tenure)
 {
     HF_CLEANUP(cluster_clear) struct cluster cluster = cluster_read(pg);
-    struct floor floor = {copy_acknowledged(pg, copy), cluster_forced_timeline(&cluster)};
+    struct floor floor = {copy_acknowledged(pg, copy), cluster_forced_timeline(&cluster), cluster_token(pg)};
     bool is_proven = copy_is_proven(copy, DATA_PRIMARY);
 
     if (has_tenure && is_proven && floor.mark.timeline != 0 && cluster_tenure(pg) == TENURE_HELD)

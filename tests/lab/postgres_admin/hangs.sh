@@ -239,6 +239,39 @@ handover() {
     check "reset" hf n1 postgres set archive_command=true
 }
 
+absences() {
+    story "the standby leaves while the database is stopped"
+    check "stop" hf n1 --wait=60 resource stop db-clone
+    lab off n2 >/dev/null
+    within 60 "it is confirmed to be off" hf n1 --force fence confirm n2
+    check "start" hf n1 resource start db-clone
+    serves n1
+    lab on n2
+    serves n1 n2
+
+    story "the primary's server crashes just after the standby has failed"
+    settled n1 >/dev/null && lab off n2 >/dev/null && signal_server n1 KILL
+    serves n1
+    lab on n2
+    serves n1 n2
+
+    story "the standby is promoted, and fails before it has stored anything"
+    check "the primary is demoted" hf n1 --wait=60 resource meta db set target-role Unpromoted
+    as_postgres n2 "echo \"recovery_end_command = 'touch /tmp/promoted; sleep 9'\" >>$data/postgresql.auto.conf" && signal_server n2 HUP
+    check "the former primary stops" hf n1 --wait=60 node standby n1
+    check "promote" hf n1 resource meta db delete target-role
+    within 30 "it has the lock" on n2 test -e /tmp/promoted
+    lab off n2 >/dev/null
+    within 60 "it is confirmed to be off" hf n1 --force fence confirm n2
+    check "the former primary starts" hf n1 node online n1
+    within 60 "it waits" reports n1 'n1 waits for n2'
+    within 60 "there is no primary" has_no_primary n1
+    lab on n2
+    as_postgres n2 "sed -i /^recovery_end_command/d $data/postgresql.auto.conf"
+    within 120 "the database recovers" hf n1 postgres switchover n1
+    serves n1 n2
+}
+
 links() {
     local since
     story "the standby holds the lock 'cluster', and only the link between the nodes fails"
