@@ -128,8 +128,9 @@ static struct hf_error *switchover_move(struct postgres_view *view, char *target
     session->writer = writer;
     session->force = force;
     result_forget(session);
-    if (error == NULL)
-        return cleared;
+    if (error == NULL && cleared != NULL)
+        hf_print_message("holdfast: warning: the constraint %s stays, but expires within 30 s: %s\n",
+                         constraint, hf_error_text(cleared));
     hf_error_free(cleared);
     return error;
 }
@@ -251,6 +252,13 @@ static struct hf_error *promote_check(const struct postgres_view *view,
     }
     if (!node->node->online || strcmp(node->role, "empty") == 0 || strcmp(node->role, "invalid") == 0)
         return hf_error_new(HF_REFUSED, "%s is offline or has no database", node->node->name);
+    /* The order would outlast that node's return, and then discard its commits. */
+    if (database->service != NULL && database->service->lost_on != NULL)
+        return hf_error_new(
+            HF_REFUSED,
+            "the cluster is still waiting for %s, which may run the database\nhint: try again "
+            "when that wait has ended; if the node is off, run 'holdfast fence confirm %s'",
+            database->service->lost_on, database->service->lost_on);
     error = view->session->force ? NULL : promote_compare(database, node);
     if (error != NULL)
         return error;
@@ -286,11 +294,6 @@ struct hf_error *postgres_promote(struct postgres_view *view, int count, char **
     if (service == NULL || service->is_disabled || !view->database->is_managed || !node->is_started)
         return result_add(session, NULL, "%s becomes the primary when the cluster next runs %s there.",
                           words[0], view->database->clone);
-    if (service->lost_on != NULL)
-        return result_add(session, NULL,
-                          "%s becomes the primary when the wait for %s has ended. If that node is off, run "
-                          "'holdfast fence confirm %s'.",
-                          words[0], service->lost_on, service->lost_on);
     return result_add(session, postgres_view_await(view, words[0], POSTGRES_PRIMARY, PROMOTION_MS),
                       "%s is now the primary of %s.", words[0], view->id);
 }
