@@ -3,8 +3,8 @@
 
 #include <inttypes.h>
 #include <locale.h>
-#include <sys/statvfs.h>
 
+#include "agents/postgres/disks.h"
 #include "agents/postgres/access.h"
 #include "agents/postgres/archive.h"
 #include "agents/postgres/files.h"
@@ -12,8 +12,6 @@
 #include "agents/postgres/settings.h"
 #include "agents/postgres/tablespaces.h"
 #include "agents/postgres/values.h"
-
-enum { SPARE_BYTES = 32 * MEGABYTE };
 
 /* A promotion reloads the files. */
 #define FILES_SAY_READ_ONLY                                                                                  \
@@ -39,19 +37,10 @@ static void audit_annex(struct observation *seen)
 
 static void audit_disks(struct observation *seen)
 {
-    const struct instance *pg = seen->pg;
-    struct statvfs space;
+    const char *shortage = disks_describe_shortage(seen->pg);
 
-    EACH_PATH (path, pg, instance_path(pg, "{base,pg_wal,pg_tblspc/*}")) {
-        bool is_usable = statvfs(path, &space) == 0 && !(space.f_flag & ST_RDONLY);
-
-        if (is_usable && (uint64_t)space.f_bavail * space.f_frsize >= SPARE_BYTES)
-            continue;
-        PROBLEM(seen, DATABASE_DISK_FULL, "the file system of %s on %s is %s, so writes can fail",
-                files_resolve(pg, path), pg->node,
-                is_usable ? "full or nearly full" : "missing or read-only");
-        return;
-    }
+    if (shortage != NULL)
+        PROBLEM(seen, DATABASE_DISK_FULL, "%s, so writes can fail", shortage);
 }
 
 static void audit_tablespaces(struct observation *seen, bool is_standby)

@@ -3,6 +3,7 @@
 
 #include <unistd.h>
 
+#include "agents/postgres/waiver.h"
 #include "agents/postgres/files.h"
 #include "agents/postgres/notes.h"
 #include "agents/postgres/peer.h"
@@ -166,7 +167,8 @@ struct hf_error *candidacy_check(const struct cluster *cluster, const struct cop
         .kind = copy->kind,
         .recorded = copy->record.kind,
         .proof = copy->proof,
-        .is_granted = cluster_is_granted(cluster, pg->node) && !files_exist(candidacy_exclusion(pg)),
+        .is_granted = cluster_is_granted(cluster, pg->node) && !files_exist(candidacy_exclusion(pg)) &&
+                      !waiver_exists(pg),
         .is_forced = cluster_is_forced(cluster, pg->node),
         .is_first = cluster_is_new(cluster),
         .has_floor = cluster_floors_are_in(cluster, &copy->wal),

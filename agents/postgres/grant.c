@@ -4,6 +4,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+#include "agents/postgres/waiver.h"
 #include "agents/postgres/checkpointer.h"
 #include "agents/postgres/notes.h"
 #include "agents/postgres/server.h"
@@ -113,7 +114,7 @@ struct hf_error *grant_check_identity(const struct instance *pg, const struct in
             "a server at %s streams under the name %s, but %s does not confirm that it is its own\nhint: if "
             "that server is a copy, stop it; otherwise run 'holdfast postgres status'",
             sender->addresses, node->name, node->name);
-    if (witness->proof != PROOF_VALID || witness->recorded != DATA_STANDBY)
+    if (witness->proof != PROOF_VALID || witness->recorded != DATA_STANDBY || witness->has_waived)
         return hf_error_new(HF_REFUSED, "%s has yet to compare its data with the primary's", node->name);
     return NULL;
 }
@@ -176,6 +177,8 @@ struct hf_error *grant_withdraw(const struct cluster *cluster, struct copy *copy
     if (successor == NULL)
         return NULL;
     error = cluster_withdraw(cluster, successor);
+    if (error != NULL && hf_error_kind(error) != HF_TIMED_OUT && waiver_obtain(cluster->pg, successor))
+        instance_warn(HF_STEAL(error));
     if (error == NULL)
         error = copy_bind(cluster->pg, copy, DATA_PRIMARY, NULL);
     if (error == NULL)

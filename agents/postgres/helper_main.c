@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <unistd.h>
 
+#include "agents/postgres/waiver.h"
 #include "agents/postgres/access.h"
 #include "agents/postgres/adoption.h"
 #include "agents/postgres/machine.h"
@@ -44,6 +45,12 @@ static struct hf_error *answer_password(const struct cluster *cluster, const cha
     return access_send_password(cluster->pg, answer);
 }
 
+static struct hf_error *answer_waive(const struct cluster *cluster, const char *argument,
+                                     struct hf_buf *answer)
+{
+    return waiver_give(cluster->pg);
+}
+
 static struct hf_error *answer_configuration(const struct cluster *cluster, const char *argument,
                                              struct hf_buf *answer)
 {
@@ -64,6 +71,7 @@ static const struct question {
     {"idle", false, order_idle, NULL},
     {"password", true, answer_password, NULL},
     {"configuration", true, answer_configuration, NULL},
+    {"waive", true, answer_waive, NULL},
     {"check", true, order_check, NULL},
     {"set", true, order_set, NULL},
     {"restart", true, order_restart, NULL},

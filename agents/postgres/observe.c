@@ -3,6 +3,7 @@
 
 #include <inttypes.h>
 
+#include "agents/postgres/disks.h"
 #include "agents/postgres/audit.h"
 #include "agents/postgres/checkpointer.h"
 #include "agents/postgres/files.h"
@@ -99,6 +100,9 @@ static void observe_service(struct observation *seen, const struct senders *send
             pg->node);
     else if (senders->stalled_ms >= WAIT_MS)
         PROBLEM(seen, DATABASE_NOT_SERVING, "the primary on %s cannot write its WAL; hint: check its disk",
+                pg->node);
+    else if (disks_find_full(pg) != NULL)
+        PROBLEM(seen, DATABASE_NOT_SERVING, "no table can grow on the primary %s, because its disk is full",
                 pg->node);
     else if (sql->refusal != NULL)
         PROBLEM(seen, DATABASE_NOT_SERVING, "the primary on %s refuses new connections: %s", pg->node,

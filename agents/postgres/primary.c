@@ -4,6 +4,7 @@
 #include <signal.h>
 #include <unistd.h>
 
+#include "agents/postgres/disks.h"
 #include "agents/postgres/access.h"
 #include "agents/postgres/archive.h"
 #include "agents/postgres/audit.h"
@@ -23,6 +24,8 @@ enum {
     FRESH_MS = 15000,    /* a standby that has streamed this recently needs no witness */
     RECOVERY_MS = 15000, /* how long a server may serve no client if a standby could take over */
     BLIND_MS = 1000,     /* a single refused connection may be the beginning of a shutdown */
+    FULL_MS = 10000,     /* a query's temporary files fill a disk for a shorter time */
+    ASK_MS = 3000,
     CHECKPOINT_DELAY_MS = 500,
     ARCHIVE_MS = 10000,
     POLLS_PER_WAKE = 10,
@@ -310,6 +313,27 @@ static struct hf_error *primary_accept_server(const struct cluster *cluster, con
     return NULL;
 }
 
+static struct hf_error *primary_check_disks(const struct cluster *cluster, const struct copy *copy,
+                                            const struct senders *senders)
+{
+    const struct instance *pg = cluster->pg;
+    const struct instance_node *successor = instance_find_node(pg, copy->record.successor);
+    const char *full = disks_find_full(pg);
+    int64_t full_ms = note_lasted_ms(pg, "full", full);
+    struct witness witnesses[INSTANCE_NODES_MAX];
+
+    if (successor == NULL || !primary_is_replaceable(cluster, copy))
+        return NULL;
+    if (senders->stalled_ms > RECOVERY_MS)
+        return hf_error_new(HF_FAILED, "PostgreSQL cannot write its WAL\nhint: check the disk");
+    if (full_ms < FULL_MS)
+        return NULL;
+    instance_warn(witness_hear(pg, successor->name, ASK_MS, witnesses));
+    return witnesses[successor - pg->nodes].has_room
+               ? hf_error_new(HF_FAILED, "the file system of %s is full\nhint: free some space", full)
+               : NULL;
+}
+
 /* A running primary ignores these files, but they would make its data look like a standby's or a backup. */
 static void primary_remove_signals(const struct instance *pg)
 {
@@ -367,8 +391,9 @@ struct hf_error *primary_monitor(const struct instance *pg, bool is_probe)
     if (!senders_read(&sql, &senders))
         return primary_monitor_blindly(&cluster, &copy, &sql, may_act);
     note_set(pg, "blind", NULL);
-    if (senders.stalled_ms > RECOVERY_MS && primary_is_replaceable(&cluster, &copy))
-        return hf_error_new(HF_FAILED, "PostgreSQL cannot write its WAL\nhint: check the disk");
+    error = primary_check_disks(&cluster, &copy, &senders);
+    if (error != NULL)
+        return error;
     senders_record(pg, &senders, &copy);
     if (!may_act)
         return NULL;

@@ -1,6 +1,7 @@
 /* standby.c - see standby.h. */
 #include "agents/postgres/standby.h"
 
+#include "agents/postgres/waiver.h"
 #include "agents/postgres/access.h"
 #include "agents/postgres/archive.h"
 #include "agents/postgres/candidacy.h"
@@ -146,6 +147,7 @@ static void standby_note_progress(const struct cluster *cluster, struct copy *co
 
     copy_advance(pg, copy, replay->received, cluster_is_granted(cluster, pg->node) ? replay->received : 0);
     note_set(pg, NOTE_STREAMED, TEXT(pg, "%d", server_pid(pg)));
+    waiver_expire(pg);
     if (replay->available < replay->received + CLOSE_BYTES)
         note_set(pg, NOTE_COPIES, NULL);
     if (!job_is_busy(pg)) {

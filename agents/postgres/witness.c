@@ -4,6 +4,8 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+#include "agents/postgres/waiver.h"
+#include "agents/postgres/disks.h"
 #include "agents/postgres/notes.h"
 #include "agents/postgres/peer.h"
 #include "agents/postgres/replay.h"
@@ -33,6 +35,8 @@ void witness_testify(const struct cluster *cluster, struct hf_buf *answer)
     database_answer_put(answer, "reached", "%s", MARK_FORMAT(copy.record.reached));
     database_answer_put(answer, "acknowledged", "%s", MARK_FORMAT(copy_acknowledged(pg, &copy)));
     database_answer_put(answer, "has-floor", "%d", cluster_floors_are_in(cluster, &copy.wal));
+    database_answer_put(answer, "has-room", "%d", disks_describe_shortage(pg) == NULL);
+    database_answer_put(answer, "waived", "%d", waiver_exists(pg));
     database_answer_put(answer, "promoted", "%d", note_exists(pg, NOTE_PROMOTED));
     database_answer_put(answer, "streamed", "%d", server_is_noted(pg, NOTE_STREAMED));
     database_answer_put(answer, "kind", "%d", copy.kind);
@@ -64,6 +68,8 @@ static struct witness witness_parse(const struct instance *pg, const char *answe
         .reached = mark_parse(witness_text(pg, answer, "reached")),
         .acknowledged = mark_parse(witness_text(pg, answer, "acknowledged")),
         .has_floor = witness_number(pg, answer, "has-floor") != 0,
+        .has_room = witness_number(pg, answer, "has-room") != 0,
+        .has_waived = witness_number(pg, answer, "waived") != 0,
         .is_promoted = witness_number(pg, answer, "promoted") != 0,
         .has_streamed = witness_number(pg, answer, "streamed") != 0,
         .upstream = witness_text(pg, answer, "upstream"),

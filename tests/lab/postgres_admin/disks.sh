@@ -1,0 +1,36 @@
+# disks.sh - the part of t/postgres_admin.sh about full disks; sourced.
+# shellcheck shell=bash disable=SC2154
+
+# Uses up the room that the cluster has reserved for changes.
+exhaust_reserve() { # NODE
+    on "$1" sh -c 'for i in $(seq 1000); do holdfast node attribute n1 set note $i$(printf %0900d 0) || exit 0; done; exit 1'
+}
+
+disks() {
+    story "the primary's disk is full"
+    lab disk n1 full
+    within 30 "status reports an outage" finds n2 database-not-serving
+    serves n2
+    lab disk n1 free
+    back_to_n1
+
+    story "both disks are full"
+    lab disk n2 full && lab disk n1 full
+    sleep 14
+    refute "the standby is not promoted" is_primary n2
+    lab disk n1 free && lab disk n2 free
+    serves n1 n2
+
+    story "the standby fails while its full disk keeps the configuration from changing"
+    lab disk n2 full
+    check "changes are refused" exhaust_reserve n1
+    signal_child n2 STOP walreceiver
+    within 30 "the standby waives its grant" on n2 test -e "$data.holdfast/grant-waived"
+    check "clients write" writes
+    check "the primary hangs" lab stop n1
+    sleep 10
+    refute "the standby is not promoted" is_primary n2
+    lab cont n1 && lab disk n2 free
+    within 90 "the waiver ends" on n2 test ! -e "$data.holdfast/grant-waived"
+    serves n1 n2
+}
