@@ -134,6 +134,9 @@ static const char *find_obstacle(const struct status_report *report, const struc
     if (status_database_address_obstacle(database) != NULL)
         return hf_arena_printf(report->arena, "%s may not follow: %s", database->address->id,
                                status_database_address_obstacle(database));
+    if (database->service->no_spare.cause != NULL && database->service->no_spare.node != NULL)
+        return hf_arena_printf(report->arena, "%s cannot take over: %s", database->service->no_spare.node,
+                               database->service->no_spare.cause);
     return database->service->no_spare.cause;
 }
 

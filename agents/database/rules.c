@@ -170,7 +170,7 @@ enum rejoin rules_rejoin(const struct follower *follower)
 static int replica_rank(const struct replica *replica, bool is_patient)
 {
     if (replica->is_connected && replica->keeps_up)
-        return replica->is_suspect ? 2 : replica->is_preferred ? 4 : 3;
+        return replica->is_suspect ? 2 : replica->is_preferred ? 5 : replica->is_held_back ? 3 : 4;
     return is_patient && replica->is_successor ? 1 : 0;
 }
 

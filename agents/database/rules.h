@@ -131,8 +131,9 @@ enum rejoin rules_rejoin(const struct follower *follower);
 
 struct replica {
     bool is_connected;
-    bool keeps_up;   /* commits would not stall if they waited for it */
-    bool is_suspect; /* the server that uses its name cannot be verified */
+    bool keeps_up;     /* commits would not stall if they waited for it */
+    bool is_suspect;   /* the server that uses its name cannot be verified */
+    bool is_held_back; /* the cluster would not promote it now */
     bool is_preferred;
     bool is_successor; /* it may have the grant */
 };

@@ -13,6 +13,7 @@
 #include "lib/clock.h"
 #include "lib/control.h"
 #include "lib/socket.h"
+#include "proto/attributes.h"
 #include "proto/agent_socket.h"
 #include "proto/guard/report.h"
 #include "proto/runner/gate.h"
@@ -289,9 +290,17 @@ bool cluster_has_claim(const struct cluster *cluster, const char *node)
     return same(cluster_transient_score(cluster, node), DATABASE_ELIGIBLE);
 }
 
+bool cluster_holds_back(const struct cluster *cluster, const char *node)
+{
+    bool is_in_maintenance = false;
+
+    hf_parse_bool(cib_node_attribute(cib_node(cluster->cib, node), "maintenance"), &is_in_maintenance);
+    return is_in_maintenance || same(hf_xml_get(cib_node_state(cluster->cib, node), NODE_LEASE_TOKEN), "0");
+}
+
 bool cluster_can_promote(const struct cluster *cluster, const char *node)
 {
-    return cluster_is_granted(cluster, node) &&
+    return cluster_is_granted(cluster, node) && !cluster_holds_back(cluster, node) &&
            !same(cluster_transient_score(cluster, node), DATABASE_INELIGIBLE) &&
            same(hf_xml_get(cib_node_state(cluster->cib, node), "crmd"), "online");
 }

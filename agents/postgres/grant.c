@@ -82,8 +82,10 @@ static const struct instance_node *grant_choose(const struct cluster *cluster, c
     struct replica replicas[INSTANCE_NODES_MAX] = {0};
     int chosen;
 
-    EACH_PEER (peer, pg)
+    EACH_PEER (peer, pg) {
         replicas[peer - pg->nodes] = grant_assess(pg, copy, senders, peer);
+        replicas[peer - pg->nodes].is_held_back = cluster_holds_back(cluster, peer->name);
+    }
     chosen = rules_choose_replica(replicas, pg->node_count,
                                   !cluster_is_forced(cluster, pg->node) &&
                                       (pg->is_strict || senders->uptime_ms < RECONNECT_MS));

@@ -279,6 +279,8 @@ static void test_choice(void **state)
     } cases[] = {
         {"the first in the list", {{WORKS}, {WORKS, .is_successor = true}}, false, 0},
         {"the target of a switchover", {{WORKS}, {WORKS, .is_preferred = true}}, false, 1},
+        {"the first has just rebooted", {{WORKS, .is_held_back = true}, {WORKS}}, false, 1},
+        {"the only one has just rebooted", {{WORKS, .is_held_back = true}}, false, 0},
         {"a name conflict", {{WORKS, .is_suspect = true}, {WORKS}}, false, 1},
         {"a stalled standby", {{.is_connected = true, .is_successor = true}}, false, REPLICA_NONE},
         {"strict mode waits", {{0}, {.is_successor = true}}, true, 1},

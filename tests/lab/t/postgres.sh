@@ -165,6 +165,12 @@ three_nodes() {
     lab on n2
     serves n1 n2
 
+    story "so it does while that standby's node is in maintenance"
+    check "on" hf n1 node maintenance n2
+    serves n1 n3
+    check "off" hf n1 node ready n2
+    serves n1 n2
+
     story "the order of the nodes selects the synchronous standby"
     check "n3 comes first" hf n1 resource param db set nodes "n3 n1 n2=10.77.0.2"
     serves n1 n3
