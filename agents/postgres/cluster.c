@@ -94,6 +94,11 @@ bool cluster_has_node(const struct cluster *cluster, const char *node)
     return cluster->cib == NULL || cib_node(cluster->cib, node) != NULL;
 }
 
+bool cluster_has_member(const struct cluster *cluster, const char *node)
+{
+    return same(hf_xml_get(cib_node_state(cluster->cib, node), "crmd"), "online");
+}
+
 static struct hf_error *cluster_set(const struct cluster *cluster, const char *node, const char *lifetime,
                                     const char *name, const char *value)
 {
@@ -302,7 +307,7 @@ bool cluster_can_promote(const struct cluster *cluster, const char *node)
 {
     return cluster_is_granted(cluster, node) && !cluster_holds_back(cluster, node) &&
            !same(cluster_transient_score(cluster, node), DATABASE_INELIGIBLE) &&
-           same(hf_xml_get(cib_node_state(cluster->cib, node), "crmd"), "online");
+           cluster_has_member(cluster, node);
 }
 
 struct hf_error *cluster_override(const struct cluster *cluster, const char *score)

@@ -22,6 +22,7 @@ struct hf_error *cluster_call(const char *request, int limit_ms, xmlDoc **reply)
 struct cluster cluster_read(const struct instance *pg);
 void cluster_clear(struct cluster *cluster);
 bool cluster_has_node(const struct cluster *cluster, const char *node);
+bool cluster_has_member(const struct cluster *cluster, const char *node);
 
 /* --- permanent scores --- */
 

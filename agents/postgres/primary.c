@@ -206,11 +206,20 @@ static void primary_check_successor(const struct instance *pg, struct copy *copy
     instance_warn(grant_withdraw(&cluster, copy));
 }
 
+/* The token stands in for the successor's testimony.  Storing it is a revision of the configuration, which a
+ * promotion that keeps failing must not repeat without need. */
+static bool primary_needs_token(const struct cluster *cluster, const struct copy *copy)
+{
+    return copy->record.successor != NULL &&
+           (note_exists(cluster->pg, NOTE_APPLIED) || !cluster_has_member(cluster, copy->record.successor));
+}
+
 /* The successor compares its data with this floor when it is promoted. */
 static void primary_hand_over(const struct instance *pg, const struct copy *copy, bool has_tenure)
 {
     HF_CLEANUP(cluster_clear) struct cluster cluster = cluster_read(pg);
-    struct floor floor = {copy_acknowledged(pg, copy), cluster_forced_timeline(&cluster), cluster_token(pg)};
+    struct floor floor = {copy_acknowledged(pg, copy), cluster_forced_timeline(&cluster),
+                          primary_needs_token(&cluster, copy) ? cluster_token(pg) : 0};
     bool is_proven = copy_is_proven(copy, DATA_PRIMARY);
 
     if (has_tenure && is_proven && floor.mark.timeline != 0 && cluster_tenure(pg) == TENURE_HELD)
