@@ -260,6 +260,18 @@ static bool is_database_without_primary(const struct view *view, const struct sc
            cib_database(xmlDocGetRootElement(view->cib), trouble->resource) != NULL;
 }
 
+/* Between two attempts, the plan shows no action. */
+static bool has_failed_promotion(const struct view *view, const char *id)
+{
+    const struct status_model *model = sched_status(view->output);
+
+    for (int i = 0; i < model->n_failures; i++)
+        if (strcmp(model->failures[i].resource, id) == 0 &&
+            strcmp(model->failures[i].operation, "promote") == 0)
+            return true;
+    return false;
+}
+
 /* Returns a changed database that the cluster is still trying to promote, or NULL. */
 static const char *find_unpromoted_database(const struct view *before, struct view *now)
 {
@@ -267,8 +279,9 @@ static const char *find_unpromoted_database(const struct view *before, struct vi
     const struct sched_service *services = now->output != NULL ? sched_services(now->output, &count) : NULL;
 
     for (int i = 0; i < count; i++)
-        if (services[i].node == NULL && !services[i].is_disabled && has_more_to_do(now) &&
-            (services[i].is_coming || services[i].failed.cause != NULL) &&
+        if (services[i].node == NULL && !services[i].is_disabled &&
+            (has_failed_promotion(now, services[i].primitive) ||
+             (has_more_to_do(now) && (services[i].is_coming || services[i].failed.cause != NULL))) &&
             cib_database(xmlDocGetRootElement(now->cib), services[i].id) != NULL &&
             is_changed(before, now, services[i].id))
             return services[i].id;

@@ -93,6 +93,8 @@ tails() {
     back_to_n1
     write_wal n1 40 && sql n1 checkpoint && write_wal n1 2
     within 30 "archiving continues" on n1 test -e "/mnt/tails/$(sql n1 'select pg_walfile_name(pg_switch_wal())')"
+    within 90 "the standby has caught up" none_lost n2
+    serves n1 n2
 }
 
 forced() {

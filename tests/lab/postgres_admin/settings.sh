@@ -331,7 +331,7 @@ overrides() {
 }
 
 starts() {
-    local n slip
+    local n slip before
     story "a new configuration file with which no server starts"
     for slip in "hba_file = '/missing'" "shared_preload_libraries = missing"; do
         for n in n1 n2; do put $n /etc/new.conf <<<"include '$data/postgresql.conf'"$'\n'"$slip"; done
@@ -339,6 +339,11 @@ starts() {
     done
     refute "--wait fails after a forced change" hf n1 --force --wait=12 configure postgres "$vip/24" config=/etc/new.conf
     within 30 "status names the cause" reports n1 'db.*could not access file'
+    within 60 "the retries slow down" reports n1 'promote failed.*\(([5-9]|[1-9][0-9]) failures'
+    before=$(hf n1 configure history)
+    sleep 9
+    equal "they add no revision" "$before" "$(hf n1 configure history)"
+    refute "--wait fails between two attempts, too" hf n1 --wait=2 resource param db set replication_timeout 6s
 
     story "the next error goes to the logging collector"
     for n in n1 n2; do on $n sed -i "2c logging_collector = on\nhba_file = '/missing'" /etc/new.conf; done
