@@ -101,6 +101,8 @@ static bool view_has_reached(const struct status_database *database, const struc
         return node == database->primary &&
                (status_database_problem(database, node, DATABASE_NOT_SERVING) == NULL ||
                 view_primary_answers(database));
+    if (node == database->primary) /* A failover has overtaken the command. */
+        return true;
     if (goal == POSTGRES_SUCCESSOR || strcmp(database->primary->role, "unknown") == 0)
         return node == database->successor;
     return database->successor != NULL && node->replication != NULL &&

@@ -239,6 +239,19 @@ handover() {
     check "reset" hf n1 postgres set archive_command=true
 }
 
+overtaken() {
+    story "a failover overtakes a switchover"
+    stall_child n1 checkpointer all
+    hf n2 postgres switchover n2 >"$scratch/switchover" 2>&1 &
+    sleep 1 && arbiter=yes inject partition n1
+    wait $!
+    end_stall n1
+    refute "the command does not wait for the primary to become a standby" grep 'not the synchronous standby' "$scratch/switchover"
+    serves n2
+    repair partition n1
+    back_to_n1
+}
+
 absences() {
     story "the standby leaves while the database is stopped"
     check "stop" hf n1 --wait=60 resource stop db-clone
