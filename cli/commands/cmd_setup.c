@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "cli/commands/failed_stops.h"
+#include "cli/postgres/nodes.h"
 #include "cli/shell/command.h"
 #include "cli/simulate/outage.h"
 #include "daemon/cib/query.h"
@@ -224,13 +225,21 @@ struct hf_error *run_join(struct session *session, int argc, char **argv)
 
 struct hf_error *run_address(struct session *session, int argc, char **argv)
 {
+    HF_CLEANUP(hf_freep) char *old_conf = postgres_nodes_read_conf();
     struct hf_error *error = address_change(argv[1]);
 
-    if (error == NULL)
-        hf_write_line(session->writer,
-                      "Changed this node's cluster address to %s. The old address can now be removed.",
-                      argv[1]);
-    return error;
+    if (error != NULL)
+        return error;
+    error = postgres_nodes_follow(session, old_conf);
+    if (error != NULL)
+        hf_print_message("holdfast: warning: a PostgreSQL resource may still have the old address in its "
+                         "parameter 'nodes': %s\n",
+                         hf_error_text(error));
+    hf_error_free(error);
+    hf_write_line(session->writer, "Changed this node's cluster address to %s.", argv[1]);
+    hf_write_line(session->writer, "hint: remove the old address while this node is in standby, because open "
+                                   "connections still use it");
+    return NULL;
 }
 
 /* The node would not stop them, and the cluster would forget them. */

@@ -11,9 +11,9 @@
 #include "cli/config/vips.h"
 #include "cli/crm/print.h"
 #include "cli/postgres/helpers.h"
+#include "cli/postgres/nodes.h"
 #include "cli/shell/syntax.h"
 #include "daemon/cib/databases.h"
-#include "proto/conf/corosync_conf.h"
 
 /* With an infinite score, the standby's node could not take the VIP until corosync had noticed a failure. */
 #define VIP_SCORE "10000:"
@@ -77,51 +77,13 @@ struct hf_error *postgres_form_read(struct postgres_form *form, int count, char 
 
 /* --- parameters --- */
 
-/* Replication uses corosync's first address, so that it does not depend on name resolution. */
-static char *form_node_address(const char *conf, const char *name)
-{
-    for (int i = 0; conf != NULL; i++) {
-        HF_CLEANUP(hf_freep) char *listed = corosync_conf_get(conf, "nodelist.node.name", i);
-
-        if (listed == NULL || strcmp(listed, name) == 0)
-            return listed != NULL ? corosync_conf_get(conf, "nodelist.node.ring0_addr", i) : NULL;
-    }
-    return NULL;
-}
-
-/* Returns the value of the parameter `nodes' for the user's list, or for all nodes if that is NULL. */
-static char *form_nodes(const struct crm_edit *edit, const char *given)
-{
-    HF_CLEANUP(hf_buf_free) struct hf_buf names = {0};
-    HF_CLEANUP(hf_freep) char *conf = NULL;
-    struct hf_buf list = {0};
-
-    if (given != NULL)
-        hf_buf_puts(&names, given);
-    else
-        HF_XML_EACH (node,
-                     hf_xml_child(edit->previous != NULL ? edit->previous : edit->configuration, "nodes"),
-                     "node")
-            hf_buf_printf(&names, "%s ", hf_xml_get_or(node, "uname", ""));
-    hf_error_free(session_read_text(COROSYNC_CONF, SESSION_TEXT_LIMIT, &conf, &(size_t){0}));
-    for (char *rest = names.data, *name; (name = strsep(&rest, ", ")) != NULL;) {
-        HF_CLEANUP(hf_freep) char *address = form_node_address(conf, name);
-
-        if (*name != '\0')
-            hf_buf_printf(&list, "%s%s", list.length > 0 ? " " : "", name);
-        if (address != NULL && strcmp(address, name) != 0)
-            hf_buf_printf(&list, "=%s", address);
-    }
-    return hf_buf_take(&list);
-}
-
 /* Lists the values in the format of a helper's answer, in which the first line for a name counts. */
 static struct hf_error *form_list_values(const struct crm_edit *edit, const struct postgres_form *form,
                                          const xmlNode *old, struct hf_buf *values)
 {
     const char *pgdata = form_value(form, "pgdata"), *old_pgdata = cib_parameter(old, "pgdata");
     bool stays = old_pgdata != NULL && (pgdata == NULL || strcmp(pgdata, old_pgdata) == 0);
-    HF_CLEANUP(hf_freep) char *found = NULL, *nodes = form_nodes(edit, form_value(form, "nodes"));
+    HF_CLEANUP(hf_freep) char *found = NULL, *nodes = postgres_nodes_list(edit, form_value(form, "nodes"));
     struct hf_error *error = NULL;
 
     if (form_value(form, "nodes") != NULL)

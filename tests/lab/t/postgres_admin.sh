@@ -18,7 +18,6 @@
 started_before() { [ "$(sql "$1" "select pg_postmaster_start_time() < '$(sql "$2" 'select pg_postmaster_start_time()')'")" = t ]; } # NODE NODE
 is_healthy() { reports "$1" '^Health: healthy' || { hf "$1" status; false; }; }
 is_silent() { local began; began=$(now); sleep 3; ! first_ack vip "$began"; }
-prints() { "${@:2}" | grep -E -- "$1"; } # PATTERN COMMAND...
 
 # Each part begins with n1 as the primary, and all but `deadlock' end that way.
 back_to_n1() {

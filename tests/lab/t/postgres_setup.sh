@@ -44,6 +44,16 @@ debian() {
     within 30 "that is reported" reports n1 'cannot admit standbys'
     on n1 chown -R postgres /etc/postgresql
 
+    story "the standby's node gets another address"
+    check "standby" hf n1 --wait=60 node standby n1
+    on n1 sh -c 'sysctl -qw net.ipv4.conf.eth0.promote_secondaries=1; ip address add 10.77.0.11/24 dev eth0'
+    check "the change" hf n1 address 10.77.0.11
+    check "the database has it" prints n1=10.77.0.11 hf n2 resource param db show nodes
+    on n1 ip address del 10.77.0.1/24 dev eth0
+    within 60 "online" hf n2 node online n1
+    within 90 "n1 is the synchronous standby again" is_granted n2 n1
+    check "the primary still serves" as_superuser n2 'insert into orders values (43)'
+
     story "the data directories are moved"
     check "stop" hf n2 --wait=60 resource stop db-clone
     for n in n1 n2; do on $n mv "/var/lib/postgresql/$version/main" "$data"; done
