@@ -82,6 +82,16 @@ static bool has_grant(const struct status_report *report, const char *id, const 
            cib_transient(cib_node_state(report->root, node), name) == NULL;
 }
 
+static bool is_candidate(const struct status_report *report, const char *id,
+                         const struct status_database_node *node)
+{
+    const char *claim = cib_transient(cib_node_state(report->root, node->node->name),
+                                      hf_arena_printf(report->arena, DATABASE_SCORE, id));
+
+    return node->is_started && (has_grant(report, id, node->node->name) ||
+                                (claim != NULL && strcmp(claim, DATABASE_ELIGIBLE) == 0));
+}
+
 /* A node of version 0.3.0 reports no facts, so only its score is known. */
 static void read_standby(const struct status_report *report, struct status_database *database,
                          struct status_database_node *standby)
@@ -117,6 +127,8 @@ static const char *find_obstacle(const struct status_report *report, const struc
 
     if (!report->has_quorum)
         return "this partition has no quorum";
+    if (hf_xml_get(report->input.node, "stale") != NULL)
+        return "corosync delivers nothing on this node, so the other nodes' state may be out of date";
     if (database->primary == NULL)
         return "there is no primary";
     if (!database->is_managed)
@@ -194,6 +206,9 @@ static struct status_database read_database(const struct status_report *report, 
     for (size_t i = 0; i < database.n_nodes && database.primary != NULL; i++)
         if (&database.nodes[i] != database.primary)
             read_standby(report, &database, &database.nodes[i]);
+    for (size_t i = 0; i < database.n_nodes && database.primary == NULL; i++)
+        if (is_candidate(report, database.id, &database.nodes[i]))
+            database.candidate = &database.nodes[i];
     database.is_managed = is_managed(model, &database);
     database.obstacle = find_obstacle(report, &database);
     return database;

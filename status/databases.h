@@ -40,6 +40,7 @@ struct status_database {
     size_t n_nodes;
     const struct status_database_node *primary;   /* or NULL */
     const struct status_database_node *successor; /* the standby that has every commit, or NULL */
+    const struct status_database_node *candidate; /* without a primary, a node that offers itself, or NULL */
     const char *obstacle;                         /* why no failover is possible now, or NULL */
 };
 

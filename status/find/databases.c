@@ -30,7 +30,7 @@ static bool weigh(const struct status_database *database, const struct status_da
         *severity = outage;
         return node == database->primary;
     case DATABASE_NOT_PROMOTABLE:
-        if (database->primary == NULL)
+        if (database->primary == NULL && database->candidate == NULL)
             *severity = outage;
         return is_wanted && (database->primary != NULL ? node != database->primary && node->is_synchronous
                                                        : !database->service->is_coming);
@@ -69,6 +69,10 @@ static void find_on_node(const struct status_database *database, const struct st
                          hf_length_before_hint(text), text);
         if (problem == DATABASE_COMMITS_WAITING && !database->is_managed)
             finding_set_remedy(finding, "start the standby's server, or end the maintenance");
+        else if (problem == DATABASE_NOT_PROMOTABLE && database->candidate != NULL &&
+                 database->candidate != node)
+            finding_set_remedy(finding, "the cluster is trying to promote %s",
+                               database->candidate->node->name);
         else if (problem == DATABASE_SECOND_PRIMARY && !has_other_primary(database, node))
             finding_set_remedy(finding,
                                "the cluster stops this server and verifies its data when it next runs %s",
@@ -118,10 +122,25 @@ static void find_differences(const struct status_database *database,
             "use 'holdfast postgres set' for settings, and edit pg_hba.conf on all nodes");
 }
 
+/* Only a standby with the grant is sure to take over when the wait ends. */
+static void explain_wait(const struct status_database *database, struct findings *findings)
+{
+    const char *lost = database->service != NULL ? database->service->lost_on : NULL;
+    struct finding *waiting = findings_find(findings, FINDING_RESOURCE_WAITING, database->clone, NULL);
+
+    if (waiting != NULL && lost != NULL && database->primary == NULL &&
+        (database->candidate == NULL || strcmp(database->candidate->role, "standby") != 0))
+        finding_set_remedy(
+            waiting,
+            "bring back %s, which may have the only current data; if it is lost for good, power it "
+            "off and run 'holdfast fence confirm %s'",
+            lost, lost);
+}
+
 /* The scheduler knows only that no instance has a score. */
 static void explain_scheduler(const struct status_database *database, struct findings *findings)
 {
-    bool is_refused = database->primary == NULL &&
+    bool is_refused = database->primary == NULL && database->candidate == NULL &&
                       findings_find(findings, FINDING_DATABASE_NOT_PROMOTABLE, database->id, NULL) != NULL;
     struct finding *stopped = findings_find(findings, FINDING_RESOURCE_STOPPED, database->clone, NULL);
     struct finding *exposed = findings_find(findings, FINDING_NO_FAILOVER, database->clone, NULL);
@@ -145,5 +164,6 @@ void find_database_problems(const struct status_report *report, struct findings 
                 find_differences(database, &database->nodes[k], findings);
         }
         explain_scheduler(database, findings);
+        explain_wait(database, findings);
     }
 }

@@ -46,6 +46,9 @@ bool evidence_daemon_is_gone(const struct status_report *report, const struct st
         return lost != NULL && strstr(lost, HISTORY_LOST_HEARD) != NULL && !evidence_is_joining(report, node);
     if (cib_transient(state, HISTORY_LEFT_ALONE) != NULL)
         return true;
+    /* While corosync delivers nothing, a node that is missing from the group may be well. */
+    if (hf_xml_get(report->input.node, "stale") != NULL)
+        return false;
     /* The CIB keeps a node online for a while, in case its daemon is only restarting. */
     return node->type == STATUS_NODE_CLUSTER && hf_xml_child(report->input.node, "member") != NULL &&
            hf_xml_child_by_id(report->input.node, "member", node->id) == NULL &&

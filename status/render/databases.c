@@ -4,6 +4,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "daemon/cib/query.h"
 #include "status/render/findings.h"
 
 static const char *name_of(const struct status_database_node *node)
@@ -116,12 +117,16 @@ static void write_ends(struct hf_writer *writer, const struct status_database *d
 void database_write_text(struct hf_writer *writer, const struct status_report *report,
                          const struct status_database *database)
 {
+    const char *port = cib_parameter(database->primitive, "port");
     int width = (int)strlen("Node");
 
     for (size_t i = 0; i < database->n_nodes; i++)
         if ((int)strlen(database->nodes[i].node->name) > width)
             width = (int)strlen(database->nodes[i].node->name);
-    hf_write_line(writer, "Database %s%s:", database->id, database->is_strict ? " (strict)" : "");
+    hf_write_line(
+        writer, "Database %s%s%s:", database->id,
+        port != NULL && strcmp(port, "5432") != 0 ? hf_arena_printf(report->arena, " on port %s", port) : "",
+        database->is_strict ? " (strict)" : "");
     hf_write_line(writer, ROW, width, "Node", "Role", "Timeline", "Replication", "Lag", "Replay lag",
                   "Pending restart");
     for (const struct status_database_node *node = database->nodes;
