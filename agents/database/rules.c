@@ -36,12 +36,11 @@ bool rules_contradict_primary(const struct testimony *witness)
 
 typedef enum promotion hearing(const struct candidate *candidate, const struct testimony *witness);
 
-/* A standby with the grant needs no witness, but yields to a copy that contradicts it.  Unless it has
- * streamed since its start, its whole machine may have been rolled back. */
+/* A standby with the grant needs no witness, but yields to a copy that contradicts it.  After a reboot, its
+ * whole machine may have been rolled back. */
 static enum promotion hear_for_standby(const struct candidate *candidate, const struct testimony *witness)
 {
-    if (!candidate->has_streamed && is_reliable(witness) && witness->kind == DATA_STANDBY &&
-        witness->has_more)
+    if (candidate->has_rebooted && is_reliable(witness) && witness->kind == DATA_STANDBY && witness->has_more)
         return PROMOTION_STANDBY_HAS_MORE;
     if (!witness->is_present || witness->recorded != DATA_PRIMARY || witness->is_obsolete)
         return PROMOTION_ALLOWED;

@@ -69,6 +69,7 @@ struct candidate {
     bool has_floor;
     bool owns_floor;     /* no later primary has stored a floor */
     bool was_last_owner; /* no other node has had the lock since this one was demoted */
+    bool has_rebooted;   /* since it last streamed */
     bool has_streamed;   /* the running server has streamed from the primary, so its files cannot have been
                             restored */
     const struct testimony *witnesses;

@@ -138,7 +138,7 @@ static struct hf_error *candidacy_explain(const struct cluster *cluster, const s
     case PROMOTION_STANDBY_HAS_MORE:
         return hf_error_new(
             HF_REFUSED,
-            "%s has restarted, and lacks WAL that the standby %s has received\nhint: bring back "
+            "%s has rebooted, and lacks WAL that the standby %s has received\nhint: bring back "
             "the last primary; if it is lost, run %s",
             pg->node, other, instance_command(pg, "promote", other));
     case PROMOTION_OTHER_DATABASE:
@@ -174,6 +174,7 @@ struct hf_error *candidacy_check(const struct cluster *cluster, const struct cop
         .has_floor = cluster_floors_are_in(cluster, &copy->wal),
         .owns_floor = cluster_floor(cluster, pg->node).mark.timeline != 0,
         .was_last_owner = cluster_floor(cluster, pg->node).token != 0,
+        .has_rebooted = !notes_recall_streaming(pg),
         .has_streamed = server_is_noted(pg, NOTE_STREAMED),
         .witnesses = testimonies,
     };

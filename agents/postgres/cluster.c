@@ -9,6 +9,7 @@
 
 #include "agents/postgres/notes.h"
 #include "agents/postgres/wal.h"
+#include "daemon/cib/databases.h"
 #include "daemon/cib/query.h"
 #include "lib/clock.h"
 #include "lib/control.h"
@@ -295,12 +296,25 @@ bool cluster_has_claim(const struct cluster *cluster, const char *node)
     return same(cluster_transient_score(cluster, node), DATABASE_ELIGIBLE);
 }
 
+static bool cluster_bans(const struct cluster *cluster, const char *node)
+{
+    const xmlNode *primitive = cib_database(cluster->cib, cluster->pg->id);
+
+    HF_XML_EACH (location, cib_section(cluster->cib, "constraints"), "rsc_location")
+        if (primitive != NULL && same(hf_xml_get(location, "rsc"), cib_database_clone(primitive)) &&
+            same(hf_xml_get(location, "node"), node) &&
+            same(hf_xml_get(location, "score"), DATABASE_INELIGIBLE))
+            return true;
+    return false;
+}
+
 bool cluster_holds_back(const struct cluster *cluster, const char *node)
 {
     bool is_in_maintenance = false;
 
     hf_parse_bool(cib_node_attribute(cib_node(cluster->cib, node), "maintenance"), &is_in_maintenance);
-    return is_in_maintenance || same(hf_xml_get(cib_node_state(cluster->cib, node), NODE_LEASE_TOKEN), "0");
+    return is_in_maintenance || cluster_bans(cluster, node) ||
+           same(hf_xml_get(cib_node_state(cluster->cib, node), NODE_LEASE_TOKEN), "0");
 }
 
 bool cluster_can_promote(const struct cluster *cluster, const char *node)

@@ -43,7 +43,8 @@ struct hf_error *cluster_withdraw(const struct cluster *cluster, const char *nod
 /* --- transient scores, which override the permanent ones --- */
 
 bool cluster_has_claim(const struct cluster *cluster, const char *node);
-/* Whether the node is in maintenance, or has no node lease, as after a reboot. */
+/* Whether the node is in maintenance, is banned without a time limit, or has no node lease, as after a
+ * reboot. */
 bool cluster_holds_back(const struct cluster *cluster, const char *node);
 /* Whether the node is a member that has the grant, and has not declined it. */
 bool cluster_can_promote(const struct cluster *cluster, const char *node);

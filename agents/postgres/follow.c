@@ -93,6 +93,18 @@ static struct hf_error *follow_launch(const struct instance *pg, struct copy *co
                               failure, pg->logfile, instance_command(pg, "reinit", pg->node));
 }
 
+/* A server whose replay has failed closes its connections just before it exits. */
+static struct hf_error *follow_explain_refusal(const struct sql *sql)
+{
+    const struct instance *pg = sql->pg;
+
+    POLL_FOR (WAKE_MS)
+        if (server_pid(pg) == 0)
+            return hf_error_new(HF_FAILED, "PostgreSQL has exited on %s: %s", pg->node,
+                                server_last_error(pg));
+    return hf_error_wrap(sql_failure(sql), "cannot query the standby on %s", pg->node);
+}
+
 static struct hf_error *follow_await(const struct instance *pg, const struct peer *primary)
 {
     HF_CLEANUP(sql_close) struct sql sql = server_connect(pg, SQL_SHORT_MS);
@@ -105,7 +117,7 @@ static struct hf_error *follow_await(const struct instance *pg, const struct pee
             "%s is replaying WAL, and accepts no connections yet\nhint: if %s shows no progress, run %s",
             pg->node, pg->logfile, instance_command(pg, "reinit", pg->node));
     if (sql.connection == NULL)
-        return hf_error_wrap(sql_failure(&sql), "cannot query the standby on %s", pg->node);
+        return follow_explain_refusal(&sql);
     instance_warn(settings_verify(&sql, "primary_conninfo", follow_conninfo(pg, primary->node)));
     POLL_FOR (STREAM_MS) {
         if (replay_read(&sql, &replay) && replay.upstream == primary->node) {

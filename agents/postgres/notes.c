@@ -32,6 +32,21 @@ void notes_remove(const struct instance *pg)
     files_remove(pg->notes);
 }
 
+void notes_remember_streaming(const struct instance *pg)
+{
+    AS_ROOT;
+
+    if (!notes_recall_streaming(pg))
+        instance_warn(files_write(pg, TEXT(pg, "%s." NOTE_STREAMED, pg->notes), ""));
+}
+
+bool notes_recall_streaming(const struct instance *pg)
+{
+    AS_ROOT;
+
+    return files_exist(TEXT(pg, "%s." NOTE_STREAMED, pg->notes));
+}
+
 const char *note_get(const struct instance *pg, const char *name)
 {
     AS_ROOT;

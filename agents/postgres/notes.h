@@ -37,6 +37,10 @@
 struct hf_error *notes_create(const struct instance *pg) HF_MUST_CHECK;
 void notes_remove(const struct instance *pg);
 
+/* Only this note survives a stop.  It says that the standby has streamed since the machine booted. */
+void notes_remember_streaming(const struct instance *pg);
+bool notes_recall_streaming(const struct instance *pg);
+
 /* Returns NULL if there is no such note. */
 const char *note_get(const struct instance *pg, const char *name);
 bool note_exists(const struct instance *pg, const char *name);

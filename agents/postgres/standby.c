@@ -147,6 +147,7 @@ static void standby_note_progress(const struct cluster *cluster, struct copy *co
 
     copy_advance(pg, copy, replay->received, cluster_is_granted(cluster, pg->node) ? replay->received : 0);
     note_set(pg, NOTE_STREAMED, TEXT(pg, "%d", server_pid(pg)));
+    notes_remember_streaming(pg);
     waiver_expire(pg);
     if (replay->available < replay->received + CLOSE_BYTES)
         note_set(pg, NOTE_COPIES, NULL);

@@ -139,7 +139,7 @@ write_wal() { # PRIMARY SEGMENTS
 finds() { hf "$1" --json status | jq -e ".findings[] | select(.code == \"$2\") | .message"; } # NODE CODE
 writes() { await 60 first_ack vip "$(now)"; }
 reports() { hf "$1" status | grep -E "$2"; } # NODE PATTERN
-prints() { "${@:2}" | grep -E -- "$1"; }  # PATTERN COMMAND...
+prints() { local out; out=$("${@:2}"); grep -E -- "$1" <<<"$out" || { echo "$out"; false; }; } # PATTERN COMMAND...
 has_no_primary() { settled "$1" && ! primary; }
 has_no_server() { ! on "$1" pgrep -x postgres; }
 has_setting() { [ "$(sql "$1" "show $2")" = "$3" ]; } # NODE NAME VALUE

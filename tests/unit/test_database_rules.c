@@ -100,11 +100,11 @@ static void test_promotion_of_standby(void **state)
          {RELIABLE, PRIMARY, .is_obsolete = true, .has_more_acknowledged = true},
          PROMOTION_ALLOWED},
         {"an asynchronous standby is ahead",
-         {GRANTED, .has_streamed = true},
+         {GRANTED},
          {RELIABLE, STANDBY, .has_more = true},
          PROMOTION_ALLOWED},
         {"it is ahead of a standby that may have been rolled back",
-         {GRANTED},
+         {GRANTED, .has_rebooted = true},
          {RELIABLE, STANDBY, .has_more = true},
          PROMOTION_STANDBY_HAS_MORE},
     };

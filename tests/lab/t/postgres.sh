@@ -171,6 +171,12 @@ three_nodes() {
     check "off" hf n1 node ready n2
     serves n1 n2
 
+    story "and while that node is banned"
+    check "ban" hf n1 resource ban db-clone n2
+    serves n1 n3
+    check "clear" hf n1 resource clear db-clone
+    serves n1 n2
+
     story "the order of the nodes selects the synchronous standby"
     check "n3 comes first" hf n1 resource param db set nodes "n3 n1 n2=10.77.0.2"
     serves n1 n3

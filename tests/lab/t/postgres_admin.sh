@@ -8,6 +8,8 @@
 . "$top/tests/lab/postgres_admin/settings.sh"
 # shellcheck source=tests/lab/postgres_admin/hangs.sh
 . "$top/tests/lab/postgres_admin/hangs.sh"
+# shellcheck source=tests/lab/postgres_admin/roles.sh
+. "$top/tests/lab/postgres_admin/roles.sh"
 # shellcheck source=tests/lab/postgres_admin/copies.sh
 . "$top/tests/lab/postgres_admin/copies.sh"
 # shellcheck source=tests/lab/postgres_admin/archive.sh
