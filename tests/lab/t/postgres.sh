@@ -1,5 +1,5 @@
 #!/bin/bash
-# postgres.sh [three] - ocf:holdfast:postgres with real servers, on two nodes and an arbiter or on three nodes.
+# postgres.sh [three|link] - ocf:holdfast:postgres with real servers, on two nodes and an arbiter or on three nodes.
 #
 # Clients write all the time.  No row that they saw acknowledged may be missing on any later primary.
 # shellcheck source=tests/lab/postgres.sh
@@ -215,5 +215,26 @@ three_nodes() {
     check "no acknowledged row is lost" none_lost n1
 }
 
-if [ "${1:-}" = three ]; then three_nodes; else two_nodes; fi
+broken_link() {
+    servers=(n1 n2 n3)
+    story "of three nodes, the primary and its synchronous standby cannot reach each other"
+    check "the lab is up" lab up --nodes 3 --guard --disk 600 --lease 3000 --token 3000 --max-hold 10000 --transport knet
+    check "a database on n1" first_database n1
+    check "the recipe" configure_gated n1
+    start_clients
+    serves n1 n2
+    lab cut n1 n2 && sleep 25
+    refute "the third node promises no failover to that standby" prints 'possible, to n2' hf n3 postgres status
+    refute "it blames no daemon" reports n3 'holdfastd is not running'
+    lab heal
+    check "clients write" await 90 writes
+    check "no acknowledged row is lost" none_lost "$(primary)"
+    stop_clients
+}
+
+case ${1:-} in
+three) three_nodes ;;
+link) broken_link ;;
+*) two_nodes ;;
+esac
 finish
