@@ -68,25 +68,36 @@ static struct testimony candidacy_compare(const struct copy *copy, const struct 
     };
 }
 
-/* Returns a copy that should have every commit, in words that fit a hint. */
-static const char *candidacy_best_copy(const struct cluster *cluster)
+static bool candidacy_may_be_current(const struct instance *pg, const struct witness *witnesses,
+                                     const struct instance_node *node)
 {
-    if (cluster_granted_peer(cluster) != NULL)
-        return TEXT(cluster->pg, "the database on the synchronous standby, %s",
-                    cluster_granted_peer(cluster));
-    EACH_PEER (peer, cluster->pg)
-        if (cluster_floor(cluster, peer->name).mark.timeline != 0)
-            return TEXT(cluster->pg, "the database on the last primary, %s", peer->name);
-    return "the newest data";
+    const struct witness *witness = witnesses != NULL ? &witnesses[node - pg->nodes] : NULL;
+
+    return witness == NULL || !witness->is_present || (witness->proof == PROOF_VALID && witness->has_floor);
+}
+
+/* Returns how to get a copy that should have every commit, in words that fit a hint. */
+static const char *candidacy_advise(const struct cluster *cluster, const struct witness *witnesses)
+{
+    const struct instance *pg = cluster->pg;
+
+    EACH_PEER (peer, pg)
+        if (cluster_is_granted(cluster, peer->name) && candidacy_may_be_current(pg, witnesses, peer))
+            return TEXT(pg, "bring back the database on the synchronous standby, %s", peer->name);
+    EACH_PEER (peer, pg)
+        if (cluster_floor(cluster, peer->name).mark.timeline != 0 &&
+            candidacy_may_be_current(pg, witnesses, peer))
+            return TEXT(pg, "bring back the database on the last primary, %s", peer->name);
+    return TEXT(pg, "put the newest data back into %s on the node that had it", pg->pgdata);
 }
 
 static struct hf_error *candidacy_explain(const struct cluster *cluster, const struct copy *copy,
-                                          enum promotion verdict, const char *other)
+                                          enum promotion verdict, const char *other, const char *advice)
 {
     const struct instance *pg = cluster->pg;
     const char *force = TEXT(pg, "or accept the loss of the commits that %s lacks with %s", pg->node,
                              instance_command(pg, "promote", pg->node));
-    const char *wait = TEXT(pg, "bring back %s, %s", candidacy_best_copy(cluster), force);
+    const char *wait = TEXT(pg, "%s, %s", advice, force);
     const char *choose = TEXT(pg, "choose the node whose data is right with %s; the other data is kept",
                               instance_command(pg, "promote", "NODE"));
 
@@ -99,10 +110,9 @@ static struct hf_error *candidacy_explain(const struct cluster *cluster, const s
                             copy_describe_doubt(pg, copy));
     case PROMOTION_UNRECOVERED:
         return hf_error_new(HF_REFUSED,
-                            "%s on %s is a restored backup, which may lack acknowledged commits\nhint: bring "
-                            "back %s, or stop the resource, finish the recovery with pg_ctl and run %s",
-                            pg->pgdata, pg->node, candidacy_best_copy(cluster),
-                            instance_command(pg, "promote", pg->node));
+                            "%s on %s is a restored backup, which may lack acknowledged commits\nhint: "
+                            "%s, or stop the resource, finish the recovery with pg_ctl and run %s",
+                            pg->pgdata, pg->node, advice, instance_command(pg, "promote", pg->node));
     case PROMOTION_UNPROVEN:
         return hf_error_new(HF_REFUSED, "%s, so it may lack acknowledged commits\nhint: %s",
                             copy_describe_doubt(pg, copy), wait);
@@ -205,7 +215,8 @@ struct hf_error *candidacy_check(const struct cluster *cluster, const struct cop
     }
     verdict = rules_promote(&candidate, &other);
     return verdict == PROMOTION_ALLOWED ? tablespaces_check(pg)
-                                        : candidacy_explain(cluster, copy, verdict, names[other]);
+                                        : candidacy_explain(cluster, copy, verdict, names[other],
+                                                            candidacy_advise(cluster, witnesses));
 }
 
 /* Each owner's token is higher than the previous one's, so consecutive tokens leave no room for another. */

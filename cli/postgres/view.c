@@ -16,6 +16,9 @@ static struct hf_error *view_choose(const xmlNode *cib, const char *id, char **c
     const xmlNode *first = cib_next_database(cib, NULL),
                   *primitive = cib_database(cib, id != NULL ? id : DATABASE_USUAL_ID);
 
+    if (first == NULL && strcmp(hf_xml_get_or(cib, "have-quorum", "1"), "0") == 0)
+        return hf_error_new(HF_NO_QUORUM,
+                            "this partition has no quorum, and knows of no PostgreSQL database");
     if (first == NULL)
         return hf_error_new(HF_REFUSED, "the cluster has no PostgreSQL database\nhint: create one with "
                                         "'holdfast configure postgres ADDRESS'");

@@ -55,6 +55,7 @@ overtaken() {
 }
 
 hints() {
+    local n
     story "the new primary is cut off during its promotion"
     as_postgres n2 "echo \"recovery_end_command = 'touch /tmp/ending; sleep 9'\" >>$data/postgresql.auto.conf" && signal_server n2 HUP
     hf n1 resource move db-clone n2 --for 20s >/dev/null 2>&1 &
@@ -74,6 +75,19 @@ hints() {
     within 30 "status points to the node with the data" prints 'trying to promote n1' hf n1 postgres status
     refute "it offers no loss of commits" prints 'accept the loss' hf n1 postgres status
     check "clear" hf n1 resource clear db-clone
+    serves n1 n2
+
+    story "the data of both nodes is replaced with a backup"
+    back_up n1 n1 && back_up n2 n1 && writes >/dev/null
+    check "stop" hf n1 --wait=60 resource stop db-clone
+    for n in n1 n2; do as_postgres $n "mv $data $data.current && mv $data.backup $data"; done
+    check "start" hf n1 resource start db-clone
+    within 30 "status asks for the newest data" prints 'put the newest data back' hf n1 postgres status
+    refute "neither node points to the other" prints 'bring back' hf n1 postgres status
+    check "stop" hf n1 --wait=60 resource stop db-clone
+    for n in n1 n2; do as_postgres $n "rm -r $data && mv $data.current $data"; done
+    check "start" hf n1 resource start db-clone
+    within 120 "the database recovers" hf n1 postgres switchover n1
     serves n1 n2
 
     story "the standby lacks the directory of a new tablespace"
