@@ -103,7 +103,13 @@ replay_is_paused() { sql "$2" 'select pg_wal_replay_pause()' && some_writes && p
 
 # --- work by hand: the manager may get in the way of pg_ctl ---
 
-primary_is_restarted() { pg_ctl_on "$1" restart; sleep 2 && some_writes && await 90 is_whole && regain_control "$(primary)"; }
+# A former primary that has run by hand after the failover may have commits of its own, so only an administrator may replace it.
+repair_former_primary() { # NODE
+    sleep 2 && some_writes && { await 20 is_whole || is_primary "$1" || reinitialize "$(primary)" "$1"; } &&
+        await 90 is_whole && regain_control "$(primary)"
+}
+
+primary_is_restarted() { pg_ctl_on "$1" restart; repair_former_primary "$1"; }
 standby_is_restarted() { pg_ctl_on "$2" restart; sleep 2 && some_writes; }
 standby_is_promoted() { pg_ctl_on "$2" promote; sleep 2 && some_writes; }
 
@@ -116,7 +122,7 @@ packages_are_upgraded() {
         sleep 1
         pg_ctl_on "$n" start
     done
-    sleep 2 && await 90 is_whole && regain_control "$(primary)"
+    repair_former_primary "$1"
 }
 
 maintenance() {
