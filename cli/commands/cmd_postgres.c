@@ -62,7 +62,7 @@ static struct hf_error *configure_await(struct session *session, const char *id)
     for (size_t i = 0; i < view.database->n_nodes && standby == NULL; i++)
         if (strcmp(view.database->nodes[i].node->name, local) != 0 && !view.database->nodes[i].node->standby)
             standby = hf_strdup(view.database->nodes[i].node->name);
-    error = postgres_view_await(&view, local, POSTGRES_PRIMARY, START_MS);
+    error = postgres_view_await(&view, local, POSTGRES_SERVED, START_MS);
     if (error == NULL && standby != NULL) {
         error = postgres_view_await(&view, standby, POSTGRES_STREAMING, FIRST_COPY_MS);
         if (hf_error_kind(error) == HF_TIMED_OUT && session->wait_ms < 0)

@@ -100,9 +100,9 @@ static bool view_has_reached(const struct status_database *database, const struc
 {
     if (node == NULL || database->primary == NULL)
         return false;
-    if (goal == POSTGRES_PRIMARY)
-        return node == database->primary &&
-               (status_database_problem(database, node, DATABASE_NOT_SERVING) == NULL ||
+    if (goal == POSTGRES_SERVED || goal == POSTGRES_PRIMARY)
+        return (goal == POSTGRES_SERVED || node == database->primary) &&
+               (status_database_problem(database, database->primary, DATABASE_NOT_SERVING) == NULL ||
                 view_primary_answers(database));
     if (node == database->primary) /* A failover has overtaken the command. */
         return true;
@@ -115,14 +115,15 @@ static bool view_has_reached(const struct status_database *database, const struc
 static struct hf_error *view_explain_delay(const struct status_database *database, const char *name,
                                            enum postgres_goal goal)
 {
-    static const char *const goals[] = {[POSTGRES_PRIMARY] = "the primary",
+    static const char *const goals[] = {[POSTGRES_SERVED] = "the primary",
+                                        [POSTGRES_PRIMARY] = "the primary",
                                         [POSTGRES_STREAMING] = "a working standby",
                                         [POSTGRES_SUCCESSOR] = "the synchronous standby"};
     const struct status_database_node *node = status_database_node(database, name);
     const char *problem = node == NULL
                               ? NULL
                               : status_database_problem(database, node,
-                                                        goal == POSTGRES_PRIMARY ? DATABASE_NOT_PROMOTABLE
+                                                        goal <= POSTGRES_PRIMARY ? DATABASE_NOT_PROMOTABLE
                                                                                  : DATABASE_NOT_REPLICATING);
     HF_CLEANUP(hf_freep) char *lines = problem != NULL ? hf_hint_on_own_line(problem) : NULL;
 

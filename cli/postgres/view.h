@@ -27,6 +27,7 @@ struct hf_error *postgres_view_need_primary(const struct postgres_view *view) HF
 struct hf_error *postgres_view_settle(struct postgres_view *view) HF_MUST_CHECK;
 
 enum postgres_goal {
+    POSTGRES_SERVED,    /* this node or any other is the primary, and accepts connections */
     POSTGRES_PRIMARY,   /* the node is the primary, and accepts connections */
     POSTGRES_STREAMING, /* the node streams, and some standby has every commit */
     POSTGRES_SUCCESSOR, /* the node has every commit */
