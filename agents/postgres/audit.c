@@ -93,6 +93,9 @@ struct hf_error *audit_check_files(struct sql *sql)
 {
     const char *obstacle = settings_find_obstacle(sql);
 
+    if (server_refuses_clients(sql))
+        return hf_error_new(HF_FAILED, "PostgreSQL on %s admits no client: %s\nhint: see %s", sql->pg->node,
+                            sql->refusal, sql->pg->logfile);
     if (obstacle == NULL)
         return NULL;
     return hf_error_new(

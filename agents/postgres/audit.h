@@ -4,7 +4,7 @@
 
 #include "agents/postgres/observation.h"
 
-/* Fails if the server could not work as a primary, because files are inaccessible. */
+/* Fails if the server could not work as a primary, because files are inaccessible or missing. */
 struct hf_error *audit_check_files(struct sql *sql) HF_MUST_CHECK;
 void audit_instance(struct observation *seen, bool is_standby);
 

@@ -117,9 +117,10 @@ static struct hf_error *candidacy_explain(const struct cluster *cluster, const s
         return hf_error_new(HF_REFUSED, "%s, so it may lack acknowledged commits\nhint: %s",
                             copy_describe_doubt(pg, copy), wait);
     case PROMOTION_NOT_GRANTED:
-        return hf_error_new(
-            HF_REFUSED, "%s was not the synchronous standby, so it may lack acknowledged commits\nhint: %s",
-            pg->node, wait);
+        return hf_error_new(HF_REFUSED,
+                            "%s was not the synchronous standby when the primary last ran, so it may lack "
+                            "acknowledged commits\nhint: %s",
+                            pg->node, wait);
     case PROMOTION_BELOW_FLOOR:
         return hf_error_new(
             HF_REFUSED,

@@ -24,7 +24,7 @@ enum {
     FRESH_MS = 15000,    /* a standby that has streamed this recently needs no witness */
     RECOVERY_MS = 15000, /* how long a server may serve no client if a standby could take over */
     BLIND_MS = 1000,     /* a single refused connection may be the beginning of a shutdown */
-    FULL_MS = 10000,     /* a query's temporary files fill a disk for a shorter time */
+    SICK_MS = 10000,     /* a query's temporary files fill a disk for a shorter time */
     ASK_MS = 3000,
     CHECKPOINT_DELAY_MS = 500,
     ARCHIVE_MS = 10000,
@@ -322,25 +322,35 @@ static struct hf_error *primary_accept_server(const struct cluster *cluster, con
     return NULL;
 }
 
-static struct hf_error *primary_check_disks(const struct cluster *cluster, const struct copy *copy,
-                                            const struct senders *senders)
+/* Returns a fault that affects clients although the server answers the agent, or NULL. */
+static const char *primary_find_sickness(const struct sql *sql)
+{
+    const char *full = disks_find_full(sql->pg);
+
+    if (full != NULL)
+        return TEXT(sql->pg, "the file system of %s is full\nhint: free some space", full);
+    return server_refuses_clients(sql) ? TEXT(sql->pg, "PostgreSQL admits no client: %s", sql->refusal)
+                                       : NULL;
+}
+
+/* A sick primary fails only if its standby would do better. */
+static struct hf_error *primary_check_service(const struct cluster *cluster, const struct copy *copy,
+                                              const struct sql *sql, const struct senders *senders)
 {
     const struct instance *pg = cluster->pg;
     const struct instance_node *successor = instance_find_node(pg, copy->record.successor);
-    const char *full = disks_find_full(pg);
-    int64_t full_ms = note_lasted_ms(pg, "full", full);
+    const char *sickness = primary_find_sickness(sql);
+    int64_t sick_ms = note_lasted_ms(pg, "sick", sickness != NULL ? "" : NULL);
     struct witness witnesses[INSTANCE_NODES_MAX];
 
     if (successor == NULL || !primary_is_replaceable(cluster, copy))
         return NULL;
     if (senders->stalled_ms > RECOVERY_MS)
         return hf_error_new(HF_FAILED, "PostgreSQL cannot write its WAL\nhint: check the disk");
-    if (full_ms < FULL_MS)
+    if (sickness == NULL || sick_ms < SICK_MS)
         return NULL;
     instance_warn(witness_hear(pg, successor->name, ASK_MS, witnesses));
-    return witnesses[successor - pg->nodes].has_room
-               ? hf_error_new(HF_FAILED, "the file system of %s is full\nhint: free some space", full)
-               : NULL;
+    return witnesses[successor - pg->nodes].can_serve ? hf_error_new(HF_FAILED, "%s", sickness) : NULL;
 }
 
 /* A running primary ignores these files, but they would make its data look like a standby's or a backup. */
@@ -400,7 +410,7 @@ struct hf_error *primary_monitor(const struct instance *pg, bool is_probe)
     if (!senders_read(&sql, &senders))
         return primary_monitor_blindly(&cluster, &copy, &sql, may_act);
     note_set(pg, "blind", NULL);
-    error = primary_check_disks(&cluster, &copy, &senders);
+    error = primary_check_service(&cluster, &copy, &sql, &senders);
     if (error != NULL)
         return error;
     senders_record(pg, &senders, &copy);

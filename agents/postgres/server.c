@@ -225,6 +225,11 @@ bool server_is_broken(const struct instance *pg)
     return false;
 }
 
+bool server_refuses_clients(const struct sql *sql)
+{
+    return sql->refusal != NULL && server_is_broken(sql->pg);
+}
+
 /* The server rejects an invalid value of `replication' before it reads any catalog. */
 PGPing server_ping(const struct sql *sql)
 {

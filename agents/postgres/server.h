@@ -31,6 +31,8 @@ const char *server_last_error(const struct instance *pg);
 struct sql server_connect(const struct instance *pg, int64_t limit_ms);
 /* Whether the server refuses connections because of a fault that will not pass by itself. */
 bool server_is_broken(const struct instance *pg);
+/* Whether that is so although this connection has succeeded, as one for replication may. */
+bool server_refuses_clients(const struct sql *sql);
 /* Tells why there is no connection.  PQPING_OK means that the server may still be serving other clients. */
 PGPing server_ping(const struct sql *sql);
 

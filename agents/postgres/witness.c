@@ -22,6 +22,8 @@ void witness_testify(const struct cluster *cluster, struct hf_buf *answer)
 
         if (replay_read(&sql, &replay) && replay.upstream != NULL && replay.has_own_name)
             database_answer_put(answer, "upstream", "%s", replay.upstream->name);
+        if (sql.connection != NULL && !server_refuses_clients(&sql) && disks_describe_shortage(pg) == NULL)
+            database_answer_put(answer, "can-serve", "1");
     }
     database_answer_put(answer, "recorded", "%d", copy.record.kind);
     database_answer_put(answer, "recorded-system", "%" PRIu64,
@@ -35,7 +37,6 @@ void witness_testify(const struct cluster *cluster, struct hf_buf *answer)
     database_answer_put(answer, "reached", "%s", MARK_FORMAT(copy.record.reached));
     database_answer_put(answer, "acknowledged", "%s", MARK_FORMAT(copy_acknowledged(pg, &copy)));
     database_answer_put(answer, "has-floor", "%d", cluster_floors_are_in(cluster, &copy.wal));
-    database_answer_put(answer, "has-room", "%d", disks_describe_shortage(pg) == NULL);
     database_answer_put(answer, "waived", "%d", waiver_exists(pg));
     database_answer_put(answer, "promoted", "%d", note_exists(pg, NOTE_PROMOTED));
     database_answer_put(answer, "streamed", "%d", server_is_noted(pg, NOTE_STREAMED));
@@ -68,7 +69,7 @@ static struct witness witness_parse(const struct instance *pg, const char *answe
         .reached = mark_parse(witness_text(pg, answer, "reached")),
         .acknowledged = mark_parse(witness_text(pg, answer, "acknowledged")),
         .has_floor = witness_number(pg, answer, "has-floor") != 0,
-        .has_room = witness_number(pg, answer, "has-room") != 0,
+        .can_serve = witness_number(pg, answer, "can-serve") != 0,
         .has_waived = witness_number(pg, answer, "waived") != 0,
         .is_promoted = witness_number(pg, answer, "promoted") != 0,
         .has_streamed = witness_number(pg, answer, "streamed") != 0,

@@ -19,7 +19,7 @@ struct witness {
     uint64_t fork; /* where that timeline begins */
     struct mark last, reached, acknowledged;
     bool has_floor;
-    bool has_room;   /* on its disks */
+    bool can_serve;  /* its standby admits clients, and has room on its disks */
     bool has_waived; /* waiver.h */
     bool is_promoted;
     bool has_streamed;    /* its running server has followed a primary */

@@ -140,6 +140,22 @@ replays() {
     serves n1 n2
 }
 
+preload() { as_postgres "$1" "sed -i /^session_preload/d $data/postgresql.auto.conf; echo \"session_preload_libraries = '$2'\" >>$data/postgresql.auto.conf" && signal_server "$1" HUP; } # NODE LIBRARY
+
+libraries() {
+    story "a primary whose sessions lack a library is replaced"
+    preload n1 missing
+    within 60 "n2 is the primary" is_primary n2
+    serves n2
+
+    story "such a standby is not promoted"
+    within 60 "status says so" prints 'n1 cannot be promoted' hf n2 postgres status
+    signal_server n2 KILL && sleep 2
+    serves n2
+    preload n1 ''
+    back_to_n1
+}
+
 set_promote_timeout() { # TIME
     on n1 sh -c "holdfast configure show db | sed -E 's/(op promote [^\\]*timeout=)[0-9]+s/\\1$1/' | holdfast --wait=60 configure load update -"
 }
