@@ -22,9 +22,14 @@ disks() {
     serves n1 n2
 
     story "the standby fails while its full disk keeps the configuration from changing"
-    lab disk n2 full
+    # Without new rows, the standby survives until then, and frees no space.
+    on client pkill -STOP -f lab-rows
+    sql n1 checkpoint && sleep 1 && sql n2 checkpoint && lab disk n2 full
     check "changes are refused" exhaust_reserve n1
+    check "the standby still has its grant" is_granted n1 n2
     signal_child n2 STOP walreceiver
+    on client pkill -CONT -f lab-rows
+    pkill -CONT -P "${writers[0]}" # nsenter has stopped together with its child
     within 30 "the standby waives its grant" on n2 test -e "$data.holdfast/grant-waived"
     check "clients write" writes
     check "the primary hangs" lab stop n1
