@@ -86,6 +86,10 @@ static struct hf_error *form_list_values(const struct crm_edit *edit, const stru
     HF_CLEANUP(hf_freep) char *found = NULL, *nodes = postgres_nodes_list(edit, form_value(form, "nodes"));
     struct hf_error *error = NULL;
 
+    if ((nodes == NULL || *nodes == '\0') && (old == NULL || form_value(form, "nodes") != NULL))
+        return hf_error_new(
+            HF_REFUSED, "the database would have no nodes\nhint: a new cluster lists its nodes once it has "
+                        "quorum; see 'holdfast status'");
     if (form_value(form, "nodes") != NULL)
         database_answer_put(values, "nodes", "%s", nodes);
     for (size_t i = 0; i < HF_ARRAY_LENGTH(parameters); i++) {

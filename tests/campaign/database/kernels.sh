@@ -18,7 +18,7 @@ run_kernel() { touch "$scratch/$1.kernel" && lab exec "$1" lab-kernel run; } # N
 boot() { lab on "$1" && run_kernel "$1"; }                                   # NODE
 
 install_node() { # NODE
-    on "$1" sh -ec "rm -rf /etc/systemd/system/*; lab-kernel prepare; lab-kernel disks; systemd-sysusers
+    on "$1" sh -ec "rm -rf /etc/systemd/system/*; lab-kernel prepare; lab-kernel disks >/dev/null; systemd-sysusers 2>/dev/null
         chown -R holdfast-arbiter: /etc/holdfast/lock-keys; sed -i '/^priority/d' /etc/holdfast/guard.conf
         systemctl -q enable holdfast-guard holdfastd"
 }
@@ -32,7 +32,8 @@ cluster_up() {
     local n
     lab up --nodes 2 --arbiter --no-start --token 5000 --lease 4000 --max-hold 20000 && lab start arb || return
     for n in n1 n2; do install_node $n && run_kernel $n || return; done
-    await 180 online n1 n1 n2 && loses_unsynced_writes n2 && first_database n1 && on n1 sync && adopt n1
+    await 180 online n1 n1 n2 && loses_unsynced_writes n2 && first_database n1 && on n1 sync &&
+        await 180 hf n1 configure show n2 && adopt n1
 }
 
 power_fails_in_rejoin() {

@@ -67,6 +67,7 @@ unknown() {
     check "the lab is up" lab up --nodes 2 --arbiter --disk 600 --lease 3000 --token 3000 --max-hold 10000
     check "a database on n1" first_database n1
     check "another on n2" first_database n2
+    check "an empty list of nodes is refused" says 'no nodes' adopt n2 nodes=,
     check "the setup refuses" says 'different databases' adopt n2
     on n1 ln -sf postgres "$bin/postmaster"
     check "n1 runs its server under the name that Red Hat uses" pg_ctl_on n1 start -p "$bin/postmaster"
