@@ -160,6 +160,18 @@ bool archive_inherited(struct sql *sql)
     return true;
 }
 
+void archive_restore_partial(const struct instance *pg)
+{
+    EACH_PATH (path, pg, instance_path(pg, "pg_wal/*.partial")) {
+        const char *segment = hf_arena_strndup(pg->arena, path, strlen(path) - strlen(".partial"));
+
+        if (files_exist(segment))
+            continue;
+        archive_mark(pg, files_name(segment), false);
+        instance_warn(files_copy(pg, path, segment));
+    }
+}
+
 /* A full disk is a common result of a failing archive, so the segments that no recovery needs are moved
  * rather than copied. */
 struct hf_error *archive_spool_pending(const struct instance *pg, const struct wal *wal, uint64_t fork)

@@ -16,6 +16,9 @@
  * again. */
 bool archive_inherited(struct sql *sql);
 
+/* A promotion renames the old timeline's last segment for the archive.  After two promotions in one segment,
+ * a standby needs it under its former name. */
+void archive_restore_partial(const struct instance *pg);
 /* Saves the segments before the fork that a former primary has not archived, because a rewind or a checkpoint
  * would remove them. */
 struct hf_error *archive_spool_pending(const struct instance *pg, const struct wal *wal,

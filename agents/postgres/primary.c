@@ -95,7 +95,11 @@ static struct hf_error *primary_promote_without_commands(struct sql *sql, struct
     *copy = copy_inspect(pg);
     if (error == NULL)
         error = replay_finish(sql, copy);
-    return error != NULL ? error : primary_request_promotion(sql, pg->timeout_ms);
+    if (error == NULL)
+        error = primary_request_promotion(sql, pg->timeout_ms);
+    if (error == NULL)
+        archive_restore_partial(pg);
+    return error;
 }
 
 /* A forced standby gets what it can from the archive, and does without WAL that it cannot replay. */

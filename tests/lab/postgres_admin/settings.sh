@@ -360,11 +360,17 @@ starts() {
 }
 
 hooks() {
-    local command
+    local command before
+    story "archiving is on"
+    check "set" hf n1 postgres set archive_mode=on archive_command=true
+    check "restart" hf n1 postgres restart
     for command in /missing 'sleep 300'; do
         story "recovery_end_command='$command' does not prevent a promotion"
         check "set" hf n1 postgres set recovery_end_command="$command"
+        before=$(inode n1)
         check "switchover" hf n1 postgres switchover
+        serves n2 n1
+        equal "the former primary needs no new copy" "$before" "$(inode n1)"
         check "reset" hf n1 postgres set recovery_end_command=DEFAULT
         back_to_n1
     done
