@@ -1,8 +1,11 @@
 /* audit.c - see audit.h. */
 #include "agents/postgres/audit.h"
 
+#include <errno.h>
+#include <fcntl.h>
 #include <inttypes.h>
 #include <locale.h>
+#include <unistd.h>
 
 #include "agents/postgres/disks.h"
 #include "agents/postgres/access.h"
@@ -41,6 +44,21 @@ static void audit_disks(struct observation *seen)
 
     if (shortage != NULL)
         PROBLEM(seen, DATABASE_DISK_FULL, "%s, so writes can fail", shortage);
+}
+
+/* Such a file is usually a copy of a configuration file that root has made. */
+static void audit_strangers(struct observation *seen)
+{
+    const struct instance *pg = seen->pg;
+
+    EACH_PATH (path, pg, TEXT(pg, "%s/*", pg->pgdata))
+        if (copy_is_data(path) && faccessat(AT_FDCWD, path, R_OK, AT_EACCESS) != 0 && errno == EACCES) {
+            PROBLEM(seen, DATABASE_CONFIG_ERROR,
+                    "the user %s cannot read %s on %s, so a rewind or a new copy can fail; hint: change its "
+                    "owner, or move it out of the data directory",
+                    pg->user, path, pg->node);
+            return;
+        }
 }
 
 static void audit_tablespaces(struct observation *seen, bool is_standby)
@@ -177,14 +195,13 @@ static void audit_shared_settings(struct observation *seen)
 {
     if (sql_run(
             seen->sql,
-            "SELECT string_agg(name || '=' || left(md5(value), 4), ' ' ORDER BY name) FROM ("
+            "SELECT string_agg(name || '=' || left(md5(value), 4), ' ' ORDER BY name, value) FROM ("
             "SELECT name, current_setting(name) FROM unnest('{archive_command, archive_mode, "
             "shared_preload_libraries, ssl, wal_level}'::text[]) AS name "
             "UNION ALL SELECT 'listen_addresses', (current_setting('listen_addresses') ~ "
             "'[*]|0.0.0.0')::text "
             "UNION ALL SELECT 'default_transaction_read_only', " FILES_SAY_READ_ONLY "::text "
-            "UNION ALL SELECT '" DATABASE_SLOTS_DIGEST
-            "', coalesce(string_agg(slot_name, ' ' ORDER BY slot_name), '') "
+            "UNION ALL SELECT '" DATABASE_SLOTS_DIGEST "', slot_name "
             "FROM pg_replication_slots AS slot WHERE NOT temporary AND to_json(slot)->>'failover' = 'true' "
             "AND to_json(slot)->>'invalidation_reason' IS NULL "
             "UNION ALL SELECT 'pg_hba.conf', coalesce(string_agg(rule, '' ORDER BY place), '') FROM ("
@@ -207,5 +224,6 @@ void audit_instance(struct observation *seen, bool is_standby)
     audit_permissions(seen, is_standby);
     audit_configuration(seen);
     audit_locales(seen);
+    audit_strangers(seen);
     audit_shared_settings(seen);
 }

@@ -2,6 +2,7 @@
 #include "agents/postgres/new_copy.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <inttypes.h>
 #include <sys/statvfs.h>
 #include <unistd.h>
@@ -88,6 +89,12 @@ static struct hf_error *area_check_movable(const struct instance *pg, const stru
     struct hf_error *error = files_make_directory(pg, annex, 0700);
     struct stat here, there;
 
+    /* Moving a directory changes its entry "..". */
+    EACH_PATH (path, pg, area_entries(pg, area))
+        if (error == NULL && copy_is_data(path) && lstat(path, &here) == 0 && S_ISDIR(here.st_mode) &&
+            faccessat(AT_FDCWD, path, W_OK, AT_EACCESS) != 0)
+            error = hf_error_new(HF_REFUSED, "the user %s cannot move %s\nhint: change its owner", pg->user,
+                                 path);
     if (error != NULL ||
         (stat(area->directory, &here) == 0 && stat(annex, &there) == 0 && here.st_dev == there.st_dev))
         return error;

@@ -160,7 +160,8 @@ static void observe_primary(struct observation *seen, const struct senders *send
 
 /* --- the instance --- */
 
-/* Leaves a row with the settings that need a restart, and "raised" or "lowered" if a limit is among them. */
+/* Leaves a row with the settings that need a restart, and "raised" or "lowered" if a limit is among them.
+ * The server treats the settings in a file that it cannot read as removed. */
 static void observe_pending(struct sql *sql)
 {
     sql_run(sql,
@@ -173,7 +174,8 @@ static void observe_pending(struct sql *sql)
             "WHERE CASE WHEN source = 'command line' THEN change <> 0 ELSE pending_restart AND name <> "
             "'data_directory' "
             "AND (source <> 'default' OR lower(name) IN (SELECT lower(file.name) FROM pg_file_settings AS "
-            "file)) END");
+            "file)) END AND %s",
+            settings_are_readable(sql->pg) ? "true" : "false");
 }
 
 static void observe_promoted(struct observation *seen)

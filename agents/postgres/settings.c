@@ -221,11 +221,16 @@ static bool settings_may(const char *path, int mode)
     return faccessat(AT_FDCWD, path, mode, AT_EACCESS) == 0 || errno == ENOENT;
 }
 
+bool settings_are_readable(const struct instance *pg)
+{
+    return settings_may(instance_path(pg, AUTO_CONF), R_OK);
+}
+
 const char *settings_find_obstacle(struct sql *sql)
 {
     const struct instance *pg = sql->pg;
 
-    if (!settings_may(instance_path(pg, AUTO_CONF), R_OK))
+    if (!settings_are_readable(pg))
         return TEXT(pg, "the user %s cannot read %s", pg->user, instance_path(pg, AUTO_CONF));
     EACH_PATH (path, pg, TEXT(pg, "%s{,/pg_wal,/global/pg_control}", pg->pgdata))
         if (!settings_may(path, W_OK))
@@ -251,12 +256,17 @@ static struct hf_error *settings_ask(const struct instance *pg, const char *name
                         assignment);
 }
 
-const char *settings_lookup(const struct instance *pg, const char *name)
+const char *settings_lookup_with(const struct instance *pg, const char *name, const char *assignment)
 {
     const char *output = "";
 
-    hf_error_free(settings_ask(pg, name, NULL, &output));
+    hf_error_free(settings_ask(pg, name, assignment, &output));
     return hf_arena_strndup(pg->arena, output, strcspn(output, "\n"));
+}
+
+const char *settings_lookup(const struct instance *pg, const char *name)
+{
+    return settings_lookup_with(pg, name, NULL);
 }
 
 struct hf_error *settings_check(const struct instance *pg, const char *assignment)

@@ -42,11 +42,15 @@ const char *settings_standby_names(const struct instance *pg, const char *awaite
 struct hf_error *settings_verify(struct sql *sql, const char *name, const char *value) HF_MUST_CHECK;
 /* Returns what would keep the agent from reconfiguring the running server, or NULL. */
 const char *settings_find_obstacle(struct sql *sql);
+/* Whether the server can read postgresql.auto.conf. */
+bool settings_are_readable(const struct instance *pg);
 /* Whether the agent controls this setting. */
 bool settings_is_reserved(const char *name);
 
 /* Returns the value that the server would start with, or "" if its configuration is invalid. */
 const char *settings_lookup(const struct instance *pg, const char *name);
+/* The same, as if the files also had the line NAME=VALUE. */
+const char *settings_lookup_with(const struct instance *pg, const char *name, const char *assignment);
 /* Checks that the server can read its configuration.  The assignment, NAME=VALUE, is checked too unless it is
  * NULL. */
 struct hf_error *settings_check(const struct instance *pg, const char *assignment) HF_MUST_CHECK;

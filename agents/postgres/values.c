@@ -2,10 +2,14 @@
 #include "agents/postgres/values.h"
 
 #include <fcntl.h>
+#include <inttypes.h>
 #include <strings.h>
 #include <unistd.h>
 
+#include "agents/postgres/files.h"
 #include "agents/postgres/server.h"
+
+enum { BLOCK_BYTES = 8192 };
 
 static bool breaks_replication(const struct instance *pg, const struct setting *setting)
 {
@@ -67,6 +71,34 @@ static struct hf_error *check_conflicts(const struct instance *pg, const struct 
     return NULL;
 }
 
+static uint64_t memory_size(const struct instance *pg, const char *label)
+{
+    const char *text = files_read(pg, "/proc/meminfo"), *line = text != NULL ? strstr(text, label) : NULL;
+
+    return line != NULL ? strtoull(line + strlen(label), NULL, 10) << 10 : 0;
+}
+
+/* The server needs more than its buffers, so this finds only the values that cannot work. */
+static struct hf_error *check_memory(const struct instance *pg, const struct setting *setting)
+{
+    const char *assignment = TEXT(pg, "%s=%s", setting->name, setting->value);
+    bool is_huge;
+    uint64_t needed, present;
+
+    if (strcasecmp(setting->name, "shared_buffers") != 0 && strcasecmp(setting->name, "huge_pages") != 0)
+        return NULL;
+    is_huge = same(settings_lookup_with(pg, "huge_pages", assignment), "on");
+    needed = strtoull(settings_lookup_with(pg, "shared_buffers", assignment), NULL, 10) * BLOCK_BYTES;
+    present =
+        is_huge ? memory_size(pg, "Hugetlb:") : memory_size(pg, "MemTotal:") + memory_size(pg, "SwapTotal:");
+    if (needed <= present || memory_size(pg, "MemTotal:") == 0)
+        return NULL;
+    return hf_error_new(HF_REFUSED,
+                        "%s needs at least %" PRIu64 " MB of %s, but the machine has %" PRIu64
+                        " MB, so the server would not start",
+                        assignment, needed >> 20, is_huge ? "huge pages" : "memory", present >> 20);
+}
+
 static bool is_readable(const struct instance *pg, const char *name)
 {
     return faccessat(AT_FDCWD, *name == '/' ? name : instance_path(pg, name), R_OK, AT_EACCESS) == 0;
@@ -120,6 +152,8 @@ struct hf_error *values_check(const struct instance *pg, const struct setting *s
     if (error == NULL && strcasecmp(setting->name, "unix_socket_directories") == 0)
         error = check_sockets(pg, setting->value);
     if (error == NULL)
+        error = check_memory(pg, setting);
+    if (error == NULL)
         error = check_conflicts(pg, setting);
     return error != NULL ? error : check_libraries(pg, setting);
 }
@@ -151,9 +185,13 @@ struct hf_error *values_check_client_rules(const struct instance *pg)
 
 struct hf_error *values_check_files(const struct instance *pg)
 {
-    static const char *const names[] = {
-        "hba_file",      "max_connections", "shared_preload_libraries", "unix_socket_directories",
-        "ssl_cert_file", "ssl_key_file"};
+    static const char *const names[] = {"hba_file",
+                                        "max_connections",
+                                        "shared_preload_libraries",
+                                        "unix_socket_directories",
+                                        "shared_buffers",
+                                        "ssl_cert_file",
+                                        "ssl_key_file"};
     bool has_ssl = same(settings_lookup(pg, "ssl"), "on");
     struct hf_error *error = settings_check(pg, NULL);
 

@@ -88,20 +88,20 @@ static void find_on_node(const struct status_database *database, const struct st
                            "holdfast postgres restart id=%s", database->id);
 }
 
-/* A setting that awaits a restart is reported as that. */
+/* A setting that awaits a restart is reported as that.  A standby may have more slots than the primary. */
 static void find_differences(const struct status_database *database,
                              const struct status_database_node *standby, struct findings *findings)
 {
     const struct status_database_node *primary = database->primary;
     const struct fact *own = facts_find(&standby->facts, FACT_DATABASE_SETTINGS, database->id, NULL),
                       *wanted = facts_find(&primary->facts, FACT_DATABASE_SETTINGS, database->id, NULL);
-    HF_CLEANUP(hf_freep) char *list = own != NULL && wanted != NULL ? hf_strdup(own->field[1]) : NULL;
+    HF_CLEANUP(hf_freep) char *list = own != NULL && wanted != NULL ? hf_strdup(wanted->field[1]) : NULL;
     HF_CLEANUP(hf_buf_free) struct hf_buf names = {0};
 
-    for (char *rest = list, *digest; wanted != NULL && (digest = strsep(&rest, " ")) != NULL;) {
-        const char *name = strstr(wanted->field[1], digest) == NULL ? strsep(&digest, "=") : NULL;
+    for (char *rest = list, *digest; own != NULL && (digest = strsep(&rest, " ")) != NULL;) {
+        const char *name = strstr(own->field[1], digest) == NULL ? strsep(&digest, "=") : NULL;
 
-        if (name != NULL && (primary->pending == NULL || strstr(primary->pending, name) == NULL) &&
+        if (name != NULL && strstr(hf_buf_text(&names), name) == NULL && (primary->pending == NULL || strstr(primary->pending, name) == NULL) &&
             (standby->pending == NULL || strstr(standby->pending, name) == NULL))
             hf_buf_printf(&names, "%s%s", names.length > 0 ? ", " : "", name);
     }

@@ -123,6 +123,8 @@ absences() {
     check "promote" hf n1 resource meta db delete target-role
     within 30 "it has the lock" on n2 test -e /tmp/promoted
     lab off n2 >/dev/null
+    within 60 "the cluster waits for it" reports n1 'fence confirm n2'
+    check "a forced promotion is not left pending" says 'still waiting for n2' hf n1 --force postgres promote n1
     within 60 "it is confirmed to be off" hf n1 --force fence confirm n2
     check "the former primary starts" hf n1 node online n1
     within 60 "it waits" reports n1 'n1 waits for n2'

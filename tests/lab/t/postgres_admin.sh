@@ -16,6 +16,8 @@
 . "$top/tests/lab/postgres_admin/archive.sh"
 # shellcheck source=tests/lab/postgres_admin/disks.sh
 . "$top/tests/lab/postgres_admin/disks.sh"
+# shellcheck source=tests/lab/postgres_admin/slips.sh
+. "$top/tests/lab/postgres_admin/slips.sh"
 
 started_before() { [ "$(sql "$1" "select pg_postmaster_start_time() < '$(sql "$2" 'select pg_postmaster_start_time()')'")" = t ]; } # NODE NODE
 is_healthy() { reports "$1" '^Health: healthy' || { hf "$1" status; false; }; }

@@ -79,6 +79,7 @@ exercise() {
     ((version < 17)) || within 120 "the former primary gets a copy of the slot" has_feed n2 n1
     within 30 "switchover" hf n1 postgres switchover
     ((version < 17)) || check "the slot has come along" sql n1 "select pg_drop_replication_slot('feed')"
+    ((version < 17)) || refute "its leftover copy is no risk" prints 'not synchronized' hf n1 postgres status
     serves n1 n2
 }
 

@@ -1,0 +1,37 @@
+# slips.sh - the parts of t/postgres_admin.sh about memory that is missing and files that belong to root; sourced.
+# shellcheck shell=bash disable=SC2154
+
+memory() {
+    story "more shared memory than the machine has"
+    check "is refused" says 'MB of memory' hf n1 postgres set shared_buffers=7TB
+
+    story "the same with ALTER SYSTEM on the standby"
+    sql n2 "alter system set shared_buffers = '7TB'" && signal_server n2 HUP
+    check "the restart stops there" says 'shared memory' hf n1 postgres restart
+    within 30 "status names the cause" prints 'shared memory' hf n1 postgres status
+    check "reset" hf n1 postgres set shared_buffers=DEFAULT
+    serves n1 n2
+}
+
+owners() {
+    story "root copies a file in the data directory"
+    on n1 cp "$data/pg_hba.conf" "$data/pg_hba.conf.bak"
+    within 30 "that is reported" reports n1 'cannot read .*pg_hba.conf.bak on n1'
+    on n1 rm "$data/pg_hba.conf.bak"
+
+    story "postgresql.auto.conf becomes unreadable"
+    check "set" hf n1 postgres set max_connections=110 shared_buffers=20MB
+    check "restart" hf n1 postgres restart
+    on n2 chown root "$data/postgresql.auto.conf" && signal_server n2 HUP
+    within 30 "that is reported" prints 'cannot read .*postgresql.auto.conf' hf n1 postgres status
+    refute "no restart is pending" prints 'max_connections|shared_buffers' hf n1 postgres status
+    on n2 chown postgres "$data/postgresql.auto.conf"
+    refute "  nor afterwards" prints 'max_connections|shared_buffers' hf n1 postgres status
+
+    story "root creates a directory in the standby's data directory"
+    on n2 mkdir "$data/saved"
+    check "a new copy is refused" says 'cannot move .*/saved' hf n1 --force postgres reinit n2
+    check "the old files are in place" on n2 test -e "$data/PG_VERSION" -a -e "$data/base"
+    on n2 rmdir "$data/saved"
+    serves n1 n2
+}
