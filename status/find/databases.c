@@ -101,7 +101,8 @@ static void find_differences(const struct status_database *database,
     for (char *rest = list, *digest; own != NULL && (digest = strsep(&rest, " ")) != NULL;) {
         const char *name = strstr(own->field[1], digest) == NULL ? strsep(&digest, "=") : NULL;
 
-        if (name != NULL && strstr(hf_buf_text(&names), name) == NULL && (primary->pending == NULL || strstr(primary->pending, name) == NULL) &&
+        if (name != NULL && strstr(hf_buf_text(&names), name) == NULL &&
+            (primary->pending == NULL || strstr(primary->pending, name) == NULL) &&
             (standby->pending == NULL || strstr(standby->pending, name) == NULL))
             hf_buf_printf(&names, "%s%s", names.length > 0 ? ", " : "", name);
     }
