@@ -37,40 +37,6 @@ struct sender *cib_apply_sender(struct cib_replica *replica, cib_member member)
     return sender;
 }
 
-static unsigned count_full(const struct cib_replica *replica)
-{
-    unsigned count = 0;
-
-    for (size_t i = 0; i < replica->n_peers; i++)
-        count += replica->peers[i].full;
-    return count;
-}
-
-const struct peer *cib_apply_blocked(const struct cib_replica *replica)
-{
-    if (count_full(replica) <= replica->spare)
-        return NULL;
-    for (size_t i = 0; i < replica->n_peers; i++)
-        if (replica->peers[i].full)
-            return &replica->peers[i];
-    return NULL;
-}
-
-/* The disks that are full need not have it, as long as the others are a quorum by themselves. */
-uint64_t cib_apply_everywhere(const struct cib_replica *replica)
-{
-    bool without_full = count_full(replica) <= replica->spare;
-    uint64_t least = UINT64_MAX;
-
-    for (size_t i = 0; i < replica->n_peers; i++) {
-        const struct peer *peer = &replica->peers[i];
-
-        if (peer->acked < least && !(peer->full && without_full))
-            least = peer->acked;
-    }
-    return least;
-}
-
 /* --- entries --- */
 
 static void push_unwritten(struct cib_replica *replica)
@@ -89,8 +55,10 @@ void cib_apply_entry(struct cib_replica *replica, bool written)
     replica->digests[replica->index % DIGEST_WINDOW] = cib_apply_digest(replica->document);
     if (replica->index - replica->digests_from >= DIGEST_WINDOW)
         replica->digests_from = replica->index - DIGEST_WINDOW + 1;
-    if (written)
-        push_unwritten(replica);
+    if (!written)
+        return;
+    push_unwritten(replica);
+    replica->progress.last_change = replica->index;
 }
 
 static void put_record(struct cib_replica *replica, enum cib_record_type type,
@@ -184,18 +152,13 @@ static struct hf_error *apply_status(struct cib_replica *replica, const struct c
 
 static struct hf_error *apply(struct cib_replica *replica, const struct cib_request *request)
 {
-    const struct peer *full;
-
     if (request->kind == CIB_REQUEST_STATUS)
         return apply_status(replica, request);
     if (!replica->quorate && (replica->broken & CIB_BROKEN_MINORITY) == 0)
         return hf_error_new(HF_NO_QUORUM,
                             "this partition has no quorum: the configuration cannot be changed");
-    full = cib_apply_blocked(replica);
-    if (full != NULL)
-        return hf_error_new(HF_REFUSED,
-                            "the disk of node %" PRIu32 " is full: the configuration cannot be changed",
-                            cib_member_node(full->member));
+    if (cib_disks_blocker(replica) != NULL)
+        return cib_disks_refusal(replica);
     return apply_change(replica, request);
 }
 
@@ -277,9 +240,9 @@ static void check_open(struct cib_replica *replica)
 {
     if (!replica->quorate || replica->blind || replica->open)
         return;
-    if (!replica->begun && (counts_at_once(replica) || cib_apply_everywhere(replica) >= replica->open_index))
+    if (!replica->begun && (counts_at_once(replica) || cib_disks_everywhere(replica) >= replica->open_index))
         begin_generation(replica);
-    replica->open = replica->begun && (cib_apply_everywhere(replica) >= replica->open_index ||
+    replica->open = replica->begun && (cib_disks_everywhere(replica) >= replica->open_index ||
                                        (replica->broken & CIB_BROKEN_NO_PROMISE) != 0);
     if (replica->open)
         cib_tell(replica, CIB_UPDATE_QUORUM)->quorate = true;
@@ -368,6 +331,8 @@ void cib_apply_ack(struct cib_replica *replica, cib_member sender, const struct 
         peer->since = peer->reported = 0;
     }
     peer->full = message->full;
+    if (sender == cib_dc(replica))
+        replica->kept = message->kept;
     check_open(replica);
 }
 
@@ -406,16 +371,16 @@ int64_t cib_apply_ack_at(const struct cib_replica *replica)
 
 void cib_say_ack(struct cib_replica *replica)
 {
-    uint64_t index = durable(replica);
+    uint64_t index = durable(replica), kept = cib_keeper_reach(replica);
     bool full = replica->disk_low || replica->disk_failed;
     struct cib_message message; /* large, and most steps send none */
 
     if (replica->phase != PHASE_ACTIVE || !replica->synced || replica->ack_flying || must_learn(replica))
         return;
     if (replica->said_any && (index == replica->said_index || replica->now < cib_apply_ack_at(replica)) &&
-        full == replica->said_full && replica->now < cib_watch_ping_at(replica))
+        full == replica->said_full && kept == replica->said_kept && replica->now < cib_watch_ping_at(replica))
         return;
-    message = (struct cib_message){.type = CIB_ACK, .tag = replica->tag, .index = index, .full = full};
+    message = (struct cib_message){.type = CIB_ACK, .tag = replica->tag, .index = index, .full = full, .kept = kept};
     if (message.index >= replica->digests_from)
         message.digest = replica->digests[message.index % DIGEST_WINDOW];
     else if (!replica->said_any && !message.full)
@@ -424,6 +389,7 @@ void cib_say_ack(struct cib_replica *replica)
     replica->said_index = message.index;
     replica->said_at = replica->now;
     replica->said_full = message.full;
+    replica->said_kept = kept;
     cib_multicast(replica, &message);
 }
 
@@ -455,6 +421,8 @@ static uint64_t persist(struct cib_replica *replica, struct hf_buf bytes, bool s
     update->ticket = ++replica->next_ticket;
     update->bytes = bytes;
     update->snapshot = snapshot;
+    if (bytes.length > 0)
+        cib_keeper_sent(replica, update->ticket);
     return update->ticket;
 }
 

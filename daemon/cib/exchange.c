@@ -120,6 +120,8 @@ static void begin(struct cib_replica *replica, uint64_t tag)
     replica->n_heard = 0;
     replica->quorate = replica->open = replica->learned = false;
     replica->spare = 0;
+    replica->kept = 0;
+    replica->progress = (struct keeper_progress){0};
     replica->agreed = replica->said_quorum = replica->said_any = replica->ack_flying = false;
     replica->resync_at = 0;
     hf_buf_free(&replica->state);

@@ -80,6 +80,8 @@ void cib_put_message(struct hf_buf *buf, const struct cib_message *message)
         hf_put_u64(buf, message->index);
         cib_put_digest(buf, message->digest);
         hf_put_u8(buf, message->full);
+        if (message->kept != 0)
+            hf_put_u64(buf, message->kept);
         return;
     case CIB_QUORUM:
         hf_put_u8(buf, message->quorate && message->blind ? QUORATE_BLIND : message->quorate);
@@ -133,6 +135,7 @@ static void get_body(struct hf_reader *reader, struct cib_message *message)
         message->index = hf_get_u64(reader);
         message->digest = cib_get_digest(reader);
         message->full = hf_get_u8(reader) != 0;
+        message->kept = hf_reader_done(reader) ? 0 : hf_get_u64(reader);
         return;
     case CIB_QUORUM: {
         uint8_t quorate = hf_get_u8(reader);

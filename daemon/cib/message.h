@@ -67,6 +67,7 @@ struct cib_message {
     uint64_t index;
     struct cib_digest digest;
     bool full;
+    uint64_t kept; /* the keeper has the entries up to this one; 0: it does not stand in for a disk */
     /* QUORUM */
     bool quorate, blind;
     uint32_t term;

@@ -38,11 +38,11 @@ static bool is_mark(cib_member entry)
     return entry >> (RELEASE_PARTS * RELEASE_BITS) == 1;
 }
 
-bool cib_release_is_announced(const struct cib_hello *hello)
+bool cib_release_is_at_least(const struct cib_hello *hello, const char *version)
 {
     for (size_t i = 0; i < hello->seniority.count; i++)
         if (is_mark(hello->seniority.list[i]))
-            return true;
+            return hello->seniority.list[i] >= cib_release_mark(version);
     return false;
 }
 

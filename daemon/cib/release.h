@@ -11,7 +11,7 @@
 cib_member cib_release_mark(const char *version);
 /* Writes the version of the member that sent this HELLO. */
 void cib_release_of(const struct cib_hello *hello, char version[CIB_RELEASE_TEXT]);
-/* Whether the sender runs version 0.3.0 or later. */
-bool cib_release_is_announced(const struct cib_hello *hello);
+/* Whether the sender runs this version, which must be 0.3.0 or later, or a newer one. */
+bool cib_release_is_at_least(const struct cib_hello *hello, const char *version);
 
 #endif

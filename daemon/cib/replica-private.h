@@ -3,6 +3,7 @@
  * replica.c   events, timers, the public face
  * exchange.c  views, HELLO, who wins, seniority, state transfer
  * apply.c     what is delivered in agreed order: requests, quorum, acknowledgements; the disk
+ * full_disks.c  whose acknowledgements count while disks are full
  * watch.c     who has been silent for how long
  * request.c   the local clients' requests on their way out and their answers */
 #ifndef CIB_REPLICA_PRIVATE_H
@@ -84,6 +85,13 @@ struct delayed {
     struct hf_buf bytes;
 };
 
+/* Translates the keeper's tickets into entries.  Remembering two writes is enough to make progress. */
+struct keeper_progress {
+    struct unwritten awaited, latest; /* ticket 0: none */
+    uint64_t stored;                  /* the keeper has the entries up to this one; 0: it is not available */
+    uint64_t last_change;             /* the last entry that must be stored */
+};
+
 struct cib_replica {
     cib_member self;
     char *node_name;
@@ -162,7 +170,9 @@ struct cib_replica {
     uint64_t probe_ticket; /* of the last probe */
 
     /* acknowledging */
-    uint64_t said_index;
+    uint64_t kept; /* from the DC's last ACK */
+    struct keeper_progress progress;
+    uint64_t said_index, said_kept;
     bool said_full, ack_flying, said_any;
     int64_t said_at;
     uint64_t n_results; /* so many of the last entries need no prompt acknowledgement */
@@ -201,13 +211,22 @@ static inline cib_member cib_dc(const struct cib_replica *replica)
     return replica->phase == PHASE_ACTIVE && replica->seniority.count > 0 ? replica->seniority.list[0] : 0;
 }
 
+/* full_disks.c */
+/* The last entry that is in all places that must have it. */
+uint64_t cib_disks_everywhere(const struct cib_replica *replica);
+/* A member whose full disk prevents changes, or NULL; and the error that says so, or NULL. */
+const struct peer *cib_disks_blocker(const struct cib_replica *replica);
+struct hf_error *cib_disks_refusal(const struct cib_replica *replica);
+/* The write with this ticket covers all entries so far. */
+void cib_keeper_sent(struct cib_replica *replica, uint64_t ticket);
+/* As CIB_EVENT_KEPT. */
+void cib_keeper_stored(struct cib_replica *replica, uint64_t ticket);
+/* What this member's ACK says about the keeper. */
+uint64_t cib_keeper_reach(const struct cib_replica *replica);
+
 /* apply.c */
 void cib_apply_request(struct cib_replica *replica, cib_member sender, const struct cib_request *request);
 void cib_apply_quorum(struct cib_replica *replica, cib_member sender, const struct cib_message *message);
-/* A member with a full disk, if there are so many that the others may not go on without theirs; or NULL. */
-const struct peer *cib_apply_blocked(const struct cib_replica *replica);
-/* What every member has that must have it. */
-uint64_t cib_apply_everywhere(const struct cib_replica *replica);
 void cib_apply_ack(struct cib_replica *replica, cib_member sender, const struct cib_message *message);
 /* One more entry: remembers its digest; written: it must reach the disk first. */
 void cib_apply_entry(struct cib_replica *replica, bool written);

@@ -250,6 +250,9 @@ static void handle(struct cib_replica *replica, const struct cib_event *event)
     case CIB_EVENT_PERSIST_FAILED:
         cib_disk_failed(replica, event->ticket);
         return;
+    case CIB_EVENT_KEPT:
+        cib_keeper_stored(replica, event->ticket);
+        return;
     case CIB_EVENT_LEARN:
         cib_exchange_learn(replica, event->saved);
         return;
@@ -393,5 +396,5 @@ bool cib_replica_idle(const struct cib_replica *replica)
     for (size_t i = 0; i < replica->n_peers; i++)
         if (!replica->peers[i].in_sync)
             return false;
-    return cib_apply_everywhere(replica) >= replica->index;
+    return cib_disks_everywhere(replica) >= replica->index;
 }

@@ -65,6 +65,7 @@ enum cib_event_type {
     CIB_EVENT_STATUS,         /* a status update of this node's: client (0: wants no answer), bytes */
     CIB_EVENT_PERSISTED,      /* everything up to ticket is on disk: ticket, low */
     CIB_EVENT_PERSIST_FAILED, /* ticket and what follows it is not: ticket, text */
+    CIB_EVENT_KEPT,           /* the keeper has everything up to ticket; 0: it is not written any more */
     CIB_EVENT_LEARN,          /* a keeper outside of the group has this: saved; the DC takes over what is newer
                                * than its own, and puts a snapshot on disk in any case */
     CIB_EVENT_EXPEL,          /* treat member as gone although the group still lists it: member */
@@ -100,7 +101,7 @@ struct cib_event {
     const char *origin, *user; /* CHANGE: may be NULL */
     int64_t time;              /* CHANGE: seconds since 1970 */
 
-    uint64_t ticket;  /* PERSISTED, PERSIST_FAILED */
+    uint64_t ticket;  /* PERSISTED, PERSIST_FAILED, KEPT */
     bool low;         /* PERSISTED: as cib_store_append() said */
     const char *text; /* PERSIST_FAILED: why */
 
@@ -188,6 +189,8 @@ bool cib_replica_member_release(const struct cib_replica *replica, cib_member me
                                 char version[CIB_RELEASE_TEXT]);
 /* For how long, ms, a member is quiet after it has spoken; 0 in a small group. */
 int64_t cib_replica_pause(const struct cib_replica *replica);
+/* Whether this member is the DC, and needs the keeper to stand in for full disks. */
+bool cib_replica_wants_keeper(const struct cib_replica *replica);
 bool cib_replica_in_sync(const struct cib_replica *replica);
 /* Whether the group of this view has agreed on quorum yet: until then nothing can be concluded from it. */
 bool cib_replica_agreed(const struct cib_replica *replica);

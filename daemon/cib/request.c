@@ -152,7 +152,7 @@ void cib_request_settle(struct cib_replica *replica)
 
     if (replica->phase != PHASE_ACTIVE || !replica->synced || list_length(&replica->waiting) == 0)
         return;
-    all = cib_apply_everywhere(replica);
+    all = cib_disks_everywhere(replica);
     judge(replica, &replica->waiting, everybody_has, &all);
 }
 
@@ -193,11 +193,7 @@ static struct hf_error *check_change(const struct cib_replica *replica, size_t l
     if (no && (replica->broken & CIB_BROKEN_MINORITY) == 0)
         return hf_error_new(HF_NO_QUORUM,
                             "this partition has no quorum: the configuration cannot be changed");
-    if (replica->phase == PHASE_ACTIVE && cib_apply_blocked(replica) != NULL)
-        return hf_error_new(HF_REFUSED,
-                            "the disk of node %" PRIu32 " is full: the configuration cannot be changed",
-                            cib_member_node(cib_apply_blocked(replica)->member));
-    return NULL;
+    return replica->phase == PHASE_ACTIVE ? cib_disks_refusal(replica) : NULL;
 }
 
 void cib_request_submit(struct cib_replica *replica, const struct cib_event *event)
@@ -240,7 +236,7 @@ static bool may_send(const struct cib_replica *replica, enum cib_request_kind ki
 {
     if (kind == CIB_REQUEST_STATUS || (replica->broken & CIB_BROKEN_MINORITY) != 0)
         return true;
-    return replica->open && replica->local_quorum != CIB_QUORUM_NO && cib_apply_blocked(replica) == NULL;
+    return replica->open && replica->local_quorum != CIB_QUORUM_NO && cib_disks_blocker(replica) == NULL;
 }
 
 static bool is_large(const struct request *request)
@@ -391,7 +387,7 @@ void cib_request_recall(struct cib_replica *replica)
 /* A change that is made as a machine dies outlasts the next ring, unless it is known not to be taken. */
 static int64_t patience(const struct cib_replica *replica, const struct request *request)
 {
-    bool hopeless = (replica->agreed && (!replica->quorate || replica->blind)) || cib_apply_blocked(replica) != NULL;
+    bool hopeless = (replica->agreed && (!replica->quorate || replica->blind)) || cib_disks_blocker(replica) != NULL;
 
     return replica->ack_limit + (request->kind == CIB_REQUEST_CHANGE && !hopeless ? RING_MS : 0);
 }
@@ -410,7 +406,7 @@ static bool is_late(const struct cib_replica *replica, const struct request *req
 static bool is_stale(const struct cib_replica *replica, const struct request *request, const void *context,
                      struct hf_error **error)
 {
-    const struct peer *full = cib_apply_blocked(replica);
+    const struct peer *full = cib_disks_blocker(replica);
 
     if (request->client == 0 || !is_late(replica, request))
         return false; /* the node's own status: as soon as it can be */
@@ -443,7 +439,7 @@ static int64_t overdue_at(const struct cib_replica *replica, const struct reques
     int64_t soonest = request->submitted + replica->ack_limit;
     int64_t at = request->submitted + BUSY_LIMITS * replica->ack_limit;
 
-    if (cib_apply_blocked(replica) != NULL)
+    if (cib_disks_blocker(replica) != NULL)
         return soonest;
     for (size_t i = 0; i < replica->n_peers; i++) {
         const struct peer *peer = &replica->peers[i];

@@ -25,7 +25,7 @@ void cib_watch_scale(struct cib_replica *replica)
     replica->ack_limit = replica->least_limit * (int64_t)(1 + more);
     replica->confirms_late = replica->n_peers > SMALL_GROUP;
     for (size_t i = 0; i < replica->n_peers; i++)
-        if (!cib_release_is_announced(&replica->peers[i].hello))
+        if (!cib_release_is_at_least(&replica->peers[i].hello, "0.3.0"))
             replica->confirms_late = false; /* It waits for them. */
 }
 

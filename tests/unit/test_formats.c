@@ -172,10 +172,26 @@ static void frames_of_the_lock_protocol(void **state)
     assert_int_equal(frame_summand(frame_hash("cluster"), 7, true), UINT64_C(0xe34a087335049059));
 }
 
+/* An ACK of entry 5 by a DC whose disk is full, and whose keeper has entry 7. */
+static void an_ack_reports_on_the_keeper(void **state)
+{
+    static const uint8_t body[] = {0, 0, 0, 0, 0, 0, 0, 5, [24] = 1, 0, 0, 0, 0, 0, 0, 0, 7};
+    HF_CLEANUP(hf_buf_free) struct hf_buf bytes = {0};
+    struct cib_message ack = {.type = CIB_ACK, .index = 5, .full = true, .kept = 7};
+
+    cib_put_message(&bytes, &ack);
+    assert_memory_equal(bytes.data + bytes.length - sizeof(body), body, sizeof(body));
+    assert_null(cib_get_message(bytes.data, bytes.length, &ack));
+    assert_int_equal(ack.kept, 7);
+    assert_null(cib_get_message(bytes.data, bytes.length - sizeof(ack.kept), &ack));
+    assert_int_equal(ack.kept, 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_joiner_takes_a_deflated_state),
+        cmocka_unit_test(an_ack_reports_on_the_keeper),
         cmocka_unit_test(a_hello_tells_the_version),
         cmocka_unit_test(quorum_may_be_blind),
         cmocka_unit_test(messages_of_nodes),

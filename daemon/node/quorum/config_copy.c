@@ -7,9 +7,9 @@
  * stored it.  Opening the copy revokes the previous writer, so a node that has unknowingly lost the lock
  * cannot acknowledge anything.
  *
- * While no node is missing, changes do not wait for the servers.  They are copied a little later, to survive
- * the loss of one more disk.  Lock servers of version 0.1.0 store no copy; with them, the cluster works as
- * that version did. */
+ * While no node is missing, changes do not wait for the servers, unless they stand in for a full disk
+ * (daemon/cib/full_disks.c).  Changes are copied a little later, to survive the loss of one more disk.  Lock
+ * servers of version 0.1.0 store no copy; with them, the cluster works as that version did. */
 #include "daemon/node/quorum/private.h"
 
 #include "proto/lock/term.h"
@@ -40,6 +40,7 @@ struct copies {
     uint64_t stored;        /* last ticket on the local disk */
     uint64_t kept;          /* last ticket on the servers */
     uint64_t told;          /* last ticket reported to the replica */
+    uint64_t told_kept;     /* likewise, of those on the servers; 0 while the copy is not being written */
     uint64_t whole;         /* ticket of the last snapshot sent; 0: none since the opening */
     size_t size, grown;     /* bytes of that snapshot, and of the changes since */
     bool low, told_low;     /* the disk's low-space flag: latest, and last reported */
@@ -180,6 +181,18 @@ static void tell_stored(struct node *node)
     node_replica_step(node, &event);
 }
 
+static void tell_kept(struct node *node)
+{
+    struct copies *copies = node->quorum->copies;
+    struct cib_event event = {.type = CIB_EVENT_KEPT,
+                              .ticket = copies->state == COPY_OPEN && copies->based ? copies->kept : 0};
+
+    if (event.ticket == copies->told_kept)
+        return;
+    copies->told_kept = event.ticket;
+    node_replica_step(node, &event);
+}
+
 void copies_stored(struct node *node, uint64_t ticket, bool low)
 {
     node->quorum->copies->stored = ticket;
@@ -300,7 +313,7 @@ static void put_whole(struct node *node)
 static void keep_open(struct node *node, uint32_t term)
 {
     struct copies *copies = node->quorum->copies;
-    bool needed = is_needed(node);
+    bool needed = is_needed(node) || cib_replica_wants_keeper(node->replica);
 
     if (copies->again_at <= node->now)
         copies->again_at = 0; /* even if there is nothing left to retry */
@@ -331,6 +344,7 @@ void copies_settle(struct node *node)
     else
         node->quorum->copies->again_at = node->quorum->copies->behind_at = 0;
     tell_stored(node);
+    tell_kept(node);
 }
 
 struct hf_error *copies_accept_loss(struct node *node)
