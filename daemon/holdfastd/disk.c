@@ -12,7 +12,7 @@
 enum job_kind { JOB_APPEND, JOB_SNAPSHOT, JOB_QUERY, JOB_PROBE, JOB_GIVE_UP };
 
 /* A disk may break while nothing is changed; who asks for the state of the cluster is to hear of it. */
-enum { PROBE_MS = 30000 };
+enum { PROBE_MS = 30000, PROBE_AGAIN_MS = 1000 /* after a failure */ };
 
 struct job {
     struct hf_job head;
@@ -237,7 +237,8 @@ static void tell(void *context, struct hf_job *head)
     if (job->kind != JOB_QUERY)
         note_health(disk, job);
     if (job->kind == JOB_PROBE)
-        qb_loop_timer_add(disk->loop, QB_LOOP_LOW, PROBE_MS * UINT64_C(1000000), disk, on_timer, &disk->timer);
+        qb_loop_timer_add(disk->loop, QB_LOOP_LOW, (disk->probe_ill ? PROBE_AGAIN_MS : PROBE_MS) * UINT64_C(1000000),
+                          disk, on_timer, &disk->timer);
     else if (job->kind == JOB_QUERY)
         disk->on.answered(disk->on.context, job->client, job->given_up, hf_buf_text(&job->bytes), job->error);
     else if (job->error != NULL)
