@@ -159,6 +159,8 @@ const char *server_last_error(const struct instance *pg)
         else if (found != NULL && strstr(found, "the database system is") == NULL &&
                  strstr(found, "terminating") == NULL)
             last = TEXT(pg, "%s", found + strlen("FATAL:  "));
+        else if (strncmp(line, "postgres: ", strlen("postgres: ")) == 0) /* from before the log is set up */
+            last = TEXT(pg, "%s", line + strlen("postgres: "));
     }
     return last;
 }

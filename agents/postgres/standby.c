@@ -242,7 +242,7 @@ static struct hf_error *standby_seek_primary(const struct instance *pg, struct c
     /* A primary may be running without holdfastd, with commits that wait for this node. */
     if (rejoin_finds_same_primary(&cluster, copy, &former) && !witnesses[former.node - pg->nodes].is_present)
         return follow_primary(pg, copy, &former);
-    return hf_error_new(HF_FAILED, "%s finds no primary", pg->node);
+    return hf_error_new(HF_FAILED, "%s is looking for the primary", pg->node);
 }
 
 void standby_work(const struct instance *pg)

@@ -45,29 +45,40 @@ static struct hf_error *check_libraries(const struct instance *pg, const struct 
     return hf_error_wrap(error, "%s", setting->name);
 }
 
+/* The connections that are left for ordinary users after the next start, without the named reservation. */
+#define UNRESERVED_WITHOUT(name)                                                                             \
+    "(SELECT sum(CASE name WHEN 'max_connections' THEN 1 ELSE -1 END * coalesce((SELECT file.setting FROM "  \
+    "pg_file_settings AS file WHERE lower(file.name) = pg_settings.name ORDER BY seqno DESC LIMIT 1), "      \
+    "setting)::int) "                                                                                        \
+    "FROM pg_settings WHERE name ~ '^max_connections$|reserved_connections$' AND name <> '" name "')"
+
 /* The server finds these conflicts only when it starts.  The conditions compare the new value. */
 static struct hf_error *check_conflicts(const struct instance *pg, const struct setting *setting)
 {
     static const struct {
-        const char *name, *condition, *needed;
+        const char *name, *condition, *fault;
     } conflicts[] = {
         {"max_connections",
          "::int <= (SELECT sum(setting::int) FROM pg_settings WHERE name LIKE '%reserved_connections')",
-         "the reserved connections"},
+         "too low for the reserved connections"},
+        {"reserved_connections", "::int >= " UNRESERVED_WITHOUT("reserved_connections"),
+         "too high for max_connections"},
+        {"superuser_reserved_connections", "::int >= " UNRESERVED_WITHOUT("superuser_reserved_connections"),
+         "too high for max_connections"},
         {"max_prepared_transactions", "::int < (SELECT count(*) FROM pg_prepared_xacts)",
-         "the prepared transactions"},
+         "too low for the prepared transactions"},
         {"max_replication_slots", "::int < (SELECT count(*) FROM pg_replication_slots)",
-         "the existing slots"},
+         "too low for the existing slots"},
         {"wal_level", " NOT ILIKE 'logical' AND 'logical' IN (SELECT slot_type FROM pg_replication_slots)",
-         "the logical slots"},
+         "too low for the logical slots"},
     };
     HF_CLEANUP(sql_close) struct sql sql = server_connect(pg, SQL_SHORT_MS);
 
     for (size_t i = 0; i < HF_ARRAY_LENGTH(conflicts); i++)
         if (strcasecmp(setting->name, conflicts[i].name) == 0 &&
             SQL_HOLDS(&sql, "SELECT %s%s", sql_literal(&sql, setting->value), conflicts[i].condition))
-            return hf_error_new(HF_REFUSED, "%s=%s is too low for %s, so the server would not start",
-                                setting->name, setting->value, conflicts[i].needed);
+            return hf_error_new(HF_REFUSED, "%s=%s is %s, so the server would not start", setting->name,
+                                setting->value, conflicts[i].fault);
     return NULL;
 }
 

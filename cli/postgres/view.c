@@ -14,7 +14,7 @@ enum { POLL_MS = 300, GRANT_MS = 6000 };
 static struct hf_error *view_choose(const xmlNode *cib, const char *id, char **chosen)
 {
     const xmlNode *first = cib_next_database(cib, NULL),
-                  *primitive = cib_database(cib, id != NULL ? id : DATABASE_USUAL_ID);
+                  *primitive = id != NULL ? cib_database(cib, id) : NULL;
 
     if (first == NULL && strcmp(hf_xml_get_or(cib, "have-quorum", "1"), "0") == 0)
         return hf_error_new(HF_NO_QUORUM,

@@ -24,10 +24,15 @@ commands() {
         check "pgdata=$slip is refused" says 'same directory' hf n1 configure postgres 10.77.0.101/24 id=second port=5433 pgdata="$slip"
     done
     check "the same address is refused" says 'its own address' hf n1 configure postgres "$vip/24" id=second port=5433 pgdata="$data.second"
+    check "one that is stopped" hf n1 configure primitive second ocf:holdfast:postgres params pgdata="$data.second" port=5433 \
+        nodes=n1 meta target-role=Stopped
+    check "commands then need an id" says 'several databases' hf n1 postgres switchover
+    check "it is deleted" hf n1 --wait=30 configure delete second
 
     story "settings"
     check "an unknown name is refused" says unrecognized hf n1 postgres set wrok_mem=8MB
     check "an invalid value is refused" says 'invalid value' hf n1 postgres set work_mem=much
+    check "too many reserved connections are refused" says 'too high' hf n1 postgres set superuser_reserved_connections=100
     check "a conflict is refused" says 'would not start' hf n1 postgres set max_connections=3
     check "a missing file is refused" says 'cannot read' hf n1 postgres set ssl_cert_file=missing
     check "a missing directory is refused" says 'cannot create a socket' hf n1 postgres set 'unix_socket_directories=/tmp, /missing'
