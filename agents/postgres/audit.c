@@ -93,18 +93,19 @@ static void audit_durability(struct observation *seen)
 {
     struct sql *sql = seen->sql;
 
-    sql_run(sql, "SELECT setting FROM ("
+    sql_run(sql, "SELECT string_agg(DISTINCT setting, ' and ') FROM ("
                  "SELECT 'fsync=' || current_setting('fsync') "
                  "UNION ALL SELECT 'synchronous_commit=' || current_setting('synchronous_commit') "
                  "UNION ALL (SELECT 'synchronous_commit=' || setting FROM pg_file_settings WHERE lower(name) "
                  "= 'synchronous_commit' ORDER BY seqno DESC LIMIT 1) "
                  "UNION ALL SELECT unnest(setconfig) || ' for a role or database' FROM pg_db_role_setting) "
                  "AS settings (setting) "
-                 "WHERE setting ~* '^(fsync|synchronous_commit)=(off|false|no|0|local|remote_write)'");
+                 "WHERE setting ~* '^(fsync|synchronous_commit)=(off|false|no|0|local|remote_write)' HAVING "
+                 "count(*) > 0");
     if (sql_count(sql) > 0)
         PROBLEM(seen, DATABASE_UNSAFE_SETTING,
-                "%s has %s, so a failure can lose acknowledged commits; hint: set it to on", seen->pg->node,
-                sql_text(sql, 0, 0));
+                "%s has %s, so a failure can lose acknowledged commits; hint: use the value on",
+                seen->pg->node, sql_text(sql, 0, 0));
 }
 
 struct hf_error *audit_check_files(struct sql *sql)

@@ -9,6 +9,7 @@
 #include "agents/postgres/files.h"
 #include "agents/postgres/notes.h"
 #include "agents/postgres/replay.h"
+#include "agents/postgres/reads.h"
 #include "agents/postgres/senders.h"
 #include "agents/postgres/server.h"
 #include "agents/postgres/settings.h"
@@ -100,6 +101,10 @@ static void observe_service(struct observation *seen, const struct senders *send
             pg->node);
     else if (senders->stalled_ms >= WAIT_MS)
         PROBLEM(seen, DATABASE_NOT_SERVING, "the primary on %s cannot write its WAL; hint: check its disk",
+                pg->node);
+    else if (reads_are_stuck(sql))
+        PROBLEM(seen, DATABASE_NOT_SERVING,
+                "the primary on %s cannot read its data files; hint: check its disk and its I/O workers",
                 pg->node);
     else if (disks_find_full(pg) != NULL)
         PROBLEM(seen, DATABASE_NOT_SERVING, "no table can grow on the primary %s, because its disk is full",

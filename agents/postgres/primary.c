@@ -14,6 +14,7 @@
 #include "agents/postgres/job.h"
 #include "agents/postgres/launch.h"
 #include "agents/postgres/notes.h"
+#include "agents/postgres/reads.h"
 #include "agents/postgres/replay.h"
 #include "agents/postgres/server.h"
 #include "agents/postgres/settings.h"
@@ -327,19 +328,21 @@ static struct hf_error *primary_accept_server(const struct cluster *cluster, con
 }
 
 /* Returns a fault that affects clients although the server answers the agent, or NULL. */
-static const char *primary_find_sickness(const struct sql *sql)
+static const char *primary_find_sickness(struct sql *sql)
 {
     const char *full = disks_find_full(sql->pg);
 
     if (full != NULL)
         return TEXT(sql->pg, "the file system of %s is full\nhint: free some space", full);
+    if (reads_are_stuck(sql))
+        return "PostgreSQL cannot read its data files\nhint: check the disk and the I/O workers";
     return server_refuses_clients(sql) ? TEXT(sql->pg, "PostgreSQL admits no client: %s", sql->refusal)
                                        : NULL;
 }
 
 /* A sick primary fails only if its standby would do better. */
 static struct hf_error *primary_check_service(const struct cluster *cluster, const struct copy *copy,
-                                              const struct sql *sql, const struct senders *senders)
+                                              struct sql *sql, const struct senders *senders)
 {
     const struct instance *pg = cluster->pg;
     const struct instance_node *successor = instance_find_node(pg, copy->record.successor);

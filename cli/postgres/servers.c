@@ -71,6 +71,7 @@ struct hf_error *postgres_set(struct postgres_view *view, int count, char **word
     HF_CLEANUP(hf_buf_free) struct hf_buf lines = {0}, checked = {0}, changed = {0};
     struct hf_error *error = set_read(count, words, &lines);
     const struct status_database_node *pending;
+    const struct finding *unsafe;
 
     if (error == NULL)
         error = set_ask_all(view, "check", lines.data, &checked);
@@ -83,6 +84,9 @@ struct hf_error *postgres_set(struct postgres_view *view, int count, char **word
                        hf_buf_text(&changed));
     if (error != NULL)
         return error;
+    unsafe = findings_find(&view->snapshot.report->findings, FINDING_DATABASE_UNSAFE_SETTING, view->id, NULL);
+    if (unsafe != NULL)
+        hf_print_message("holdfast: warning: %s\n", unsafe->message);
     pending = first_pending(view->database);
     hf_write_bool(view->session->writer, "pending-restart", NULL, pending != NULL);
     return pending == NULL ? NULL

@@ -134,6 +134,8 @@ write_wal() { # PRIMARY SEGMENTS
     sql "$1" "set synchronous_commit = local; select pg_logical_emit_message(true, 'filler', repeat('x', $2 << 20))" >/dev/null
 }
 
+make_cold_table() { sql n1 'create table cold as select generate_series(1, 1000000)' && hf n1 postgres restart; }
+
 # --- checks ---
 
 finds() { hf "$1" --json status | jq -e ".findings[] | select(.code == \"$2\") | .message"; } # NODE CODE

@@ -45,6 +45,15 @@ stalls() {
     end_stall n1
     back_to_n1
 
+    story "a primary that cannot read a table is replaced"
+    check "a table that is not in memory" make_cold_table
+    sql n1 "do 'begin perform pg_sleep(3); perform count(*) from cold; end'" >/dev/null 2>&1 &
+    check "the read is stalled" await 3 stall_child n1 'local] DO' pread64,preadv
+    within 30 "status reports it" reports n1 'cannot read its data files'
+    within 60 "the monitor fails" finds n1 operation-failed
+    end_stall n1
+    back_to_n1
+
     story "an archive_command that hangs"
     check "set" hf n1 postgres set archive_mode=on archive_command='while test -e /tmp/hang; do sleep 1; done'
     check "restart" hf n1 postgres restart

@@ -33,6 +33,8 @@ commands() {
     check "an unknown name is refused" says unrecognized hf n1 postgres set wrok_mem=8MB
     check "an invalid value is refused" says 'invalid value' hf n1 postgres set work_mem=much
     check "too many reserved connections are refused" says 'too high' hf n1 postgres set superuser_reserved_connections=100
+    check "an unsafe value gets a warning" prints 'can lose' sh -c 'lab exec n1 holdfast postgres set synchronous_commit=local 2>&1'
+    check "the default" hf n1 postgres set synchronous_commit=DEFAULT
     check "a conflict is refused" says 'would not start' hf n1 postgres set max_connections=3
     check "a missing file is refused" says 'cannot read' hf n1 postgres set ssl_cert_file=missing
     check "a missing directory is refused" says 'cannot create a socket' hf n1 postgres set 'unix_socket_directories=/tmp, /missing'

@@ -55,6 +55,17 @@ has_feed() { consume "$1" >/dev/null && sql "$2" "select 1 from pg_replication_s
 lacks_feed() { hf n1 postgres status | grep 'logical slots on n2' || has_feed n1 n2; }
 delivers() { consume "$1" | grep "$2"; } # PRIMARY ROW
 
+stop_io_workers() {
+    check "a table that is not in memory" make_cold_table
+    serves n1 n2
+    signal_child n1 STOP 'io worker'
+    sql n1 'select count(*) from cold' >/dev/null 2>&1 &
+    within 30 "status reports hung I/O workers" reports n1 'cannot read its data files'
+    serves n2 n1
+    within 30 "switchover" hf n1 postgres switchover
+    serves n1 n2
+}
+
 exercise() {
     local before
     serves n1 n2
@@ -81,6 +92,7 @@ exercise() {
     ((version < 17)) || check "the slot has come along" sql n1 "select pg_drop_replication_slot('feed')"
     ((version < 17)) || refute "its leftover copy is no risk" prints 'not synchronized' hf n1 postgres status
     serves n1 n2
+    ((version < 18)) || stop_io_workers
 }
 
 # shellcheck disable=SC2046,SC2086 # The paths have no spaces.
