@@ -53,6 +53,7 @@ stalls() {
     within 60 "the monitor fails" finds n1 operation-failed
     end_stall n1
     back_to_n1
+    sql n1 'drop table cold'
 
     story "an archive_command that hangs"
     check "set" hf n1 postgres set archive_mode=on archive_command='while test -e /tmp/hang; do sleep 1; done'

@@ -58,6 +58,9 @@ delivers() { consume "$1" | grep "$2"; } # PRIMARY ROW
 stop_io_workers() {
     check "a table that is not in memory" make_cold_table
     serves n1 n2
+    sql n1 "set statement_timeout = 12000; do 'begin loop perform count(*) from cold; end loop; end'" >/dev/null 2>&1 &
+    refute "long scans are no fault" await 10 reports n1 'cannot read'
+    wait $!
     signal_child n1 STOP 'io worker'
     sql n1 'select count(*) from cold' >/dev/null 2>&1 &
     within 30 "status reports hung I/O workers" reports n1 'cannot read its data files'
