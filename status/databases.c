@@ -68,6 +68,7 @@ static struct status_database_node read_node(const struct status_report *report,
         result.system = fact_number(fact, 1);
         result.wal_end = fact_number(fact, 2);
         result.is_proven = fact_is(fact, 3, "proven");
+        result.is_unrecovered = fact_is(fact, 3, "unrecovered");
     }
     return result;
 }

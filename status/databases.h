@@ -23,6 +23,7 @@ struct status_database_node {
     /* These are known only if an unpromoted node has just been asked. */
     int64_t system, wal_end;
     bool is_proven;
+    bool is_unrecovered; /* its data is a backup whose recovery has not finished */
 
     /* The primary reports these for a standby that is connected. */
     const char *replication; /* a state of pg_stat_replication, or NULL */

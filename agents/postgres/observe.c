@@ -266,7 +266,10 @@ static void observe_end(const struct observation *seen)
     struct mark last = copy_last(&seen->copy);
 
     FACT_WRITE(seen->facts, FACT_DATABASE_END, seen->pg->id, FACT_NUMBER(last.system),
-               FACT_NUMBER(last.position), seen->copy.proof == PROOF_VALID ? "proven" : "unproven");
+               FACT_NUMBER(last.position),
+               seen->copy.kind == DATA_BACKUP    ? "unrecovered"
+               : seen->copy.proof == PROOF_VALID ? "proven"
+                                                 : "unproven");
 }
 
 void observe_instance(const struct cluster *cluster, bool is_for_cib, struct hf_buf *facts)

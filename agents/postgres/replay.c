@@ -127,8 +127,10 @@ struct hf_error *replay_finish(struct sql *sql, struct copy *copy)
         return NULL;
     /* The WAL can raise a limit several times, and each time takes a restart. */
     for (uint64_t before = UINT64_MAX; replay.replayed != before;) {
-        struct hf_error *error = launch_standby(pg, history_current(&copy->wal.history), pg->timeout_ms);
+        struct hf_error *error = server_stop(pg, SERVER_URGENT);
 
+        if (error == NULL)
+            error = launch_standby(pg, history_current(&copy->wal.history), pg->timeout_ms);
         if (error != NULL)
             return error;
         before = replay.replayed;

@@ -20,6 +20,7 @@ enum { LINE_PID = 1, LINE_PORT = 4, LINE_SOCKETS = 5, LINE_STATE = 8 };
 
 enum {
     LOG_TAIL = 4096,
+    URGENT_MS = 10000,
     LINGER_MS = 2000,
     COMMAND_MS = 13000,
     QUIT_MS = 2000,
@@ -302,16 +303,17 @@ bool server_runs_command(const struct instance *pg)
 }
 
 /* After the last checkpoint, the server waits for its standbys and its archiver, which may never finish.  An
- * archive command is given time, because it may leave a truncated file if it is killed. */
-static void server_shut_down(const struct instance *pg, pid_t pid)
+ * archive command is given time, because it may leave a truncated file if it is killed.  A server that does
+ * not even acknowledge the request is hung. */
+static void server_shut_down(const struct instance *pg, pid_t pid, int64_t limit_ms)
 {
     int64_t began = hf_monotonic_ms(), busy_at = began;
     struct wal_control control;
 
     server_signal_all(pg, SIGCONT);
     kill(pid, SIGINT);
-    POLL_FOR (pg->timeout_ms / 4) {
-        if (wal_read_control(pg->pgdata, &control) &&
+    POLL_FOR (limit_ms) {
+        if (server_is(pg, "stopping") && wal_read_control(pg->pgdata, &control) &&
             (control.state != WAL_SHUT_DOWN ||
              (hf_monotonic_ms() < began + COMMAND_MS && server_runs_command(pg))))
             busy_at = hf_monotonic_ms();
@@ -325,8 +327,8 @@ struct hf_error *server_stop(const struct instance *pg, enum server_shutdown mod
     pid_t pid = server_pid(pg);
     int64_t kill_at;
 
-    if (mode == SERVER_FAST && pid != 0)
-        server_shut_down(pg, pid);
+    if (mode != SERVER_IMMEDIATE && pid != 0)
+        server_shut_down(pg, pid, mode == SERVER_URGENT ? URGENT_MS : pg->timeout_ms / 4);
     kill_at = hf_monotonic_ms() + QUIT_MS;
     if (server_signal_all(pg, SIGQUIT) > 0)
         server_signal_all(pg, SIGCONT);

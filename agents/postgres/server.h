@@ -47,7 +47,11 @@ void server_reload(const struct instance *pg);
  * pid, or 0. */
 pid_t server_signal_commands(const struct instance *pg, pid_t parent, int signal);
 
-enum server_shutdown { SERVER_FAST, SERVER_IMMEDIATE };
+enum server_shutdown {
+    SERVER_FAST,
+    SERVER_URGENT /* likewise, but clients are waiting for the next start */,
+    SERVER_IMMEDIATE
+};
 
 /* Uses harder means if the server does not stop in a quarter of the action's timeout. */
 struct hf_error *server_stop(const struct instance *pg, enum server_shutdown mode) HF_MUST_CHECK;

@@ -252,6 +252,11 @@ static struct hf_error *promote_check(const struct postgres_view *view,
     }
     if (!node->node->online || strcmp(node->role, "empty") == 0 || strcmp(node->role, "invalid") == 0)
         return hf_error_new(HF_REFUSED, "%s is offline or has no database", node->node->name);
+    if (node->is_unrecovered)
+        return hf_error_new(HF_REFUSED,
+                            "%s has a restored backup whose recovery has not finished\nhint: stop %s, and "
+                            "finish the recovery with pg_ctl first",
+                            node->node->name, database->clone);
     /* The order would outlast that node's return, and then discard its commits. */
     if (database->service != NULL && database->service->lost_on != NULL)
         return hf_error_new(

@@ -127,6 +127,15 @@ deadlock() {
 
 keeps_finding() { for _ in {1..12}; do finds "$@" && sleep 1 || return; done; } # NODE CODE
 
+postmasters() {
+    story "the standby's postmaster hangs, and the primary's exits"
+    check "it is stalled" stall_child n2 'postgres -D' all
+    sleep 1
+    signal_server n1 KILL
+    within 40 "the promotion does not wait for a clean shutdown" is_primary n2
+    back_to_n1
+}
+
 replays() {
     story "commits wait for a replay that hangs"
     check "remote_apply" hf n1 postgres set synchronous_commit=remote_apply

@@ -1,6 +1,17 @@
 # slips.sh - the parts of t/postgres_admin.sh about memory that is missing and files that belong to root; sourced.
 # shellcheck shell=bash disable=SC2154
 
+unrecovered() {
+    story "a restored backup is chosen before its recovery"
+    check "a backup" back_up n2 /var/run/postgresql
+    check "stop" hf n1 --wait=60 resource stop db-clone
+    check "it is restored" restore n2
+    as_postgres n2 "rm -f $data/standby.signal; touch $data/recovery.signal"
+    check "the choice is refused" says 'recovery has not finished' hf n1 --force postgres promote n2
+    check "start" hf n1 --wait=60 resource start db-clone
+    serves n1 n2
+}
+
 memory() {
     story "more shared memory than the machine has"
     check "is refused" says 'MB of memory' hf n1 postgres set shared_buffers=7TB
