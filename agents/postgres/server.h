@@ -49,8 +49,8 @@ pid_t server_signal_commands(const struct instance *pg, pid_t parent, int signal
 
 enum server_shutdown {
     SERVER_FAST,
-    SERVER_URGENT /* likewise, but clients are waiting for the next start */,
-    SERVER_IMMEDIATE
+    SERVER_URGENT, /* likewise, but briefly, because clients are waiting for the next start */
+    SERVER_IMMEDIATE,
 };
 
 /* Uses harder means if the server does not stop in a quarter of the action's timeout. */

@@ -127,10 +127,18 @@ deadlock() {
 
 keeps_finding() { for _ in {1..12}; do finds "$@" && sleep 1 || return; done; } # NODE CODE
 
+# Only SIGKILL ends this hang.  Unlike strace, the tracer does not delay the exit.
+hang_postmaster() { # NODE
+    on "$1" sh -c "timeout 100 python3 -c 'import ctypes, os, sys
+PTRACE_ATTACH, pid = 16, int(sys.argv[1])
+ctypes.CDLL(None).ptrace(PTRACE_ATTACH, pid, None, None)
+while os.WIFSTOPPED(os.waitpid(pid, 0)[1]): pass' \$(head -n 1 $data/postmaster.pid) >/dev/null 2>&1 &"
+    await 5 on "$1" sh -c "ps -o stat= -p \$(head -n 1 $data/postmaster.pid) | grep ^t"
+}
+
 postmasters() {
     story "the standby's postmaster hangs, and the primary's exits"
-    check "it is stalled" stall_child n2 'postgres -D' all
-    sleep 1
+    check "it hangs" hang_postmaster n2
     signal_server n1 KILL
     within 40 "the promotion does not wait for a clean shutdown" is_primary n2
     back_to_n1
