@@ -3,14 +3,36 @@
 
 pooled() { on client timeout 2 "$bin/psql" -h 127.0.0.1 -p 6432 -U postgres -c 'select pg_current_wal_lsn()' postgres; }
 
-pooler() {
-    story "the primary loses power during a switchover that it runs"
+# The settings are those of doc/postgres-tasks.md.
+start_pgbouncer() {
     need pgbouncer
     put client /tmp/users <<<'"postgres" ""'
     printf '%s\n' '[databases]' "postgres = host=$vip" '[pgbouncer]' 'listen_addr = *' 'pool_mode = transaction' 'auth_type = trust' \
-        'auth_file = /tmp/users' 'admin_users = postgres' 'server_login_retry = 1' | put client /tmp/pgbouncer.ini
-    on client sh -c 'setsid pgbouncer -u postgres /tmp/pgbouncer.ini >/dev/null 2>&1 </dev/null &'
+        'auth_file = /tmp/users' 'admin_users = postgres' 'server_login_retry = 1' 'tcp_keepidle = 5' 'tcp_keepintvl = 2' |
+        put client /tmp/pgbouncer.ini
+    pooled >/dev/null 2>&1 || on client sh -c 'setsid pgbouncer -u postgres /tmp/pgbouncer.ini >/dev/null 2>&1 </dev/null &'
     within 30 "PgBouncer serves" pooled
+}
+
+# The new primary's node has never heard of these connections, so it cannot reset them.
+latecomers() {
+    local i
+    story "PgBouncer opens connections to a primary that is already cut off"
+    start_pgbouncer
+    settled n1 >/dev/null
+    arbiter=yes inject partition n1
+    for i in 1 2 3 4 5; do
+        on client timeout 90 "$bin/psql" -h 127.0.0.1 -p 6432 -U postgres -c "insert into rows values ('late-$i')" postgres >/dev/null 2>&1 &
+    done
+    serves n2
+    within 20 "none of its clients keeps waiting" exits 1 on client pgrep -x psql
+    repair partition n1
+    back_to_n1
+}
+
+pooler() {
+    story "the primary loses power during a switchover that it runs"
+    start_pgbouncer
     check "the cluster knows it" hf n1 --wait=60 resource param db set pgbouncer "host=$(lab ip client) user=postgres"
     check "an archive that delays the shutdown" hf n1 postgres set archive_mode=on archive_command='test ! -e /run/slow || sleep 20'
     check "restart" hf n1 postgres restart
