@@ -8,8 +8,8 @@ start_pgbouncer() {
     need pgbouncer
     put client /tmp/users <<<'"postgres" ""'
     printf '%s\n' '[databases]' "postgres = host=$vip" '[pgbouncer]' 'listen_addr = *' 'pool_mode = transaction' 'auth_type = trust' \
-        'auth_file = /tmp/users' 'admin_users = postgres' 'server_login_retry = 1' 'tcp_keepidle = 5' 'tcp_keepintvl = 2' |
-        put client /tmp/pgbouncer.ini
+        'auth_file = /tmp/users' 'admin_users = postgres' 'server_login_retry = 1' 'server_connect_timeout = 2' \
+        'tcp_keepidle = 5' 'tcp_keepintvl = 2' | put client /tmp/pgbouncer.ini
     pooled >/dev/null 2>&1 || on client sh -c 'setsid pgbouncer -u postgres /tmp/pgbouncer.ini >/dev/null 2>&1 </dev/null &'
     within 30 "PgBouncer serves" pooled
 }
