@@ -104,7 +104,7 @@ static void audit_durability(struct observation *seen)
                  "count(*) > 0");
     if (sql_count(sql) > 0)
         PROBLEM(seen, DATABASE_UNSAFE_SETTING,
-                "%s has %s, so a failure can lose acknowledged commits; hint: use the value on",
+                "%s has %s, so a failure can lose acknowledged commits; hint: use 'on' instead",
                 seen->pg->node, sql_text(sql, 0, 0));
 }
 

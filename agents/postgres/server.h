@@ -53,7 +53,8 @@ enum server_shutdown {
     SERVER_IMMEDIATE,
 };
 
-/* Uses harder means if the server does not stop in a quarter of the action's timeout. */
+/* Uses harder means if the server ignores the request, or takes too long.  SERVER_FAST allows a quarter of
+ * the action's timeout. */
 struct hf_error *server_stop(const struct instance *pg, enum server_shutdown mode) HF_MUST_CHECK;
 
 #endif
