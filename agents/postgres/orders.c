@@ -54,7 +54,7 @@ struct hf_error *order_check(const struct cluster *cluster, const char *argument
     for (size_t i = 0; i < list.count && error == NULL; i++)
         error = list.at[i].value != NULL ? values_check(pg, &list.at[i])
                                          : values_check_default(pg, list.at[i].name);
-    return error;
+    return error != NULL ? error : values_check_start(pg, list.at, list.count);
 }
 
 /* Since the files are valid, a reload applies the new values or marks them as pending. */
@@ -100,6 +100,8 @@ struct hf_error *order_restart(const struct cluster *cluster, const char *argume
 
     if (error == NULL)
         error = values_check_client_rules(cluster->pg);
+    if (error == NULL)
+        error = values_check_start(cluster->pg, NULL, 0);
     if (error != NULL)
         return error;
     order_checkpoint(cluster->pg);

@@ -2,11 +2,13 @@
 #include "agents/postgres/values.h"
 
 #include <fcntl.h>
+#include <grp.h>
 #include <inttypes.h>
 #include <strings.h>
 #include <unistd.h>
 
 #include "agents/postgres/files.h"
+#include "agents/postgres/rehearsal.h"
 #include "agents/postgres/server.h"
 
 enum { BLOCK_BYTES = 8192 };
@@ -89,25 +91,39 @@ static uint64_t memory_size(const struct instance *pg, const char *label)
     return line != NULL ? strtoull(line + strlen(label), NULL, 10) << 10 : 0;
 }
 
-/* The server needs more than its buffers, so this finds only the values that cannot work. */
-static struct hf_error *check_memory(const struct instance *pg, const struct setting *setting)
+static struct hf_error *check_room(const struct instance *pg, const char *subject, uint64_t needed,
+                                   bool is_huge)
 {
-    const char *assignment = TEXT(pg, "%s=%s", setting->name, setting->value);
-    bool is_huge;
-    uint64_t needed, present;
-
-    if (strcasecmp(setting->name, "shared_buffers") != 0 && strcasecmp(setting->name, "huge_pages") != 0)
-        return NULL;
-    is_huge = same(settings_lookup_with(pg, "huge_pages", assignment), "on");
-    needed = strtoull(settings_lookup_with(pg, "shared_buffers", assignment), NULL, 10) * BLOCK_BYTES;
-    present =
+    uint64_t present =
         is_huge ? memory_size(pg, "Hugetlb:") : memory_size(pg, "MemTotal:") + memory_size(pg, "SwapTotal:");
+
     if (needed <= present || memory_size(pg, "MemTotal:") == 0)
         return NULL;
     return hf_error_new(HF_REFUSED,
                         "%s needs at least %" PRIu64 " MB of %s, but the machine has %" PRIu64
                         " MB, so the server would not start",
-                        assignment, needed >> 20, is_huge ? "huge pages" : "memory", present >> 20);
+                        subject, needed >> 20, is_huge ? "huge pages" : "memory", present >> 20);
+}
+
+/* The server needs more than its buffers, so this finds only the values that cannot work. */
+static struct hf_error *check_memory(const struct instance *pg, const struct setting *setting)
+{
+    const char *assignment = TEXT(pg, "%s=%s", setting->name, setting->value);
+
+    if (strcasecmp(setting->name, "shared_buffers") != 0 && strcasecmp(setting->name, "huge_pages") != 0)
+        return NULL;
+    return check_room(pg, assignment,
+                      strtoull(settings_lookup_with(pg, "shared_buffers", assignment), NULL, 10) *
+                          BLOCK_BYTES,
+                      same(settings_lookup_with(pg, "huge_pages", assignment), "on"));
+}
+
+struct hf_error *values_check_start(const struct instance *pg, const struct setting *settings, size_t count)
+{
+    uint64_t needed;
+    struct hf_error *error = rehearsal_run(pg, settings, count, &needed);
+
+    return error != NULL ? error : check_room(pg, "the configuration", needed, false);
 }
 
 static bool is_readable(const struct instance *pg, const char *name)
@@ -139,6 +155,22 @@ static struct hf_error *check_sockets(const struct instance *pg, const char *dir
     return NULL;
 }
 
+/* The server also accepts a number. */
+static bool names_foreign_group(const struct instance *pg, const struct setting *setting)
+{
+    if (strcasecmp(setting->name, "unix_socket_group") != 0 ||
+        setting->value[strspn(setting->value, "0123456789")] == '\0')
+        return false;
+    const struct group *group = getgrnam(setting->value);
+
+    if (group == NULL)
+        return true;
+    for (char **member = group->gr_mem; *member != NULL; member++)
+        if (same(*member, pg->user))
+            return false;
+    return group->gr_gid != pg->account.gid;
+}
+
 struct hf_error *values_check_default(const struct instance *pg, const char *name)
 {
     HF_CLEANUP(sql_close) struct sql sql = server_connect(pg, SQL_SHORT_MS);
@@ -160,6 +192,8 @@ struct hf_error *values_check(const struct instance *pg, const struct setting *s
                             setting->value);
     if (error == NULL && names_unreadable_file(pg, setting))
         return hf_error_new(HF_REFUSED, "the user %s cannot read %s", pg->user, setting->value);
+    if (error == NULL && names_foreign_group(pg, setting))
+        return hf_error_new(HF_REFUSED, "the user %s is not in the group %s", pg->user, setting->value);
     if (error == NULL && strcasecmp(setting->name, "unix_socket_directories") == 0)
         error = check_sockets(pg, setting->value);
     if (error == NULL)

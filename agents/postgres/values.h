@@ -6,6 +6,9 @@
 #include "agents/postgres/settings.h"
 
 struct hf_error *values_check(const struct instance *pg, const struct setting *setting) HF_MUST_CHECK;
+/* Checks the whole configuration as it would be after these changes, of which there may be none. */
+struct hf_error *values_check_start(const struct instance *pg, const struct setting *settings,
+                                    size_t count) HF_MUST_CHECK;
 /* Returns a file that the running server would need at its next start and cannot read, or NULL. */
 const char *values_find_unreadable_file(struct sql *sql);
 /* Checks the value that applies once the setting is removed from postgresql.auto.conf. */
