@@ -81,7 +81,7 @@ static bool observe_commits(struct observation *seen, const struct senders *send
             *senders->setting == '\0' ? "a checkpoint to finish; hint: check the disk"
             : problem != NULL         ? TEXT(pg, "a standby: %s", problem)
             : pg->is_strict           ? TEXT(pg,
-                                             "a standby, because strict is set; hint: bring a standby back, or run "
+                                             "a standby; hint: strict is set, so bring a standby back, or run "
                                                        "'holdfast resource param %s set strict false'",
                                              pg->id)
                                       : "a standby");

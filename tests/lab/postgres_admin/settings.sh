@@ -36,6 +36,9 @@ commands() {
     check "an unsafe value gets a warning" prints 'can lose' sh -c 'lab exec n1 holdfast postgres set synchronous_commit=local 2>&1'
     check "the default" hf n1 postgres set synchronous_commit=DEFAULT
     check "a conflict is refused" says 'would not start' hf n1 postgres set max_connections=3
+    check "what only a start would find is refused" says 'too many' hf n1 postgres set max_worker_processes=262143
+    check "too much shared memory is refused" says 'would not start' hf n1 postgres set max_locks_per_transaction=5000000
+    check "an unknown group is refused" says 'not in the group' hf n1 postgres set unix_socket_group=nosuch
     check "a missing file is refused" says 'cannot read' hf n1 postgres set ssl_cert_file=missing
     check "a missing directory is refused" says 'cannot create a socket' hf n1 postgres set 'unix_socket_directories=/tmp, /missing'
     check "a missing library is refused" says 'could not access' hf n1 postgres set 'shared_preload_libraries=auto_explain, missing'
@@ -153,9 +156,13 @@ findings() {
     serves n1 n2
 
     story "maintenance"
+    check "strict mode" hf n1 --wait=60 resource param db set strict true
     check "on" hf n1 --wait=60 resource maintenance db-clone on
     check "the standby is stopped by hand" pg_ctl_on n2 stop
+    check "strict mode ends" hf n1 resource param db set strict false
     within 30 "status reports waiting commits" finds n1 database-commits-waiting
+    refute "it does not blame strict mode" reports n1 strict
+    refute "neither does the database's status" prints strict hf n1 postgres status
     sql n1 "alter system set synchronous_standby_names = ''" && signal_server n1 HUP
     within 30 "releasing them by hand ends the grant" exits 1 is_granted n1 n2
     check "off" hf n1 resource maintenance db-clone off
