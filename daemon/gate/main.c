@@ -362,7 +362,7 @@ static const char *find_objection(struct launch *launch, bool in_slice)
 static int answer_interrupted(bool is_promoted)
 {
     return answer(is_promoted ? RUNNER_OCF_FAILED_PROMOTED : RUNNER_OCF_ERROR,
-                  "its lease was interrupted, so the service gate drops its packets (" GATE_INTERRUPTED ")");
+                  "its lease was interrupted, so the service gate cut it off (" GATE_INTERRUPTED ")");
 }
 
 /* A unit that was stopped by hand would return to its slice, whose gate no lease would open again. */

@@ -232,7 +232,7 @@ static struct sched_reason missing_companion(struct run *run, struct resource *r
                                     : sc_main_reason(run, with->primary, node->name);
             reason.on = with->primary->id;
             if (reason.cause == NULL)
-                reason.cause = "its scores place it on another node";
+                reason.cause = "the cluster runs it on another node";
             return reason;
         }
     }
@@ -418,7 +418,7 @@ static struct sched_reason missing_spare(struct run *run, struct resource *rsc, 
     reason.node = candidate->name;
     reason.on = culprit != rsc ? culprit->id : NULL;
     if (reason.cause == NULL)
-        reason.cause = "its score on that node is negative";
+        reason.cause = "its constraints or its agent rule that node out";
     return reason;
 }
 
