@@ -28,6 +28,17 @@ latecomers() {
     within 20 "none of its clients keeps waiting" exits 1 on client pgrep -x psql
     repair partition n1
     back_to_n1
+
+    story "PgBouncer logs in at a frozen primary"
+    within 30 "PgBouncer serves" pooled
+    check "its pool is emptied" on client "$bin/psql" -h 127.0.0.1 -p 6432 -U postgres -c 'RECONNECT postgres' pgbouncer
+    settled n1 >/dev/null
+    inject stop n1
+    pooled >/dev/null 2>&1 &
+    within 30 "n2 takes over" is_primary n2
+    within 6 "the login does not hold up other clients" pooled
+    repair stop n1
+    back_to_n1
 }
 
 pooler() {

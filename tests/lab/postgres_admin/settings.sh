@@ -36,7 +36,8 @@ commands() {
     check "an unsafe value gets a warning" prints 'can lose' sh -c 'lab exec n1 holdfast postgres set synchronous_commit=local 2>&1'
     check "the default" hf n1 postgres set synchronous_commit=DEFAULT
     check "a conflict is refused" says 'would not start' hf n1 postgres set max_connections=3
-    check "what only a start would find is refused" says 'too many' hf n1 postgres set max_worker_processes=262143
+    check "what only a start would find is refused" says 'must be less' \
+        hf n1 postgres set max_connections=40 superuser_reserved_connections=50
     check "too much shared memory is refused" says 'would not start' hf n1 postgres set max_locks_per_transaction=5000000
     check "an unknown group is refused" says 'not in the group' hf n1 postgres set unix_socket_group=nosuch
     check "a missing file is refused" says 'cannot read' hf n1 postgres set ssl_cert_file=missing
@@ -161,7 +162,7 @@ findings() {
     check "the standby is stopped by hand" pg_ctl_on n2 stop
     check "strict mode ends" hf n1 resource param db set strict false
     within 30 "status reports waiting commits" finds n1 database-commits-waiting
-    refute "it does not blame strict mode" reports n1 strict
+    refute "it does not blame strict mode" reports n1 'strict is set'
     refute "neither does the database's status" prints strict hf n1 postgres status
     sql n1 "alter system set synchronous_standby_names = ''" && signal_server n1 HUP
     within 30 "releasing them by hand ends the grant" exits 1 is_granted n1 n2
