@@ -232,7 +232,7 @@ static struct sched_reason missing_companion(struct run *run, struct resource *r
                                     : sc_main_reason(run, with->primary, node->name);
             reason.on = with->primary->id;
             if (reason.cause == NULL)
-                reason.cause = "the cluster runs it on another node";
+                reason.cause = "the cluster has not chosen that node for it";
             return reason;
         }
     }
