@@ -38,12 +38,16 @@ static void audit_annex(struct observation *seen)
                 refused, pg->node);
 }
 
-static void audit_disks(struct observation *seen)
+/* A promotion copies the current segment to the new timeline. */
+static void audit_disks(struct observation *seen, bool is_standby)
 {
     const char *shortage = disks_describe_shortage(seen->pg);
 
     if (shortage != NULL)
         PROBLEM(seen, DATABASE_DISK_FULL, "%s, so writes can fail", shortage);
+    if (is_standby && disks_lack_wal_room(seen->pg, seen->copy.wal.segment_size))
+        PROBLEM(seen, DATABASE_NOT_PROMOTABLE,
+                "%s cannot create a WAL segment; hint: check the free space in its pg_wal", seen->pg->node);
 }
 
 /* Such a file is usually a copy of a configuration file that root has made. */
@@ -218,7 +222,7 @@ static void audit_shared_settings(struct observation *seen)
 void audit_instance(struct observation *seen, bool is_standby)
 {
     audit_annex(seen);
-    audit_disks(seen);
+    audit_disks(seen, is_standby);
     audit_tablespaces(seen, is_standby);
     audit_slots(seen);
     audit_durability(seen);

@@ -39,3 +39,8 @@ const char *disks_find_full(const struct instance *pg)
     }
     return NULL;
 }
+
+bool disks_lack_wal_room(const struct instance *pg, uint64_t bytes)
+{
+    return disk_room(instance_path(pg, "pg_wal")) < (int64_t)bytes;
+}

@@ -27,6 +27,12 @@ disks() {
 
     full_coordinator_in_strict_mode
 
+    story "the standby's disk is full"
+    lab disk n2 full
+    check "no failover is promised" prints '^Failover: not possible' hf n1 postgres status
+    lab disk n2 free
+    serves n1 n2
+
     story "both disks are full"
     lab disk n2 full && lab disk n1 full
     sleep 14
