@@ -53,6 +53,18 @@ static void launch_keep_replication(const struct instance *pg, struct command_li
         add(line, "--wal_level=replica");
 }
 
+/* The server refuses a data directory that others can enter, or that its group can change. */
+static void launch_restrict_directory(const struct instance *pg)
+{
+    const mode_t forbidden = S_IWGRP | S_IRWXO;
+    struct stat status;
+
+    if (stat(pg->pgdata, &status) != 0 || (status.st_mode & forbidden) == 0)
+        return;
+    instance_log("restricting the permissions of %s, because PostgreSQL would not start", pg->pgdata);
+    chmod(pg->pgdata, status.st_mode & ~forbidden);
+}
+
 /* Does what the distribution's unit would do before a start.  mode is the first argument, or NULL. */
 static struct hf_error *launch_prepare(const struct instance *pg, const char *mode, struct command_line *line)
 {
@@ -69,6 +81,7 @@ static struct hf_error *launch_prepare(const struct instance *pg, const char *mo
         error = files_make_directory(pg, statistics, 0750);
     if (error != NULL)
         return error;
+    launch_restrict_directory(pg);
     unlink(instance_path(pg, "postmaster.pid"));
     add(line, instance_program(pg, "postgres"));
     if (mode != NULL)

@@ -39,6 +39,11 @@ owners() {
     on n2 chown postgres "$data/postgresql.auto.conf"
     refute "  nor afterwards" prints 'max_connections|shared_buffers' hf n1 postgres status
 
+    story "the data directories are opened to everyone"
+    on n1 chmod 755 "$data" && on n2 chmod 777 "$data"
+    check "switchover" hf n1 postgres switchover
+    back_to_n1
+
     story "root creates a directory in the standby's data directory"
     on n2 mkdir "$data/saved"
     check "a new copy is refused" says 'cannot move .*/saved' hf n1 --force postgres reinit n2
