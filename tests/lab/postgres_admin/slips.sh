@@ -38,6 +38,7 @@ owners() {
     refute "no restart is pending" prints 'max_connections|shared_buffers' hf n1 postgres status
     on n2 chown postgres "$data/postgresql.auto.conf"
     refute "  nor afterwards" prints 'max_connections|shared_buffers' hf n1 postgres status
+    serves n1 n2
 
     story "the data directories are opened to everyone"
     on n1 chmod 755 "$data" && on n2 chmod 777 "$data"
