@@ -15,6 +15,7 @@
 #include "lib/process/program.h"
 #include "cli/session/session.h"
 #include "cli/config/resources.h"
+#include "daemon/cib/databases.h"
 #include "daemon/cib/query.h"
 #include "proto/facts/watch.h"
 
@@ -152,6 +153,22 @@ static void try_packet(struct survey *survey, const char *rules, const struct li
         SURVEY_FACT(survey, FACT_FIREWALL, what, cure, protocol, FACT_NUMBER(port));
 }
 
+/* purpose is followed by the resource's id, as in "clients of web". */
+static void try_port(struct survey *survey, const char *rules, const xmlNode *primitive, const char *text,
+                     const char *purpose)
+{
+    const char *id = hf_xml_get_or(primitive, "id", "");
+    HF_CLEANUP(hf_freep) char *cure = NULL, *what = NULL;
+    int64_t port;
+
+    if (text == NULL || !hf_parse_int64(text, &port))
+        return;
+    cure = firewall_cure(rules, &(struct firewall_packet){.protocol = "tcp", .port = (unsigned)port});
+    what = hf_asprintf("TCP %s (%s %s)", text, purpose, id);
+    if (cure != NULL)
+        SURVEY_FACT(survey, FACT_FIREWALL, what, cure, "tcp", text, id);
+}
+
 /* Tests the ports of the HAProxy configurations that Holdfast generates. */
 static void try_proxy_ports(struct survey *survey, const char *rules, const xmlNode *element)
 {
@@ -169,34 +186,28 @@ static void try_proxy_ports(struct survey *survey, const char *rules, const xmlN
 
     for (char *rest = listeners, *listener; (listener = strsep(&rest, " ")) != NULL;) {
         const char *colon = strrchr(listener, ':');
-        HF_CLEANUP(hf_freep) char *cure = NULL, *what = NULL;
-        int64_t port;
 
-        if (colon == NULL || is_loopback(listener) || !hf_parse_int64(colon + 1, &port))
-            continue;
-        cure = firewall_cure(rules, &(struct firewall_packet){.protocol = "tcp", .port = (unsigned)port});
-        what = hf_asprintf("TCP %s (clients of %s)", colon + 1, hf_xml_get_or(element, "id", ""));
-        if (cure != NULL)
-            SURVEY_FACT(survey, FACT_FIREWALL, what, cure, "tcp", colon + 1,
-                        hf_xml_get_or(element, "id", ""));
+        if (colon != NULL && !is_loopback(listener))
+            try_port(survey, rules, element, colon + 1, "clients of");
     }
 }
 
 /* Tests the probe ports of VIPs. */
 static void try_probe_ports(struct survey *survey, const char *rules, const xmlNode *element)
 {
-    const char *text = resource_is_own(element, "VIP") ? cib_parameter(element, "probe_port") : NULL;
-    HF_CLEANUP(hf_freep) char *cure = NULL, *what = NULL;
-    int64_t port;
-
     HF_XML_EACH_ANY (child, element)
         try_probe_ports(survey, rules, child);
-    if (text == NULL || !hf_parse_int64(text, &port))
-        return;
-    cure = firewall_cure(rules, &(struct firewall_packet){.protocol = "tcp", .port = (unsigned)port});
-    what = hf_asprintf("TCP %s (probe port of %s)", text, hf_xml_get_or(element, "id", ""));
-    if (cure != NULL)
-        SURVEY_FACT(survey, FACT_FIREWALL, what, cure, "tcp", text, hf_xml_get_or(element, "id", ""));
+    if (resource_is_own(element, "VIP"))
+        try_port(survey, rules, element, cib_parameter(element, "probe_port"), "probe port of");
+}
+
+static void try_database_ports(struct survey *survey, const char *rules)
+{
+    CIB_EACH_DATABASE (primitive, survey->cib) {
+        const char *port = cib_parameter(primitive, "port");
+
+        try_port(survey, rules, primitive, port != NULL ? port : "5432", "clients of");
+    }
 }
 
 static void add_firewall(struct survey *survey, const struct link *links)
@@ -224,6 +235,7 @@ static void add_firewall(struct survey *survey, const struct link *links)
             try_packet(survey, hf_buf_text(&rules), &links[0], "vrrp", 0, "VRRP (IP protocol 112)");
         try_proxy_ports(survey, hf_buf_text(&rules), cib_section(survey->cib, "resources"));
         try_probe_ports(survey, hf_buf_text(&rules), cib_section(survey->cib, "resources"));
+        try_database_ports(survey, hf_buf_text(&rules));
     }
     hf_error_free(error);
 }

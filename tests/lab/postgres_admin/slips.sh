@@ -12,6 +12,20 @@ unrecovered() {
     serves n1 n2
 }
 
+firewall() {
+    local chain='table inet site { chain input { type filter hook input priority 0; %s tcp dport 5432 drop; }; }'
+    story "the standby's firewall admits only one network"
+    on n2 nft "${chain/'%s'/ip saddr 10.77.0.0/24 accept;}"
+    refute "that is no problem" prints firewall hf n1 check
+    on n2 nft delete table inet site
+
+    story "it admits nobody"
+    on n2 nft "${chain/'%s'/}"
+    within 30 "status reports it" reports n1 'firewall drops TCP 5432 .* on n2'
+    on n2 nft delete table inet site
+    serves n1 n2
+}
+
 memory() {
     story "more shared memory than the machine has"
     check "is refused" says 'MB of memory' hf n1 postgres set shared_buffers=7TB
