@@ -130,6 +130,8 @@ static const char *find_obstacle(const struct status_report *report, const struc
         return "this partition has no quorum";
     if (hf_xml_get(report->input.node, "stale") != NULL)
         return "corosync delivers nothing on this node, so the other nodes' state may be out of date";
+    if (database->successor == NULL && database->service != NULL && database->service->is_unprobed)
+        return "the cluster is still probing the database";
     if (database->primary == NULL)
         return "there is no primary";
     if (!database->is_managed)

@@ -149,6 +149,8 @@ struct hf_error *postgres_view_await(struct postgres_view *view, const char *nod
 
 static bool view_expects_grant(const struct status_database *database)
 {
+    if (database->successor == NULL && database->service != NULL && database->service->is_unprobed)
+        return true;
     for (size_t i = 0; i < database->n_nodes && database->successor == NULL && database->is_managed; i++)
         if (database->nodes[i].replication != NULL)
             return true;

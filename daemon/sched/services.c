@@ -98,11 +98,11 @@ static bool is_coming(const struct resource *rsc, const struct node *node)
     return is_planned(rsc, TASK_START, node) || is_planned(rsc, TASK_PROMOTE, node);
 }
 
-/* No start is planned for an unmanaged resource, so only the probe shows that its state is unknown. */
-static bool awaits_probe(const struct resource *rsc, const struct node *node)
+/* A NULL node stands for any node. */
+static bool has_probe(const struct resource *rsc, const struct node *node, bool needs_unmanaged)
 {
     for (int i = 0; i < rsc->children.n; i++)
-        if (awaits_probe(rsc->children.at[i], node))
+        if (has_probe(rsc->children.at[i], node, needs_unmanaged))
             return true;
     if (rsc->flags & (RSC_BLOCKED | RSC_FAILED))
         return false;
@@ -110,9 +110,15 @@ static bool awaits_probe(const struct resource *rsc, const struct node *node)
          action = action->next_of_key)
         if (action->task == TASK_MONITOR && action->interval_ms == 0 && (action->flags & ACT_RUNNABLE) &&
             action->node != NULL && (node == NULL || action->node == node) &&
-            (!(rsc->flags & RSC_MANAGED) || action->node->maintenance))
+            (!needs_unmanaged || !(rsc->flags & RSC_MANAGED) || action->node->maintenance))
             return true;
     return false;
+}
+
+/* No start is planned for an unmanaged resource, so only the probe shows that its state is unknown. */
+static bool awaits_probe(const struct resource *rsc, const struct node *node)
+{
+    return has_probe(rsc, node, true);
 }
 
 static struct sched_reason failure_reason(struct run *run, const struct resource *rsc,
@@ -439,6 +445,7 @@ static void add_service(struct run *run, struct resource *rsc, struct services *
                                     .is_critical = primitive->flags & RSC_CRITICAL,
                                     .is_disabled = run->stop_all || sc_is_disabled(primitive),
                                     .is_coming = is_coming(rsc, NULL),
+                                    .is_unprobed = has_probe(rsc, NULL, false),
                                     .awaits_probe = awaits_probe(rsc, NULL)};
 
     for (int i = 0; node == NULL && i < run->by_name.n; i++)

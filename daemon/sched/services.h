@@ -24,7 +24,8 @@ struct sched_service {
     bool may_be_promoted;  /* an instance has failed to stop, and may not have been demoted */
     bool is_coming;        /* a start or promotion is planned or in progress */
     const char *coming_to; /* a node where that happens, or NULL */
-    bool awaits_probe;     /* it is not managed, and a node has yet to report whether it runs */
+    bool is_unprobed;      /* a node has yet to report whether it runs, as after a cleanup */
+    bool awaits_probe;     /* it is unprobed and not managed */
     /* Each reason has a cause only if its condition holds. */
     struct sched_reason failed;     /* an instance has failed and has not been recovered yet */
     struct sched_reason locked;     /* its start or promotion waits for a lock that root_node holds */

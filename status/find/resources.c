@@ -560,10 +560,12 @@ static void find_starting(const struct status_report *report, const struct sched
         (service->coming_to == NULL || pending_operation(report, service, service->coming_to) == NULL))
         slow = prerequisite_of(prerequisites, NULL);
     if (slow == NULL || !slow->is_slow) {
-        bool waits = own != NULL && !own->is_gain;
+        const char *awaited = own != NULL            ? (own->is_gain ? NULL : own->participle)
+                              : service->is_unprobed ? "probed"
+                                                     : NULL;
 
         findings_add(findings, FINDING_RESOURCE_STARTING, SEVERITY_INFO, service->id, NULL, "%s is %s%s",
-                     service->id, waits ? "being " : "", waits ? own->participle : "starting");
+                     service->id, awaited != NULL ? "being " : "", awaited != NULL ? awaited : "starting");
         return;
     }
     if (own != NULL && vip == NULL) {

@@ -70,7 +70,7 @@ struct places {
     struct hf_buf promoted, promoting, other, ineligible, unseen, stale;
     const char *pending, *pending_on;
     const char *absent_owner; /* a node that has the VIP, but no holdfastd that could record it */
-    bool is_promotable, failed, blocked, waiting, unmonitored, is_coming;
+    bool is_promotable, failed, blocked, waiting, unmonitored, is_coming, is_unprobed;
 };
 
 static void add_place(struct hf_buf *list, const char *node)
@@ -147,7 +147,9 @@ static void describe_places(const struct status_resource *resource, const struct
     else if (places->absent_owner != NULL)
         hf_buf_printf(says, "promoted on %s", places->absent_owner);
     else if (resource->promotable && places->unseen.length == 0 && places->promoting.length == 0)
-        hf_buf_puts(says, has_quorum ? "promoted nowhere" : "not promoted in this partition");
+        hf_buf_puts(says, !has_quorum           ? "not promoted in this partition"
+                          : places->is_unprobed ? "not known to be promoted yet"
+                                                : "promoted nowhere");
     if (places->promoting.length > 0)
         hf_buf_printf(says, "%snot yet promoted on %s", says->length > 0 ? ", " : "",
                       hf_buf_text(&places->promoting));
@@ -184,10 +186,19 @@ static bool has_stopped_member(const struct status_resource *resource)
     return false;
 }
 
+static bool is_unprobed(const struct status_report *report, const char *id)
+{
+    for (int i = 0; i < report->n_services; i++)
+        if (strcmp(report->services[i].id, id) == 0)
+            return report->services[i].is_unprobed;
+    return false;
+}
+
 static void add_resource(struct brief *brief, const struct status_report *report,
                          const struct status_resource *resource)
 {
-    struct places places = {.is_promotable = resource->promotable};
+    struct places places = {.is_promotable = resource->promotable,
+                            .is_unprobed = resource->promotable && is_unprobed(report, resource->id)};
     struct hf_buf says = {0};
     bool runs, settled;
 
