@@ -20,6 +20,7 @@
 #include "agents/postgres/settings.h"
 #include "agents/postgres/tablespaces.h"
 #include "lib/clock.h"
+#include "lib/error_hint.h"
 
 enum {
     FRESH_MS = 15000,    /* a standby that has streamed this recently needs no witness */
@@ -152,6 +153,18 @@ static struct hf_error *primary_end_recovery(const struct cluster *cluster, stru
     return error;
 }
 
+/* The history keeps a failure for long after its advice has ceased to be right.  The monitor reports a
+ * refusal for as long as it holds. */
+static struct hf_error *primary_without_advice(struct hf_error *refusal)
+{
+    HF_CLEANUP(hf_error_freep) struct hf_error *original = refusal;
+    const char *text = original != NULL ? hf_error_text(original) : NULL;
+
+    return text == NULL ? NULL
+                        : hf_error_new(hf_error_kind(original), "%.*s\nhint: see 'holdfast postgres status'",
+                                       hf_length_before_hint(text), text);
+}
+
 struct hf_error *primary_promote(const struct instance *pg, const char *token)
 {
     HF_CLEANUP(cluster_clear) struct cluster cluster = {.pg = pg};
@@ -167,7 +180,7 @@ struct hf_error *primary_promote(const struct instance *pg, const char *token)
     copy = copy_inspect(pg);
     error = candidacy_check_token(&cluster, &copy, strtoull(token, NULL, 10));
     if (error == NULL)
-        error = primary_check_right(&cluster, &copy);
+        error = primary_without_advice(primary_check_right(&cluster, &copy));
     if (error != NULL)
         return error;
     if (!note_set(pg, NOTE_PROMOTED, token))

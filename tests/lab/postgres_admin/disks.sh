@@ -57,4 +57,5 @@ disks() {
     lab cont n1 && lab disk n2 free && lab disk arb free
     within 90 "the waiver ends" on n2 test ! -e "$data.holdfast/grant-waived"
     serves n1 n2
+    refute "the past refusal does not advise a forced promotion" reports n1 'accept the loss'
 }
