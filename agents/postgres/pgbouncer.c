@@ -53,11 +53,13 @@ static struct hf_error *pgbouncer_pause(const struct instance *pg, const char *c
                                       : sql.error);
 }
 
+/* PgBouncer objects if someone else has ended the pause. */
 static struct hf_error *pgbouncer_resume(const struct instance *pg, const char *conninfo)
 {
     HF_CLEANUP(sql_close) struct sql sql = pgbouncer_connect(pg, conninfo, PAUSE_MS);
 
-    return sql_run(&sql, "RESUME%s", pgbouncer_database(pg, conninfo))
+    return sql_run(&sql, "RESUME%s", pgbouncer_database(pg, conninfo)) ||
+                   sql_failed_with(&sql, SQL_PROTOCOL_VIOLATION)
                ? NULL
                : hf_error_wrap(sql_failure(&sql), "cannot resume PgBouncer (%s)", conninfo);
 }

@@ -6,6 +6,7 @@
 
 #include "agents/postgres/instance.h"
 
+#define SQL_PROTOCOL_VIOLATION "08P01" /* the state of all errors from PgBouncer */
 #define SQL_UNDEFINED_FILE "58P01"
 
 enum { SQL_SHORT_MS = 2000, SQL_PATIENT_MS = 8000, SQL_ENDLESS_MS = 24 * 3600 * 1000 };

@@ -42,9 +42,16 @@ latecomers() {
 }
 
 pooler() {
-    story "the primary loses power during a switchover that it runs"
+    story "someone else ends the pause of a switchover"
     start_pgbouncer
     check "the cluster knows it" hf n1 --wait=60 resource param db set pgbouncer "host=$(lab ip client) user=postgres"
+    on client timeout 20 sh -c "until $bin/psql -h 127.0.0.1 -p 6432 -U postgres -c RESUME pgbouncer; do sleep 0.1; done" >/dev/null 2>&1 &
+    check "the switchover succeeds" hf n1 postgres switchover
+    wait $!
+    equal "the pause was ended" 0 $?
+    back_to_n1
+
+    story "the primary loses power during a switchover that it runs"
     check "an archive that delays the shutdown" hf n1 postgres set archive_mode=on archive_command='test ! -e /run/slow || sleep 20'
     check "restart" hf n1 postgres restart
     on n1 touch /run/slow
