@@ -61,6 +61,16 @@ static struct hf_error *machine_check_port(const struct instance *pg)
     return error;
 }
 
+static struct hf_error *machine_check_version(const struct instance *pg)
+{
+    int version = instance_version(pg);
+
+    if (instance_installed_version(pg, version) == version)
+        return NULL;
+    return hf_error_new(HF_REFUSED, "%s is not PostgreSQL %d\nhint: install that version, or set bindir",
+                        instance_program(pg, "postgres"), version);
+}
+
 struct hf_error *machine_review(struct instance *pg, const char *given, struct hf_buf *answer)
 {
     const char *running = note_get(pg, NOTE_PARAMETERS),
@@ -68,7 +78,7 @@ struct hf_error *machine_review(struct instance *pg, const char *given, struct h
     struct hf_error *error;
 
     if (pgdata == NULL || !note_exists(pg, NOTE_DIRECTORY))
-        return NULL;
+        return instance_version(pg) != 0 ? machine_check_version(pg) : NULL;
     if (!same(pgdata, pg->pgdata))
         return hf_error_new(HF_REFUSED,
                             "PostgreSQL is running in %s\nhint: stop the resource before you change pgdata",
@@ -78,9 +88,9 @@ struct hf_error *machine_review(struct instance *pg, const char *given, struct h
         return error;
     if (instance_version(pg) == 0)
         return hf_error_new(HF_REFUSED, "the user %s cannot read %s", pg->user, pgdata);
-    if (instance_installed_version(pg, instance_version(pg)) != instance_version(pg))
-        return hf_error_new(HF_REFUSED, "%s is not PostgreSQL %d", instance_program(pg, "postgres"),
-                            instance_version(pg));
+    error = machine_check_version(pg);
+    if (error != NULL)
+        return error;
     if (!machine_can_log(pg))
         return hf_error_new(HF_REFUSED, "the user %s cannot write to %s", pg->user, pg->logfile);
     if (!same(parameters_from_text(pg, running, "port"), pg->port))

@@ -26,6 +26,26 @@ firewall() {
     serves n1 n2
 }
 
+reprobes() {
+    local i
+    story "status is read while the database is probed again"
+    for i in 1 2 3 4 5; do
+        settled n1 >/dev/null
+        on n1 sh -c 'holdfast resource refresh db; for i in 1 2 3 4 5 6; do holdfast status --brief; done; holdfast postgres status'
+    done >"$scratch/statuses"
+    check "it has seen a probe" grep -q 'being probed' "$scratch/statuses"
+    refute "it reports no start and no missing primary" grep -E 'is starting|promoted nowhere|no primary' "$scratch/statuses"
+    check "a switchover waits for the probes" on n1 sh -c 'holdfast resource refresh db && holdfast postgres switchover'
+    back_to_n1
+
+    story "the stopped database gets programs that do not exist"
+    check "stop" hf n1 --wait=60 resource stop db-clone
+    check "that is refused" says 'is not PostgreSQL' hf n1 resource param db set bindir /opt/none
+    check "start" hf n1 --wait=60 resource start db-clone
+    within 60 "there is a primary" primary
+    if is_primary n2; then back_to_n1; else serves n1 n2; fi
+}
+
 memory() {
     story "more shared memory than the machine has"
     check "is refused" says 'MB of memory' hf n1 postgres set shared_buffers=7TB
