@@ -161,7 +161,7 @@ static struct hf_error *access_request(const struct instance *pg, const struct i
     if (error != NULL || *value != NULL)
         return error;
     return hf_error_new(HF_FAILED, "%s",
-                        reason != NULL ? reason
+                        reason != NULL ? TEXT(pg, "on %s, %s", primary->name, reason)
                                        : TEXT(pg, "%s did not send its %s", primary->name, question));
 }
 

@@ -49,8 +49,8 @@ static void observe_standbys(struct observation *seen, const struct senders *sen
                                            : "");
         if (sender->count > 1)
             PROBLEM(seen, DATABASE_NOT_VERIFIED,
-                    "%d servers stream under the name %s, from %s; hint: stop the copy, or look for a WAL "
-                    "sender that hangs if the addresses are equal",
+                    "%d servers stream under the name %s, from %s; hint: stop the copy; if the addresses are "
+                    "equal, the older WAL sender hangs, and 'holdfast --force postgres restart' ends it",
                     sender->count, peer->name, sender->addresses);
         if (sender->count > 0 && sender->flushed > 0)
             FACT_WRITE(seen->facts, FACT_DATABASE_STANDBY, pg->id, peer->name, sender->state,
