@@ -162,14 +162,17 @@ static void audit_configuration(struct observation *seen)
         "lower(pg_file_settings.name)) "
         "UNION ALL SELECT 'line ' || line_number || ' of pg_hba.conf: ' || error FROM pg_hba_file_rules "
         "WHERE error IS NOT NULL AND type IS NULL");
-    if (sql_count(sql) > 0 || edited != NULL)
+    if (sql_count(sql) > 0)
+        PROBLEM(
+            seen, DATABASE_CONFIG_ERROR,
+            "PostgreSQL's configuration on %s has an error: %s; hint: correct that before the next restart",
+            pg->node, sql_text(sql, 0, 0));
+    else if (edited != NULL)
         PROBLEM(seen, DATABASE_CONFIG_ERROR,
-                "PostgreSQL's configuration on %s has an error: %s; hint: correct or remove that line before "
-                "the next restart",
-                pg->node,
-                sql_count(sql) > 0
-                    ? sql_text(sql, 0, 0)
-                    : TEXT(pg, "%s has a line that begins with \"" SETTINGS_DISABLED "\"", edited));
+                "PostgreSQL's configuration on %s had an error, and %s has a line with \"" SETTINGS_DISABLED
+                "\"; hint: correct the rest of that line or the files that it includes, delete the line's "
+                "beginning, and reload",
+                pg->node, edited);
 }
 
 /* A standby replays a database whose locale it lacks, but admits nobody to it. */

@@ -179,9 +179,32 @@ const char *settings_find_edited_file(struct sql *sql)
     return NULL;
 }
 
+/* Returns lines with the values that the server would lose together with a faulty line of this file.  If that
+ * line includes other files, those are all the values from further files. */
+static const char *settings_endangered(const struct instance *pg, const char *path, bool is_include)
+{
+    HF_CLEANUP(sql_close) struct sql sql = server_connect(pg, SQL_SHORT_MS);
+    struct hf_buf lines = {0};
+
+    sql_run(
+        &sql,
+        "SELECT name, setting FROM pg_settings, (SELECT %s::text) AS faulty (path) WHERE source = "
+        "'configuration file' AND CASE WHEN sourcefile = path THEN lower(name) NOT IN (SELECT "
+        "lower(file.name) "
+        "FROM pg_file_settings AS file WHERE file.sourcefile = path AND file.name IS NOT NULL) ELSE %s AND "
+        "sourcefile <> current_setting('config_file') AND sourcefile NOT LIKE '%%/" AUTO_CONF "' END",
+        sql_literal(&sql, path), is_include ? "true" : "false");
+    for (int row = 0; row < sql_count(&sql); row++)
+        if (!settings_is_reserved(sql_text(&sql, row, 0)))
+            hf_buf_printf(
+                &lines, "%s\n",
+                setting_line(pg, &(struct setting){sql_text(&sql, row, 0), sql_text(&sql, row, 1)}));
+    return instance_keep(pg, hf_buf_take(&lines));
+}
+
 static struct hf_error *settings_disable_line(const struct instance *pg, const char *path, int64_t number)
 {
-    const char *text = files_read(pg, path), *line = text;
+    const char *text = files_read(pg, path), *line = text, *substitute = "", *values;
 
     for (int64_t i = 1; i < number && line != NULL; i++)
         if ((line = strchr(line, '\n')) != NULL)
@@ -191,7 +214,19 @@ static struct hf_error *settings_disable_line(const struct instance *pg, const c
     instance_log("disabling line %" PRId64 " of %s, because it keeps PostgreSQL from reloading any setting",
                  number, path);
     settings_remember_edit(pg, path);
-    return files_write(pg, path, TEXT(pg, "%.*s" SETTINGS_DISABLED "%s", (int)(line - text), text, line));
+    values = settings_endangered(pg, path,
+                                 strncasecmp(line + strspn(line, " \t"), "include", strlen("include")) == 0);
+    if (values != NULL && *values != '\0') {
+        const char *kept = files_annex(
+            pg, pg->pgdata, TEXT(pg, "kept-%08" PRIx32 ".conf", hf_fnv32_text(HF_FNV32_START, values)));
+        struct hf_error *error = files_write(pg, kept, values);
+
+        if (error != NULL)
+            return error;
+        substitute = TEXT(pg, "include_if_exists '%s' ", kept);
+    }
+    return files_write(pg, path,
+                       TEXT(pg, "%.*s%s" SETTINGS_DISABLED "%s", (int)(line - text), text, substitute, line));
 }
 
 /* After a syntax error or an unknown name, the server applies no line at all. */
