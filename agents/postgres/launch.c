@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "agents/postgres/files.h"
+#include "agents/postgres/machine.h"
 #include "agents/postgres/notes.h"
 #include "agents/postgres/server.h"
 #include "agents/postgres/settings.h"
@@ -69,10 +70,16 @@ static void launch_restrict_directory(const struct instance *pg)
 static struct hf_error *launch_prepare(const struct instance *pg, const char *mode, struct command_line *line)
 {
     const char *statistics = instance_version(pg) == 14 ? settings_lookup(pg, "stats_temp_directory") : "";
+    const char *addresses = settings_lookup(pg, "listen_addresses");
+    bool would_hide = server_would_hide(pg, addresses);
     struct hf_error *error = server_stop(pg, SERVER_FAST);
 
     if (error == NULL)
         error = tablespaces_check(pg);
+    /* The server starts even if it can listen in only one address family, and never tries again. */
+    if (error == NULL && mode == NULL &&
+        (would_hide || strchr(addresses, '*') != NULL || strstr(addresses, "0.0.0.0") != NULL))
+        error = machine_check_port(pg);
     if (error == NULL)
         error = files_make_directory(pg, "/run/postgresql", 02775);
     if (error == NULL)
@@ -91,7 +98,7 @@ static struct hf_error *launch_prepare(const struct instance *pg, const char *mo
     add(line, TEXT(pg, "--data-directory=%s", pg->pgdata));
     add(line, TEXT(pg, "--config-file=%s", pg->config));
     add(line, TEXT(pg, "--port=%s", pg->port));
-    if (server_would_hide(pg, settings_lookup(pg, "listen_addresses")))
+    if (would_hide)
         add(line, "--listen-addresses=*");
     launch_keep_replication(pg, line);
     return NULL;

@@ -3,7 +3,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <netinet/in.h>
+#include <netdb.h>
 #include <unistd.h>
 
 #include "agents/postgres/copy.h"
@@ -45,19 +45,27 @@ static bool machine_can_log(const struct instance *pg)
            (faccessat(AT_FDCWD, path, W_OK, AT_EACCESS) == 0 || errno == ENOENT);
 }
 
-static struct hf_error *machine_check_port(const struct instance *pg)
+struct hf_error *machine_check_port(const struct instance *pg)
 {
-    const struct sockaddr_in address = {.sin_family = AF_INET,
-                                        .sin_port = htons((uint16_t)strtoul(pg->port, NULL, 10))};
-    int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+    const struct instance_node *node = instance_find_node(pg, pg->node);
+    const struct addrinfo hints = {.ai_family =
+                                       node != NULL && strchr(node->host, ':') != NULL ? AF_INET6 : AF_INET,
+                                   .ai_socktype = SOCK_STREAM,
+                                   .ai_flags = AI_PASSIVE | AI_NUMERICSERV};
     struct hf_error *error = NULL;
+    struct addrinfo *any;
+    int fd;
 
-    if (fd < 0)
+    if (getaddrinfo(NULL, pg->port, &hints, &any) != 0)
         return NULL;
-    setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &(int){1}, sizeof(int));
-    if (bind(fd, (const struct sockaddr *)&address, sizeof(address)) != 0)
-        error = hf_error_errno(errno, "cannot listen on port %s", pg->port);
-    close(fd);
+    fd = socket(any->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
+    if (fd >= 0) {
+        setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &(int){1}, sizeof(int));
+        if (bind(fd, any->ai_addr, any->ai_addrlen) != 0)
+            error = hf_error_errno(errno, "cannot listen on port %s", pg->port);
+        close(fd);
+    }
+    freeaddrinfo(any);
     return error;
 }
 

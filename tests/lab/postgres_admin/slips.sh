@@ -46,6 +46,29 @@ reprobes() {
     if is_primary n2; then back_to_n1; else serves n1 n2; fi
 }
 
+includes() {
+    story "one file of an included directory is unreadable when the standby fails"
+    as_postgres n1 "mkdir $data.d && echo 'work_mem = 7MB' >$data.d/2.conf && echo \"include_dir '$data.d'\" >>$data/postgresql.conf"
+    signal_server n1 HUP
+    within 10 "its settings apply" has_setting n1 work_mem 7MB
+    on n1 install -m 600 /dev/null "$data.d/1.conf"
+    check "the standby stops" hf n1 --wait=60 node standby n2
+    serves n1
+    check "the other settings still apply" has_setting n1 work_mem 7MB
+    within 30 "status reports the edit" reports n1 'postgresql.conf has a line'
+    as_postgres n1 "sed -i /include_dir/d $data/postgresql.conf"
+
+    story "another program has the standby's port on one address"
+    on n2 timeout 15 python3 -m http.server -b 127.0.0.1 5432 >/dev/null 2>&1 &
+    within 10 "it listens" listens n2 127.0.0.1:5432
+    check "the standby starts" hf n1 node online n2
+    within 30 "status names the port" reports n1 'cannot listen on port 5432'
+    wait $!
+    serves n1 n2
+    check "switchover" hf n1 postgres switchover
+    back_to_n1
+}
+
 memory() {
     story "more shared memory than the machine has"
     check "is refused" says 'MB of memory' hf n1 postgres set shared_buffers=7TB
