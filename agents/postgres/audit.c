@@ -198,14 +198,16 @@ static void audit_locales(struct observation *seen)
     }
 }
 
-/* Reports digests of what clients and backups depend on, so that the report can compare the nodes. */
+/* Reports digests of what clients and backups depend on, so that the report can compare the nodes.
+ * Only reset_val shows archive_command while archiving is off. */
 static void audit_shared_settings(struct observation *seen)
 {
     if (sql_run(
             seen->sql,
             "SELECT string_agg(name || '=' || left(md5(value), 4), ' ' ORDER BY name, value) FROM ("
-            "SELECT name, current_setting(name) FROM unnest('{archive_command, archive_mode, "
+            "SELECT name, current_setting(name) FROM unnest('{archive_mode, "
             "shared_preload_libraries, ssl, wal_level}'::text[]) AS name "
+            "UNION ALL SELECT name, reset_val FROM pg_settings WHERE name = 'archive_command' "
             "UNION ALL SELECT 'listen_addresses', (current_setting('listen_addresses') ~ "
             "'[*]|0.0.0.0')::text "
             "UNION ALL SELECT 'default_transaction_read_only', " FILES_SAY_READ_ONLY "::text "

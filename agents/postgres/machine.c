@@ -57,9 +57,11 @@ struct hf_error *machine_check_port(const struct instance *pg)
     int fd;
 
     if (getaddrinfo(NULL, pg->port, &hints, &any) != 0)
-        return NULL;
+        return hf_error_new(HF_REFUSED, "%s is not a port", pg->port);
     fd = socket(any->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
-    if (fd >= 0) {
+    if (fd < 0) {
+        error = hf_error_errno(errno, "cannot create a socket");
+    } else {
         setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &(int){1}, sizeof(int));
         if (bind(fd, any->ai_addr, any->ai_addrlen) != 0)
             error = hf_error_errno(errno, "cannot listen on port %s", pg->port);

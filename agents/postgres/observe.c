@@ -7,6 +7,7 @@
 #include "agents/postgres/audit.h"
 #include "agents/postgres/checkpointer.h"
 #include "agents/postgres/files.h"
+#include "agents/postgres/machine.h"
 #include "agents/postgres/notes.h"
 #include "agents/postgres/replay.h"
 #include "agents/postgres/reads.h"
@@ -88,6 +89,13 @@ static bool observe_commits(struct observation *seen, const struct senders *send
     return true;
 }
 
+/* The agent does not start a server whose port is taken, but someone else may have. */
+static bool observe_missing_listener(struct sql *sql)
+{
+    return SQL_HOLDS(sql, "SELECT current_setting('listen_addresses') = '*'") &&
+           instance_reason(sql->pg, machine_check_port(sql->pg)) == NULL && sql_run(sql, "SELECT");
+}
+
 /* The agent's own connections can use the slots that are reserved for superusers. */
 static void observe_service(struct observation *seen, const struct senders *senders)
 {
@@ -99,6 +107,10 @@ static void observe_service(struct observation *seen, const struct senders *send
             seen, DATABASE_NOT_SERVING,
             "the primary on %s listens on the wrong port or address; hint: check port and listen_addresses",
             pg->node);
+    else if (observe_missing_listener(sql))
+        PROBLEM(seen, DATABASE_NOT_SERVING,
+                "the primary on %s does not listen on port %s, which was taken at its start; hint: run %s",
+                pg->node, pg->port, instance_command(pg, "restart", "--force"));
     else if (senders->stalled_ms >= WAIT_MS)
         PROBLEM(seen, DATABASE_NOT_SERVING, "the primary on %s cannot write its WAL; hint: check its disk",
                 pg->node);

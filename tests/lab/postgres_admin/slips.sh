@@ -67,6 +67,24 @@ includes() {
     serves n1 n2
     check "switchover" hf n1 postgres switchover
     back_to_n1
+
+    story "only the standby has been restarted for archiving"
+    check "set" hf n1 postgres set archive_mode=on archive_command=true
+    check "the standby stops" hf n1 --wait=60 node standby n2
+    check "it starts" hf n1 node online n2
+    serves n1 n2
+    refute "no difference is reported" prints differs hf n1 postgres status
+
+    story "the primary is started by hand while another program has its port"
+    check "maintenance" hf n1 --wait=60 resource maintenance db-clone on
+    check "stop" pg_ctl_on n1 stop
+    on n1 timeout 4 python3 -m http.server -b 127.0.0.1 5432 >/dev/null 2>&1 &
+    within 10 "it listens" listens n1 127.0.0.1:5432
+    check "start" pg_ctl_on n1 start
+    within 30 "status reports it" reports n1 'does not listen on port 5432'
+    check "the maintenance ends" hf n1 --wait=60 resource maintenance db-clone off
+    check "the hint helps" hf n1 postgres restart --force
+    serves n1 n2
 }
 
 memory() {
