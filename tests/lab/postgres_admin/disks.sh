@@ -57,5 +57,6 @@ disks() {
     lab cont n1 && lab disk n2 free && lab disk arb free
     within 90 "the waiver ends" on n2 test ! -e "$data.holdfast/grant-waived"
     serves n1 n2
+    within 15 "status is healthy" is_healthy n1
     refute "the past refusal does not advise a forced promotion" reports n1 'accept the loss'
 }

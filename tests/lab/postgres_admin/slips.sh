@@ -27,9 +27,8 @@ firewall() {
 }
 
 reprobes() {
-    local i
     story "status is read while the database is probed again"
-    for i in 1 2 3 4 5; do
+    for _ in 1 2 3 4 5; do
         settled n1 >/dev/null
         on n1 sh -c 'holdfast resource refresh db; for i in 1 2 3 4 5 6; do holdfast status --brief; done; holdfast postgres status'
     done >"$scratch/statuses"
