@@ -89,7 +89,8 @@ static bool observe_commits(struct observation *seen, const struct senders *send
     return true;
 }
 
-/* The agent does not start a server whose port is taken, but someone else may have. */
+/* The agent does not start a server whose port is taken, but someone else may have.  The second query
+ * shows that the port is not free merely because the server has stopped. */
 static bool observe_missing_listener(struct sql *sql)
 {
     return SQL_HOLDS(sql, "SELECT current_setting('listen_addresses') = '*'") &&
