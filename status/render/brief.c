@@ -98,7 +98,9 @@ static struct hf_buf *list_for(const struct status_report *report, const struct 
         return &places->promoted;
     if (resource->promotion_unconfirmed)
         return &places->promoting;
-    if (database != NULL && (database->successor == NULL || database->successor->node != host))
+    if (database != NULL &&
+        (database->successor == NULL || database->successor->node != host ||
+         status_database_problem(database, database->successor, DATABASE_NOT_PROMOTABLE) != NULL))
         return &places->ineligible;
     if (places->is_promotable && host != NULL && !host->online)
         return &places->ineligible;

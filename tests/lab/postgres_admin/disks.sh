@@ -30,6 +30,7 @@ disks() {
     story "the standby's disk is full"
     lab disk n2 full
     check "no failover is promised" prints '^Failover: not possible' hf n1 postgres status
+    within 30 "the summary agrees" prints 'db-clone .*not ready on n2' hf n1 status --brief
     lab disk n2 free
     serves n1 n2
 
@@ -57,6 +58,6 @@ disks() {
     lab cont n1 && lab disk n2 free && lab disk arb free
     within 90 "the waiver ends" on n2 test ! -e "$data.holdfast/grant-waived"
     serves n1 n2
-    within 15 "status is healthy" is_healthy n1
+    within 15 "the refusal has ended" exits 4 finds n1 database-not-promotable
     refute "the past refusal does not advise a forced promotion" reports n1 'accept the loss'
 }
