@@ -166,20 +166,12 @@ static bool is_managed(const struct status_model *model, const struct status_dat
     return true;
 }
 
-static const struct sched_service *find_service(const struct status_report *report, const char *id)
-{
-    for (int i = 0; i < report->n_services; i++)
-        if (strcmp(report->services[i].id, id) == 0)
-            return &report->services[i];
-    return NULL;
-}
-
 static const struct sched_service *find_address(const struct status_report *report, const char *clone)
 {
     HF_XML_EACH (colocation, cib_section(report->root, "constraints"), "rsc_colocation") {
         const struct sched_service *follower =
             strcmp(hf_xml_get_or(colocation, "with-rsc", ""), clone) == 0
-                ? find_service(report, hf_xml_get_or(colocation, "rsc", ""))
+                ? status_report_service(report, hf_xml_get_or(colocation, "rsc", ""))
                 : NULL;
 
         if (follower != NULL && follower->is_promotable)
@@ -200,7 +192,7 @@ static struct status_database read_database(const struct status_report *report, 
     for (int i = 0; i < model->n_nodes; i++)
         if (cib_database_has_node(primitive, model->nodes[i].name))
             database.nodes[database.n_nodes++] = read_node(report, database.id, &model->nodes[i]);
-    database.service = find_service(report, database.clone);
+    database.service = status_report_service(report, database.clone);
     database.address = find_address(report, database.clone);
     database.primary =
         database.service != NULL ? status_database_node(&database, database.service->node) : NULL;

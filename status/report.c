@@ -109,3 +109,11 @@ const struct status_node *status_report_node(const struct status_report *report,
             return &report->model->nodes[i];
     return NULL;
 }
+
+const struct sched_service *status_report_service(const struct status_report *report, const char *id)
+{
+    for (int i = 0; i < report->n_services; i++)
+        if (strcmp(report->services[i].id, id) == 0)
+            return &report->services[i];
+    return NULL;
+}

@@ -72,5 +72,7 @@ void status_report_freep(struct status_report **report);
 
 /* Returns the node with this name, or NULL. */
 const struct status_node *status_report_node(const struct status_report *report, const char *name);
+/* Returns NULL if no service has this id. */
+const struct sched_service *status_report_service(const struct status_report *report, const char *id);
 
 #endif

@@ -188,19 +188,13 @@ static bool has_stopped_member(const struct status_resource *resource)
     return false;
 }
 
-static bool is_unprobed(const struct status_report *report, const char *id)
-{
-    for (int i = 0; i < report->n_services; i++)
-        if (strcmp(report->services[i].id, id) == 0)
-            return report->services[i].is_unprobed;
-    return false;
-}
-
 static void add_resource(struct brief *brief, const struct status_report *report,
                          const struct status_resource *resource)
 {
+    const struct sched_service *service =
+        resource->promotable ? status_report_service(report, resource->id) : NULL;
     struct places places = {.is_promotable = resource->promotable,
-                            .is_unprobed = resource->promotable && is_unprobed(report, resource->id)};
+                            .is_unprobed = service != NULL && service->is_unprobed};
     struct hf_buf says = {0};
     bool runs, settled;
 
