@@ -13,9 +13,11 @@
 
 #define MAGIC "holdfast-copy 1\n"
 
+#define SPARE ".spare" /* in the folder of the copies */
+
 #define BLANK (UINT64_C(1) << 63) /* flag in the top bit of the opening number */
 
-enum { MAGIC_LENGTH = sizeof(MAGIC) - 1, HEAD = MAGIC_LENGTH + 8, PART_HEAD = 4 };
+enum { MAGIC_LENGTH = sizeof(MAGIC) - 1, HEAD = MAGIC_LENGTH + 8, PART_HEAD = 4, SPARE_MARGIN = 16 * 1024 };
 
 struct copyfile {
     char *folder, *path, *new_path;
@@ -196,25 +198,68 @@ static bool sync_folder(const char *folder)
     return done;
 }
 
+/* Returns the descriptor of a durable file with this content, or -1.  The file keeps the blocks that it has.
+ */
+static int write_whole(const char *path, const struct hf_buf *content)
+{
+    int fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600), number;
+
+    errno = fd < 0 ? errno : 0;
+    if (fd < 0 || (write_at(fd, content->data, content->length, 0) &&
+                   ftruncate(fd, (off_t)content->length) == 0 && fdatasync(fd) == 0))
+        return fd;
+    number = errno;
+    close(fd);
+    errno = number;
+    return -1;
+}
+
+/* A node that boots alone has to replace its own server's copy, even if the disk is full.  Space that is
+ * freed then may be usable only by root, so a spare file holds it, and changes places with the copy. */
+static int write_spare(const struct copyfile *file, const struct hf_buf *content)
+{
+    HF_CLEANUP(hf_freep) char *spare = hf_asprintf("%s/" SPARE, file->folder);
+    int fd = file->fd >= 0 && access(spare, F_OK) == 0 ? write_whole(spare, content) : -1;
+
+    if (fd < 0 || renameat2(AT_FDCWD, spare, AT_FDCWD, file->path, RENAME_EXCHANGE) == 0)
+        return fd;
+    close(fd);
+    return -1;
+}
+
+static void reserve_spare(const struct copyfile *file)
+{
+    HF_CLEANUP(hf_freep) char *spare = hf_asprintf("%s/" SPARE, file->folder);
+    int fd = open(spare, O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
+
+    if (fd < 0)
+        return;
+    (void)fallocate(fd, FALLOC_FL_KEEP_SIZE, 0, (off_t)(2 * file->size + SPARE_MARGIN));
+    close(fd);
+}
+
 /* Replaces the old file only after the new one is complete and durable. */
 static struct hf_error *replace(struct copyfile *file, const struct hf_buf *content)
 {
-    int fd = open(file->new_path, O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
+    int fd = write_whole(file->new_path, content);
+    struct hf_error *error =
+        fd < 0 || rename(file->new_path, file->path) != 0 ? failed("write", file->new_path) : NULL;
 
-    errno = fd < 0 ? errno : 0;
-    if (fd < 0 || !write_at(fd, content->data, content->length, 0) || fdatasync(fd) != 0 ||
-        rename(file->new_path, file->path) != 0 || !sync_folder(file->folder)) {
-        struct hf_error *error = failed("write", file->new_path);
-
-        if (fd >= 0)
-            close(fd);
+    if (error != NULL)
         unlink(file->new_path);
+    if (fd < 0 && (fd = write_spare(file, content)) >= 0)
+        hf_error_free(HF_STEAL(error));
+    if (error == NULL && !sync_folder(file->folder))
+        error = failed("write", file->folder);
+    if (error != NULL && fd >= 0)
+        close(fd);
+    if (error != NULL)
         return error;
-    }
     if (file->fd >= 0)
         close(file->fd);
     file->fd = fd;
     file->size = content->length;
+    reserve_spare(file);
     return NULL;
 }
 

@@ -10,12 +10,14 @@
 #include <sys/eventfd.h>
 #include <sys/file.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 
 #include "lib/file.h"
 
 /* A batch has room for its records, and a file for those of 10,000 clusters with all their locks. */
 enum { FILE_MAX = 1024 * 1024 * 1024, COMPACT_ABOVE = 1024 * 1024, RECORDS_PER_BATCH = 65536 };
+enum { RESERVE = 256 * 1024 }; /* bytes for some thousand grants while the disk is full */
 
 struct store {
     char *dir, *path, *new_path;
@@ -30,7 +32,7 @@ struct store {
     pthread_cond_t wake;
     /* under the mutex */
     bool has_job, stop;
-    bool job_replaces;
+    bool job_replaces, job_must_replace;
     struct hf_buf job;
     struct hf_error *result;
 };
@@ -50,6 +52,12 @@ static struct hf_error *write_at(int fd, const struct hf_buf *data, size_t offse
         done += (size_t)wrote;
     }
     return NULL;
+}
+
+/* Allocates space beyond the end of the file, which keeps its length.  Not every file system can do that. */
+static void reserve(const struct store *store)
+{
+    (void)fallocate(store->fd, FALLOC_FL_KEEP_SIZE, (off_t)store->size, RESERVE);
 }
 
 static struct hf_error *append(struct store *store)
@@ -86,8 +94,29 @@ static struct hf_error *replace(struct store *store)
     if (store->fd >= 0)
         close(store->fd);
     store->fd = fd;
-    store->size = store->snapshot_size = store->job.length;
+    store->size = store->job.length;
     return NULL;
+}
+
+static bool has_room(const struct store *store)
+{
+    struct statvfs disk;
+
+    return fstatvfs(store->dir_fd, &disk) != 0 ||
+           disk.f_bavail > (store->job.length + 2 * (size_t)RESERVE) / disk.f_frsize;
+}
+
+/* A new file that would only be shorter can wait until there is room for it. */
+static struct hf_error *write_job(struct store *store)
+{
+    bool replaces = store->job_replaces && (store->job_must_replace || has_room(store));
+    struct hf_error *error = replaces ? replace(store) : append(store);
+
+    if (store->job_replaces)
+        store->snapshot_size = store->size;
+    if (error == NULL)
+        reserve(store);
+    return error;
 }
 
 static void *writer(void *context)
@@ -104,7 +133,7 @@ static void *writer(void *context)
         if (!store->has_job)
             break;
         pthread_mutex_unlock(&store->mutex);
-        error = store->job_replaces ? replace(store) : append(store);
+        error = write_job(store);
         pthread_mutex_lock(&store->mutex);
         store->result = error;
         store->has_job = false;
@@ -198,6 +227,7 @@ static struct hf_error *load(struct store *store, record_visit *visit, void *con
                               text.length - file.good);
     store->size = store->snapshot_size = file.good;
     store->number = file.number;
+    reserve(store);
     return error;
 }
 
@@ -326,6 +356,7 @@ void store_submit(struct store *store, bool replaces, const struct record *snaps
     pthread_mutex_lock(&store->mutex);
     hf_buf_reset(&store->job);
     store->job_replaces = replaces || store->fd < 0;
+    store->job_must_replace = store->must_snapshot || store->fd < 0 || !store_wants_snapshot(store);
     add_batches(store, snapshot, snapshot_count);
     add_batches(store, records, count);
     store->has_job = true;

@@ -97,19 +97,14 @@ static struct hf_error *write_all(const struct cib_store *store, int fd, const c
 
 /* A new file with these bytes, on disk; left open for *fd unless that is NULL. */
 static struct hf_error *write_file(const struct cib_store *store, const char *name,
-                                   const struct hf_buf *bytes, uint64_t reserve, int *fd)
+                                   const struct hf_buf *bytes, int *fd)
 {
     int made = openat(store->directory_fd, name, O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0640);
     struct hf_error *error;
-    int number = 0;
 
     if (made < 0)
         return failed(store, errno, "make", name);
     error = write_all(store, made, name, bytes->data, bytes->length, 0);
-    if (error == NULL && reserve > 0)
-        number = posix_fallocate(made, 0, (off_t)(bytes->length + reserve));
-    if (error == NULL && number != 0)
-        error = failed(store, number, "reserve space for", name);
     if (error == NULL && fsync(made) != 0)
         error = failed(store, errno, "sync", name);
     if (error != NULL || fd == NULL)
@@ -332,7 +327,7 @@ struct hf_error *cib_store_probe(const struct cib_store *store)
     static const char name[] = "probe";
     char block[4096] = "";
     const struct hf_buf bytes = {.data = block, .length = sizeof(block)};
-    struct hf_error *error = write_file(store, name, &bytes, 0, NULL);
+    struct hf_error *error = write_file(store, name, &bytes, NULL);
 
     if (error == NULL && unlinkat(store->directory_fd, name, 0) != 0)
         error = failed(store, errno, "remove", name);
@@ -352,6 +347,17 @@ static bool reserve(struct cib_store *store, uint64_t wanted)
     return true;
 }
 
+/* Takes as much of the usual reserve as the disk has; false if that is not all. */
+static bool reserve_ahead(struct cib_store *store)
+{
+    enum { BLOCK = 4096 };
+
+    for (size_t wanted = store->reserve; wanted >= BLOCK || wanted == store->reserve; wanted /= 2)
+        if (reserve(store, store->log_end + wanted))
+            return wanted == store->reserve;
+    return false;
+}
+
 static struct hf_error *continue_log(struct cib_store *store, size_t good)
 {
     char name[NAME_SIZE];
@@ -362,7 +368,7 @@ static struct hf_error *continue_log(struct cib_store *store, size_t good)
     if (ftruncate(store->log_fd, (off_t)good) != 0 || fsync(store->log_fd) != 0)
         return failed(store, errno, "cut", name);
     store->log_end = store->allocated = good;
-    (void)reserve(store, good + store->reserve); /* if not, the first append says so */
+    (void)reserve_ahead(store); /* if not, the first append says so */
     return NULL;
 }
 
@@ -442,10 +448,10 @@ static struct hf_error *write_pair(struct cib_store *store, uint64_t serial, con
 
     name_of(log, "log", serial);
     name_of(cib, "cib", serial);
-    error = write_file(store, log, header, store->reserve, log_fd);
+    error = write_file(store, log, header, log_fd);
     if (error != NULL)
         return error;
-    error = write_file(store, "cib.tmp", snapshot, 0, NULL);
+    error = write_file(store, "cib.tmp", snapshot, NULL);
     if (error == NULL && renameat(store->directory_fd, "cib.tmp", store->directory_fd, cib) != 0)
         error = failed(store, errno, "rename cib.tmp to", cib);
     if (error == NULL)
@@ -459,6 +465,7 @@ static struct hf_error *write_pair(struct cib_store *store, uint64_t serial, con
     return error;
 }
 
+/* The log's reserve goes to the new pair, so that a node with a full disk can still begin a generation. */
 static struct hf_error *write_snapshot(struct cib_store *store, uint64_t serial, const void *bytes,
                                        size_t length)
 {
@@ -468,26 +475,33 @@ static struct hf_error *write_snapshot(struct cib_store *store, uint64_t serial,
     uint64_t epoch = 0;
     int log_fd = -1;
 
-    if (error == NULL)
-        error = write_pair(store, serial, &snapshot, &header, &log_fd);
+    if (error != NULL)
+        return error;
+    if (store->log_fd >= 0 && ftruncate(store->log_fd, (off_t)store->log_end) == 0)
+        store->allocated = store->log_end;
+    error = write_pair(store, serial, &snapshot, &header, &log_fd);
+    if (error != NULL && store->log_fd >= 0)
+        (void)reserve_ahead(store);
     if (error != NULL)
         return error;
     if (store->log_fd >= 0)
         close(store->log_fd);
     store->log_fd = log_fd;
-    store->log_end = header.length;
-    store->allocated = header.length + store->reserve;
+    store->log_end = store->allocated = header.length;
     store->gap = false;
     (void)cib_log_peek(bytes, length, &epoch);
     add_pair(store, serial, epoch);
     prune(store);
+    (void)reserve_ahead(store);
     return NULL;
 }
 
 struct hf_error *cib_store_snapshot(struct cib_store *store, const void *bytes, size_t length, bool *low)
 {
-    *low = false;
-    return write_snapshot(store, current(store) + 1, bytes, length);
+    struct hf_error *error = write_snapshot(store, current(store) + 1, bytes, length);
+
+    *low = error == NULL && store->allocated < store->log_end + store->reserve;
+    return error;
 }
 
 /* --- opening --- */

@@ -117,7 +117,7 @@ static int make_folder(void **state)
 
 static int remove_folder(void **state)
 {
-    static const char *const names[] = {"a%2Fb.copy", "a%2Fb.copy.damaged"};
+    static const char *const names[] = {"a%2Fb.copy", "a%2Fb.copy.damaged", ".spare"};
 
     for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++) {
         HF_CLEANUP(hf_freep) char *path = hf_asprintf("%s/%s", (char *)*state, names[i]);
