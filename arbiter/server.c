@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <netdb.h>
+#include <netinet/tcp.h>
 #include <signal.h>
 #include <string.h>
 #include <sys/epoll.h>
@@ -173,8 +174,11 @@ static struct hf_error *listen_on(struct server *server, const char *where)
     if (failed != 0)
         return hf_error_new(HF_FAILED, "listen: cannot resolve '%s': %s", where, gai_strerror(failed));
     fd = socket(found->ai_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-    if (fd >= 0)
+    if (fd >= 0) {
         setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &one, sizeof(one));
+        /* Such segments pass a tunnel that silently drops large packets, as IPv6 guarantees 1280 bytes. */
+        setsockopt(fd, IPPROTO_TCP, TCP_MAXSEG, &(int){1200}, sizeof(int));
+    }
     if (fd < 0 || bind(fd, found->ai_addr, found->ai_addrlen) != 0 || listen(fd, BACKLOG) != 0) {
         error = hf_error_errno(errno, "cannot listen on %s", where);
         if (fd >= 0)

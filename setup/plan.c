@@ -189,7 +189,9 @@ char *plan_conf(const char *cluster, const char *node, const struct plan_address
         &text,
         "# Made by 'holdfast setup'; corosync.conf(5) tells what else can be here.\n"
         "totem {\n    version: 2\n    cluster_name: %s\n    transport: knet\n    crypto_cipher: aes256\n"
-        "    crypto_hash: sha256\n}\n"
+        "    crypto_hash: sha256\n"
+        "    # Packets then stay below 1280 bytes, and pass tunnels that drop larger ones.\n    netmtu: "
+        "1140\n}\n"
         "quorum {\n    provider: corosync_votequorum\n    two_node: 0\n    wait_for_all: 0\n}\n"
         "logging {\n    to_syslog: yes\n}\n"
         "nodelist {\n",
