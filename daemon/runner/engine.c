@@ -10,6 +10,8 @@
 #include "lib/file.h"
 #include "lib/log.h"
 #include "proto/node_lease.h"
+#include "proto/systemd/reload.h"
+#include "proto/systemd/unit.h"
 
 /* An agent that could not be started: its end is an event of its own, after the one that asked for it. */
 struct stillborn {
@@ -123,6 +125,7 @@ static void step(struct runner_engine *engine, struct runner_event *event)
 {
     event->now = hf_monotonic_ms();
     event->wall = time(NULL);
+    event->reloading_ms = reload_spent_ms(UNIT_RUNTIME_DIRECTORY);
 
     struct runner_update update = runner_queue_step(engine->queue, event);
 

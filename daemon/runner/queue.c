@@ -12,6 +12,9 @@
 #include <string.h>
 
 #include "proto/node_lease.h"
+#include "proto/systemd/unit.h"
+
+enum { CREDIT_MAX_MS = 30000 };
 
 enum job_state { SLEEPING, WAITING, RUNNING, STOPPING };
 
@@ -32,6 +35,8 @@ struct job {
     bool backstop;                /* it has RUNNER_BACKSTOP_PARAM, and its last run found nothing wrong */
     int64_t due;                  /* SLEEPING: turn; RUNNING: timeout; STOPPING: SIGKILL */
     int64_t asked_at, started_at; /* ms */
+    int64_t reloading_ms;         /* of the event that last set the timeout */
+    int64_t credit_ms;            /* how much more of that time may be added to the timeout */
     int64_t wall_start;           /* s */
     uint64_t run;
     bool reported; /* the last_ values below are what the owner was told */
@@ -494,6 +499,9 @@ static void begin_next(struct runner_queue *queue, struct resource *resource,
     next->started_at = event->now;
     next->wall_start = event->wall;
     next->due = next->call.timeout_ms == 0 ? INT64_MAX : event->now + next->call.timeout_ms;
+    next->reloading_ms = event->reloading_ms;
+    next->credit_ms =
+        strcmp(next->call.class, "systemd") == 0 && operation_param(&next->call, UNIT_KILL_PARAM) == NULL ? CREDIT_MAX_MS : 0;
     hf_grow(&queue->busy, &queue->busy_capacity, queue->busy_count + 1, sizeof(*queue->busy));
     queue->busy[queue->busy_count++] = resource;
     todo_add(queue, RUNNER_START, next);
@@ -595,6 +603,7 @@ static void interrupt(struct runner_queue *queue, struct resource *resource, int
     for (size_t i = 0; i < resource->job_count; i++) {
         struct job *job = resource->jobs[i];
 
+        job->credit_ms = 0; /* the other nodes count on the timeouts */
         if (job->call.interval_ms > 0 || strcmp(job->call.task, "stop") == 0 ||
             strcmp(job->call.task, "demote") == 0)
             continue;
@@ -765,9 +774,25 @@ static void ended(struct runner_queue *queue, const struct runner_event *event)
     resource_drop_if_empty(queue, resource);
 }
 
-static void tick_operation(struct runner_queue *queue, struct resource *resource, struct job *job,
-                           int64_t now)
+/* systemd answers nobody while Holdfast reloads it, which must not count against the user's timeout. */
+static void extend_timeout(struct job *job, const struct runner_event *event)
 {
+    int64_t lost = event->reloading_ms - job->reloading_ms;
+
+    if (job->state != RUNNING || job->due > event->now || lost <= 0)
+        return;
+    lost = lost < job->credit_ms ? lost : job->credit_ms;
+    job->due += lost;
+    job->credit_ms -= lost;
+    job->reloading_ms = event->reloading_ms;
+}
+
+static void tick_operation(struct runner_queue *queue, struct resource *resource, struct job *job,
+                           const struct runner_event *event)
+{
+    int64_t now = event->now;
+
+    extend_timeout(job, event);
     if (job->due > now)
         return;
     switch (job->state) {
@@ -800,7 +825,7 @@ static void tick(struct runner_queue *queue, const struct runner_event *event)
         for (size_t seen = resource->job_count; seen > 0; seen--) {
             struct job *job = resource->jobs[index];
 
-            tick_operation(queue, resource, job, event->now);
+            tick_operation(queue, resource, job, event);
             if (resource->jobs[index] == job)
                 index++;
         }

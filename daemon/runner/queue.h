@@ -38,6 +38,7 @@ struct runner_event {
     enum runner_event_type type;
     int64_t now;  /* CLOCK_MONOTONIC, ms */
     int64_t wall; /* wall clock, s: only copied into results */
+    int64_t reloading_ms; /* the time that Holdfast has spent on reloads of systemd so far */
     const struct operation *call;
     const char *resource;
     uint64_t run;

@@ -129,11 +129,15 @@ static int64_t timeout_ms(void)
 }
 
 /* Returns 0 or ASK_AGAIN. */
-static int reload(sd_bus *bus)
+static int reload(sd_bus *bus, int turn)
 {
     sd_bus_error error = SD_BUS_ERROR_NULL;
-    int number = sd_bus_call_method(bus, MANAGER, "Reload", &error, NULL, "");
-    int code = number < 0 && is_unanswered(&error, number) ? ASK_AGAIN : 0;
+    int number, code;
+
+    reload_begins(turn);
+    number = sd_bus_call_method(bus, MANAGER, "Reload", &error, NULL, "");
+    reload_ends(turn, number >= 0);
+    code = number < 0 && is_unanswered(&error, number) ? ASK_AGAIN : 0;
 
     /* Without it the drop-in counts later; the start itself does not depend on it. */
     if (number < 0 && code == 0)
@@ -205,9 +209,10 @@ static int put_drop_in(sd_bus *bus, const char *unit, int64_t patience_ms)
     if (is_up_to_date(bus, unit, slice))
         return 0;
 
+    int64_t written_at = hf_monotonic_ms();
     HF_CLEANUP(reload_unlockp) int turn = reload_take_turn(unit_root(), patience_ms);
 
-    if (is_up_to_date(bus, unit, slice) || reload(bus) == 0)
+    if (reload_has_followed(turn, written_at) || is_up_to_date(bus, unit, slice) || reload(bus, turn) == 0)
         return 0;
     unlink(last); /* The next attempt must not take the drop-in for loaded. */
     return ASK_AGAIN;
@@ -350,7 +355,7 @@ static void kill_if_due(sd_bus *bus, const char *unit, struct job *job)
         return;
     job->kill_at = 0;
     job->has_killed = true;
-    fprintf(stderr, "killing %s, because another node is about to start it\n", unit);
+    fprintf(stderr, "killing %s, because it hangs or another node is about to start it\n", unit);
     unit_parts_kill(bus, unit_root(), unit);
     if (sd_bus_call_method(bus, MANAGER, "KillUnit", NULL, NULL, "ssi", unit, "all", SIGKILL) >= 0)
         unit_kill_cancel(job->killer);
@@ -392,7 +397,7 @@ static void unblock_stop(sd_bus *bus, const char *unit, struct job *job)
     HF_CLEANUP(reload_unlockp) int turn = reload_take_turn(unit_root(), 0);
 
     if (is_drop_in_loaded(bus, unit))
-        reload(bus);
+        reload(bus, turn);
 }
 
 static void await_stop_or_kill(sd_bus *bus, const char *unit, struct job *job)

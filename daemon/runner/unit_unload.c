@@ -63,8 +63,9 @@ int unit_unload_when_idle(const char *root)
             continue;
         if (unlink(mark) != 0)
             return 1;
+        reload_begins(turn);
         /* systemd completes the reload even if this call times out. */
-        sd_bus_call_method(bus, MANAGER, "Reload", NULL, NULL, "");
+        reload_ends(turn, sd_bus_call_method(bus, MANAGER, "Reload", NULL, NULL, "") >= 0);
     }
     return 0;
 }

@@ -55,3 +55,58 @@ int reload_take_turn(const char *root, int64_t patience_ms)
     }
     return lock;
 }
+
+/* --- the time spent, which is the content of RELOAD_LOCK --- */
+
+struct reload_times {
+    int64_t spent, since; /* ms; since is 0 between reloads */
+    int64_t fresh_at;     /* ms: when the last reload that has succeeded began */
+};
+
+static struct reload_times reload_read_times(int fd)
+{
+    struct reload_times times;
+
+    return pread(fd, &times, sizeof(times), 0) == sizeof(times) ? times : (struct reload_times){0};
+}
+
+/* If this fails, the reload counts against the timeouts, and is not shared. */
+static void reload_write_times(int fd, struct reload_times times)
+{
+    (void)!pwrite(fd, &times, sizeof(times), 0);
+}
+
+void reload_begins(int turn)
+{
+    struct reload_times times = reload_read_times(turn);
+
+    times.since = hf_monotonic_ms();
+    reload_write_times(turn, times);
+}
+
+void reload_ends(int turn, bool has_succeeded)
+{
+    struct reload_times times = reload_read_times(turn);
+
+    if (times.since == 0)
+        return;
+    reload_write_times(turn, (struct reload_times){.spent = times.spent + hf_monotonic_ms() - times.since,
+                                                   .fresh_at = has_succeeded ? times.since : times.fresh_at});
+}
+
+bool reload_has_followed(int turn, int64_t time)
+{
+    return reload_read_times(turn).fresh_at > time;
+}
+
+/* A process that was killed during its reload has left its mark, but not its lock. */
+int64_t reload_spent_ms(const char *root)
+{
+    HF_CLEANUP(hf_freep) char *path = hf_asprintf("%s/" RELOAD_LOCK, root);
+    HF_CLEANUP(reload_unlockp) int fd = open(path, O_RDONLY | O_CLOEXEC);
+    struct reload_times times = reload_read_times(fd);
+
+    if (times.since != 0 && flock(fd, LOCK_SH | LOCK_NB) != 0)
+        times.spent += hf_monotonic_ms() - times.since;
+    return times.spent;
+}

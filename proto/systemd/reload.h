@@ -18,4 +18,12 @@ bool reload_is_held_off(const char *root);
 int reload_take_turn(const char *root, int64_t patience_ms);
 void reload_unlockp(const int *lock);
 
+/* The holder of a turn calls these before and after its reload. */
+void reload_begins(int turn);
+void reload_ends(int turn, bool has_succeeded);
+/* Whether a reload has begun after this time of hf_monotonic_ms(), and has succeeded. */
+bool reload_has_followed(int turn, int64_t time);
+/* The time that such reloads have taken since the boot, including one that is in progress. */
+int64_t reload_spent_ms(const char *root);
+
 #endif

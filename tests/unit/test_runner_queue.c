@@ -654,6 +654,22 @@ static void check_answers(struct story *story, const struct running *running)
 
 /* Any order of events: one run per resource at a time, and every call without interval is answered
  * exactly once. */
+static void a_reload_of_systemd_extends_the_timeout_of_a_unit(void **state)
+{
+    struct story *story = *state;
+    struct operation call = {
+        .call_id = 1, .resource = "web", .task = "stop", .timeout_ms = 5000, .class = "systemd", .type = "web"};
+
+    step(story, (struct runner_event){.type = RUNNER_ASKED, .call = &call, .reloading_ms = 700});
+    story->now += 5000;
+    step(story, (struct runner_event){.type = RUNNER_TICK, .reloading_ms = 3700});
+    WANTED(story, "");
+    assert_int_equal(runner_queue_deadline(story->queue), story->now + 3000);
+    story->now += 3000;
+    step(story, (struct runner_event){.type = RUNNER_TICK, .reloading_ms = 3700});
+    WANTED(story, "term 1");
+}
+
 static void random_orders_keep_the_rules(void **state)
 {
     for (uint64_t seed = 1; seed <= 50; seed++) {
@@ -728,6 +744,7 @@ int main(void)
         STORY(degraded_is_no_failure_and_an_expected_stop_neither),
         STORY(shutdown_works_on_until_only_monitors_are_left),
         STORY(an_unknown_run_changes_nothing),
+        STORY(a_reload_of_systemd_extends_the_timeout_of_a_unit),
         cmocka_unit_test(random_orders_keep_the_rules),
     };
 
