@@ -15,6 +15,7 @@
 #include "daemon/runner/report.h"
 #include "daemon/runner/server.h"
 #include "lib/duration.h"
+#include "lib/crash_loop.h"
 #include "lib/keepalive.h"
 #include "lib/log.h"
 #include "lib/program.h"
@@ -128,12 +129,14 @@ static void run(qb_loop_t *loop, struct runner_server *server, const char *socke
 
 static int serve(const struct options *options, const struct runner_places *places)
 {
+    HF_CLEANUP(hf_freep) char *starts = hf_asprintf("%s.starts", options->socket);
     qb_loop_t *loop = qb_loop_create();
     struct runner_server *server;
     bool taken;
     int code = 0;
 
     hf_daemon_begin(NAME, options->foreground, options->verbose);
+    hf_crash_loop_begin(starts);
     make_rsctmp();
 
     struct hf_error *error = runner_server_new(loop, options->socket, places, &server, &taken);
@@ -147,6 +150,7 @@ static int serve(const struct options *options, const struct runner_places *plac
         runner_leftover_end();
         run(loop, server, options->socket);
     }
+    hf_crash_loop_end(starts);
     qb_loop_destroy(loop);
     hf_log_close();
     return code;
