@@ -28,6 +28,8 @@ struct hf_control;
 struct hf_error *hf_control_connect(struct hf_control **control) HF_MUST_CHECK;
 /* The same for a socket of another name. */
 struct hf_error *hf_control_connect_to(const char *name, struct hf_control **control) HF_MUST_CHECK;
+/* Fails if the daemon accepts no client within about this time, and is not computing either. */
+struct hf_error *hf_control_check_alive(const char *name, int timeout_ms) HF_MUST_CHECK;
 /* Makes later errors name this daemon instead of holdfastd.  The name is not copied. */
 void hf_control_name_daemon(struct hf_control *control, const char *daemon);
 /* Sends one request (the text of one element) and waits for its reply, at most timeout_ms.

@@ -1,6 +1,7 @@
 /* control_client.c - the client's side of control.h. */
 #include <errno.h>
 #include <qb/qbipcc.h>
+#include <stdio.h>
 #include <string.h>
 #include <time.h>
 
@@ -60,6 +61,12 @@ static struct hf_error *open_connection(const char *name, struct hf_control **co
     return NULL;
 }
 
+static struct hf_error *not_responding(void)
+{
+    return hf_error_new(HF_TIMED_OUT, "holdfastd is not responding on this machine\n"
+                                      "hint: restart it with 'systemctl kill --kill-who=main -s KILL holdfastd'");
+}
+
 struct hf_error *hf_control_connect_to(const char *name, struct hf_control **control)
 {
     HF_CLEANUP(hf_freep) char *substitute = control_name_substitute(name);
@@ -73,10 +80,34 @@ struct hf_error *hf_control_connect_to(const char *name, struct hf_control **con
     if (substitute != NULL)
         name = substitute;
     if (error == NULL && control_name_hangs(name, CONNECT_MS))
-        error = hf_error_new(HF_TIMED_OUT,
-                             "holdfastd is not responding on this machine\n"
-                             "hint: restart it with 'systemctl kill --kill-who=main -s KILL holdfastd'");
+        error = not_responding();
     return error != NULL ? error : open_connection(name, control);
+}
+
+static bool is_computing(pid_t pid)
+{
+    HF_CLEANUP(hf_freep) char *path = hf_asprintf("/proc/%d/stat", (int)pid);
+    FILE *file = fopen(path, "re");
+    char state = 'R';
+
+    if (file == NULL)
+        return true;
+    if (fscanf(file, "%*d %*s %c", &state) != 1)
+        state = 'R';
+    fclose(file);
+    return state == 'R';
+}
+
+struct hf_error *hf_control_check_alive(const char *name, int timeout_ms)
+{
+    HF_CLEANUP(hf_freep) char *substitute = control_name_substitute(name);
+    struct ucred holder;
+
+    name = substitute != NULL ? substitute : name;
+    if (control_name_hangs(name, timeout_ms) && control_name_holder(name, &holder) && holder.uid == 0 &&
+        !is_computing(holder.pid) && control_name_hangs(name, timeout_ms / 4))
+        return not_responding();
+    return NULL;
 }
 
 void hf_control_name_daemon(struct hf_control *control, const char *daemon)

@@ -69,7 +69,7 @@ static struct hf_error *status_part(const char *word, command_function **part)
 static struct hf_error *write_brief(struct session *session)
 {
     HF_CLEANUP(snapshot_clear) struct snapshot snapshot = {0};
-    struct hf_error *error = snapshot_take(session, &snapshot);
+    struct hf_error *error = snapshot_take_promptly(session, &snapshot);
     struct brief brief;
 
     if (snapshot_arbiter_instead(session, &error, ARBITER_VIEW_BRIEF) || error != NULL)
@@ -86,7 +86,7 @@ static void write_nagios(struct session *session, int argc)
     HF_CLEANUP(snapshot_clear) struct snapshot snapshot = {0};
     HF_CLEANUP(hf_error_freep) struct hf_error *error =
         argc > 2 ? hf_error_new(HF_USAGE, "--nagios cannot be combined with other arguments")
-                 : snapshot_take(session, &snapshot);
+                 : snapshot_take_promptly(session, &snapshot);
 
     if (argc <= 2 && snapshot_arbiter_instead(session, &error, ARBITER_VIEW_NAGIOS))
         return;
@@ -160,7 +160,7 @@ static struct hf_error *run_status(struct session *session, int argc, char **arg
     }
     if (error != NULL)
         return error;
-    error = snapshot_take(session, &snapshot);
+    error = snapshot_take_promptly(session, &snapshot);
     if (snapshot_arbiter_instead(session, &error, ARBITER_VIEW_FULL) || error != NULL)
         return error;
     status_write(session->writer, snapshot.report, names);

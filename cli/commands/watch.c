@@ -54,7 +54,7 @@ static void clock_text(char *text, size_t size)
 static char *look_as_text(struct session *session)
 {
     HF_CLEANUP(snapshot_clear) struct snapshot snapshot = {0};
-    struct hf_error *error = snapshot_take(session, &snapshot);
+    struct hf_error *error = snapshot_take_promptly(session, &snapshot);
     struct brief brief = error == NULL ? brief_of(snapshot.report) : (struct brief){0};
     char *text;
 
@@ -213,7 +213,7 @@ static void watch_screen(struct session *session, int64_t interval_ms)
     do {
         int64_t begun = hf_monotonic_ms();
         HF_CLEANUP(snapshot_clear) struct snapshot snapshot = {0};
-        struct hf_error *error = snapshot_take(session, &snapshot);
+        struct hf_error *error = snapshot_take_promptly(session, &snapshot);
         HF_CLEANUP(hf_freep) char *text = NULL;
 
         if (error == NULL) {

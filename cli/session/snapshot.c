@@ -11,7 +11,7 @@
 #include "proto/conf/guard_conf.h"
 #include "setup/machine.h"
 
-enum { GUARD_TIMEOUT_MS = 2000 };
+enum { GUARD_TIMEOUT_MS = 1000, DAEMON_TIMEOUT_MS = 1200 };
 
 void snapshot_ask_guard(struct snapshot *snapshot)
 {
@@ -53,6 +53,16 @@ struct hf_error *snapshot_take(struct session *session, struct snapshot *snapsho
         snapshot_ask_guard(snapshot);
     }
     return error != NULL ? error : snapshot_build(snapshot);
+}
+
+struct hf_error *snapshot_take_promptly(struct session *session, struct snapshot *snapshot)
+{
+    struct hf_error *error = NULL;
+
+    if (session->file == NULL)
+        error = hf_control_check_alive(session->socket != NULL ? session->socket : HF_CONTROL_NAME,
+                                       DAEMON_TIMEOUT_MS);
+    return error != NULL ? error : snapshot_take(session, snapshot);
 }
 
 void snapshot_clear(struct snapshot *snapshot)

@@ -24,6 +24,8 @@ struct hf_error *snapshot_take(struct session *session, struct snapshot *snapsho
 void snapshot_ask_guard(struct snapshot *snapshot);
 struct hf_error *snapshot_ask_members(struct session *session, struct snapshot *snapshot) HF_MUST_CHECK;
 struct hf_error *snapshot_build(struct snapshot *snapshot) HF_MUST_CHECK;
+/* The same, but it fails within two seconds if holdfastd hangs. */
+struct hf_error *snapshot_take_promptly(struct session *session, struct snapshot *snapshot) HF_MUST_CHECK;
 void snapshot_clear(struct snapshot *snapshot);
 
 /* If snapshot_take() has failed because this machine is an arbiter, reports on the arbiter, clears *error and

@@ -14,7 +14,7 @@
 /* Characters that need no quoting in a shell. */
 #define PLAIN "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789/._-+@%"
 
-enum { GUARD_ANSWERS_MS = 2000 };
+enum { GUARD_ANSWERS_MS = 700 };
 
 static bool is_well(const struct guard_server *server)
 {
