@@ -52,7 +52,8 @@ generated_defaults() {
 
 generated_backend() {
     echo "backend servers"
-    [ -z "${OCF_RESKEY_check:-}" ] || printf '    option httpchk GET %s\n' "$OCF_RESKEY_check"
+    echo "    default-server inter 1s fastinter 500ms"
+    [ -z "${OCF_RESKEY_check:-}" ] || printf '    option httpchk GET %s\n    timeout check 2s\n' "$OCF_RESKEY_check"
     # The default port is the same as in `holdfast configure haproxy`.
     first_listener=${OCF_RESKEY_bind%%[ ,]*}
     if serves_https; then port=80; else port=${first_listener##*:}; fi

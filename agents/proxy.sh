@@ -325,10 +325,13 @@ stop() { # [SECONDS for open connections]
     [ "$graceful" -le $longest ] || graceful=$longest
     # A hung proxy finishes no connection, and new clients would wait with it.
     [ ! -e "$dir/hung" ] || graceful=0
+    # The cluster sets this limit if it has found the proxy hung or failing.
+    patience=2000
+    if is_number "${OCF_RESKEY_CRM_meta_kill_after:-}"; then graceful=0 patience=$OCF_RESKEY_CRM_meta_kill_after; fi
     # The graceful signal closes the listeners and lets connections finish.  SIGTERM exits cleanly at once.
     if [ "$graceful" -gt 0 ] && kill -s "$graceful_signal" "$group" 2>/dev/null && all_gone_within "$graceful"; then
         :
-    elif kill -s TERM -- "-$group" 2>/dev/null && all_gone_within 2000; then
+    elif kill -s TERM -- "-$group" 2>/dev/null && all_gone_within "$patience"; then
         log_info "connections were still open after $graceful ms and have been closed"
     else
         kill -s KILL -- "-$group" 2>/dev/null

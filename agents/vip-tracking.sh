@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# vip-tracking.sh - the tracked commands, tracked attributes and BGP watcher of ocf:holdfast:VIP.
+# vip-tracking.sh - the tracked commands, checks and attributes, and the BGP watcher of ocf:holdfast:VIP.
 #
 #     sh vip-tracking.sh check|start|reload|monitor|stop
 #
@@ -91,9 +91,10 @@ track_scripts() {
     done
 }
 
-# The watcher runs the entries of track_script that have a schedule of their own.  A new one waits for their first results.
+# The watcher runs track_check, and the entries of track_script that have a schedule of their own.  A new one waits for their
+# first results.
 watcher() { # start|keep|stop SECONDS
-    [ -n "${OCF_RESKEY_track_script:-}" ] || [ -e "$rundir/watch-$id" ] || return 0
+    [ -n "${OCF_RESKEY_track_script:-}${OCF_RESKEY_track_check:-}" ] || [ -e "$rundir/watch-$id" ] || return 0
     reason=$("$vip_program" --timeout "$2" watch "$1" 2>&1) || {
         exit_reason "$reason"
         return $OCF_ERR_GENERIC

@@ -270,7 +270,7 @@ static const char *check_end(const struct scanner *scanner, struct span word)
 
     if (!isspace((unsigned char)*at) ||
         (scanner->previous.start != NULL &&
-         !is_one_of(scanner->previous, WORDS("check", "own-check", "value"))) ||
+         !is_one_of(scanner->previous, WORDS("check", "own-check", "track_check", "value"))) ||
         !is_one_of(word, WORDS("mysql", "mariadb", "postgres", "postgresql", "pgsql", "redis")))
         return NULL;
     if (scanner->opening.mark.length > 0)

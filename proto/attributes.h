@@ -20,6 +20,15 @@
 /* The name of the problem of a unit that the cluster has started, but that is not active; the resource id
  * follows. */
 #define NODE_INACTIVE_TROUBLE "inactive-"
+/* The same for a resource that does not pass its check, and runs on no other node. */
+#define NODE_UNSERVED_TROUBLE "unserved-"
+/* The same for any other problem with a resource's check. */
+#define NODE_CHECK_TROUBLE "check-"
+/* The same for a gated resource that counts as stopped because its gate is closed. */
+#define NODE_UNSTOPPED_TROUBLE "unstopped-"
+/* The name of the problem of a path that drops large packets.  It is also an attribute of the answer to the
+ * query "node", because the node may be unable to publish it. */
+#define NODE_LARGE_PACKETS_TROUBLE "large-packets"
 /* The name of the problem of a node that serves alone. */
 #define NODE_ALONE_TROUBLE "alone"
 /* An attribute of <node_state>: the watchdog resets the machine after this many ms without quorum.  0 means
@@ -37,6 +46,9 @@
 #define NODE_LEASE_HOLD "node-lease-ms"
 /* An attribute of <node_state>: the node understands standby orders for gated resources. */
 #define NODE_STANDS_BY "stands-by"
+
+/* The meta attribute that holds the protocol check of a resource. */
+#define NODE_CHECK_META "check"
 
 /* The lock whose holder's partition has quorum. */
 #define NODE_CLUSTER_LOCK "cluster"

@@ -117,11 +117,11 @@ static void add_lock_hosts(struct survey *survey, const struct guard_config *con
     }
 }
 
-/* The guard resolves host names at startup, and does not start if one is unknown. */
+/* The guard does without a server whose name has never resolved. */
 static void add_servers(struct survey *survey, struct guard_config *config)
 {
     HF_CLEANUP(hf_freep) char *count = hf_asprintf("servers %u", config->server_count);
-    struct hf_error *error = guard_config_resolve(config, 0);
+    struct hf_error *error = guard_config_resolve(config);
 
     SURVEY_FACT(survey, FACT_GUARD,
                 error != NULL              ? hf_error_text(error)

@@ -20,6 +20,8 @@
 #include "daemon/checkd/check/sandbox.h"
 #include "daemon/checkd/service/save.h"
 #include "daemon/checkd/check/run_once.h"
+#include "daemon/checkd/check/watch.h"
+#include "proto/checkd/watch.h"
 #include "lib/alloc.h"
 #include "lib/buf.h"
 #include "lib/control.h"
@@ -404,6 +406,20 @@ static struct hf_error *run_save(void)
     return error;
 }
 
+/* For holdfastd and the watchers of VIPs, which write a list of local checks to standard input. */
+static struct hf_error *run_local(bool only_verifies)
+{
+    HF_CLEANUP(hf_buf_free) struct hf_buf list = {0};
+    struct hf_error *error = hf_text_read(STDIN_FILENO, INPUT_MOST, "standard input", &list);
+
+    if (error != NULL || list.length == 0)
+        return error;
+    if (only_verifies)
+        return watch_verify(list.data);
+    watch_checks(list.data);
+    return NULL;
+}
+
 static int run(int argc, char **argv)
 {
     const char *folder = IPVS_DIRECTORY;
@@ -449,6 +465,8 @@ static int run(int argc, char **argv)
         return hf_program_fail(NAME, ipvs_check_state(argv[optind + 1]));
     if (strcmp(command, "report") == 0) /* internal; see cluster.h */
         return hf_program_fail(NAME, cluster_report());
+    if (strcmp(command, CHECK_WATCH_COMMAND) == 0 || strcmp(command, CHECK_VERIFY_COMMAND) == 0)
+        return hf_program_fail(NAME, run_local(strcmp(command, CHECK_VERIFY_COMMAND) == 0));
     if (strcmp(command, SANDBOX_COMMAND) == 0)
         return hf_program_fail(SANDBOX_NAME, sandbox_main());
     if (strcmp(command, "status") == 0)

@@ -11,7 +11,7 @@ static const struct {
     const char *harmless; /* the value that older versions implement, or "" */
 } parameters[] = {
     {"announce", "arp"},  {"announce_step", ""}, {"forward", "false"},
-    {"prepare_step", ""}, {"probe_port", ""},
+    {"prepare_step", ""}, {"probe_port", ""},    {"track_check", ""},
 };
 
 static bool is_vip(const xmlNode *primitive)

@@ -597,6 +597,8 @@ void keeper_order(struct keeper *keeper, int64_t now, const void *bytes, size_t 
     case COPY_ORDER_CLOSE:
         leave(keeper, now);
         break;
+    case COPY_ORDER_PING:
+        break;
     }
 }
 

@@ -122,7 +122,7 @@ static struct hf_error *read_config(struct copy *copy)
     guard_config_init(&config);
     error = guard_config_take(configured, copy->opener.config, arranged, &config);
     if (error == NULL)
-        error = guard_config_resolve(&config, 0);
+        error = guard_config_resolve(&config);
     if (error != NULL) {
         guard_config_free(&config);
         return error;

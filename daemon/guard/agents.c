@@ -74,11 +74,11 @@ static void agents_promote(struct guard *guard, struct vip *vip, const struct gu
         request->until = guard->now + wait_ms * MS;
 }
 
-static void agents_demote(struct guard *guard, struct group *group, const struct vip_order *order)
+void agents_demote(struct guard *guard, struct group *group, const char *successor)
 {
     for (struct vip *vip = group->vips; vip != NULL; vip = vip->next)
         role_step(guard, vip, ROLE_ON_DEMOTE);
-    group_give_way(guard, group, order->node);
+    group_give_way(guard, group, successor);
 }
 
 static void agents_track(struct guard *guard, struct vip *vip, const struct vip_order *order,
@@ -135,7 +135,7 @@ void agents_order(struct guard *guard, const struct guard_event *event)
     else if (frame->type == GUARD_VIP_PROMOTE)
         agents_promote(guard, vip, event, request);
     else if (frame->type == GUARD_VIP_DEMOTE)
-        agents_demote(guard, vip->group, &frame->vip_order);
+        agents_demote(guard, vip->group, frame->vip_order.node);
     else if (strcmp(frame->vip_order.track, BGP_TRACK) == 0)
         agents_bgp(guard, vip, &frame->vip_order, request);
     else

@@ -241,6 +241,8 @@ static unsigned group_rank(const struct group *group)
             return 0;
         if (vip->rank > rank)
             rank = vip->rank;
+        if ((vip->told_flags & VIP_UNREADY) && rank < UNSOUND_RANK)
+            rank = UNSOUND_RANK;
     }
     return rank;
 }

@@ -182,12 +182,12 @@ static void guard_dispatch(struct guard *guard, const struct guard_event *event)
         duty_end(guard);
         break;
     case GUARD_ON_CLIENT:
+        node_lease_tell(guard, event->client); /* first, because it shows that VIP_PRIORITY may have flags */
         if (event->only != 0)
             reports_tell_only(guard, event->client, event->only);
         else
             reports_tell_all(guard, event->client);
         lease_orders_tell(guard, &event->client);
-        node_lease_tell(guard, event->client);
         break;
     case GUARD_ON_OWNER:
         owner_present(guard, event->present);

@@ -3,7 +3,8 @@
  * A VIP is unfit if it lacks its interface or a source address for adverts, or while a machine outside the
  * cluster has its address.  It is unsound if it has no carrier, or while an unweighted tracked item is down.
  *
- * Under a lock, an unsound VIP offers the lock to other nodes, and serves if none takes it.  Without a lock,
+ * Under a lock, an unsound VIP offers the lock to other nodes, and serves if none takes it.  The offer
+ * interrupts the VIP, so it is not made while holdfastd knows that no other node is sound.  Without a lock,
  * the guard cannot know whether another node would serve, so an unsound VIP is also unfit. */
 #include "daemon/guard/private.h"
 #include "proto/phrases.h"
@@ -14,6 +15,10 @@ enum {
     PROBE_SERVED_MS = 5000, /* between probes for an address that is served here */
     CLAIM_MS = 3500,        /* how long a reply counts, since some replies may be lost */
     SILENT_ADVERTS = 4,     /* a master in this cluster advertises within this many intervals */
+    DAEMON_GONE_MS = 10000, /* systemd restarts a holdfastd that has died or hangs sooner than this */
+    DAEMON_HUNG_MS = 14000,
+    BACKUP_LEAD_MS = 7000,
+    UNRIVALLED_MS = 5000, /* how long after a heartbeat holdfastd's word about other nodes counts */
 };
 
 void health_warn(struct guard *guard, struct vip *vip, const char *text)
@@ -312,12 +317,34 @@ static void health_weigh_prepare(const struct guard *guard, struct vip *vip, cha
         snprintf(fault, TEXT_SIZE, "the prepare step failed: %.200s", vip->steps.reasons[STEP_PREPARE]);
 }
 
+/* During a graceful restart of the routing daemon, the routers keep their routes to a node that has served.
+ */
+static bool health_may_have_route(const struct vip *vip)
+{
+    const struct group *group = vip->group;
+
+    return family_all_master(vip) || (group->lock != NULL && group->served_unsound && !group->lock->taken);
+}
+
+static bool health_lacks_daemon(const struct guard *guard, const struct vip *vip)
+{
+    /* A backup must know that it is no better before the owner offers the VIP. */
+    int64_t now = guard->now + (family_any_master(vip->group) ? 0 : BACKUP_LEAD_MS * MS);
+
+    if (!(vip->told_flags & VIP_NEEDS_DAEMON) || vip->group->right != VRRP_RIGHT_LOCK)
+        return false;
+    return now - DAEMON_GONE_MS * MS >= guard->unattended_since ||
+           now - DAEMON_HUNG_MS * MS >= guard->attended_at;
+}
+
 void health_judge(struct guard *guard, struct vip *vip)
 {
     struct health *health = &vip->health;
     const char *down = health_weigh_tracks(vip);
     char fault[TEXT_SIZE] = "";
 
+    if (down == NULL && health_lacks_daemon(guard, vip))
+        down = "holdfastd";
     health->sound = health->up && health->carrier && down == NULL;
     /* Without a lock, an unsound VIP would never try its prepare step again. */
     health->sound = health->sound && (vip->steps.releases == 0 || vip->group->right != VRRP_RIGHT_LOCK);
@@ -332,7 +359,8 @@ void health_judge(struct guard *guard, struct vip *vip)
         health->fit = false;
     } else if (bgp_fault(vip) != NULL) {
         snprintf(fault, sizeof(fault), "%s", bgp_fault(vip));
-        health->fit = false;
+        health->fit = health->fit && health_may_have_route(vip);
+        health->sound = false;
     } else if (!health->carrier) {
         snprintf(fault, sizeof(fault), "%s has no carrier",
                  health->adverts_fail ? vip_advert_interface(&vip->config) : vip->config.interface);
@@ -357,6 +385,26 @@ static bool health_others_are_sound(const struct vip *vip)
     return true;
 }
 
+/* The owner's network may be what has failed, and holdfastd would then not learn that another node has
+ * recovered. */
+static bool health_is_unrivalled(const struct guard *guard, const struct vip *vip)
+{
+    return (vip->told_flags & VIP_UNRIVALLED) && vip->health.carrier && guard->unattended_since == NEVER &&
+           guard->now - guard->attended_at < UNRIVALLED_MS * MS;
+}
+
+static void health_offer_lock(struct guard *guard, struct vip *vip)
+{
+    struct group *group = vip->group;
+
+    group->owes_offer = group->tenure == TENURE_HOLDING && health_is_unrivalled(guard, vip);
+    if (group->owes_offer || group->tenure != TENURE_HOLDING)
+        return;
+    update_log(guard, LOG_NOTICE, "VIP %s: offers its lock to other nodes: %s", vip->config.id,
+               vip->health.fault);
+    group_give_way(guard, group, "");
+}
+
 void health_check(struct guard *guard, struct vip *vip)
 {
     const struct health *health = &vip->health;
@@ -375,14 +423,12 @@ void health_check(struct guard *guard, struct vip *vip)
         if (family->vrrp.fit != health->fit)
             family_step(guard, group, family, (struct vrrp_event){.type = VRRP_FIT, .fit = health->fit});
     }
-    if (was_sound == health->sound || !health_others_are_sound(vip))
-        return;
-    group->served_unsound = was_sound && family_any_master(group);
-    if (group->served_unsound && group->tenure == TENURE_HOLDING) {
-        update_log(guard, LOG_NOTICE, "VIP %s: offers its lock to other nodes: %s", vip->config.id,
-                   health->fault);
-        group_give_way(guard, group, "");
+    if (was_sound != health->sound && health_others_are_sound(vip)) {
+        group->served_unsound = was_sound && family_any_master(group);
+        group->owes_offer = group->served_unsound;
     }
+    if (group->owes_offer && !health->sound)
+        health_offer_lock(guard, vip);
 }
 
 /* A new or recreated interface has no macvlan yet. */

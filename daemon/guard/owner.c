@@ -92,11 +92,26 @@ static bool owner_has_missed_a_beat(const struct guard *guard)
            guard->now - guard->alive_at >= (ms > order->pause_ms ? ms : order->pause_ms) * MS;
 }
 
+/* The services of such a VIP reach no client here, and its new owner can start them once it has their locks.
+ */
+static bool owner_has_lost_a_vip(const struct guard *guard)
+{
+    for (size_t i = 0; i < guard->vips.count; i++) {
+        const struct vip *vip = guard->vips.items[i];
+
+        if ((vip->told_flags & VIP_NEEDS_DAEMON) && (vip->told_flags & VIP_TAKES_LOCKS) &&
+            vip->group->lock != NULL && vip->group->lock->taken)
+            return true;
+    }
+    return false;
+}
+
 /* A lock without a drain time or a running resource only permits decisions.  None are made while holdfastd is
  * absent, so release it. */
 void owner_check_absence(struct guard *guard)
 {
     bool is_deserted = guard->now - ABSENCE_MS * MS >= owner_absent_since(guard);
+    bool frees_services = is_deserted && owner_has_lost_a_vip(guard);
 
     if (is_deserted)
         guard->own.is_deserted = true;
@@ -104,9 +119,10 @@ void owner_check_absence(struct guard *guard)
         return;
     for (size_t i = 0; i < guard->locks.count; i++) {
         struct lock *lock = guard->locks.items[i];
+        bool is_needed = locks_need_drain(guard, &lock->want) || locks_covers_resource(lock) ||
+                         (!is_deserted && locks_is_of_resource(lock));
 
-        if (!lock->ordered || !lock->wanted || locks_need_drain(guard, &lock->want) ||
-            locks_covers_resource(lock) || (!is_deserted && locks_is_of_resource(lock)))
+        if (!lock->ordered || !lock->wanted || (is_needed && !(frees_services && locks_is_of_resource(lock))))
             continue;
         update_log(guard, LOG_WARNING, "lock %s is left to other nodes: holdfastd has not responded",
                    lock->want.lock);
@@ -117,6 +133,7 @@ void owner_check_absence(struct guard *guard)
 static void owner_returns(struct guard *guard)
 {
     guard->own.is_deserted = false;
+    guard->attended_at = guard->now;
     for (size_t i = 0; i < guard->locks.count && !guard->retiring; i++) {
         struct lock *lock = guard->locks.items[i];
 
@@ -156,6 +173,9 @@ static void owner_priority(struct guard *guard, const struct vip_priority *order
         guard->unsaved = true;
     vip->given_priority = order->priority;
     vip->rank = order->rank;
+    vip->told_flags = order->flags;
+    if ((order->flags & VIP_RELEASE) && vip->role != ROLE_STOPPING)
+        agents_demote(guard, vip->group, "");
     health_check(guard, vip);
     /* Priorities arrive in a burst for all VIPs, and settling the group scans all of them. */
     if (guard->vips.count > VIPS_FEW && vip->group->vips->next != NULL)

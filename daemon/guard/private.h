@@ -126,6 +126,7 @@ struct vip {
     unsigned family_count;
     int given_priority; /* from holdfastd; -1: none yet */
     unsigned rank;
+    unsigned told_flags;     /* enum vip_priority_flag */
     bool routed;             /* its routes and rules are installed */
     int64_t master_heard_at; /* last sign of another master; 0: none since it was MASTER */
     struct health health;
@@ -148,6 +149,7 @@ struct group {
     struct lock *lock; /* VRRP_RIGHT_LOCK */
     enum tenure tenure;
     bool master_heard;   /* another node has advertised one of its VIPs */
+    bool owes_offer;     /* it has kept its lock in spite of a fault, because it was unrivalled */
     bool served_unsound; /* it was MASTER when it became unsound */
     int64_t open_until;  /* the deadline of its gates; 0: they must be shut */
     int64_t shut_again_at;
@@ -257,6 +259,7 @@ struct guard {
     int64_t unattended_since; /* NEVER: holdfastd is connected */
     struct guard_alive alive;
     int64_t alive_at;
+    int64_t attended_at; /* the last heartbeat or connection */
     struct guard_device device;
     struct guard_watchdog watchdog;
     int64_t fed_at, feed_at;
@@ -557,6 +560,7 @@ void lifecycle_reap(struct guard *guard, struct group *group);
 /* --- agents.c: orders of agents --- */
 
 void agents_order(struct guard *guard, const struct guard_event *event);
+void agents_demote(struct guard *guard, struct group *group, const char *successor);
 /* The result of making a macvlan interface. */
 void agents_macvlan_made(struct guard *guard, const char *fault);
 

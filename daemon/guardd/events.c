@@ -16,8 +16,6 @@
 
 #define SECOND INT64_C(1000000000)
 
-enum { NAMES_S = 60 /* how long to wait for DNS during boot */ };
-
 static void on_network(void *context, uint32_t events);
 
 /* --- clients --- */
@@ -314,6 +312,15 @@ static void start_guard(struct guardd *guardd)
     addresses_log_stale(guardd->addresses);
 }
 
+/* The other lock servers may be a majority. */
+static void resolve_servers(struct guard_config *config)
+{
+    HF_CLEANUP(hf_error_freep) struct hf_error *error = guard_config_resolve(config);
+
+    if (error != NULL)
+        hf_warn("starting without an address for the %s", hf_error_text(error));
+}
+
 /* The control socket comes first: its lock is what keeps two guards from using one gate. */
 struct hf_error *guardd_open(struct guardd *guardd)
 {
@@ -331,7 +338,7 @@ struct hf_error *guardd_open(struct guardd *guardd)
     if (error == NULL)
         error = network_new(&guardd->network);
     if (error == NULL)
-        error = guard_config_resolve(config, NAMES_S);
+        resolve_servers(config);
     if (error == NULL)
         error = links_new(guardd->loop, config, random_number(), on_link, guardd, &guardd->links);
     if (error != NULL)
@@ -340,6 +347,8 @@ struct hf_error *guardd_open(struct guardd *guardd)
     if (guardd->signals < 0)
         return hf_error_errno(errno, "cannot wait for signals");
     guardd->gate = gate_open(config->pins);
+    if (gate_is_out_of_reach(guardd->gate))
+        return hf_error_new(HF_FAILED, "%s", gate_reason(guardd->gate));
     if (gate_mode(guardd->gate) == GATE_USER_SPACE)
         hf_warn("gate: user space only: %s", gate_reason(guardd->gate));
     guardd->service_gates = service_gates_new(gate_mode(guardd->gate) == GATE_USER_SPACE ? NULL

@@ -52,6 +52,7 @@ struct gate {
         uint32_t id;
     } programs[COPIES][PROGRAMS];
     bool pinned;
+    bool lacks_resources; /* it was not loaded, for want of memory or descriptors */
     bool tcx; /* the kernel has it */
     atomic_bool keeps_covering;
     pthread_mutex_t *lock; /* for the attachments of interfaces, and the members below */
@@ -156,6 +157,11 @@ static struct bpf_object *open_object(void)
     return object;
 }
 
+static bool is_shortage(int number)
+{
+    return number == EMFILE || number == ENFILE || number == ENOMEM;
+}
+
 static struct hf_error *load(struct gate *gate)
 {
     struct hf_error *error = make_pins(gate->pins);
@@ -166,6 +172,7 @@ static struct hf_error *load(struct gate *gate)
     /* Errors are NULL or -errno.  That is the default only since libbpf 1.0. */
     libbpf_set_strict_mode(LIBBPF_STRICT_CLEAN_PTRS | LIBBPF_STRICT_DIRECT_ERRS);
     gate->object = open_object();
+    gate->lacks_resources = gate->object == NULL && is_shortage(errno);
     if (gate->object == NULL)
         return hf_error_errno(errno, "libbpf cannot read the gate's program");
     gate->vips = find_map(gate, "vips", VIPS_PIN);
@@ -174,6 +181,7 @@ static struct hf_error *load(struct gate *gate)
 
     int result = bpf_object__load(gate->object);
 
+    gate->lacks_resources = is_shortage(-result);
     if (result != 0)
         return load_error(-result, gate->pins);
     gate->pinned = true;
@@ -231,6 +239,13 @@ struct gate *gate_open(const char *pins)
         gate->object = NULL;
     }
     return gate;
+}
+
+bool gate_is_out_of_reach(const struct gate *gate)
+{
+    char *path HF_CLEANUP(hf_freep) = hf_asprintf("%s/" VIPS_PIN, gate->pins);
+
+    return gate->lacks_resources && access(path, F_OK) == 0;
 }
 
 void gate_close(struct gate *gate)

@@ -35,6 +35,8 @@ void gate_close(struct gate *gate);
 enum gate_mode gate_mode(const struct gate *gate);
 /* Why it is GATE_USER_SPACE, and what to do; "" if it is not. Borrowed. */
 const char *gate_reason(const struct gate *gate);
+/* Whether a temporary shortage keeps this process from the gate of an earlier guard, which would stay closed. */
+bool gate_is_out_of_reach(const struct gate *gate);
 
 /* By what its programs are on interfaces: "tcx" where the kernel has it (6.6), else "clsact"; "" if it is
  * GATE_USER_SPACE. */

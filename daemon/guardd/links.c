@@ -5,7 +5,9 @@
 
 #include "lib/clock.h"
 #include "proto/lock/link.h"
+#include "proto/conf/known_hosts.h"
 #include "proto/conf/server_paths.h"
+#include "proto/lock/config.h"
 #include "lib/log.h"
 
 /* Further frames in one loop iteration are batched and sent at its end. */
@@ -43,6 +45,7 @@ struct links {
     struct tls_client *tls, *tls_before; /* handshakes may still use the one before */
     uint64_t seed;
     char *networks; /* the text of GUARD_NETWORKS that the paths follow */
+    char *hosts;    /* the known hosts, for names that had no address at the start */
     int64_t networks_at;
     int64_t keys_by; /* CLOCK_BOOTTIME, ms: until then, arranged servers may still lack the key */
     struct server servers[GUARD_SERVERS_MAX];
@@ -247,6 +250,7 @@ static struct hf_error *links_add(struct server *server, const char *address)
                                  .seed = links->seed++,
                                  .handler = &handler};
     struct hf_error *error;
+    char host[256], port[8];
 
     while (path->address != NULL)
         path++;
@@ -255,8 +259,11 @@ static struct hf_error *links_add(struct server *server, const char *address)
     config.context = path;
     links_choose(server, PATHS_ADDED, path->index);
     error = link_new(links->tls, &config, &path->link);
-    if (error != NULL)
-        links_on_failure(path, "the name could not be resolved when holdfast-guard started");
+    if (error == NULL)
+        return NULL;
+    links_on_failure(path, "its name does not resolve");
+    if (arbiter_address_parse(address, host, port) && host[0] != '\0')
+        hf_error_free(HF_STEAL(error));
     return error;
 }
 
@@ -286,6 +293,14 @@ static struct hf_error *links_set_paths(struct server *server)
     struct hf_error *error = NULL;
     bool usable = false;
 
+    for (unsigned i = 0; i < wanted.count; i++) {
+        char *address HF_CLEANUP(hf_freep) = known_hosts_apply(server->links->hosts, wanted.addresses[i]);
+
+        if (address != NULL && !server_paths_have(&wanted, address)) {
+            free(wanted.addresses[i]);
+            wanted.addresses[i] = HF_STEAL(address);
+        }
+    }
     for (int i = 0; i < PATHS_MAX; i++)
         if (server->paths[i].address != NULL && !server_paths_have(&wanted, server->paths[i].address))
             links_remove(&server->paths[i]);
@@ -301,16 +316,28 @@ static struct hf_error *links_set_paths(struct server *server)
     return error;
 }
 
+static bool links_lack_address(const struct links *links)
+{
+    for (unsigned i = 0; i < links->config->server_count; i++)
+        for (int k = 0; k < PATHS_MAX; k++)
+            if (links->servers[i].paths[k].address != NULL && links->servers[i].paths[k].link == NULL)
+                return true;
+    return false;
+}
+
 static void links_follow_networks(struct links *links, int64_t now)
 {
-    char *text HF_CLEANUP(hf_freep) = NULL;
+    char *text HF_CLEANUP(hf_freep) = NULL, *hosts HF_CLEANUP(hf_freep) = NULL;
 
     if (now < links->networks_at || links->config->server_count == 0)
         return;
     links->networks_at = now + NETWORKS_INTERVAL;
     text = server_paths_read_networks();
-    if (strcmp(text, links->networks) == 0)
+    hosts = links_lack_address(links) ? known_hosts_read() : hf_strdup(links->hosts);
+    if (strcmp(text, links->networks) == 0 && strcmp(hosts, links->hosts) == 0)
         return;
+    free(links->hosts);
+    links->hosts = HF_STEAL(hosts);
     free(links->networks);
     links->networks = HF_STEAL(text);
     for (unsigned i = 0; i < links->config->server_count; i++)
@@ -498,6 +525,7 @@ struct hf_error *links_new(struct loop *loop, const struct guard_config *config,
                             .handler = handler,
                             .context = context,
                             .seed = seed,
+                            .hosts = hf_strdup(""),
                             .networks = server_paths_read_networks()};
     if (config->server_count > 0)
         error = links_read_keys(config, &links->tls);
@@ -523,5 +551,6 @@ void links_free(struct links *links)
     tls_client_free(links->tls);
     tls_client_free(links->tls_before);
     free(links->networks);
+    free(links->hosts);
     free(links);
 }

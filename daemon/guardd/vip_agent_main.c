@@ -4,7 +4,8 @@
  * is MASTER.  Between two actions, the guards move the addresses among themselves, and the cluster follows.
  *
  * A cluster with 1,000 VIPs runs the agent 10,000 times to start them, so an ordinary action starts no other
- * process.  A VIP with tracked commands, tracked attributes or BGP also runs agents/vip-tracking.sh. */
+ * process.  A VIP with tracked commands, checks or attributes, or with BGP, also runs
+ * agents/vip-tracking.sh. */
 #include <errno.h>
 #include <fcntl.h>
 #include <spawn.h>
@@ -77,6 +78,11 @@ static bool is_true(const char *name, bool by_default)
 static bool uses_bgp(void)
 {
     return strcmp(parameter("announce"), "bgp") == 0 || strcmp(parameter("announce"), "anycast") == 0;
+}
+
+static bool needs_tracking(void)
+{
+    return is_set("track_script") || is_set("track_check") || is_set("track_attribute") || uses_bgp();
 }
 
 static bool is_probe(const struct agent *agent)
@@ -211,8 +217,7 @@ static int track(const struct agent *agent, const char *phase)
     int status = 0, number;
     pid_t pid;
 
-    if (!is_set("track_script") && !is_set("track_attribute") && !uses_bgp() &&
-        !run_file_exists(agent, "watch-", agent->id))
+    if (!needs_tracking() && !run_file_exists(agent, "watch-", agent->id))
         return OCF_SUCCESS;
     library = hf_asprintf("%s/lib/holdfast", variable_or("OCF_ROOT", HF_OCF_ROOT));
     script = hf_asprintf("%s/vip-tracking.sh", variable_or("HOLDFAST_AGENT_LIB", library));
@@ -241,7 +246,9 @@ static int action_validate(struct agent *agent)
 {
     int code = check_parameters(agent, vip_validate);
 
-    return code != OCF_SUCCESS || !is_set("track_script") ? code : track(agent, "check");
+    if (code != OCF_SUCCESS || (!is_set("track_script") && !is_set("track_check")))
+        return code;
+    return track(agent, "check");
 }
 
 /* A missing interface is no error here, because it may appear later. */
@@ -268,7 +275,7 @@ static int action_start(struct agent *agent)
         return code;
     /* The first hook waits for this monitor, which says that the tracked items have been checked.  Without
      * their weights in its first score, the node could also take the address from a better node. */
-    if (is_set("track_script") || is_set("track_attribute") || is_set("track_interface") || uses_bgp())
+    if (needs_tracking() || is_set("track_interface"))
         ask_quietly(agent, vip_monitor, (struct vip_command){0});
     vip_score_set(agent->instance, agent->outcome.weight, agent->timeout_ms);
     return OCF_SUCCESS;

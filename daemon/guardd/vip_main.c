@@ -17,6 +17,7 @@
 #include "lib/log.h"
 #include "lib/program.h"
 #include "lib/secret.h"
+#include "proto/checkd/verify.h"
 
 static const char usage_text[] =
     "usage: holdfast-vip [--socket PATH] [--timeout SECONDS] [--successor NODE] COMMAND ID [WORD...]\n"
@@ -29,7 +30,7 @@ static const char usage_text[] =
     "       check ID NAME=VALUE...      report the parameters that start would refuse\n"
     "       validate ID NAME=VALUE...   like check, and test whether this machine can run the VIP\n"
     "       track ID WHAT up|down       tell the guard whether a tracked script or attribute is up\n"
-    "       watch start|keep|stop|list|check   manage tracked scripts on behalf of the agent\n"
+    "       watch start|keep|stop|list|check   manage tracked items on behalf of the agent\n"
     "       bgp ID start|keep           run the BGP watcher; start also checks the VIP's sessions now\n"
     "       bgp-watch                   be the BGP watcher\n"
     "       status [--json]             print the guard's full status\n"
@@ -68,7 +69,7 @@ static struct hf_error *list_tracked(const char *script, bool check)
         if (error == NULL && entry.kind == TRACK_COMMAND && check)
             error = tracked_check(&entry);
     }
-    return error;
+    return hf_error_wrap(error, "track_script");
 }
 
 /* The id and the script come from the agent's environment.  On the watcher's command line they would be found
@@ -77,11 +78,13 @@ static int run_watch(const struct vip_command *command)
 {
     const char *verb = command->count == 1 ? command->words[0] : "";
     const char *script = getenv("OCF_RESKEY_track_script"), *instance = getenv("OCF_RESOURCE_INSTANCE");
+    const char *checks = getenv("OCF_RESKEY_track_check");
     HF_CLEANUP(hf_freep)
     char *id = instance == NULL ? hf_strdup("vip") : hf_strndup(instance, strcspn(instance, ":"));
     const struct watch_order order = {.socket = command->socket,
                                       .id = id,
                                       .script = script == NULL || strcmp(verb, "stop") == 0 ? "" : script,
+                                      .checks = checks == NULL || strcmp(verb, "stop") == 0 ? "" : checks,
                                       .starting = strcmp(verb, "start") == 0,
                                       .wait_ms = command->timeout_ms};
     struct hf_error *error;
@@ -92,8 +95,9 @@ static int run_watch(const struct vip_command *command)
         error = watch_ensure(&order);
     else
         error = hf_error_new(HF_USAGE, "expected start, keep, stop, list or check, found '%s'", verb);
-    return error == NULL ? OCF_SUCCESS
-                         : vip_complain(command, OCF_ERR_GENERIC, hf_error_wrap(error, "track_script"));
+    if (error == NULL && strcmp(verb, "check") == 0)
+        error = check_verify_tracked(order.checks);
+    return error == NULL ? OCF_SUCCESS : vip_complain(command, OCF_ERR_GENERIC, error);
 }
 
 static int run_bgp(const struct vip_command *command)

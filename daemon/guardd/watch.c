@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/signalfd.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -14,6 +15,7 @@
 #include "lib/clock.h"
 #include "proto/guard/agent_client.h"
 #include "daemon/guardd/tracked.h"
+#include "daemon/guardd/tracked_check.h"
 #include "lib/log.h"
 #include "lib/pidfd.h"
 
@@ -22,12 +24,13 @@ enum {
     REPEAT_MS = 2000, /* a guard that was restarted has forgotten the states, so they are sent again */
     KILL_MS = 2000,   /* between SIGTERM and SIGKILL for a command that has timed out */
     EMPTY_MS = 100,   /* a file is empty for a moment while it is being rewritten */
+    RESTART_MS = 500, /* after the program of a check has ended */
     FDS_EACH = 3,
 };
 
 struct item {
     struct track_entry entry;
-    unsigned number; /* the guard calls it script-NUMBER */
+    char name[24]; /* by which the guard knows it */
     struct track_state state;
     int64_t next_ms;       /* of the next run */
     struct hf_child child; /* the running command; for a process, only the pidfd of one that matches */
@@ -65,6 +68,7 @@ static void take_result(struct watcher *watcher, struct item *item, bool good, i
     struct track_verdict before = track_verdict(&item->entry, &item->state), after;
     bool first = !item->state.known;
     int64_t due = track_take_result(&item->entry, &item->state, good, watcher->now);
+    const char *subject;
 
     item->state.number = number;
     after = track_verdict(&item->entry, &item->state);
@@ -73,8 +77,10 @@ static void take_result(struct watcher *watcher, struct item *item, bool good, i
     if (!first && before.up == after.up && before.amount == after.amount)
         return;
     watcher->tell_ms = watcher->now;
-    hf_notice("VIP %s: script-%u (%s) is %s: %s", watcher->order->id, item->number,
-              item->entry.kind == TRACK_COMMAND ? item->entry.words[0] : item->entry.subject,
+    subject = item->entry.kind == TRACK_COMMAND ? item->entry.words[0] : item->entry.subject;
+    /* The rest of a check may contain a password. */
+    hf_notice("VIP %s: %s (%.*s) is %s: %s", watcher->order->id, item->name,
+              (int)strcspn(subject, item->entry.kind == TRACK_CHECK ? " \t" : ""), subject,
               after.up ? "up" : "down", item->result);
 }
 
@@ -92,7 +98,7 @@ static bool tell_guard(struct watcher *watcher)
         struct guard_frame frame = {.type = GUARD_VIP_TRACK};
 
         guard_copy(frame.vip_order.id, sizeof(frame.vip_order.id), order->id);
-        snprintf(frame.vip_order.track, sizeof(frame.vip_order.track), "script-%u", item->number);
+        guard_copy(frame.vip_order.track, sizeof(frame.vip_order.track), item->name);
         frame.vip_order.up = verdict.up;
         frame.vip_order.amount = verdict.amount;
         if (item->state.known || watcher->tells_unknown)
@@ -129,6 +135,14 @@ static void discard_output(int *fd)
         close_fd(fd);
 }
 
+static void release_child(struct item *item)
+{
+    close_fd(&item->child.pidfd);
+    close_fd(&item->child.output);
+    close_fd(&item->child.errors);
+    item->child.pid = -1;
+}
+
 /* A timeout counts at once, so that a command that cannot be killed is still a failure. */
 static void follow_command(struct watcher *watcher, struct item *item, bool ended)
 {
@@ -139,10 +153,7 @@ static void follow_command(struct watcher *watcher, struct item *item, bool ende
     if (ended && item->signals > 0)
         hf_child_signal(&item->child, SIGKILL); /* for its children */
     if (ended && hf_child_reap(&item->child, &status)) {
-        close_fd(&item->child.pidfd);
-        close_fd(&item->child.output);
-        close_fd(&item->child.errors);
-        item->child.pid = -1;
+        release_child(item);
         if (item->signals > 0)
             return;
         snprintf(item->result, sizeof(item->result), "%s %d", WIFEXITED(status) ? "exit status" : "signal",
@@ -155,6 +166,44 @@ static void follow_command(struct watcher *watcher, struct item *item, bool ende
             return; /* The timeout has been counted already. */
         guard_copy(item->result, sizeof(item->result), "timed out");
         take_result(watcher, item, false, 0);
+    }
+}
+
+/* --- checks --- */
+
+static void start_check(struct watcher *watcher, struct item *item)
+{
+    HF_CLEANUP(hf_error_freep)
+    struct hf_error *error = tracked_check_start(item->entry.subject, &item->child);
+
+    item->next_ms = watcher->now + RESTART_MS;
+    item->signal_ms = watcher->now + CHECK_HUNG_MS;
+    if (error == NULL)
+        return;
+    guard_copy(item->result, sizeof(item->result), hf_error_text(error));
+    take_result(watcher, item, false, 0);
+}
+
+/* A check that cannot run for the moment, as for lack of memory, keeps its state. */
+static void follow_check(struct watcher *watcher, struct item *item, bool ended)
+{
+    struct check_report report;
+    char text[4096];
+    int status;
+
+    discard_output(&item->child.errors);
+    if (tracked_check_read(&item->child.output, text, sizeof(text), &report)) {
+        item->signal_ms = watcher->now + CHECK_HUNG_MS;
+        guard_copy(item->result, sizeof(item->result),
+                   report.verdict == CHECK_PASSES ? "it passes" : report.reason);
+        if (report.verdict != CHECK_PENDING && (report.verdict != CHECK_UNUSABLE || !item->state.known))
+            take_result(watcher, item, report.verdict == CHECK_PASSES, 0);
+    }
+    if (ended && hf_child_reap(&item->child, &status)) {
+        release_child(item);
+    } else if (watcher->now >= item->signal_ms) {
+        hf_child_signal(&item->child, SIGKILL);
+        item->signal_ms = watcher->now + KILL_MS;
     }
 }
 
@@ -195,7 +244,7 @@ static void count_processes(struct watcher *watcher, struct item *item)
 static void step(struct watcher *watcher, struct item *item, bool ended)
 {
     if (item->child.pid > 0)
-        follow_command(watcher, item, ended);
+        (item->entry.kind == TRACK_CHECK ? follow_check : follow_command)(watcher, item, ended);
     if (ended && item->entry.kind == TRACK_PROCESS)
         item->next_ms = watcher->now;
     if (item->child.pid > 0 || watcher->now < item->next_ms)
@@ -203,6 +252,8 @@ static void step(struct watcher *watcher, struct item *item, bool ended)
     item->next_ms = watcher->now + item->entry.interval_ms;
     if (item->entry.kind == TRACK_COMMAND)
         start_command(watcher, item);
+    else if (item->entry.kind == TRACK_CHECK)
+        start_check(watcher, item);
     else if (item->entry.kind == TRACK_FILE)
         read_file(watcher, item);
     else
@@ -233,17 +284,18 @@ static bool turn(struct watcher *watcher, int64_t until)
     return true;
 }
 
-static void read_entries(struct watcher *watcher, char *rest)
+static void read_entries(struct watcher *watcher, char *rest, bool are_checks)
 {
-    for (unsigned number = 1; number <= VIP_TRACKS_MAX && track_has_next(&rest); number++) {
+    for (unsigned number = 1; watcher->count < VIP_TRACKS_MAX && track_has_next(&rest); number++) {
         struct item *item = &watcher->items[watcher->count];
-        HF_CLEANUP(hf_error_freep) struct hf_error *error = track_parse_next(&rest, &item->entry);
+        HF_CLEANUP(hf_error_freep)
+        struct hf_error *error = (are_checks ? track_parse_check : track_parse_next)(&rest, &item->entry);
 
         if (error != NULL)
             return; /* The agent has validated the script. */
         if (item->entry.kind == TRACK_BY_MONITOR)
             continue;
-        item->number = number;
+        snprintf(item->name, sizeof(item->name), "%s-%u", are_checks ? "check" : "script", number);
         item->entry.starts_failed = item->entry.starts_failed && watcher->order->starting;
         item->child = (struct hf_child){.pid = -1, .pidfd = -1, .output = -1, .errors = -1};
         watcher->count++;
@@ -261,9 +313,9 @@ static bool knows_all(const struct watcher *watcher)
     return true;
 }
 
-void watch_run(const struct watch_order *order, int ready)
+void watch_run(const struct watch_order *order, int ready, int sign)
 {
-    HF_CLEANUP(hf_freep) char *script = hf_strdup(order->script);
+    HF_CLEANUP(hf_freep) char *script = hf_strdup(order->script), *checks = hf_strdup(order->checks);
     struct watcher watcher = {.order = order, .now = hf_monotonic_ms()};
     int64_t ready_ms = watcher.now + order->wait_ms;
     sigset_t blocked;
@@ -271,13 +323,17 @@ void watch_run(const struct watch_order *order, int ready)
     sigprocmask(SIG_SETMASK, NULL, &blocked);
     watcher.signals = signalfd(-1, &blocked, SFD_CLOEXEC);
     watcher.tell_ms = watcher.now + REPEAT_MS;
-    read_entries(&watcher, script);
+    read_entries(&watcher, script, false);
+    read_entries(&watcher, checks, true);
     while (turn(&watcher, ready >= 0 ? earlier(ready_ms, watcher.tell_ms) : watcher.tell_ms)) {
         bool is_ready = ready >= 0 && (knows_all(&watcher) || watcher.now >= ready_ms);
 
         if (is_ready)
             watcher.tells_unknown = order->starting;
-        if ((is_ready || watcher.now >= watcher.tell_ms) && !tell_guard(&watcher))
+        if (!is_ready && watcher.now < watcher.tell_ms)
+            continue;
+        futimens(sign, NULL);
+        if (!tell_guard(&watcher))
             break;
         if (is_ready)
             close_fd(&ready);

@@ -1,19 +1,21 @@
 /* watch_process.c - starting and stopping the watcher of a VIP; see watch.h.
  *
- * A watcher holds a lock on the file watch-ID in the runtime directory, and the file holds its script.  The
+ * A watcher holds a lock on the file watch-ID in the runtime directory, and the file holds its entries.  The
  * kernel releases the lock when the watcher dies, and tells who holds it, so there is no stale process id. */
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
 #include <string.h>
+#include <sys/stat.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "daemon/guardd/watch.h"
 #include "lib/log.h"
 #include "lib/pidfd.h"
 
-enum { STOP_MS = 2000, MARGIN_MS = 1000, LOCK_FD = 3, READY_FD = 4 };
+enum { STOP_MS = 2000, MARGIN_MS = 1000, HUNG_S = 8, LOCK_FD = 3, READY_FD = 4 };
 
 static char *lock_path(const char *id)
 {
@@ -39,16 +41,31 @@ static bool needs_watcher(const char *script)
     return false;
 }
 
-/* Returns the running watcher, or 0.  *same: it has this script. */
-static pid_t find_watcher(const char *path, const char *script, bool *same)
+/* Without checks, this is what version 0.3.0 writes. */
+static char *entries_of(const struct watch_order *order)
 {
+    return hf_asprintf("%s%s%s", order->script, *order->checks != '\0' ? "\n\n" : "", order->checks);
+}
+
+static bool is_hung(int fd)
+{
+    struct stat status;
+
+    return fstat(fd, &status) == 0 && status.st_mtime < time(NULL) - HUNG_S;
+}
+
+/* Returns the running watcher, or 0.  *same: it works, and has the order's entries. */
+static pid_t find_watcher(const char *path, const struct watch_order *order, bool *same)
+{
+    HF_CLEANUP(hf_freep) char *script = entries_of(order);
     struct flock lock = {.l_type = F_WRLCK, .l_whence = SEEK_SET};
     size_t length = strlen(script);
     HF_CLEANUP(hf_freep) char *text = hf_calloc(length + 1, 1);
     int fd = open(path, O_RDONLY | O_CLOEXEC);
     bool held = fd >= 0 && fcntl(fd, F_GETLK, &lock) == 0 && lock.l_type != F_UNLCK;
 
-    *same = held && read(fd, text, length + 1) == (ssize_t)length && memcmp(text, script, length) == 0;
+    *same = held && !is_hung(fd) && read(fd, text, length + 1) == (ssize_t)length &&
+            memcmp(text, script, length) == 0;
     if (fd >= 0)
         close(fd);
     return held ? lock.l_pid : 0;
@@ -72,6 +89,7 @@ static void __attribute__((noreturn)) become_watcher(const struct watch_order *o
     int high_file = fcntl(file, F_DUPFD, READY_FD + 1), high_ready = fcntl(ready, F_DUPFD, READY_FD + 1);
     int null = open("/dev/null", O_RDWR);
     struct flock lock = {.l_type = F_WRLCK, .l_whence = SEEK_SET};
+    HF_CLEANUP(hf_freep) char *entries = entries_of(order);
     sigset_t stop;
 
     sigemptyset(&stop);
@@ -84,10 +102,10 @@ static void __attribute__((noreturn)) become_watcher(const struct watch_order *o
     dup2(high_ready, READY_FD);
     close_range(READY_FD + 1, ~0U, 0);
     if (chdir("/") != 0 || fcntl(LOCK_FD, F_SETLK, &lock) != 0 ||
-        write(LOCK_FD, order->script, strlen(order->script)) < 0)
+        write(LOCK_FD, entries, strlen(entries)) < 0)
         _exit(1);
     hf_log_open("holdfast-vip", false, false);
-    watch_run(order, READY_FD);
+    watch_run(order, READY_FD, LOCK_FD);
     hf_log_close();
     _exit(0);
 }
@@ -109,7 +127,7 @@ static struct hf_error *start_watcher(const struct watch_order *order, const cha
     if (pid == 0)
         become_watcher(order, file, ready[1]);
     if (pid < 0)
-        error = hf_error_errno(errno, "cannot start the watcher of track_script");
+        error = hf_error_errno(errno, "cannot start the watcher of tracked items");
     close(file);
     close(ready[1]);
     poll(&(struct pollfd){.fd = ready[0], .events = POLLIN}, 1, order->wait_ms + MARGIN_MS);
@@ -121,12 +139,12 @@ struct hf_error *watch_ensure(const struct watch_order *order)
 {
     HF_CLEANUP(hf_freep) char *path = lock_path(order->id);
     bool same;
-    pid_t running = find_watcher(path, order->script, &same);
+    pid_t running = find_watcher(path, order, &same);
 
     if (same && !order->starting)
         return NULL;
     if (running > 0)
         stop_watcher(running);
     unlink(path);
-    return needs_watcher(order->script) ? start_watcher(order, path) : NULL;
+    return *order->checks != '\0' || needs_watcher(order->script) ? start_watcher(order, path) : NULL;
 }

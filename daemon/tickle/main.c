@@ -269,9 +269,13 @@ static int32_t on_signal(int32_t number, void *data)
     return 0;
 }
 
+/* holdfastd writes only to see whether this process still reads. */
 static int32_t on_input(int32_t fd, int32_t events, void *data)
 {
-    qb_loop_stop(data);
+    char ping;
+
+    if (read(fd, &ping, 1) <= 0)
+        qb_loop_stop(data);
     return 0;
 }
 

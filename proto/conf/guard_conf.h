@@ -73,9 +73,10 @@ struct hf_error *guard_config_parse(const char *text, const char *source,
  * name would displace each other at the lock servers.  path is for the message. */
 struct hf_error *guard_config_check_name(const struct guard_config *config, const char *path) HF_MUST_CHECK;
 /* Replaces each server's host name with an IP address.  The host name becomes the default name expected in
- * its certificate.  Retries for patience seconds, because DNS may be unavailable during boot.  HF_FAILED if
- * none of a server's names resolves; otherwise unresolved names are left unchanged. */
-struct hf_error *guard_config_resolve(struct guard_config *config, unsigned patience) HF_MUST_CHECK;
+ * its certificate.  If the name service does not answer quickly, a name gets the address that it last had
+ * (known_hosts.h), or is left unchanged.  HF_FAILED if a server has no address; the others are still
+ * resolved. */
+struct hf_error *guard_config_resolve(struct guard_config *config) HF_MUST_CHECK;
 /* Returns "first,others", or a copy of first if others is NULL. */
 char *guard_config_addresses(const char *first, const char *others);
 /* Frees the members, but not the struct. */

@@ -1,113 +1,80 @@
 /* guard_conf_resolve.c - resolves the host names of lock servers; see guard_conf.h. */
 #include "proto/conf/guard_conf.h"
 
-#include <netdb.h>
-#include <string.h>
-#include <sys/socket.h>
-#include <unistd.h>
-
-#include "proto/lock/config.h"
+#include "proto/conf/known_hosts.h"
 #include "proto/conf/server_paths.h"
-#include "lib/log.h"
+#include "proto/lock/config.h"
 
-enum { SPARE_PATIENCE_S = 5 }; /* for a name of a server that has other addresses */
+enum {
+    KNOWN_MS =
+        50, /* for a name that has had an address; a guard that restarts must be back within its lease */
+    UNKNOWN_MS = 3000,
+};
 
-static int look_up(const char *host, const char *port, int flags, struct addrinfo **found)
+/* Replaces *given if it is a name. */
+static struct hf_error *resolve_path(char **given, const char *known_hosts, int *patience_ms)
 {
-    const struct addrinfo hints = {.ai_socktype = SOCK_STREAM, .ai_flags = flags | AI_NUMERICSERV};
+    HF_CLEANUP(hf_freep) char *known = NULL, *address = NULL;
+    char host[256], port[8];
+    struct hf_error *error;
 
-    return getaddrinfo(host, port, &hints, found);
-}
+    if (!arbiter_address_parse(*given, host, port) || host[0] == '\0' || !host_is_name(host))
+        return NULL; /* link_new() says what is wrong with it */
+    known = known_hosts_find(known_hosts, host);
+    error = host_look_up(host, known != NULL ? KNOWN_MS : *patience_ms, &address);
+    if (error != NULL && known == NULL) {
+        HF_CLEANUP(hf_error_freep) struct hf_error *cause = error;
 
-static char *address_of(const struct addrinfo *found, const char *port)
-{
-    char host[NI_MAXHOST] = "";
-
-    if (getnameinfo(found->ai_addr, found->ai_addrlen, host, sizeof(host), NULL, 0, NI_NUMERICHOST) != 0)
-        return NULL;
-    return hf_asprintf(found->ai_family == AF_INET6 ? "[%s]:%s" : "%s:%s", host, port);
-}
-
-/* Sets *address to the numeric address, or NULL.  *patience is the remaining time for retries, in seconds. */
-static struct hf_error *resolve(const char *given, const char *host, const char *port, unsigned *patience,
-                                char **address)
-{
-    struct addrinfo *found = NULL;
-    int failed = look_up(host, port, 0, &found);
-
-    while (failed != 0 && *patience > 0) {
-        if (*patience % 10 == 0)
-            hf_warn("lock server %s: %s; trying again", given, gai_strerror(failed));
-        sleep(1);
-        --*patience;
-        failed = look_up(host, port, 0, &found);
-    }
-    if (failed != 0)
+        *patience_ms = KNOWN_MS;
         return hf_error_new(HF_FAILED,
                             "lock server %s: %s\n"
                             "hint: use an IP address to avoid depending on DNS",
-                            given, gai_strerror(failed));
-    *address = address_of(found, port);
-    freeaddrinfo(found);
+                            *given, hf_error_text(cause));
+    }
+    hf_error_free(error);
+    free(*given);
+    *given = host_with_port(address != NULL ? address : known, port);
     return NULL;
-}
-
-/* Replaces *given if it is a name. */
-static struct hf_error *resolve_path(char **given, unsigned *patience)
-{
-    char host[256], port[8], *address = NULL;
-    struct addrinfo *found = NULL;
-    struct hf_error *error;
-
-    if (!arbiter_address_parse(*given, host, port) || host[0] == '\0')
-        return NULL; /* link_new() says what is wrong with it */
-    if (look_up(host, port, AI_NUMERICHOST, &found) == 0) {
-        freeaddrinfo(found);
-        return NULL;
-    }
-    error = resolve(*given, host, port, patience, &address);
-    if (address != NULL) {
-        free(*given);
-        *given = address;
-    }
-    return error;
 }
 
 /* The name server may be on the network that has failed, so one address is enough.  Two names that have the
  * same address become one path. */
-static struct hf_error *resolve_paths(struct server_paths *paths, unsigned *patience, unsigned *spare,
+static struct hf_error *resolve_paths(struct server_paths *paths, const char *known_hosts, int *patience_ms,
                                       struct server_paths *resolved)
 {
+    struct hf_error *error = NULL;
     bool found = false;
 
     for (unsigned i = 0; i < paths->count; i++) {
-        bool needed = !found && i + 1 == paths->count;
-        struct hf_error *error = resolve_path(&paths->addresses[i], needed ? patience : spare);
-
-        if (error != NULL && needed)
-            return error;
-        found = found || error == NULL;
         hf_error_free(error);
+        error = resolve_path(&paths->addresses[i], known_hosts, patience_ms);
+        found = found || error == NULL;
         if (!server_paths_have(resolved, paths->addresses[i]))
             resolved->addresses[resolved->count++] = HF_STEAL(paths->addresses[i]);
     }
-    return NULL;
+    if (found)
+        hf_error_free(HF_STEAL(error));
+    return error;
 }
 
-struct hf_error *guard_config_resolve(struct guard_config *config, unsigned patience)
+struct hf_error *guard_config_resolve(struct guard_config *config)
 {
-    unsigned spare = patience < SPARE_PATIENCE_S ? patience : SPARE_PATIENCE_S;
+    HF_CLEANUP(hf_freep) char *known_hosts = known_hosts_read();
+    struct hf_error *first = NULL;
+    int patience_ms = UNKNOWN_MS;
 
     for (unsigned i = 0; i < config->server_count; i++) {
         char **given = &config->servers[i].address, **others = &config->servers[i].others;
         char *list HF_CLEANUP(hf_freep) = guard_config_addresses(*given, *others), host[256], port[8];
         struct server_paths paths HF_CLEANUP(server_paths_free), resolved HF_CLEANUP(server_paths_free) = {0};
-        struct hf_error *error = server_paths_parse(list, &paths);
+        HF_CLEANUP(hf_error_freep) struct hf_error *error = server_paths_parse(list, &paths);
 
         if (error == NULL)
-            error = resolve_paths(&paths, &patience, &spare, &resolved);
-        if (error != NULL)
-            return error;
+            error = resolve_paths(&paths, known_hosts, &patience_ms, &resolved);
+        if (first == NULL)
+            first = HF_STEAL(error);
+        if (resolved.count == 0)
+            continue;
         if (config->servers[i].name == NULL && arbiter_address_parse(*given, host, port))
             config->servers[i].name = hf_strdup(host);
         free(*given);
@@ -115,5 +82,5 @@ struct hf_error *guard_config_resolve(struct guard_config *config, unsigned pati
         *others = server_paths_join(&resolved, 1);
         *given = HF_STEAL(resolved.addresses[0]);
     }
-    return NULL;
+    return first;
 }

@@ -9,6 +9,7 @@ enum copy_order {
     COPY_ORDER_OPEN = 2, /* u32 serial, u32 term, u64 term of the local configuration */
     COPY_ORDER_PUT = 3,  /* u64 ticket, u8 whole, bytes */
     COPY_ORDER_CLOSE = 4,
+    COPY_ORDER_PING = 5, /* it is only read */
 };
 
 enum copy_news {

@@ -462,7 +462,11 @@ static struct vip_priority *find_priority(const struct guard_client *client, con
 
 static void say_priority(struct guard_client *client, const struct vip_priority *priority)
 {
-    say(client, &(struct guard_frame){.type = GUARD_VIP_PRIORITY, .vip_priority = *priority});
+    struct guard_frame frame = {.type = GUARD_VIP_PRIORITY, .vip_priority = *priority};
+
+    if (!client->status.node_lease_known) /* the guard is older than version 0.4.0 */
+        frame.vip_priority.flags = 0;
+    say(client, &frame);
 }
 
 static void say_quorum(struct guard_client *client)
@@ -872,7 +876,8 @@ struct hf_error *guard_client_priority(struct guard_client *client, const struct
 
     if (error != NULL)
         return error;
-    if (known != NULL && known->priority == priority->priority && known->rank == priority->rank)
+    if (known != NULL && known->priority == priority->priority && known->rank == priority->rank &&
+        known->flags == priority->flags)
         return NULL;
     if (known == NULL) {
         client->priorities =

@@ -156,10 +156,15 @@ static bool take_hook(char **kept, const char *parameter, const char *value)
 
 static bool tracks_something(const char *word)
 {
-    const char *script = hook_word_value(word, "track_script"),
-               *attribute = hook_word_value(word, "track_attribute");
+    static const char *const names[] = {"track_script", "track_check", "track_attribute"};
 
-    return (script != NULL && *script != '\0') || (attribute != NULL && *attribute != '\0');
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(names); i++) {
+        const char *value = hook_word_value(word, names[i]);
+
+        if (value != NULL && *value != '\0')
+            return true;
+    }
+    return false;
 }
 
 bool hook_set_take(struct hook_set *set, const char *word)

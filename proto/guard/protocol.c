@@ -275,6 +275,8 @@ static void put_vip_frame(struct hf_buf *buf, const struct guard_frame *frame)
         hf_put_string(buf, frame->vip_priority.id);
         hf_put_u8(buf, frame->vip_priority.priority);
         hf_put_u8(buf, frame->vip_priority.rank);
+        if (frame->vip_priority.flags != 0)
+            hf_put_u8(buf, frame->vip_priority.flags);
         break;
     case GUARD_QUORUM:
         hf_put_u8(buf, frame->quorum.quorate);
@@ -513,6 +515,8 @@ static bool get_vip_frame(struct hf_reader *reader, struct guard_frame *frame)
         guard_get_text(reader, frame->vip_priority.id, sizeof(frame->vip_priority.id));
         frame->vip_priority.priority = hf_get_u8(reader);
         frame->vip_priority.rank = hf_get_u8(reader);
+        if (reader->left > 0 && *reader->at != 0)
+            frame->vip_priority.flags = hf_get_u8(reader);
         return true;
     case GUARD_QUORUM:
         frame->quorum.quorate = guard_get_bool(reader);

@@ -1,4 +1,4 @@
-/* track.h - the syntax of the entries in a VIP's track_script.  Pure.
+/* track.h - the syntax of the entries in a VIP's track_script and track_check.  Pure.
  *
  * An entry with only the options of version 0.1.0 (weight, fall, rise, timeout) is run by the agent's monitor
  * action.  Any other entry is run by the VIP's watcher (daemon/guardd/watch.h).  ocf_holdfast_VIP(7) has the
@@ -11,7 +11,7 @@
 
 enum { TRACK_WORDS_MAX = 128, TRACK_WEIGHT_MAX = 253 };
 
-enum track_kind { TRACK_BY_MONITOR, TRACK_COMMAND, TRACK_FILE, TRACK_PROCESS };
+enum track_kind { TRACK_BY_MONITOR, TRACK_COMMAND, TRACK_FILE, TRACK_PROCESS, TRACK_CHECK };
 
 /* How a process is recognized: by the kernel's name, or by its command line. */
 enum track_match { TRACK_NAME, TRACK_ARGS_EXACT, TRACK_ARGS_FIRST, TRACK_ARGS_PREFIX };
@@ -21,7 +21,7 @@ enum track_write { TRACK_WRITE_NEVER, TRACK_WRITE_IF_MISSING, TRACK_WRITE_AT_STA
 
 struct track_entry {
     enum track_kind kind;
-    const char *subject; /* the file, the process, or for TRACK_BY_MONITOR the entry without its weight */
+    const char *subject; /* the file or the process; otherwise the entry without its weight, or NULL */
     char *words[TRACK_WORDS_MAX + 1]; /* the command, or the arguments of the process; ends with NULL */
     const char *user;                 /* NULL: root */
     bool reversed, starts_failed;
@@ -37,5 +37,7 @@ struct track_entry {
 bool track_has_next(char **rest);
 /* Parses the entry at *rest and moves *rest past it.  The text is modified, and the entry points into it. */
 struct hf_error *track_parse_next(char **rest, struct track_entry *entry) HF_MUST_CHECK;
+/* The same for track_check.  Only holdfast-checkd can tell whether the entry's subject is a valid check. */
+struct hf_error *track_parse_check(char **rest, struct track_entry *entry) HF_MUST_CHECK;
 
 #endif

@@ -258,3 +258,30 @@ struct hf_error *track_parse_next(char **rest, struct track_entry *entry)
     *entry = (struct track_entry){.fall = 1, .rise = 1, .timeout_ms = 5000, .least = 1, .most = INT32_MAX};
     return is_for_watcher(*rest) ? parse_for_watcher(rest, entry) : parse_for_monitor(rest, entry);
 }
+
+/* --- entries of track_check --- */
+
+/* A check has the quoting of proto/checkd/words.h. */
+static char *end_of_check(char *text)
+{
+    for (bool quoted = false; *text != '\0' && (quoted || strchr(ENDS, *text) == NULL); text++) {
+        quoted ^= *text == '"';
+        text += *text == '\\' && text[1] != '\0';
+    }
+    return text;
+}
+
+struct hf_error *track_parse_check(char **rest, struct track_entry *entry)
+{
+    char *text = *rest;
+    struct hf_error *error = NULL;
+
+    *entry = (struct track_entry){.kind = TRACK_CHECK, .fall = 1, .rise = 1};
+    *rest = end_of_check(text);
+    if (**rest != '\0')
+        *(*rest)++ = '\0';
+    if (option_at(text) == &options[0])
+        error = take_number(&options[0], strsep(&text, " \t") + strlen("weight="), entry);
+    entry->subject = text == NULL ? "" : text + strspn(text, " \t");
+    return error == NULL && *entry->subject == '\0' ? expected("a check after the weight", "none") : error;
+}

@@ -213,11 +213,21 @@ struct vip_order {
     };
 };
 
+/* What holdfastd knows about the VIP.  Only a guard of version 0.4.0 or later is told. */
+enum vip_priority_flag {
+    VIP_UNRIVALLED = 1,   /* no other node could serve it without a fault, so offering the lock is futile */
+    VIP_NEEDS_DAEMON = 2, /* the VIP can leave, and nobody would watch its services here without holdfastd */
+    VIP_RELEASE = 4,      /* act as on VIP_DEMOTE, once */
+    VIP_TAKES_LOCKS = 8,  /* gated services follow the VIP, and no other resource on this node has a lock */
+    VIP_UNREADY = 16,     /* its proxy or service would be down here, so bid like a node with a fault */
+};
+
 /* From holdfastd: the priority derived from the scheduler's scores. */
 struct vip_priority {
     char id[GUARD_NAME_MAX + 1];
     uint8_t priority; /* 1 to 254; 0: it must not become MASTER by itself */
     uint8_t rank;     /* 0 to 31: each step delays the bid for a free lock by 1/32 of the lease */
+    uint8_t flags;    /* enum vip_priority_flag; the frame ends before it if it is 0 */
 };
 
 /* From holdfastd: quorum, which decides ownership if there are no lock servers. */

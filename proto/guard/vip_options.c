@@ -362,8 +362,8 @@ static struct hf_error *take_track_attribute(struct parser *parser, const char *
                         "names of node attributes, each with an optional :WEIGHT");
 }
 
-/* The guard knows the n-th entry as script-n; the agent or its watcher runs them. */
-static struct hf_error *take_track_script(struct parser *parser, const char *name, char *value)
+/* The guard knows the n-th entry as script-n or check-n; the agent or its watcher runs them. */
+static struct hf_error *take_track_entries(struct parser *parser, const char *name, char *value, bool are_checks)
 {
     for (unsigned number = 1; track_has_next(&value); number++) {
         struct vip_track *track = add_track(&parser->options->vip);
@@ -372,12 +372,12 @@ static struct hf_error *take_track_script(struct parser *parser, const char *nam
 
         if (track == NULL)
             return too_many(name, VIP_TRACKS_MAX, "tracked things");
-        error = track_parse_next(&value, &entry);
+        error = (are_checks ? track_parse_check : track_parse_next)(&value, &entry);
         if (error != NULL)
             return hf_error_wrap(error, "%s", name);
         track->kind = VIP_TRACK_SCRIPT;
         track->weight = (int16_t)entry.weight;
-        snprintf(track->name, sizeof(track->name), "script-%u", number);
+        snprintf(track->name, sizeof(track->name), "%s-%u", are_checks ? "check" : "script", number);
     }
     return NULL;
 }
@@ -430,7 +430,8 @@ static struct hf_error *take_value(struct parser *parser, const struct vip_param
     case VIP_SYNTAX_TRACKED_INTERFACES:
         return take_track_interface(parser, name, value);
     case VIP_SYNTAX_TRACKED_SCRIPTS:
-        return take_track_script(parser, name, value);
+    case VIP_SYNTAX_TRACKED_CHECKS:
+        return take_track_entries(parser, name, value, parameter->syntax == VIP_SYNTAX_TRACKED_CHECKS);
     case VIP_SYNTAX_TRACKED_ATTRIBUTES:
         return take_track_attribute(parser, name, value);
     case VIP_SYNTAX_ROUTES:

@@ -349,6 +349,18 @@ const struct vip_parameter vip_parameters[] = {
                        "ocf_holdfast_VIP(7) has all options.",
     },
     {
+        .name = "track_check",
+        .syntax = VIP_SYNTAX_TRACKED_CHECKS,
+        .example = "weight=-20 dns example.org every 1s timeout 1s",
+        .wrong = "weight=20",
+        .summary = "Protocol checks to track",
+        .description = "Checks, separated by semicolons. Each is [weight=N] CHECK, where CHECK is a network "
+                       "check of ocf_holdfast_IPVS(7), such as 'http /health', 'dns example.org', 'tcp port "
+                       "25' or 'postgres'. By default, a check runs every second, and asks the protocol's "
+                       "usual port on 127.0.0.1; 'every', 'port' and 'at' change that. Weights are those of "
+                       "track_interface.",
+    },
+    {
         .name = "track_attribute",
         .syntax = VIP_SYNTAX_TRACKED_ATTRIBUTES,
         .example = "uplink:-150",

@@ -14,9 +14,10 @@
 /* The resource's id is appended; see agents/agent.sh. */
 #define STATE_DIRECTORY "/run/resource-agents/holdfast-haproxy-"
 
-static bool haproxy_ask(const char *path, int timeout_ms, struct hf_buf *stat)
+bool haproxy_ask(const char *resource, int timeout_ms, struct hf_buf *stat)
 {
     static const char request[] = HAPROXY_STAT_REQUEST;
+    HF_CLEANUP(hf_freep) char *path = hf_asprintf(STATE_DIRECTORY "%s/stats.sock", resource);
     char bytes[16384];
     ssize_t got = -1;
     int fd;
@@ -43,7 +44,7 @@ bool haproxy_ask_all(int timeout_ms, haproxy_visitor *visit, void *context)
         HF_CLEANUP(hf_freep) char *resource = hf_strndup(id, strcspn(id, "/"));
         HF_CLEANUP(hf_buf_free) struct hf_buf stat = {0};
 
-        if (haproxy_ask(found.gl_pathv[i], timeout_ms, &stat))
+        if (haproxy_ask(resource, timeout_ms, &stat))
             visit(context, resource, stat.data, stat.length);
         else
             complete = false;

@@ -1,6 +1,7 @@
 /* stat.c - see stat.h. */
 #include "proto/haproxy/stat.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "lib/alloc.h"
@@ -86,4 +87,51 @@ bool haproxy_stat_next(struct haproxy_stat *stat, const char *row[STAT_COLUMNS])
             return true;
     }
     return false;
+}
+
+/* --- backends without a working server --- */
+
+enum stat_health { HEALTH_IGNORED, HEALTH_FAILED, HEALTH_DOUBTFUL, HEALTH_WORKING };
+
+/* "UP 2/3" has two of three failures left before it is down, and "DOWN 1/2" has passed one of two checks. */
+static enum stat_health stat_health_of(const char *const row[STAT_COLUMNS])
+{
+    const char *state = haproxy_stat_state(row), *status = row[STAT_STATUS];
+    char *slash;
+    long left = strtol(status + strcspn(status, " "), &slash, 10);
+    long failures = *slash == '/' ? strtol(slash + 1, NULL, 10) - left : 0;
+
+    if (strcmp(status, "MAINT (resolution)") == 0)
+        return HEALTH_FAILED;
+    if (strcmp(state, "down") == 0)
+        return *slash == '/' ? HEALTH_DOUBTFUL : HEALTH_FAILED;
+    if (strcmp(state, "checking") == 0)
+        return HEALTH_DOUBTFUL;
+    if (strcmp(state, "up") != 0 || strcmp(row[STAT_WEIGHT], "0") == 0)
+        return HEALTH_IGNORED;
+    /* A server that passes its first check after a start or a recovery is still short of full health. */
+    if (failures == 0 || strstr(row[STAT_CHECK], "OK") != NULL)
+        return HEALTH_WORKING;
+    return failures == 1 ? HEALTH_DOUBTFUL : HEALTH_FAILED;
+}
+
+int haproxy_count_empty(char *text, int *failed, int *doubtful)
+{
+    struct haproxy_stat reader = haproxy_stat_begin(text);
+    const char *row[STAT_COLUMNS];
+    bool more = haproxy_stat_next(&reader, row);
+    int working = 0;
+
+    *failed = *doubtful = 0;
+    while (more) {
+        const char *backend = row[STAT_BACKEND];
+        enum stat_health best = HEALTH_IGNORED;
+
+        for (; more && strcmp(backend, row[STAT_BACKEND]) == 0; more = haproxy_stat_next(&reader, row))
+            best = stat_health_of(row) > best ? stat_health_of(row) : best;
+        *failed += best == HEALTH_FAILED;
+        *doubtful += best == HEALTH_FAILED || best == HEALTH_DOUBTFUL;
+        working += best == HEALTH_WORKING;
+    }
+    return working;
 }

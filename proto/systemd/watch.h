@@ -2,11 +2,13 @@
  *
  * The program's standard input has a line "MODE RESOURCE UNIT" for each unit.  It prints the state of each,
  * and then every change, as "active RESOURCE", "starting RESOURCE" or "inactive RESOURCE".  "problem TEXT"
- * says that a gate could not be set up. */
+ * says that a gate could not be set up.  An empty line only shows that the program is alive. */
 #ifndef HF_PROTO_SYSTEMD_WATCH_H
 #define HF_PROTO_SYSTEMD_WATCH_H
 
 #define UNITS_PROGRAM HF_LIBEXECDIR "/holdfast-units"
+
+enum { UNITS_ALIVE_MS = 10000, UNITS_HUNG_MS = 30000 /* without a line */ };
 
 /* The modes differ in what happens to the unit's standing gate. */
 #define UNITS_UNGATED "ungated"     /* it is removed */

@@ -9,7 +9,7 @@ build=${HOLDFAST_BUILD:-$PWD}
 # The archives of the core; an archive that mixes is given with the members that count.
 core=(libvrrp.a liblease.a liblock.a liblocktable.a libguardproto.a libsched.a libtransition.a libfence.a libnode.a libguard.a
     'libcib.a !store.o' libeventproto.a libtickle.a 'libstatus.a finding.o' 'libpostgresagent.a rules.o history.o'
-    'librunner.a queue.o capture.o' 'librunnerproto.a agent.o gate.o protocol.o')
+    'libcheckdproto.a watch.o' 'librunner.a queue.o capture.o' 'librunnerproto.a agent.o gate.o protocol.o')
 [ "${HOLDFAST_WITH_WEB:-1}" = 0 ] || core+=(libweb.a 'libconf.a web_conf.o web_settings.o')
 # What lib/ has that touches the outside.
 impure_lib='(child|clock|file|log|control_client|control_name|control_server|print|random)\.o'

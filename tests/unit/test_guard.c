@@ -367,7 +367,7 @@ static void stopping_gives_the_lock_up_first(void **state)
 static void the_owner_says_priorities(void **state)
 {
     make_backup_of_node2();
-    prioritise((struct vip_priority){"web", 0, 0}); /* a node in standby */
+    prioritise((struct vip_priority){"web", 0, 0, 0}); /* a node in standby */
     assert_int_equal(LOCK.state, LEASE_IDLE);
     assert_int_equal(rig->saved.vips[0].priority, 0);
     rig_start(rig);
@@ -375,8 +375,8 @@ static void the_owner_says_priorities(void **state)
     start(vip("web", "vip/web")); /* the configuration counts as unchanged */
     did("done; ");
     assert_int_equal(VIP.priority, 0);
-    prioritise((struct vip_priority){"web", 150, 3});
-    prioritise((struct vip_priority){"none", 160, 4}); /* of a VIP that is not there */
+    prioritise((struct vip_priority){"web", 150, 3, 0});
+    prioritise((struct vip_priority){"none", 160, 4, 0}); /* of a VIP that is not there */
     assert_int_equal(LOCK.state, LEASE_WAITING);
     assert_int_equal(LOCK.want.rank, 3);
     assert_int_equal(VIP.priority, 150);
@@ -806,8 +806,8 @@ static void a_new_priority_does_not_override_an_answer(void **state)
 {
     start(vip("web", "vip/web"));
     claim(address("10.0.0.100"));
-    prioritise((struct vip_priority){"web", 0, 0});
-    prioritise((struct vip_priority){"web", 250, 0});
+    prioritise((struct vip_priority){"web", 0, 0, 0});
+    prioritise((struct vip_priority){"web", 250, 0, 0});
     promote("web");
     says(ANSWER.text, CLAIMED);
     assert_int_equal(VIP.state, VRRP_FAULT);
@@ -905,13 +905,12 @@ static void a_settled_owner_prepares_for_the_metric_to_wrap(void **state)
     assert_int_equal(rig->metric, BGP_METRIC_TERMS);
 }
 
-static void a_node_without_a_bgp_session_is_not_eligible(void **state)
+static void an_owner_without_a_bgp_session_offers_the_vip(void **state)
 {
     make_bgp_master();
     report_bgp(BGP_NO_SESSION4);
     rig_elapse(rig, 2 * SECOND);
-    did("shut web/1; release vip/web to ''; done; ");
-    assert_int_equal(VIP.state, VRRP_FAULT);
+    did("shut web/1; release vip/web to ''; done; acquire vip/web; open web/1; "); /* no other node took it */
     says(VIP.fault, "no BGP session is established for IPv4");
     report_bgp(BGP_CONDITIONS);
     says(ANSWER.text, "unknown BGP condition");
@@ -1762,7 +1761,7 @@ int main(void)
         STORY(a_vip_joins_a_group_whose_lease_has_just_expired),
         STORY(the_metric_follows_the_token),
         STORY(a_settled_owner_prepares_for_the_metric_to_wrap),
-        STORY(a_node_without_a_bgp_session_is_not_eligible),
+        STORY(an_owner_without_a_bgp_session_offers_the_vip),
         STORY(a_new_owner_ends_the_hold_down_of_a_vip_without_adverts),
         STORY(a_wrong_export_is_only_a_warning),
         STORY(the_gate_waits_for_the_prepare_step),

@@ -189,7 +189,7 @@ static void test_names(void **state)
     assert_null(guard_config_parse("[guard]\ncluster = web\nnode = n\nserver = localhost:7000\n"
                                    "server = 192.0.2.2 other\nserver = localhost two.example\nkey = /k\n",
                                    "f", &config));
-    assert_null(guard_config_resolve(&config, 0));
+    assert_null(guard_config_resolve(&config));
     for (unsigned i = 0; i < 3; i += 2)
         assert_true(strncmp(config.servers[i].address, "127.0.0.1:", 10) == 0 ||
                     strncmp(config.servers[i].address, "[::1]:", 6) == 0);

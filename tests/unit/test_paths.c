@@ -124,7 +124,7 @@ static void parse(const char *text, struct guard_config *config)
 {
     guard_config_init(config);
     assert_null(guard_config_parse(text, "/guard.conf", config));
-    assert_null(guard_config_resolve(config, 0));
+    assert_null(guard_config_resolve(config));
 }
 
 static void a_server_may_have_several_addresses(void **state)

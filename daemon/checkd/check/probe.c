@@ -374,3 +374,13 @@ void prober_free(struct prober *prober)
     close(prober->epoll);
     free(prober);
 }
+
+void prober_run_due(struct prober *prober, struct schedule *checks, int64_t now)
+{
+    for (struct check_job *job; (job = schedule_next(checks, now)) != NULL;) {
+        if (job->probe != NULL)
+            probe_expire(prober, job);
+        else
+            probe_begin(prober, job);
+    }
+}

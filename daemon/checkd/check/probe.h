@@ -47,6 +47,8 @@ void prober_turn(struct prober *prober, int wait_ms);
 void probe_begin(struct prober *prober, struct check_job *job);
 /* Ends a probe that has timed out.  Its result is reported now or in a later turn. */
 void probe_expire(struct prober *prober, struct check_job *job);
+/* Begins the schedule's jobs that are due, and ends those that have timed out. */
+void prober_run_due(struct prober *prober, struct schedule *checks, int64_t now);
 /* Cancels the job's probe, if it has one, without reporting a result. */
 void probe_cancel(struct prober *prober, struct check_job *job);
 

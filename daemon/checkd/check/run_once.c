@@ -87,18 +87,11 @@ static void begin(struct trials *trials, const struct service *service)
 
 static void ask(struct trials *trials, struct prober *prober)
 {
-    struct check_job *job;
-
     while (trials->waiting > 0) {
-        int64_t now = hf_monotonic_ms(), wait = schedule_deadline(trials->checks) - now;
+        int64_t wait = schedule_deadline(trials->checks) - hf_monotonic_ms();
 
         prober_turn(prober, wait < 0 ? 0 : wait < WAIT_MS ? (int)wait : WAIT_MS);
-        for (now = hf_monotonic_ms(); (job = schedule_next(trials->checks, now)) != NULL;) {
-            if (job->probe != NULL)
-                probe_expire(prober, job);
-            else
-                probe_begin(prober, job);
-        }
+        prober_run_due(prober, trials->checks, hf_monotonic_ms());
     }
 }
 

@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "lib/alloc.h"
+#include "lib/clock.h"
 #include "proto/systemd/bus.h"
 #include "proto/systemd/watch.h"
 
@@ -24,6 +25,7 @@ struct watcher {
     const struct unit_list *units;
     struct watched *watched;
     sd_bus *bus;
+    int64_t alive_at; /* ms: when to print the next empty line */
     bool (*reloaded)(const struct unit_list *units);
 };
 
@@ -162,14 +164,19 @@ static bool watcher_connect(struct watcher *watcher)
 }
 
 /* Waits for the bus, or for RECONNECT_MS without one.  Returns false if holdfastd has gone. */
-static bool watcher_sleep(sd_bus *bus)
+static bool watcher_sleep(struct watcher *watcher)
 {
+    sd_bus *bus = watcher->bus;
     struct pollfd fds[] = {{.fd = STDOUT_FILENO}, {.fd = -1}};
 
     if (bus != NULL)
         fds[1] = (struct pollfd){.fd = sd_bus_get_fd(bus), .events = (short)sd_bus_get_events(bus)};
+    if (hf_monotonic_ms() >= watcher->alive_at) {
+        putchar('\n');
+        watcher->alive_at = hf_monotonic_ms() + UNITS_ALIVE_MS;
+    }
     fflush(stdout);
-    poll(fds, HF_ARRAY_LENGTH(fds), bus != NULL ? -1 : RECONNECT_MS);
+    poll(fds, HF_ARRAY_LENGTH(fds), bus != NULL ? UNITS_ALIVE_MS : RECONNECT_MS);
     return fds[0].revents == 0;
 }
 
@@ -182,10 +189,10 @@ void watcher_run(const struct unit_list *units, bool (*reloaded)(const struct un
     do {
         int progress = watcher_connect(&watcher) ? 1 : -1;
 
-        while (progress > 0 || (progress == 0 && watcher_sleep(watcher.bus)))
+        while (progress > 0 || (progress == 0 && watcher_sleep(&watcher)))
             progress = sd_bus_process(watcher.bus, NULL);
         watcher.bus = sd_bus_close_unref(watcher.bus);
-    } while (watcher_sleep(NULL));
+    } while (watcher_sleep(&watcher));
     for (size_t i = 0; i < units->count; i++)
         free(watcher.watched[i].path);
     free(watcher.watched);

@@ -1,0 +1,154 @@
+/* watch.c - see watch.h. */
+#include "daemon/checkd/check/watch.h"
+
+#include <string.h>
+#include <unistd.h>
+
+#include "daemon/checkd/check/local.h"
+#include "daemon/checkd/check/probe.h"
+#include "lib/clock.h"
+#include "lib/error_hint.h"
+#include "lib/file.h"
+#include "proto/checkd/watch.h"
+
+struct watched {
+    const char *name;
+    struct check_job *job; /* NULL if the check is invalid */
+    enum check_verdict verdict;
+    char *reason;
+};
+
+struct watch {
+    struct schedule *schedule;
+    struct prober *prober;
+    struct watched *at;
+    size_t count;
+    int64_t report_at; /* ms */
+};
+
+static void watch_set(struct watch *watch, struct watched *watched, enum check_verdict verdict,
+                      const char *reason)
+{
+    if (watched->verdict == verdict)
+        return;
+    watched->verdict = verdict;
+    free(watched->reason);
+    watched->reason = hf_strdup(reason);
+    watch->report_at = 0;
+}
+
+static enum check_verdict watch_verdict(const struct check_job *job, enum probe_outcome outcome)
+{
+    if (outcome == PROBE_IMPOSSIBLE)
+        return CHECK_UNUSABLE;
+    if (job->verdict != VERDICT_BAD)
+        return job->verdict == VERDICT_GOOD ? CHECK_PASSES : CHECK_PENDING;
+    /* A hung program still accepts connections, so the lack of an answer shows only in the time. */
+    return outcome == PROBE_SILENT || job->took_ms >= job->check->timeout_ms * 9 / 10 ? CHECK_TIMES_OUT
+                                                                                      : CHECK_FAILS;
+}
+
+static void watch_on_result(void *context, struct check_job *job, enum probe_outcome outcome,
+                            const char *reason, int weight)
+{
+    struct watch *watch = context;
+    size_t count;
+    void *const *users = check_users(job, &count);
+
+    if (outcome == PROBE_IMPOSSIBLE)
+        schedule_postpone(watch->schedule, job, reason, hf_monotonic_ms());
+    else
+        schedule_result(watch->schedule, job, reason, weight, hf_monotonic_ms());
+    for (size_t i = 0; i < count; i++)
+        watch_set(watch, users[i], watch_verdict(job, outcome), reason != NULL ? reason : job->reason);
+}
+
+static void watch_on_drop(void *context, struct check_job *job)
+{
+    probe_cancel(context, job);
+}
+
+/* Returns the check of the next line, and sets *name.  Returns NULL after the last line. */
+static char *watch_next_line(char **list, const char **name)
+{
+    char *line = strsep(list, "\n");
+
+    *name = strsep(&line, " ");
+    return line;
+}
+
+static void watch_add(struct watch *watch, const char *name, char *text)
+{
+    struct watched *watched = &watch->at[watch->count++];
+    struct check *check = NULL;
+    HF_CLEANUP(hf_error_freep) struct hf_error *error = local_check_parse(text, &check);
+
+    *watched = (struct watched){.name = name};
+    if (error == NULL) {
+        watched->job = schedule_hold(watch->schedule, check, &check->at, watched, hf_monotonic_ms());
+    } else {
+        watched->verdict = CHECK_UNUSABLE;
+        watched->reason =
+            hf_strndup(hf_error_text(error), (size_t)hf_length_before_hint(hf_error_text(error)));
+    }
+    check_release(check);
+}
+
+/* Returns false if the reader has gone. */
+static bool watch_report(struct watch *watch)
+{
+    HF_CLEANUP(hf_buf_free) struct hf_buf lines = {0};
+
+    for (const struct watched *each = watch->at; each < watch->at + watch->count; each++)
+        check_report_print(&lines, &(struct check_report){each->verdict, each->name, each->reason});
+    watch->report_at = hf_monotonic_ms() + CHECK_REPEAT_MS;
+    return hf_write_all(STDOUT_FILENO, lines.data, lines.length) == 0;
+}
+
+static void watch_turn(struct watch *watch)
+{
+    int64_t due = schedule_deadline(watch->schedule);
+    int64_t wait = (due < watch->report_at ? due : watch->report_at) - hf_monotonic_ms();
+
+    prober_turn(watch->prober, wait < 0 ? 0 : (int)wait);
+    prober_run_due(watch->prober, watch->schedule, hf_monotonic_ms());
+}
+
+void watch_checks(char *list)
+{
+    struct watch watch = {0};
+    const char *name;
+    size_t lines = 1;
+
+    for (const char *at = list; (at = strchr(at, '\n')) != NULL; at++)
+        lines++;
+    watch.at = hf_calloc(lines, sizeof(*watch.at));
+    watch.prober = prober_new(watch_on_result, &watch);
+    watch.schedule = schedule_new(watch_on_drop, watch.prober);
+    for (char *text; (text = watch_next_line(&list, &name)) != NULL;)
+        watch_add(&watch, name, text);
+    while (watch.count > 0 && (hf_monotonic_ms() < watch.report_at || watch_report(&watch)))
+        watch_turn(&watch);
+    for (struct watched *each = watch.at; each < watch.at + watch.count; each++) {
+        if (each->job != NULL)
+            schedule_release(watch.schedule, each->job, each);
+        free(each->reason);
+    }
+    free(watch.at);
+    schedule_free(watch.schedule);
+    prober_free(watch.prober);
+}
+
+struct hf_error *watch_verify(char *list)
+{
+    struct hf_error *error = NULL;
+    const char *name;
+
+    for (char *text; error == NULL && (text = watch_next_line(&list, &name)) != NULL;) {
+        struct check *check = NULL;
+
+        error = hf_error_wrap(local_check_parse(text, &check), "%s", name);
+        check_release(check);
+    }
+    return error;
+}

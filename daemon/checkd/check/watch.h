@@ -1,0 +1,12 @@
+/* watch.h - runs checks of the local machine for another program; proto/checkd/watch.h has the formats. */
+#ifndef HF_CHECKD_CHECK_WATCH_H
+#define HF_CHECKD_CHECK_WATCH_H
+
+#include "lib/error.h"
+
+/* Prints the verdicts of the checks in the list until the reader has gone.  The list is split in place. */
+void watch_checks(char *list);
+/* Fails if a check in the list is invalid. */
+struct hf_error *watch_verify(char *list) HF_MUST_CHECK;
+
+#endif

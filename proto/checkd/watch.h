@@ -1,0 +1,40 @@
+/* watch.h - what `holdfast-checkd watch' and its callers say to each other.
+ *
+ * The program runs checks of the local machine: those of a VIP's track_check, and those in the meta attribute
+ * `check' of a resource.  Its standard input has a line "NAME CHECK" for each.  It prints a line "VERDICT
+ * NAME REASON" whenever a verdict changes, and repeats all of them periodically to show that it is alive.  It
+ * exits when its reader does. */
+#ifndef HF_PROTO_CHECKD_WATCH_H
+#define HF_PROTO_CHECKD_WATCH_H
+
+#include <stdbool.h>
+
+#include "lib/buf.h"
+
+#define CHECK_WATCH_COMMAND "watch"
+/* This command has the same input, and only fails with the reason if a check is invalid. */
+#define CHECK_VERIFY_COMMAND "verify"
+
+enum { CHECK_REPEAT_MS = 3000, CHECK_HUNG_MS = 8000 /* without a line */ };
+
+enum check_verdict {
+    CHECK_PENDING, /* there is no result yet */
+    CHECK_PASSES,
+    CHECK_FAILS,
+    CHECK_TIMES_OUT,
+    CHECK_UNUSABLE, /* the check is invalid, or this machine cannot run it */
+};
+
+struct check_report {
+    enum check_verdict verdict;
+    const char *name, *reason;
+};
+
+/* Appends a line of the program's input.  The name has no blanks. */
+void check_watch_add(struct hf_buf *list, const char *name, const char *check);
+/* Appends a line of its output. */
+void check_report_print(struct hf_buf *out, const struct check_report *report);
+/* Splits a line without its newline in place.  Returns false if it is not a report. */
+bool check_report_parse(char *line, struct check_report *report);
+
+#endif
