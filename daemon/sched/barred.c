@@ -2,6 +2,7 @@
  *
  * A failure counts against a node until it is cleared.  The coordinator clears the failures listed here when
  * they are due for a retry (daemon/node/coordinator/recovery.c). */
+#include "daemon/sched/history.h"
 #include "daemon/sched/explain.h"
 
 struct barred_list {
@@ -40,7 +41,17 @@ static bool is_probe(const struct failed_op *failed)
     return sc_eq(sc_get(failed->xml, "operation"), "monitor") && sc_xml_long(failed->xml, "interval", 0) == 0;
 }
 
-static void add_barred(struct run *run, const struct sched_barred *barred, struct barred_list *list)
+static bool is_untried(struct run *run, const struct sched_barred *barred)
+{
+    const char *name = hf_arena_printf(run->arena, HISTORY_UNTRIED "%s", barred->resource);
+    int64_t time;
+
+    return sc_long(sc_attr(&sc_node_find(run, barred->node)->attrs, name), &time) &&
+           barred->last <= time + HISTORY_UNTRIED_S;
+}
+
+static void add_barred(struct run *run, struct resource *rsc, struct sched_barred *barred,
+                       struct barred_list *list)
 {
     for (int i = 0; i < list->n; i++)
         if (strcmp(list->at[i].resource, barred->resource) == 0 &&
@@ -49,6 +60,10 @@ static void add_barred(struct run *run, const struct sched_barred *barred, struc
                 list->at[i].last = barred->last;
             return;
         }
+    if (barred->idle) {
+        sc_vip_home(run, rsc, barred);
+        barred->is_untried = is_untried(run, barred);
+    }
     SC_PUSH(run, list, *barred);
 }
 
@@ -74,7 +89,7 @@ static void look_at(struct run *run, const struct failed_op *failed, struct barr
     idle = is_idle(run, rsc);
     if (!idle && (!is_probe(failed) || sc_failcount(run, node, rsc, NULL, FC_EFFECTIVE, NULL) > 0))
         return;
-    add_barred(run,
+    add_barred(run, rsc,
                &(struct sched_barred){
                    .resource = sc_base_name(run, rsc->history_id != NULL ? rsc->history_id : rsc->id),
                    .node = node->name,
@@ -143,7 +158,7 @@ static void look_at_count(struct run *run, struct node *node, const struct failc
     if (!is_candidate(run, rsc, node) || !is_idle(run, rsc) || !sc_threshold_reached(run, rsc, node, NULL) ||
         waits_for_a_person(run, rsc, node, count->resource))
         return;
-    add_barred(run,
+    add_barred(run, rsc,
                &(struct sched_barred){
                    .resource = sc_base_name(run, count->resource),
                    .node = node->name,

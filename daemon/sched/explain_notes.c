@@ -34,6 +34,9 @@ static const struct wording {
      "clear"},
     {SC_NOTE_PREEMPT_DELAY, SCHED_RANK_SCORE, SCHED_CAUSE_OTHER,
      "the node has not been free of faults for preempt_delay yet", NULL},
+    {SC_NOTE_DOUBTED, SCHED_RANK_SCORE, SCHED_CAUSE_OTHER,
+     "the node or its proxy is not healthy yet; a proxy that has failed twice must first work for a minute",
+     NULL},
     {SC_NOTE_NO_TABLE, SCHED_RANK_SCORE, SCHED_CAUSE_OTHER,
      "the node has not yet received the gateway's connection table", NULL},
     {SC_NOTE_SYNC_BANNED, SCHED_RANK_RULE, SCHED_CAUSE_OTHER,
@@ -223,7 +226,7 @@ static bool note_words(struct run *run, enum note_kind note, struct sched_reason
     }
     if (note == SC_NOTE_PROXY_DOWN) {
         reason->cause = hf_arena_printf(
-            run->arena, "%s is not running on this node, and another node can serve clients", reason->id);
+            run->arena, "%s cannot serve clients on this node, and another node can", reason->id);
         reason->remedy = hf_arena_printf(run->arena, "holdfast explain %s", reason->id);
     }
     if (known != NULL) {

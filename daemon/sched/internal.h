@@ -636,6 +636,12 @@ struct vip_company {
     const struct resource *first; /* of those that are missing, or NULL */
     bool is_coming;               /* one of them is a proxy that the cluster is starting there */
     bool strands;                 /* an unmanaged service would have to stay on another node */
+    int proxies, followers;       /* how many the VIP has */
+    int silenced;                 /* followers that their gate silences when their lock is given up */
+    int empty, doubtful;          /* backends of its proxies (condition.h) */
+    int suspect;                  /* those of the doubtful ones that the node has reported */
+    bool has_relapsed;            /* one of its proxies */
+    const struct resource *sick;  /* a cloned proxy that is left out there, down, or short of servers; or NULL */
 };
 /* A clone that the VIP follows and that is not running on the node after a failure, or NULL.  With `starting', a
  * first start counts too. */
@@ -646,6 +652,19 @@ void sc_await_proxies(struct run *run);
 /* Adds the services and proxies that would be down if the VIP were promoted on the node, which it `owns' now or not. */
 void sc_vip_company(struct run *run, struct resource *clone, const struct node *node, bool owns,
                     struct vip_company *company);
+/* Whether the VIP has proxies or services, and would be served elsewhere without any action of the node's daemon. */
+bool sc_vip_can_leave_alone(const struct vip_company *company);
+/* Corrects is_portable in run->promotions.  Call it when all resources have their nodes. */
+void sc_vip_compare_locks(struct run *run);
+/* Whether the VIP follows a clone, which can run on a node before the VIP does. */
+bool sc_vip_has_cloned_proxy(struct run *run, struct resource *clone);
+/* Orders nodes by how badly they would serve.  A doubt counts up to the number of backends that are `empty' on the node
+ * to compare with, so it cancels an advantage and nothing else. */
+int sc_vip_lack(const struct vip_company *company, int empty);
+/* Keeps an anycast address off the nodes whose proxies serve worse than another node's. */
+void sc_anycast_avoid_sick(struct run *run, struct resource *clone);
+/* Sets barred->home and has_neighbours for a resource that runs nowhere. */
+void sc_vip_home(struct run *run, struct resource *rsc, struct sched_barred *barred);
 
 /* --- failed_promotions.c --- */
 /* Sets failed_promotions and promotion_paused of the instances, which have their nodes and priorities. */

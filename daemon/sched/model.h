@@ -417,6 +417,7 @@ enum note_kind {
     SC_NOTE_MOVE_IGNORED,
     SC_NOTE_PROXY_DOWN,
     SC_NOTE_PREEMPT_DELAY,
+    SC_NOTE_DOUBTED,
     SC_NOTE_NO_TABLE,
     SC_NOTE_SYNC_BANNED,
     SC_NOTE_SYNC_FAULT,
@@ -592,6 +593,8 @@ struct resource {
     enum vip_fitness fitness; /* to be promoted where it is assigned */
     bool superseded;          /* its history still says promoted, but another node has a newer term */
     bool unscored;            /* its agent has set no promotion score there */
+    bool group_has_fault, group_is_ready, group_is_portable; /* see struct sched_promotion */
+    int group_followers;
     bool passed_over;         /* its sync group is promoted on another node, or nowhere */
     int failed_promotions;    /* on its assigned node, if they count against it (failed_promotions.c); or 0 */
     bool promotion_paused;    /* the last of them is too recent for another attempt */

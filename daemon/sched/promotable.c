@@ -318,6 +318,11 @@ static void note_candidate(struct run *run, const struct resource *instance)
         .type = instance->type,
         .score = instance->promotion_priority,
         .promoted = instance->next_role == ROLE_PROMOTED,
+        .has_fault = instance->group_has_fault,
+        .owns = instance->orig_role == ROLE_PROMOTED,
+        .is_ready = instance->group_is_ready,
+        .is_portable = instance->group_is_portable,
+        .followers = instance->group_followers,
     };
 
     if (instance->children.n > 0 || instance->assigned == NULL)
@@ -408,6 +413,8 @@ void sc_rank_instances(struct run *run, struct resource *rsc)
 {
     for (int i = 0; i < rsc->children.n; i++)
         set_priority(run, rsc->children.at[i], rsc);
+    if (sc_is_anycast(rsc))
+        sc_anycast_avoid_sick(run, rsc);
     sc_count_failed_promotions(run, rsc);
     sort_instances(run, rsc);
 }

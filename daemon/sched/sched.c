@@ -118,6 +118,7 @@ struct hf_error *sched_run(const xmlDoc *cib, const struct sched_input *input, s
     sc_build_model(run);
     if (!input->status_only)
         decide(run);
+    sc_vip_compare_locks(run);
     *output = out;
     return NULL;
 }

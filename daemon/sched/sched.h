@@ -72,6 +72,11 @@ struct sched_promotion {
     int score;     /* negative: it must not be promoted there now */
     bool promoted; /* it is to be */
     bool active;   /* it is there already */
+    bool has_fault; /* a VIP or its sync group has a fault there */
+    bool owns;      /* it is promoted now */
+    bool is_ready;  /* a VIP lacks no proxy or service there */
+    bool is_portable; /* it could leave without the node's daemon: it follows proxies, or only gated services follow it */
+    int followers;  /* how many those services are */
 };
 
 /* What kind of cause it is: one that comes earlier here is told first, whatever the scores are. */
@@ -188,6 +193,9 @@ struct sched_barred {
     const char *node;
     int64_t last; /* epoch seconds, 0 unknown */
     bool idle;    /* an instance that should run does not run anywhere */
+    const char *home;    /* idle: the node of the VIP that it follows, or NULL */
+    bool has_neighbours; /* other services work behind that VIP */
+    bool is_untried;     /* no restart was attempted on the node after that failure */
 };
 
 struct sched_output;

@@ -428,6 +428,27 @@ static struct sched_reason missing_spare(struct run *run, struct resource *rsc, 
     return reason;
 }
 
+static struct sched_reason pinned_reason(struct run *run, const struct sched_reason *no_spare,
+                                         const struct node *current)
+{
+    struct sched_reason reason = {0};
+
+    if (no_spare->cause != NULL)
+        return no_spare->kind == SCHED_CAUSE_MOVED || no_spare->kind == SCHED_CAUSE_CONSTRAINT ? *no_spare
+                                                                                               : reason;
+    for (int i = 0; i < run->by_name.n; i++) {
+        const struct node *node = run->by_name.at[i];
+
+        if (node != current && is_usable(node))
+            return (struct sched_reason){0};
+        if (node != current && node->online && !node->has_left && (node->standby || node->maintenance))
+            reason = (struct sched_reason){.node = node->name,
+                                           .cause = node->standby ? "the node is in standby"
+                                                                  : "the node is in maintenance"};
+    }
+    return reason;
+}
+
 /* --- the list --- */
 
 static void add_service(struct run *run, struct resource *rsc, struct services *list)
@@ -467,6 +488,7 @@ static void add_service(struct run *run, struct resource *rsc, struct services *
             service.alone = stranded_follower(run, rsc, node, false);
         service.trailing = stranded_follower(run, rsc, node, true);
         service.no_spare = missing_spare(run, rsc, node);
+        service.pinned = pinned_reason(run, &service.no_spare, node);
     }
     SC_PUSH(run, list, service);
 }

@@ -33,6 +33,7 @@ struct sched_service {
     struct sched_reason unmanaged;  /* it runs, but would not be recovered */
     struct sched_reason no_restart; /* it runs, but a new start would wait for the absent root_node */
     struct sched_reason no_spare;   /* other nodes are usable, but none of them could take over */
+    struct sched_reason pinned;     /* a ban, standby or maintenance keeps it off every other online node */
     /* It is an address, and the resource that it is colocated with (`on`) does not run on its node. */
     struct sched_reason alone;
     /* For an address: the managed resource (on) that has yet to follow it from another node. */

@@ -26,6 +26,7 @@ struct candidate {
     bool promoted;  /* the history of a member says so, rightly or not */
     bool promoting; /* a member's promotion is waiting for the lock */
     bool delayed;   /* a member's preempt_delay has not passed */
+    bool doubted;   /* it has the better score, but may be as sick as the owner */
     bool requested; /* `resource move` has left a constraint for this node */
     bool owns;      /* the group is promoted here now */
     bool no_table;  /* the group is a gateway, and the node lacks its connection table */
@@ -33,6 +34,7 @@ struct candidate {
     const struct resource *ailing; /* a proxy that has failed here or is still starting, or NULL */
     struct vip_placed placed;
     struct vip_company company;
+    int lack; /* sc_vip_lack() */
 };
 
 struct sync_group {
@@ -267,6 +269,20 @@ static int compare_candidates(const struct candidate *a, const struct candidate 
     return a->order - b->order;
 }
 
+static bool is_moved_to(const struct candidate *candidate)
+{
+    return candidate->placed.time != 0 || candidate->requested;
+}
+
+/* A preference for a node that is sick too, or may be, would make the group move back and forth. */
+static bool gains_nothing(const struct candidate *candidate, const struct candidate *owner)
+{
+    if (owner->faults > 0 && candidate->faults > 0)
+        return true;
+    return owner->company.missing <= candidate->company.missing &&
+           (candidate->company.has_relapsed || candidate->company.suspect > owner->company.empty);
+}
+
 /* A node that is not ready cannot take the group away by its scores.  It still wins by having fewer faults.
  */
 static void hold_back(struct run *run, struct sync_group *group)
@@ -277,12 +293,14 @@ static void hold_back(struct run *run, struct sync_group *group)
         return;
     for (int n = 0; n < run->nodes.n; n++) {
         struct candidate *candidate = &group->nodes[n];
-        bool incomplete = group->members.n > 1 && (candidate->starting || owner->starting);
+        bool waits = group->members.n > 1 && (candidate->starting || owner->starting);
 
+        candidate->doubted =
+            !is_moved_to(candidate) && gains_nothing(candidate, owner) && candidate->score > owner->score;
         candidate->delayed = candidate->delayed && !candidate->owns && !candidate->requested &&
                              candidate->placed.time == 0 && candidate->faults == owner->faults &&
                              candidate->score > owner->score;
-        if (candidate->delayed || (incomplete && candidate->score > owner->score))
+        if (candidate->delayed || candidate->doubted || (waits && candidate->score > owner->score))
             candidate->score = owner->score;
         if (candidate->promoted && !candidate->owns && compare_candidates(candidate, owner) < 0) {
             /* This node has just lost the group, and its report of the cause is still on its way.  Or it has
@@ -306,12 +324,7 @@ static bool can_own(struct run *run, const struct sync_group *group, int index)
            (sc_available(run, run->nodes.at[index], NULL, true) || run->nodes.at[index]->maintenance);
 }
 
-static bool is_moved_to(const struct candidate *candidate)
-{
-    return candidate->placed.time != 0 || candidate->requested;
-}
-
-/* Returns whether a move or an ailing proxy makes it necessary to compare the nodes' services.  A group
+/* Returns whether a move or a proxy makes it necessary to compare the nodes' services.  A group
  * without an owner does not avoid a first start, because the fastest node would then win over the preferred
  * one. */
 static bool needs_company(struct run *run, struct sync_group *group)
@@ -324,33 +337,35 @@ static bool needs_company(struct run *run, struct sync_group *group)
 
         for (int m = 0; run->input->probes_first && candidate->ailing == NULL && m < group->members.n; m++)
             candidate->ailing = sc_vip_ailing_proxy(run, group->members.at[m], run->nodes.at[n], starting);
-        any = any || is_moved_to(candidate) || candidate->ailing != NULL;
+        any = any || is_moved_to(candidate);
     }
+    for (int m = 0; run->input->probes_first && m < group->members.n; m++)
+        any = any || sc_vip_has_cloned_proxy(run, group->members.at[m]);
     return any;
 }
 
-/* The fewest services that would be down on a node that can take the group. */
-static int fewest_missing(struct run *run, const struct sync_group *group, bool may_strand)
+/* The least that clients would lack on a node that can take the group. */
+static int least_lack(struct run *run, const struct sync_group *group, bool may_strand)
 {
-    int fewest = INT_MAX;
+    int least = INT_MAX;
 
     for (int n = 0; n < run->nodes.n; n++) {
-        const struct vip_company *company = &group->nodes[n].company;
+        const struct candidate *candidate = &group->nodes[n];
 
-        if (can_own(run, group, n) && !run->nodes.at[n]->maintenance && (may_strand || !company->strands) &&
-            company->missing < fewest)
-            fewest = company->missing;
+        if (can_own(run, group, n) && !run->nodes.at[n]->maintenance &&
+            (may_strand || !candidate->company.strands) && candidate->lack < least)
+            least = candidate->lack;
     }
-    return fewest;
+    return least;
 }
 
 /* A move only chooses between healthy nodes.  It must not keep the group where a service or proxy is down. */
 static void overrule_moves(struct run *run, struct sync_group *group)
 {
-    int fewest = fewest_missing(run, group, true);
+    int least = least_lack(run, group, true);
 
     for (int n = 0; n < run->nodes.n; n++)
-        group->nodes[n].overruled = is_moved_to(&group->nodes[n]) && group->nodes[n].company.missing > fewest;
+        group->nodes[n].overruled = is_moved_to(&group->nodes[n]) && group->nodes[n].lack > least;
 }
 
 /* A proxy that is restarted in place keeps its colocation's score, although it serves no client.  While any
@@ -359,28 +374,38 @@ static void overrule_moves(struct run *run, struct sync_group *group)
 static void avoid_ailing_proxies(struct run *run, struct sync_group *group)
 {
     const struct candidate *owner = group->owner == NULL ? NULL : &group->nodes[group->owner->index];
-    int fewest = fewest_missing(run, group, false);
+    int least = least_lack(run, group, false);
     bool any = false;
 
     for (int n = 0; n < run->nodes.n; n++)
-        any = any || (group->nodes[n].ailing != NULL && group->nodes[n].company.missing > fewest);
+        any = any || ((group->nodes[n].ailing != NULL || group->nodes[n].company.sick != NULL) &&
+                      group->nodes[n].lack > least);
     for (int n = 0; n < run->nodes.n; n++) {
         struct candidate *candidate = &group->nodes[n];
 
-        candidate->overruled |= any && candidate->company.missing > fewest;
+        candidate->overruled |= any && candidate->lack > least;
         run->awaits_proxy |= owner != NULL && owner != candidate && owner->ailing != NULL &&
-                             owner->company.missing <= fewest && candidate->company.is_coming;
+                             owner->lack <= least && candidate->company.is_coming;
     }
 }
 
 static void compare_company(struct run *run, struct sync_group *group)
 {
-    if (!needs_company(run, group))
-        return;
-    for (int n = 0; n < run->nodes.n; n++)
+    bool is_needed = needs_company(run, group), has_followers = false;
+
+    /* Followers alone change no placement here, but the guards are told about them. */
+    for (int m = 0; run->input->probes_first && m < group->members.n; m++)
+        has_followers = has_followers || sc_with_this(run, group->members.at[m]).n > 0;
+    for (int n = 0; (is_needed || has_followers) && n < run->nodes.n; n++)
         for (int m = 0; can_own(run, group, n) && m < group->members.n; m++)
             sc_vip_company(run, group->members.at[m], run->nodes.at[n], group->nodes[n].owns,
                            &group->nodes[n].company);
+    if (!is_needed)
+        return;
+    for (int n = 0; n < run->nodes.n; n++)
+        group->nodes[n].lack =
+            sc_vip_lack(&group->nodes[n].company,
+                        group->owner == NULL ? 0 : group->nodes[group->owner->index].company.empty);
     overrule_moves(run, group);
     avoid_ailing_proxies(run, group);
 }
@@ -410,6 +435,15 @@ static int by_candidate(const void *a, const void *b, void *context)
     return compare_candidates(&group->nodes[x->index], &group->nodes[y->index]);
 }
 
+/* A node may lack nothing but the certainty that it has what the owner lacks. */
+static const struct resource *culprit(const struct sync_group *group, const struct candidate *candidate)
+{
+    if (candidate->company.first != NULL)
+        return candidate->company.first;
+    return candidate->company.sick != NULL ? candidate->company.sick
+                                           : group->nodes[group->owner->index].company.sick;
+}
+
 static void explain(struct run *run, const struct sync_group *group, const struct resource *instance)
 {
     const struct node *node = instance->assigned;
@@ -418,9 +452,11 @@ static void explain(struct run *run, const struct sync_group *group, const struc
     if (candidate->overruled)
         sc_note(run, instance, node, -SC_INFINITY,
                 is_moved_to(candidate) ? SC_NOTE_MOVE_IGNORED : SC_NOTE_PROXY_DOWN,
-                candidate->company.first->xml_id);
+                culprit(group, candidate)->xml_id);
     if (candidate->delayed)
         sc_note(run, instance, node, -1, SC_NOTE_PREEMPT_DELAY, NULL);
+    if (candidate->doubted)
+        sc_note(run, instance, node, -1, SC_NOTE_DOUBTED, NULL);
     if (candidate->no_table && node != group->chosen)
         sc_note(run, instance, node, -1, SC_NOTE_NO_TABLE, NULL);
     if (candidate->banned && instance->promotion_priority >= 0)
@@ -435,8 +471,12 @@ static void follow_group(struct run *run, const struct sync_group *group, struct
     const struct candidate *candidate = &group->nodes[instance->assigned->index];
 
     explain(run, group, instance);
+    instance->group_has_fault = candidate->faults > 0;
     if (!(instance->flags & RSC_MANAGED))
         return;
+    instance->group_is_ready = candidate->company.missing == 0 && !candidate->overruled;
+    instance->group_is_portable = sc_vip_can_leave_alone(&candidate->company);
+    instance->group_followers = candidate->company.followers;
     instance->passed_over = instance->assigned != group->chosen;
     if (is_eligible(candidate)) {
         int64_t mean = candidate->score / candidate->scored;

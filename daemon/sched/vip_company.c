@@ -2,8 +2,11 @@
  *
  * There are two kinds.  A service follows the VIP by a colocation, and is placed after it.  The VIP follows a
  * proxy, which has been placed already.  sync_group.c uses the result to end the effect of a move, and to
- * take the VIP away from a failed proxy. */
+ * take the VIP away from a proxy that has failed, or that its node has found to be sick (condition.h). */
+#include "daemon/cib/shared_storage.h"
+#include "daemon/sched/condition.h"
 #include "daemon/sched/explain.h"
+#include "daemon/sched/history.h"
 
 enum { STARTED_S = 3 }; /* how soon to look again at a proxy that is starting */
 
@@ -39,12 +42,23 @@ static bool company_is_vip(const struct resource *rsc)
 
 static void company_add_followers(struct search *search, struct resource *rsc);
 
+/* No new plan follows the start, or the monitor that verifies the gate.  One follows a monitor that finds a
+ * bypass. */
+static bool company_is_gated(struct run *run, const struct resource *rsc)
+{
+    return rsc->parent == NULL && (rsc->flags & RSC_MANAGED) && sc_is_gated(rsc) &&
+           (rsc->active.n == 0 || sc_gate_on(run, rsc->active.at[0], rsc) != STATUS_GATE_UNVERIFIED) &&
+           shared_storage_of(run->config, rsc->xml_id) == NULL;
+}
+
 static void company_add_service(struct search *search, struct resource *rsc)
 {
     const struct placement *placement = sc_placement(&rsc->allowed, search->node);
 
     if (company_is_vip(rsc) || sc_is_disabled(rsc) || !company_is_new(search, rsc))
         return;
+    search->company->followers++;
+    search->company->silenced += company_is_gated(search->run, rsc);
     for (int i = 0; rsc->kind == KIND_GROUP && i < rsc->children.n; i++)
         company_add_service(search, rsc->children.at[i]);
     if (rsc->kind != KIND_GROUP && (rsc->flags & RSC_MANAGED) &&
@@ -72,6 +86,25 @@ static void company_add_followers(struct search *search, struct resource *rsc)
 
 /* --- proxies that the VIP follows --- */
 
+/* Takes in what the node has observed about a running instance.  Returns whether it may serve. */
+static bool company_examine(struct search *search, const struct resource *rsc)
+{
+    const char *name = hf_arena_printf(search->run->arena, HISTORY_CONDITION "%s", rsc->xml_id);
+    const char *text = sc_node_attr(search->node, name, NULL, false);
+    struct condition condition = condition_parse(text);
+    struct vip_company *company = search->company;
+    bool serves =
+        condition.state != CONDITION_DOWN && (condition.state != CONDITION_UNPROVEN || search->owns);
+
+    company->empty += condition.empty;
+    company->doubtful += condition.doubtful;
+    company->suspect += text != NULL ? condition.doubtful : 0;
+    company->has_relapsed |= condition.has_relapsed;
+    if (!serves || condition.empty > 0)
+        company->sick = rsc;
+    return serves;
+}
+
 /* With `started', the instance must already run there.  Otherwise each retry of a broken proxy would call the
  * VIP back. */
 static bool company_is_there(struct search *search, struct resource *rsc, bool promoted, bool started)
@@ -83,7 +116,7 @@ static bool company_is_there(struct search *search, struct resource *rsc, bool p
             return false;
         if (!started || (sc_nodes_have(&rsc->active, search->node) && rsc->under_way != TASK_STOP &&
                          !(rsc->flags & (RSC_START_PENDING | RSC_FAILED))))
-            return true;
+            return promoted || sc_top(rsc)->kind != KIND_CLONE || company_examine(search, rsc);
         if (rsc->flags & RSC_MANAGED) {
             search->company->is_coming = true;
             SC_PUSH(search->run, &search->run->coming_proxies, rsc);
@@ -120,10 +153,25 @@ static void company_add_proxies(struct search *search, struct resource *clone)
         bool started = company_is_cloned(with) &&
                        (!search->owns || sc_last_failure(search->run, with->primary, search->node) != NULL);
 
-        if (company_is_proxy(with) && company_is_new(search, with->primary) &&
-            !company_is_there(search, with->primary, promoted, started))
-            company_lacks(search, with->primary);
+        if (!company_is_proxy(with) || !company_is_new(search, with->primary))
+            continue;
+        search->company->proxies += company_is_cloned(with);
+        if (company_is_there(search, with->primary, promoted, started))
+            continue;
+        company_lacks(search, with->primary);
+        if (company_is_cloned(with) && !sc_will_be_on(sc_top(with->primary), search->node))
+            search->company->sick = with->primary;
     }
+}
+
+bool sc_vip_has_cloned_proxy(struct run *run, struct resource *clone)
+{
+    struct colocations list = sc_this_with(run, clone);
+
+    for (int i = 0; i < list.n; i++)
+        if (company_is_proxy(list.at[i]) && company_is_cloned(list.at[i]))
+            return true;
+    return false;
 }
 
 const struct resource *sc_vip_ailing_proxy(struct run *run, struct resource *clone, const struct node *node,
@@ -168,4 +216,114 @@ void sc_vip_company(struct run *run, struct resource *clone, const struct node *
 
     company_add_proxies(&search, clone);
     company_add_followers(&search, clone);
+}
+
+bool sc_vip_can_leave_alone(const struct vip_company *company)
+{
+    return company->followers > 0 ? company->silenced == company->followers : company->proxies > 0;
+}
+
+static int company_count_locks(const struct resources *list, const struct node *node)
+{
+    int count = 0;
+
+    for (int i = 0; i < list->n; i++) {
+        struct resource *rsc = list->at[i];
+
+        count += company_count_locks(&rsc->children, node);
+        count += rsc->kind == KIND_PRIMITIVE &&
+                 (rsc->assigned == node || sc_nodes_have(&rsc->active, node)) && !sc_is_vip(rsc) &&
+                 sc_ieq(sc_attr(&rsc->meta, "requires"), "lease");
+    }
+    return count;
+}
+
+/* A guard cannot tell the locks of resources apart, so its node must have none but those of the followers. */
+void sc_vip_compare_locks(struct run *run)
+{
+    for (int i = 0; i < run->promotions.n; i++) {
+        struct sched_promotion *vip = &run->promotions.at[i];
+
+        if ((vip->promoted || vip->owns) && vip->is_portable && vip->followers > 0)
+            vip->is_portable =
+                company_count_locks(&run->resources, sc_node_find(run, vip->node)) <= vip->followers;
+    }
+}
+
+int sc_vip_lack(const struct vip_company *company, int empty)
+{
+    int doubt = company->doubtful < empty ? company->doubtful : empty;
+    int backends = company->empty > doubt ? company->empty : doubt;
+
+    return company->missing * (CONDITION_ALL + 1) + (backends < CONDITION_ALL ? backends : CONDITION_ALL);
+}
+
+/* --- anycast --- */
+
+static bool company_may_announce(const struct resource *instance)
+{
+    return instance->assigned != NULL && instance->priority >= 0 && instance->fitness == VIP_SOUND;
+}
+
+void sc_anycast_avoid_sick(struct run *run, struct resource *clone)
+{
+    struct vip_company *companies =
+        hf_arena_alloc(run->arena, (size_t)clone->children.n * sizeof(*companies));
+
+    for (int i = 0; i < clone->children.n; i++)
+        if (company_may_announce(clone->children.at[i]))
+            sc_vip_company(run, clone, clone->children.at[i]->assigned,
+                           clone->children.at[i]->orig_role == ROLE_PROMOTED, &companies[i]);
+    for (int i = 0; i < clone->children.n; i++) {
+        struct resource *instance = clone->children.at[i];
+        const struct vip_company *own = &companies[i];
+
+        for (int k = 0; own->sick != NULL && company_may_announce(instance) && k < clone->children.n; k++) {
+            if (!company_may_announce(clone->children.at[k]) ||
+                sc_vip_lack(&companies[k], own->empty) >= sc_vip_lack(own, 0))
+                continue;
+            sc_note(run, instance, instance->assigned, -SC_INFINITY, SC_NOTE_PROXY_DOWN, own->sick->xml_id);
+            instance->priority = instance->promotion_priority = -SC_INFINITY;
+        }
+    }
+}
+
+/* --- where to retry a service --- */
+
+static struct resource *company_find_vip(struct search *search, struct resource *rsc)
+{
+    struct colocations list = sc_this_with(search->run, rsc);
+    struct resource *vip = NULL;
+
+    for (int i = 0; vip == NULL && i < list.n; i++) {
+        const struct colocation *with = list.at[i];
+
+        if (with->score < SC_INFINITY || with->attribute != NULL || !company_is_new(search, with->primary))
+            continue;
+        if (!company_is_vip(with->primary))
+            vip = company_find_vip(search, with->primary);
+        else if (with->primary_role == ROLE_PROMOTED)
+            vip = with->primary;
+    }
+    return vip;
+}
+
+void sc_vip_home(struct run *run, struct resource *rsc, struct sched_barred *barred)
+{
+    struct vip_company company = {0};
+    struct search search = {.run = run, .company = &company};
+    struct resource *vip = sc_top(rsc)->kind == KIND_CLONE ? NULL : company_find_vip(&search, rsc);
+
+    for (int i = 0; vip != NULL && i < vip->children.n; i++)
+        if (vip->children.at[i]->next_role == ROLE_PROMOTED)
+            search.node = vip->children.at[i]->assigned;
+    if (search.node == NULL)
+        return;
+    barred->home = search.node->name;
+    barred->has_neighbours = sc_vip_has_cloned_proxy(run, vip);
+    search.seen.n = 0;
+    company_add_followers(&search, vip);
+    for (int i = 0; i < search.seen.n; i++)
+        barred->has_neighbours |=
+            search.seen.at[i]->kind == KIND_PRIMITIVE && search.seen.at[i]->assigned != NULL;
 }
