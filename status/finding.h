@@ -63,6 +63,7 @@
     X(COMMAND_FOLLOWS_VIP, "command-follows-vip")                                                            \
     X(ALERT_CANNOT_RUN, "alert-cannot-run")                                                                  \
     X(MULTICAST_DISABLED, "multicast-disabled")                                                              \
+    X(LARGE_PACKETS_LOST, "large-packets-lost")                                                              \
     X(MTU_MISMATCH, "mtu-mismatch")                                                                          \
     X(CLOCK_SKEW, "clock-skew")                                                                              \
     X(CLOCK_UNSYNCHRONIZED, "clock-unsynchronized")                                                          \

@@ -22,8 +22,10 @@ static struct status_problem classify(const xmlNode *state, const struct cib_pai
         {"disk", FINDING_DISK_ERROR},
         {"given-up", FINDING_CHANGES_DISCARDED},
         {"guard", FINDING_GUARD_NOT_CONFIGURED},
+        {NODE_LARGE_PACKETS_TROUBLE, FINDING_LARGE_PACKETS_LOST},
         {"lock-servers", FINDING_LOCK_SERVERS_NOT_READY},
     };
+    static const char *const outages[] = {NODE_INACTIVE_TROUBLE, NODE_UNSERVED_TROUBLE};
     struct status_problem problem = {FINDING_NODE_PROBLEM,
                                      pair->suffix,
                                      hf_xml_get_or(state, "uname", "?"),
@@ -36,9 +38,11 @@ static struct status_problem classify(const xmlNode *state, const struct cib_pai
     for (size_t i = 0; i < HF_ARRAY_LENGTH(codes); i++)
         if (strcmp(codes[i].name, problem.name) == 0)
             problem.code = codes[i].code;
-    if (strncmp(problem.name, NODE_INACTIVE_TROUBLE, strlen(NODE_INACTIVE_TROUBLE)) == 0) {
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(outages); i++) {
+        if (strncmp(pair->suffix, outages[i], strlen(outages[i])) != 0)
+            continue;
         problem.code = FINDING_RESOURCE_STOPPED;
-        problem.name += strlen(NODE_INACTIVE_TROUBLE);
+        problem.name += strlen(outages[i]);
     }
     if (strncmp(problem.name, NODE_FENCE_TROUBLE, strlen(NODE_FENCE_TROUBLE)) == 0) {
         problem.code = FINDING_FENCE_TEST_FAILED;

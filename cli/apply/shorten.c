@@ -60,6 +60,7 @@ static bool propose_service(struct crm_edit *edit, xmlNode *primitive, struct hf
     put_id(line, primitive, unit);
     put_option(line, "start-timeout", unit_service_timeout(primitive, "start"));
     put_option(line, "stop-timeout", unit_service_timeout(primitive, "stop"));
+    put_option(line, "check", cib_own_value(primitive, CIB_META, "check"));
     put_option(line, "gated", cib_own_value(primitive, CIB_META, "gated"));
     if (!unit_service_is_gated(primitive))
         put_option(line, "requires", cib_own_value(primitive, CIB_META, "requires"));

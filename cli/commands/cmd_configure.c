@@ -1299,7 +1299,7 @@ static const struct command commands[] = {
      "Create or change an IPVS service, which distributes clients over real servers",
      "192.0.2.10:80 wlc dr to 192.0.2.21 to 192.0.2.22 check http /health", run_ipvs, "WORD...",
      COMMAND_IPVS | COMMAND_DRY_RUN, COMPLETE_NOTHING},
-    {"service", "UNIT with VIP [id=NAME] [start-timeout=TIME] [stop-timeout=TIME] [gated=BOOLEAN] [requires=quorum]",
+    {"service", "UNIT with VIP [id=NAME] [start-timeout=TIME] [stop-timeout=TIME] [check=CHECK] [gated=BOOLEAN] [requires=quorum]",
      "Run a systemd service or timer on the node that has a VIP", "myapp with vip", run_service,
      "UNIT with VIP [OPTION...]", COMMAND_WHOLE | COMMAND_DRY_RUN, COMPLETE_RESOURCES},
     {"gateway",

@@ -59,7 +59,7 @@ static void export_options(const struct export *export)
         rename_option(pair.element);
 }
 
-/* Removes requires=lease and gated from resources and resource defaults. */
+/* Removes requires=lease, gated and check from resources and resource defaults. */
 static void forget_lease(const struct export *export, const xmlNode *parent)
 {
     HF_XML_EACH_ANY (child, parent)
@@ -69,6 +69,8 @@ static void forget_lease(const struct export *export, const xmlNode *parent)
     CIB_EACH_IN_SET (pair, parent) {
         if (is(pair.name, "gated"))
             tell(export, parent->parent, "gated is omitted: Pacemaker has no service gate");
+        else if (is(pair.name, "check"))
+            tell(export, parent->parent, "check is omitted: Pacemaker has only the agent's monitor");
         else if (is(pair.name, "requires") && is(pair.value, "lease"))
             tell(export, parent->parent,
                  "requires=lease is omitted: Pacemaker has no leases, and needs fencing instead");

@@ -92,6 +92,7 @@ static const struct option meta_options[] = {
     {"resource-stickiness", SCORE, NULL},
     {"requires", CHOICE, "nothing|quorum|fencing|unfencing|lease"},
     {"gated", BOOLEAN, NULL},
+    {"check", TEXT, NULL},
     {"migration-threshold", SCORE, NULL},
     {"failure-timeout", TIME, NULL},
     {"multiple-active", CHOICE, "block|stop_only|stop_start|stop_unexpected"},

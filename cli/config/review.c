@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "daemon/cib/query.h"
+#include "proto/checkd/verify.h"
 #include "proto/checkd/words.h"
 #include "cli/config/gated.h"
 #include "cli/config/idle_vips.h"
@@ -187,12 +188,41 @@ static struct hf_error *refuse_vip(const xmlNode *before, const xmlNode *primiti
     return old == NULL ? HF_STEAL(error) : NULL;
 }
 
+static bool is_new_value(const char *value, const char *old)
+{
+    return value != NULL && *value != '\0' && (old == NULL || strcmp(value, old) != 0);
+}
+
+static bool is_in_promotable(const xmlNode *primitive)
+{
+    return cib_is_promotable(primitive->parent) || cib_is_promotable(primitive->parent->parent);
+}
+
+static struct hf_error *refuse_check(const xmlNode *before, const xmlNode *primitive)
+{
+    const char *own = cib_meta(primitive, "check");
+    const char *tracked = resource_is_own(primitive, "VIP") ? cib_parameter(primitive, "track_check") : NULL;
+    const xmlNode *old = own != NULL || tracked != NULL ? earlier(before, primitive) : NULL;
+    struct hf_error *error = NULL;
+
+    if (is_new_value(tracked, cib_parameter(old, "track_check")))
+        error = check_verify_tracked(tracked);
+    if (error == NULL && is_new_value(own, cib_meta(old, "check")))
+        error = is_in_promotable(primitive)
+                    ? hf_error_new(HF_REFUSED, "a promotable clone cannot have a check\n"
+                                               "hint: a VIP has the parameter track_check")
+                    : check_verify("check", own);
+    return hf_error_wrap(error, "%s", hf_xml_get_or(primitive, "id", ""));
+}
+
 struct hf_error *review_refuse(const xmlNode *before, const xmlNode *after)
 {
     struct hf_error *error = each_primitive(before, hf_xml_child(after, "resources"), refuse_size);
 
     if (error == NULL)
         error = each_primitive(before, hf_xml_child(after, "resources"), refuse_vip);
+    if (error == NULL)
+        error = each_primitive(before, hf_xml_child(after, "resources"), refuse_check);
     return error != NULL ? error : each_primitive(before, hf_xml_child(after, "resources"), refuse_vmac);
 }
 

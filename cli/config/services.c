@@ -86,13 +86,18 @@ static struct hf_error *read_option(struct unit_service *service, const char *wo
         return read_timeout(word, &service->stop_timeout);
     if (option_value(word, "gated") != NULL)
         return read_gated(word, &service->gated);
+    if (option_value(word, "check") != NULL) {
+        service->check = strcmp(word, "check=none") == 0 ? "" : option_value(word, "check");
+        return NULL;
+    }
     if (strcmp(word, "requires=quorum") == 0) {
         service->requirement = "quorum";
         return NULL;
     }
     if (option_value(word, "id") == NULL)
         return hf_error_new(
-            HF_USAGE, "found '%s', expected id=, start-timeout=, stop-timeout=, gated= or requires=quorum",
+            HF_USAGE,
+            "found '%s', expected id=, check=, start-timeout=, stop-timeout=, gated= or requires=quorum",
             word);
     free(service->id);
     service->id = hf_strdup(option_value(word, "id"));
@@ -303,6 +308,8 @@ struct hf_error *unit_service_edit(struct crm_edit *edit, void *context)
         hf_xml_set(crm_edit_operation(edit, primitive, "start", NULL), "timeout", service->start_timeout);
     if (service->stop_timeout != NULL)
         hf_xml_set(crm_edit_operation(edit, primitive, "stop", NULL), "timeout", service->stop_timeout);
+    if (service->check != NULL)
+        set_meta(edit, primitive, "check", *service->check != '\0' ? service->check : NULL);
     unit_service_detach(edit, service->id, vip_name(vip));
     error = attach(edit, service->id, vip);
     if (error == NULL)

@@ -12,6 +12,7 @@ struct unit_service {
     char *id;
     const char *vip; /* a resource or an address */
     const char *start_timeout, *stop_timeout, *requirement;
+    const char *check; /* "" removes it */
     enum unit_gate gated;
     bool gate_by_default; /* the caller sets this to gate a new resource unless something speaks against it */
 };

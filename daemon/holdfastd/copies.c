@@ -11,6 +11,7 @@
 
 #include "proto/lock/copy_frame.h"
 #include "daemon/cib/copy.h"
+#include "daemon/holdfastd/pulse.h"
 #include "proto/copy/orders.h"
 #include "lib/log.h"
 
@@ -24,6 +25,7 @@ struct copies {
     void *context;
     pid_t program; /* 0: it does not run */
     int fd;
+    struct pulse *pulse;
     struct hf_buf in, out;
 };
 
@@ -41,8 +43,9 @@ static void end_program(struct copies *copies)
     if (copies->program == 0)
         return;
     qb_loop_poll_del(copies->loop, copies->fd);
-    close(copies->fd); /* it exits at end of file */
-    kill(copies->program, SIGTERM);
+    pulse_stop(copies->pulse);
+    close(copies->fd);
+    kill(copies->program, SIGKILL); /* it keeps nothing on disk, and may be suspended */
     waitpid(copies->program, NULL, 0);
     copies->program = 0;
     hf_buf_free(&copies->in);
@@ -50,6 +53,7 @@ static void end_program(struct copies *copies)
 }
 
 static int32_t ready(int32_t fd, int32_t events, void *data);
+static void ping(void *data);
 
 static bool start_program(struct copies *copies)
 {
@@ -73,6 +77,7 @@ static bool start_program(struct copies *copies)
         return false;
     }
     copies->fd = sockets[0];
+    copies->pulse = pulse_start(copies->loop, "holdfast-copy", copies->program, copies->fd, ping, copies);
     qb_loop_poll_add(copies->loop, QB_LOOP_HIGH, copies->fd, POLLIN, copies, ready);
     return true;
 }
@@ -199,6 +204,14 @@ static int32_t ready(int32_t fd, int32_t events, void *data)
 static size_t begin_order(struct copies *copies, enum copy_order order)
 {
     return copy_begin(&copies->out, (enum copy_type)order);
+}
+
+static void ping(void *data)
+{
+    struct copies *copies = data;
+
+    copy_end(&copies->out, begin_order(copies, COPY_ORDER_PING));
+    flush(copies);
 }
 
 static void order_open(struct copies *copies, const struct node_effect *effect)

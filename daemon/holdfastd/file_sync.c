@@ -18,7 +18,7 @@
 
 #define SECOND_NS UINT64_C(1000000000)
 
-enum { LONGEST_PAUSE_S = 16, MESSAGE_LIMIT = 4096 };
+enum { LIMIT_S = 120, LONGEST_PAUSE_S = 16, MESSAGE_LIMIT = 4096 };
 
 struct file_sync {
     qb_loop_t *loop;
@@ -31,7 +31,7 @@ struct file_sync {
     bool running;
     struct hf_child child;
     unsigned pause_s;
-    qb_loop_timer_handle pause;
+    qb_loop_timer_handle pause, limit;
 };
 
 static void file_sync_resume(void *data)
@@ -60,6 +60,9 @@ static void file_sync_pause(struct file_sync *sync, bool failed, const char *mes
 
 static void file_sync_release_child(struct file_sync *sync)
 {
+    if (sync->limit != 0)
+        qb_loop_timer_del(sync->loop, sync->limit);
+    sync->limit = 0;
     qb_loop_poll_del(sync->loop, sync->child.pidfd);
     close(sync->child.pidfd);
     close(sync->child.output);
@@ -82,15 +85,26 @@ static int32_t file_sync_on_exit(int32_t fd, int32_t revents, void *data)
     return 0;
 }
 
+static void file_sync_on_limit(void *data)
+{
+    struct file_sync *sync = data;
+
+    sync->limit = 0;
+    hf_warn("managed files: holdfast-filesync has not finished within %d s; restarting it", LIMIT_S);
+    hf_child_signal(&sync->child, SIGKILL);
+}
+
 static void file_sync_start(struct file_sync *sync)
 {
     char *argv[] = {(char *)HF_LIBEXECDIR "/holdfast-filesync", (char *)"sync", NULL};
 
     sync->running = hf_child_start(&(struct hf_child_spec){.path = argv[0], .argv = argv}, &sync->child) == 0;
-    if (sync->running)
-        qb_loop_poll_add(sync->loop, QB_LOOP_MED, sync->child.pidfd, POLLIN, sync, file_sync_on_exit);
-    else
+    if (!sync->running) {
         file_sync_pause(sync, true, "cannot run holdfast-filesync");
+        return;
+    }
+    qb_loop_poll_add(sync->loop, QB_LOOP_MED, sync->child.pidfd, POLLIN, sync, file_sync_on_exit);
+    qb_loop_timer_add(sync->loop, QB_LOOP_MED, LIMIT_S * SECOND_NS, sync, file_sync_on_limit, &sync->limit);
 }
 
 void file_sync_check(struct file_sync *sync)

@@ -521,9 +521,10 @@ void guard_side_unwant(struct guard_side *side, const char *lock)
         guard_client_unwant(side->client, lock);
 }
 
-void guard_side_priority(struct guard_side *side, const char *vip, unsigned priority, unsigned rank)
+void guard_side_priority(struct guard_side *side, const char *vip, unsigned priority, unsigned rank,
+                         unsigned flags)
 {
-    struct vip_priority order = {.priority = (uint8_t)priority, .rank = (uint8_t)rank};
+    struct vip_priority order = {.priority = (uint8_t)priority, .rank = (uint8_t)rank, .flags = (uint8_t)flags};
     struct hf_error *error;
 
     guard_copy(order.id, sizeof(order.id), vip);

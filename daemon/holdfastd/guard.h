@@ -54,7 +54,8 @@ void guard_side_want(struct guard_side *side, const char *lock, uint32_t rank, b
 void guard_side_node_lease(struct guard_side *side, const struct node_lease_order *order);
 void guard_side_unwant(struct guard_side *side, const char *lock);
 /* What node.h's effects NODE_VIP_PRIORITY, NODE_QUORATE and NODE_HINT say. */
-void guard_side_priority(struct guard_side *side, const char *vip, unsigned priority, unsigned rank);
+void guard_side_priority(struct guard_side *side, const char *vip, unsigned priority, unsigned rank,
+                         unsigned flags);
 void guard_side_quorum(struct guard_side *side, bool quorate, uint32_t notice_ms);
 void guard_side_hint(struct guard_side *side, const char *node, bool fenced);
 /* And NODE_SERVE_ALONE. */

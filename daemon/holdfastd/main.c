@@ -39,6 +39,8 @@
 #include "daemon/holdfastd/reports.h"
 #include "daemon/holdfastd/tickle.h"
 #include "daemon/holdfastd/timer.h"
+#include "daemon/holdfastd/check_watch.h"
+#include "daemon/holdfastd/host_keeper.h"
 #include "daemon/holdfastd/unit_watch.h"
 #include "daemon/holdfastd/vote.h"
 #include "daemon/node/node.h"
@@ -48,6 +50,7 @@
 #include "fence/runner.h"
 #include "lib/buf.h"
 #include "lib/control.h"
+#include "lib/crash_loop.h"
 #include "lib/keepalive.h"
 #include "lib/log.h"
 #include "lib/program.h"
@@ -56,6 +59,7 @@
 #include "lib/zone.h"
 #include "status/finding.h"
 
+#define STARTS_FILE HF_RUNDIR "/holdfastd.starts"
 #define NAME "holdfastd"
 #define COROSYNC_WAIT_NS 1000000000
 #define USUAL_NOTICE_MS 6600 /* the unit's WatchdogSec= allows for a call to corosync that takes so long */
@@ -81,11 +85,13 @@ struct daemon {
     struct guard_side *guard;
     struct delay_store *delays;
     struct networks *networks;
+    struct host_keeper *hosts;
     struct lock_setup *arrange; /* NULL until there is a node */
     struct observer *observer;
     struct file_sync *file_sync;
     struct tickle_process *tickle;
     struct unit_watch *units;
+    struct check_watch *checks;
     struct copies *copies;
     struct cib_schema *schema;
     struct cib_store *store;
@@ -225,7 +231,8 @@ static void perform(struct daemon *daemon, const struct node_effect *effect)
         guard_side_unwant(daemon->guard, effect->resource);
         break;
     case NODE_VIP_PRIORITY:
-        guard_side_priority(daemon->guard, effect->resource, (unsigned)effect->level, effect->interval_ms);
+        guard_side_priority(daemon->guard, effect->resource, (unsigned)effect->level, effect->interval_ms,
+                            (unsigned)effect->ticket);
         break;
     case NODE_QUORATE:
         guard_side_quorum(daemon->guard, effect->level != 0, corosync_notice_ms(daemon->corosync));
@@ -312,6 +319,7 @@ static void step(struct daemon *daemon, struct node_event *event)
     vote_refresh(daemon->vote);
     file_sync_check(daemon->file_sync);
     unit_watch_update(daemon->units, node_units(daemon->node));
+    check_watch_update(daemon->checks, node_checks(daemon->node));
     timer_set(daemon->timer, node_deadline(daemon->node));
 }
 
@@ -381,9 +389,11 @@ static void make_node(struct daemon *daemon, const struct corosync_node *nodes, 
     config.copy_keys = copy_keys = copykeys_load(daemon->options.state_directory);
     hf_notice("this node is %s (id %" PRIu32 ")", config.name, config.self);
     daemon->units = unit_watch_new(daemon->loop, on_event, daemon);
+    daemon->checks = check_watch_new(daemon->loop, on_event, daemon);
     daemon->node = node_new(&config, &daemon->saved);
     daemon->file_sync = file_sync_new(daemon->loop, daemon->node, config.self);
     daemon->runner = runner_client_new(daemon->loop, &settings, &runner_hooks, daemon);
+    daemon->hosts = host_keeper_start(daemon->loop, daemon->options.guard_config);
     daemon->copies = copies_start(daemon->loop, daemon->schema, daemon->options.guard_config, on_event, daemon);
     daemon->tickle = tickle_process_new(daemon->loop, daemon->options.foreground);
     daemon->guard = guard_side_open(daemon->loop, daemon->options.guard_config, on_guard, daemon);
@@ -871,10 +881,12 @@ static void finish(struct daemon *daemon)
     start_store_close(daemon->kept);
     runner_client_free(daemon->runner);
     networks_stop(daemon->networks);
+    host_keeper_stop(daemon->hosts);
     lock_setup_stop(daemon->arrange);
     guard_side_close(daemon->guard);
     tickle_process_free(daemon->tickle);
     unit_watch_free(daemon->units);
+    check_watch_free(daemon->checks);
     delay_store_free(daemon->delays);
     copies_stop(daemon->copies);
     vote_close(daemon->vote);
@@ -918,6 +930,8 @@ int main(int argc, char **argv)
         return HF_FAILED;
     }
 
+    hf_crash_loop_begin(STARTS_FILE);
+
     struct hf_error *error = start(&daemon);
 
     if (error != NULL) {
@@ -929,6 +943,7 @@ int main(int argc, char **argv)
         hf_notice("holdfastd ends");
     }
     finish(&daemon);
+    hf_crash_loop_end(STARTS_FILE);
     hf_log_close();
     return daemon.exit_status;
 }

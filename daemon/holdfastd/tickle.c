@@ -10,6 +10,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "daemon/holdfastd/pulse.h"
 #include "lib/clock.h"
 #include "lib/log.h"
 
@@ -28,6 +29,7 @@ struct tickle_process {
     bool foreground, needed;
     pid_t pid; /* 0 if the program is not running */
     int fd;    /* the other end of its standard input */
+    struct pulse *pulse;
     int64_t started_ms;
     unsigned pause_s;
     qb_loop_timer_handle timer; /* for the next start, or for the stop */
@@ -55,6 +57,7 @@ static void tickle_stop(struct tickle_process *process)
     if (process->pid == 0)
         return;
     qb_loop_poll_del(process->loop, process->fd);
+    pulse_stop(process->pulse);
     kill(process->pid, SIGKILL);
     waitpid(process->pid, NULL, 0);
     close(process->fd);
@@ -80,6 +83,13 @@ static int32_t tickle_on_exit(int32_t fd, int32_t events, void *data)
     return 0;
 }
 
+static void tickle_ping(void *data)
+{
+    const struct tickle_process *process = data;
+
+    send(process->fd, "", 1, MSG_DONTWAIT | MSG_NOSIGNAL);
+}
+
 /* Returns 0 or an errno value. */
 static int tickle_spawn(struct tickle_process *process)
 {
@@ -100,6 +110,8 @@ static int tickle_spawn(struct tickle_process *process)
         return number;
     }
     process->fd = sockets[0];
+    process->pulse =
+        pulse_start(process->loop, "holdfast-tickle", process->pid, process->fd, tickle_ping, process);
     qb_loop_poll_add(process->loop, QB_LOOP_LOW, process->fd, POLLIN, process, tickle_on_exit);
     return 0;
 }

@@ -1,36 +1,25 @@
 /* unit_watch.c - see unit_watch.h. */
 #include "daemon/holdfastd/unit_watch.h"
 
-#include <errno.h>
-#include <poll.h>
-#include <signal.h>
 #include <string.h>
 #include <unistd.h>
 
-#include "daemon/holdfastd/timer.h"
-#include "lib/buf.h"
-#include "lib/child.h"
-#include "lib/clock.h"
+#include "daemon/holdfastd/helper.h"
+#include "lib/alloc.h"
 #include "proto/systemd/unit.h"
 #include "proto/systemd/watch.h"
 
 enum {
-    PAUSE_MS = 500,   /* between two starts, so that a series of changes causes few of them */
+    PAUSE_MS = 500,   /* after a failure that is tolerated */
     RETRY_MS = 10000, /* after a problem */
     FAILURES_TOLERATED = 1,
 };
 
 struct unit_watch {
-    qb_loop_t *loop;
     void (*step)(void *context, struct node_event *event);
     void *context;
-    struct timer *timer; /* for the next start */
+    struct helper *helper;
     uint64_t generation;
-    char *list;
-    struct hf_child child;
-    struct hf_buf output; /* the part of a line that has been read */
-    int64_t started_at;
-    bool replaced;    /* the program was killed to make room for the next one */
     bool complained;  /* this run has reported a problem */
     bool has_problem; /* the node knows of one */
     int failures;     /* in a row */
@@ -56,7 +45,7 @@ static void unit_watch_fail(struct unit_watch *watch, const char *reason)
     bool tolerated = watch->failures++ < FAILURES_TOLERATED;
 
     watch->complained = true;
-    timer_set(watch->timer, hf_boottime_ms() + (tolerated ? PAUSE_MS : RETRY_MS));
+    helper_retry(watch->helper, tolerated ? PAUSE_MS : RETRY_MS);
     if (!tolerated)
         unit_watch_say_problem(watch, reason);
 }
@@ -69,8 +58,9 @@ static void unit_watch_succeed(struct unit_watch *watch)
     unit_watch_say_problem(watch, NULL);
 }
 
-static void unit_watch_take_line(struct unit_watch *watch, const char *line)
+static void unit_watch_on_line(void *context, char *line)
 {
+    struct unit_watch *watch = context;
     bool is_starting = strncmp(line, UNITS_STARTING, strlen(UNITS_STARTING)) == 0;
     bool active = is_starting || strncmp(line, UNITS_ACTIVE, strlen(UNITS_ACTIVE)) == 0;
 
@@ -84,118 +74,43 @@ static void unit_watch_take_line(struct unit_watch *watch, const char *line)
     }
 }
 
-static void unit_watch_close(struct unit_watch *watch, int *fd)
+static void unit_watch_on_start(void *context)
 {
-    if (*fd < 0)
-        return;
-    qb_loop_poll_del(watch->loop, *fd);
-    close(*fd);
-    *fd = -1;
-}
+    struct unit_watch *watch = context;
 
-/* Returns whether more may be read at once. */
-static bool unit_watch_read(struct unit_watch *watch, int *fd)
-{
-    char bytes[4096];
-    ssize_t got = *fd < 0 ? 0 : read(*fd, bytes, sizeof(bytes));
-
-    if (got == 0 || (got < 0 && errno != EAGAIN && errno != EINTR))
-        unit_watch_close(watch, fd);
-    for (ssize_t i = 0; i < got && fd == &watch->child.output; i++) {
-        if (bytes[i] != '\n') {
-            hf_buf_putc(&watch->output, bytes[i]);
-            continue;
-        }
-        unit_watch_take_line(watch, hf_buf_text(&watch->output));
-        hf_buf_reset(&watch->output);
-    }
-    return got > 0;
-}
-
-static int32_t unit_watch_on_output(int32_t fd, int32_t revents, void *data)
-{
-    struct unit_watch *watch = data;
-
-    unit_watch_read(watch, fd == watch->child.output ? &watch->child.output : &watch->child.errors);
-    return 0;
-}
-
-static void unit_watch_release(struct unit_watch *watch)
-{
-    unit_watch_close(watch, &watch->child.output);
-    unit_watch_close(watch, &watch->child.errors);
-    unit_watch_close(watch, &watch->child.pidfd);
-    hf_buf_free(&watch->output);
+    watch->complained = false;
 }
 
 /* With an empty list, the program only removes the standing gates, and then exits. */
-static int32_t unit_watch_on_exit(int32_t fd, int32_t revents, void *data)
+static void unit_watch_on_end(void *context, const char *failure)
 {
-    struct unit_watch *watch = data;
-    int status;
-
-    if (!hf_child_reap(&watch->child, &status))
-        return 0;
-    while (unit_watch_read(watch, &watch->child.output))
-        continue;
-    unit_watch_release(watch);
-    if (watch->replaced)
-        timer_set(watch->timer, hf_boottime_ms());
-    else if (status == 0)
-        unit_watch_succeed(watch);
+    if (failure == NULL)
+        unit_watch_succeed(context);
     else
-        unit_watch_fail(watch, "holdfast-units keeps exiting");
-    return 0;
+        unit_watch_fail(context, failure);
 }
 
-static void unit_watch_on_timer(void *data)
-{
-    struct unit_watch *watch = data;
-    char *argv[] = {(char *)UNITS_PROGRAM, (char *)"watch", NULL};
-    struct hf_child child;
-    int failure;
-
-    watch->replaced = watch->child.pidfd >= 0;
-    if (watch->replaced) {
-        hf_child_signal(&watch->child, SIGKILL);
-        return;
-    }
-    watch->started_at = hf_boottime_ms();
-    watch->complained = false;
-    failure =
-        hf_child_start(&(struct hf_child_spec){.path = argv[0], .argv = argv, .input = watch->list}, &child);
-    if (failure != 0) {
-        HF_CLEANUP(hf_freep)
-        char *reason = hf_asprintf("cannot start " UNITS_PROGRAM ": %s", strerror(failure));
-
-        unit_watch_fail(watch, reason);
-        return;
-    }
-    watch->child = child;
-    qb_loop_poll_add(watch->loop, QB_LOOP_MED, child.output, POLLIN, watch, unit_watch_on_output);
-    qb_loop_poll_add(watch->loop, QB_LOOP_MED, child.errors, POLLIN, watch, unit_watch_on_output);
-    qb_loop_poll_add(watch->loop, QB_LOOP_MED, child.pidfd, POLLIN, watch, unit_watch_on_exit);
-}
-
-void unit_watch_update(struct unit_watch *watch, struct node_units units)
+void unit_watch_update(struct unit_watch *watch, struct node_list units)
 {
     if (units.generation == watch->generation)
         return;
     watch->generation = units.generation;
-    free(watch->list);
-    watch->list = hf_strdup(units.list);
     if (access(UNIT_RUNTIME_DIRECTORY, F_OK) == 0) /* systemd has booted this machine */
-        timer_set(watch->timer, watch->started_at + PAUSE_MS);
+        helper_run(watch->helper, units.list);
 }
 
 struct unit_watch *unit_watch_new(qb_loop_t *loop, void (*step)(void *context, struct node_event *event),
                                   void *context)
 {
+    static const struct helper_spec spec = {.path = UNITS_PROGRAM,
+                                            .argument = "watch",
+                                            .hung_ms = UNITS_HUNG_MS,
+                                            .started = unit_watch_on_start,
+                                            .line = unit_watch_on_line,
+                                            .ended = unit_watch_on_end};
     struct unit_watch *watch = hf_calloc(1, sizeof(*watch));
 
-    *watch = (struct unit_watch){
-        .loop = loop, .step = step, .context = context, .child = {.pidfd = -1, .output = -1, .errors = -1}};
-    watch->timer = timer_new(loop, QB_LOOP_MED, unit_watch_on_timer, watch);
+    *watch = (struct unit_watch){.step = step, .context = context, .helper = helper_new(loop, &spec, watch)};
     return watch;
 }
 
@@ -203,10 +118,6 @@ void unit_watch_free(struct unit_watch *watch)
 {
     if (watch == NULL)
         return;
-    if (watch->child.pidfd >= 0)
-        hf_child_signal(&watch->child, SIGKILL);
-    unit_watch_release(watch);
-    timer_free(watch->timer);
-    free(watch->list);
+    helper_free(watch->helper);
     free(watch);
 }

@@ -347,6 +347,7 @@ static void tick(struct node *node)
     audit_tick(node);
     started_tick(node);
     failed_stops_tick(node);
+    abandoned_tick(node);
     if (node->leaving && node->leave_by <= node->now) {
         node_log(node, LOG_ERR, "leaving: not everything could be stopped in time");
         node->leave_by = INT64_MAX;
@@ -463,6 +464,12 @@ static void dispatch(struct node *node, const struct node_event *event)
     case NODE_UNIT:
         units_changed(node, event->unit.resource, event->unit.active, event->unit.is_starting);
         break;
+    case NODE_PROXY:
+        conditions_take_proxy(node, event->proxy);
+        break;
+    case NODE_CHECKED:
+        checks_take(node, event->checked);
+        break;
     case NODE_SHUTDOWN:
         begin_to_leave(node);
         break;
@@ -490,6 +497,7 @@ const struct node_effect *node_step(struct node *node, const struct node_event *
     discarded_settle(node);
     inquiries_settle(node);
     units_settle(node);
+    conditions_settle(node);
     parking_read(node);
     own_lease_settle(node);
     parking_settle(node);
@@ -519,6 +527,7 @@ const struct node_effect *node_step(struct node *node, const struct node_event *
     if (node->now >= node->bundle_at)
         node_send_bundle(node);
     silence_settle(node);
+    yield_if_failed(node, evictions_leave_nothing);
     yield_settle(node, own_lease_is_supported(node), own_lease_is_unused);
     *count = node->n_effects;
     return node->effects;
@@ -537,6 +546,7 @@ int64_t node_deadline(const struct node *node)
                         audit_deadline(node),
                         started_deadline(node),
                         failed_stops_deadline(node),
+                        abandoned_deadline(node),
                         copies_deadline(node),
                         servers_deadline(node),
                         serve_alone_deadline(node),
@@ -553,6 +563,7 @@ int64_t node_deadline(const struct node *node)
                         standby_deadline(node),
                         observations_deadline(node),
                         units_deadline(node),
+                        conditions_deadline(node),
                         node->bundle.length > 0 ? node->bundle_at : INT64_MAX,
                         node->leaving ? node->leave_by : INT64_MAX};
 

@@ -18,6 +18,7 @@
 #include <stdint.h>
 
 #include "daemon/cib/log.h"
+#include "proto/checkd/watch.h"
 #include "proto/facts/facts.h"
 #include "proto/guard/vip.h"
 #include "proto/runner/protocol.h"
@@ -94,6 +95,8 @@ enum node_input {
     NODE_ALERTED,        /* the program of a NODE_ALERT effect with a ticket has ended */
     NODE_FACTS,          /* the facts that one source reports about the machine changed */
     NODE_UNIT,           /* a unit in the list of node_units() became active or inactive */
+    NODE_PROXY,          /* a local proxy looks different than before */
+    NODE_CHECKED,        /* a check in the list of node_checks() has a verdict */
     NODE_SHUTDOWN,       /* this node shall leave in good order */
     NODE_TICK,           /* node_deadline() was reached */
 };
@@ -175,10 +178,25 @@ struct node_duty {
     bool late;   /* the lock is lost, or the quorum, and not all of that has stopped */
 };
 
-/* The systemd units that the shell must watch. */
-struct node_units {
+/* The systemd units that the shell must watch, or the checks that it must run. */
+struct node_list {
     uint64_t generation; /* changes with the list; 0 until it is known */
-    const char *list;    /* in the format of proto/systemd/watch.h */
+    const char *list;    /* in the format of proto/systemd/watch.h or proto/checkd/watch.h */
+};
+
+/* One look at a proxy of ocf:holdfast:haproxy or nginx. */
+struct node_proxy {
+    const char *resource;
+    int group; /* its process group */
+    bool has_server; /* in any backend */
+    enum node_proxy_state {
+        PROXY_UNSEEN,
+        PROXY_ANSWERS, /* on its stats socket */
+        PROXY_RUNS,    /* nothing more is known */
+        PROXY_STUCK,   /* it does not answer, and its worker is stopped or blocked */
+        PROXY_GONE,
+    } state;
+    int failed, doubtful; /* PROXY_ANSWERS: its backends, as haproxy_count_empty() counts them */
 };
 
 /* What became of a NODE_FENCE effect; run and requester are the effect's ticket and client. */
@@ -259,6 +277,8 @@ struct node_event {
         } alerted;
         const struct findings *findings; /* NULL if no report could be built */
         const struct operation_result *result;
+        const struct node_proxy *proxy;
+        const struct check_report *checked;
         const struct node_copy *copy;
         const struct node_servers *servers;
         const struct node_fence_result *fenced;
@@ -320,7 +340,7 @@ enum node_effect_type {
     NODE_UNWANT_LOCK,     /* give the lock called resource up: all that it was for has stopped */
     NODE_ORDER_LEASE,     /* lease_order to the guard */
     NODE_VIP_PRIORITY,    /* tell the guard: of VIP resource, level is the priority (0: never by itself),
-                             interval_ms the rank */
+                             interval_ms the rank, ticket has enum vip_priority_flag */
     NODE_QUORATE,      /* tell the guard: whether corosync counts this partition as quorate, level 1 or 0 */
     NODE_SERVE_ALONE,  /* tell the guard: level 1 begins, 0 ends; ticket is the term of the configuration */
     NODE_REVOKE,       /* tell the guard: this boot of node resource was fenced */
@@ -364,7 +384,8 @@ int64_t node_deadline(const struct node *node);
 /* Asked after each step. */
 struct node_duty node_duty(const struct node *node);
 /* Asked after each step. */
-struct node_units node_units(const struct node *node);
+struct node_list node_units(const struct node *node);
+struct node_list node_checks(const struct node *node);
 /* Whether one of these nodes owns the lock `cluster', as far as is known. */
 bool node_lock_among(const struct node *node, const uint32_t *ids, size_t count);
 /* A lease of this node was extended when so much was left of it: only counted. */
@@ -373,6 +394,8 @@ void node_lease_extended(struct node *node, int64_t left_ms);
 bool node_runs_something(const struct node *node);
 /* For tests and the shell's own questions. */
 const struct cib_replica *node_replica(const struct node *node);
+/* Whether a configured node is not a member, or messages are overdue. */
+bool node_misses_others(const struct node *node);
 /* Nothing is left to do: as far as this node, if it coordinates, knows. */
 bool node_settled(const struct node *node);
 

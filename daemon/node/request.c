@@ -119,6 +119,11 @@ static void query_node(struct node *node, uint64_t client)
     if (silence_is_delayed(node)) /* an alert would only anticipate the one about the lost node */
         hf_buf_puts(&text, " delayed=\"true\"");
     silence_describe(node, &text);
+    if (problems_text(node, NODE_LARGE_PACKETS_TROUBLE) != NULL) {
+        hf_buf_puts(&text, " " NODE_LARGE_PACKETS_TROUBLE "=\"");
+        hf_buf_xml(&text, problems_text(node, NODE_LARGE_PACKETS_TROUBLE));
+        hf_buf_putc(&text, '"');
+    }
     hf_buf_puts(&text, " cluster=\"");
     hf_buf_xml(&text, node->cluster == NULL ? "" : node->cluster);
     hf_buf_puts(&text, "\" version=\"" HF_VERSION "\">");

@@ -123,6 +123,21 @@ static void find_stale_view(const struct status_report *report, struct findings 
                            "check the network between each pair of nodes with 'corosync-cfgtool -s'");
 }
 
+static void find_lost_packets(const struct status_report *report, struct findings *findings)
+{
+    const char *self = hf_xml_get(report->input.node, "name"), *hint;
+    const char *text = hf_xml_get(report->input.node, NODE_LARGE_PACKETS_TROUBLE);
+
+    if (self == NULL || text == NULL ||
+        findings_find(findings, FINDING_LARGE_PACKETS_LOST, NULL, self) != NULL)
+        return;
+    hint = strstr(text, "; hint: ");
+    if (hint != NULL)
+        finding_set_remedy(findings_add(findings, FINDING_LARGE_PACKETS_LOST, SEVERITY_DEGRADED, self, self,
+                                        "%s: %.*s", self, (int)(hint - text), text),
+                           "%s", hint + strlen("; hint: "));
+}
+
 /* Without its own corosync, a node reaches nobody, however well the network and the other nodes are. */
 static void blame_local_corosync(const struct status_report *report, struct findings *findings)
 {
@@ -166,6 +181,7 @@ void find_quorum_problems(const struct status_report *report, struct findings *f
     }
     find_hung_corosync(report, findings);
     find_stale_view(report, findings);
+    find_lost_packets(report, findings);
     if (!report->model->have_quorum || evidence_is_in_minority(report)) {
         find_no_quorum(report, findings);
         blame_local_corosync(report, findings);

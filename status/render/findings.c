@@ -57,6 +57,7 @@ static const char *check_group(const struct finding *finding)
         [FINDING_LOCK_PATH_DOWN] = "lock-path",
         [FINDING_PORT_BLOCKED] = "firewall",
         [FINDING_MULTICAST_DISABLED] = "multicast",
+        [FINDING_LARGE_PACKETS_LOST] = "mtu",
         [FINDING_MTU_MISMATCH] = "mtu",
         [FINDING_PROXY_CONFIG_REFUSED] = "haproxy",
         [FINDING_FILE_DIFFERS] = "file",

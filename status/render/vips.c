@@ -53,7 +53,7 @@ static void write_anycast_node(struct hf_writer *writer, const struct status_vip
 {
     const char *state = !node->online     ? "offline"
                         : node->guard_down ? "unknown, because the guard is down"
-                        : node->master    ? "announcing"
+                        : node->master    ? node->unfit ? "serving without a session" : "announcing"
                                           : "withdrawn";
 
     hf_write_line(writer, "    * %s: %s%s%s", node->node, state, node->fault[0] != '\0' ? ", FAULT: " : "",

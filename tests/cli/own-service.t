@@ -60,7 +60,7 @@ $ holdfast --force configure service myapp with vip stop-timeout=soon
 holdfast: found 'stop-timeout=soon', expected a time such as 10s
 [2]
 $ holdfast --force configure service myapp with vip colour=red
-holdfast: found 'colour=red', expected id=, start-timeout=, stop-timeout=, gated= or requires=quorum
+holdfast: found 'colour=red', expected id=, check=, start-timeout=, stop-timeout=, gated= or requires=quorum
 [2]
 $ holdfast configure primitive web Dummy; holdfast configure colocation wrong inf: web vip-clone
 Created resource web.

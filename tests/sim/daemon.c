@@ -309,7 +309,8 @@ static void daemon_perform(struct machine *machine, const struct node_effect *ef
         guard_side_unwant(daemon->guard, effect->resource);
         break;
     case NODE_VIP_PRIORITY:
-        guard_side_priority(daemon->guard, effect->resource, (unsigned)effect->level, effect->interval_ms);
+        guard_side_priority(daemon->guard, effect->resource, (unsigned)effect->level, effect->interval_ms,
+                            (unsigned)effect->ticket);
         break;
     case NODE_QUORATE:
         guard_side_quorum(daemon->guard, effect->level != 0, (uint32_t)world_notice_ms(cluster->world));

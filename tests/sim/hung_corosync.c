@@ -232,9 +232,8 @@ static enum verdict verdict_on(struct cluster *cluster, unsigned node)
 static void a_node_that_keeps_its_locks_causes_no_false_outage(struct report *report)
 {
     static const char *const vips[] = {"vip", NULL};
-    static const char *const configurations[] = {GATED WITH_VIP "</change>", GATED "</change>",
-                                                 STORY_BEGIN("false") STORY_VIP R("20s") WITH_VIP
-                                                 "</change>"};
+    static const char *const configurations[] = {GATED "</change>", STORY_BEGIN("false") STORY_VIP R("20s")
+                                                                        WITH_VIP "</change>"};
 
     for (size_t i = 0; i < HF_ARRAY_LENGTH(configurations); i++) {
         struct cluster *cluster = one_resource_cluster(
@@ -251,6 +250,28 @@ static void a_node_that_keeps_its_locks_causes_no_false_outage(struct report *re
                 expect(report, verdict_on(cluster, (owner + peer) % 3) == VERDICT_DEGRADED,
                        "the others say degraded");
         }
+        cluster_free(cluster);
+    }
+}
+
+static void a_gated_service_leaves_a_node_without_a_daemon(struct report *report)
+{
+    static const char *const vips[] = {"vip", NULL};
+
+    for (int hangs = 0; hangs < 2; hangs++) {
+        struct cluster *cluster = one_resource_cluster(
+            report,
+            (struct cluster_options){.nodes = 3, .configuration = GATED WITH_VIP "</change>", .vips = vips});
+        unsigned owner = (unsigned)cluster_where(cluster, "vip") % 3;
+        bool is_served = false;
+
+        one_resource_place(report, cluster, owner);
+        world_hang_corosync(cluster->world, owner, hangs);
+        cluster_crash(cluster, owner, 10 * (int64_t)TAKEOVER_MS);
+        cluster_elapse(cluster, 15000);
+        for (unsigned peer = (owner + 1) % 3; peer != owner; peer = (peer + 1) % 3)
+            is_served = is_served || cluster_runs_with(cluster, peer, "r") != NULL;
+        expect(report, is_served, "another node runs the service within 15 s");
         cluster_free(cluster);
     }
 }
@@ -483,6 +504,7 @@ static const struct story stories[] = {
     STORY(a_survivor_allows_for_a_reloaded_token_timeout),
     STORY(the_wait_allows_for_the_longer_timeouts_of_the_hung_node),
     STORY(a_node_that_keeps_its_locks_causes_no_false_outage),
+    STORY(a_gated_service_leaves_a_node_without_a_daemon),
     STORY(rings_without_messages_do_not_keep_the_lease),
     STORY(rings_without_messages_do_not_keep_a_node_without_a_claim),
     STORY(the_holder_of_the_lock_ends_the_patience),

@@ -3,6 +3,7 @@
  * holdfastd's clients of the guard, the runner and holdfast-copy also make decisions: when a lease has
  * expired, what was lost with a runner, and which copy is newest.  The simulation therefore runs the real
  * code, with these functions in place of Linux and libqb.  None of them touches the host. */
+#include "daemon/holdfastd/pulse.h"
 #include "tests/sim/system.h"
 
 #include <errno.h>
@@ -275,6 +276,17 @@ SIM_WRAP(pid_t, waitpid, pid_t pid, int *status, int options)
     if (status != NULL)
         *status = SIGTERM;
     return pid;
+}
+
+/* The simulated holdfast-copy never hangs. */
+struct pulse *pulse_start(qb_loop_t *loop, const char *name, pid_t pid, int fd, void (*ping)(void *context),
+                          void *context)
+{
+    return NULL;
+}
+
+void pulse_stop(struct pulse *pulse)
+{
 }
 
 /* --- clock, randomness and log --- */

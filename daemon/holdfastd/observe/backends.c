@@ -7,47 +7,8 @@
 #include "lib/xml.h"
 #include "proto/checkd/client.h"
 #include "proto/facts/facts.h"
-#include "proto/haproxy/client.h"
 
-enum {
-    ANSWER_MS = 1000,
-    INCONCLUSIVE_LIMIT = 3,
-    BYTES_PER_POLL = 128 * 1024, /* about 400 servers; a larger HAProxy is asked less often */
-};
-
-struct haproxy_round {
-    struct backend_facts facts;
-    size_t bytes;
-};
-
-static void backends_take_stat(void *context, const char *resource, const char *stat, size_t length)
-{
-    struct haproxy_round *round = context;
-
-    backend_facts_add_haproxy(&round->facts, resource, stat);
-    round->bytes += length;
-}
-
-/* After a reload, HAProxy calls every server up until its first check. That must not look like a recovery. */
-void backend_poll_haproxy(struct backend_poll *poll)
-{
-    struct haproxy_round round = {0};
-    bool conclusive;
-
-    if (poll->pause > 0) {
-        poll->pause--;
-        return;
-    }
-    conclusive = haproxy_ask_all(ANSWER_MS, backends_take_stat, &round) && !round.facts.checking;
-    poll->pause = round.bytes / BYTES_PER_POLL;
-    poll->inconclusive = conclusive ? 0 : poll->inconclusive + 1;
-    if (!conclusive && poll->inconclusive <= INCONCLUSIVE_LIMIT) {
-        backend_facts_clear(&round.facts);
-        return;
-    }
-    backend_facts_clear(&poll->haproxy);
-    poll->haproxy = round.facts;
-}
+enum { ANSWER_MS = 1000 };
 
 static bool backends_need_checkd(void)
 {
@@ -97,6 +58,5 @@ void backend_poll_ipvs(struct backend_poll *poll, struct hf_buf *daemons)
 void backend_poll_clear(struct backend_poll *poll)
 {
     hf_control_closep(&poll->checkd);
-    backend_facts_clear(&poll->haproxy);
     backend_facts_clear(&poll->ipvs);
 }

@@ -14,6 +14,8 @@
 #include "daemon/holdfastd/observe/daemons.h"
 #include "daemon/holdfastd/observe/links.h"
 #include "daemon/holdfastd/observe/mounts.h"
+#include "daemon/holdfastd/observe/path_watch.h"
+#include "daemon/holdfastd/observe/proxy_watch.h"
 #include "daemon/holdfastd/observe/vip_probe.h"
 #include "daemon/holdfastd/timer.h"
 #include "lib/clock.h"
@@ -65,6 +67,8 @@ struct observer {
     struct cib_digest configuration;
     struct collection machine, proxies;
     struct collector *databases; /* NULL if there are none */
+    struct proxy_watch *proxy_watch;
+    struct path_watch *path_watch;
     struct daemon_probes probes;
     struct corosync_node *peers; /* the other nodes that have several links */
     size_t peer_count;
@@ -174,6 +178,7 @@ static void observer_read_configuration(struct observer *observer, const xmlNode
         digest_add(&proxies->configuration, resource);
         any = true;
     }
+    proxy_watch_configure(observer->proxy_watch, any);
     if (!any) {
         collector_free(HF_STEAL(proxies->collector));
         collection_done(proxies, "", "");
@@ -229,7 +234,6 @@ static void poll_run(void *context, struct hf_job *head)
     observer->awaited = IPVS_CONTROL_NAME;
     backend_poll_ipvs(&observer->backends, &job->daemons);
     observer->awaited = NULL;
-    backend_poll_haproxy(&observer->backends);
     if (job->vips != NULL)
         vip_probe_run(job->vips, &job->daemons);
     collection_poll(&observer->machine, &observer->netlink);
@@ -248,14 +252,15 @@ static void poll_done(void *context, struct hf_job *head)
 {
     struct observer *observer = context;
     struct poll_job *job = (struct poll_job *)head;
-    const struct backend_poll *backends = &observer->backends;
+    const struct backend_facts *haproxy = proxy_watch_facts(observer->proxy_watch),
+                               *ipvs = &observer->backends.ipvs;
 
     observer->poll_age = 0;
     free(observer->polled_daemons);
     observer->polled_daemons = hf_buf_take(&job->daemons);
     observer_send(observer, FACTS_LINKS, hf_buf_text(&job->links));
-    observer_send_both(observer, FACTS_SERVERS, &backends->haproxy.servers, &backends->ipvs.servers);
-    observer_send_both(observer, FACTS_BACKENDS, &backends->haproxy.counts, &backends->ipvs.counts);
+    observer_send_both(observer, FACTS_SERVERS, &haproxy->servers, &ipvs->servers);
+    observer_send_both(observer, FACTS_BACKENDS, &haproxy->counts, &ipvs->counts);
     collection_after_poll(&observer->machine);
     collection_after_poll(&observer->proxies);
 }
@@ -352,6 +357,7 @@ static void observer_tick(void *data)
     timer_set(observer->timer, hf_boottime_ms() + TICK_MS);
     observer_probe_daemons(observer);
     observer_query_paths(observer);
+    path_watch_tick(observer->path_watch, node_misses_others(observer->node));
     observer_collect(observer);
     observer_start_poll(observer);
 }
@@ -360,6 +366,7 @@ static void observer_tick(void *data)
 
 void observer_set_nodes(struct observer *observer, const struct corosync_node *nodes, int count)
 {
+    path_watch_set_nodes(observer->path_watch, nodes, count, corosync_self(observer->corosync));
     observer->peer_count = 0;
     for (int i = 0; i < count; i++) {
         if (nodes[i].id == corosync_self(observer->corosync) || strchr(nodes[i].links, ' ') == NULL)
@@ -394,6 +401,8 @@ struct observer *observer_start(qb_loop_t *loop, const struct node *node, const 
                                   .path_ticks = PATH_TICKS,
                                   .netlink = -1};
     daemon_probes_init(&observer->probes);
+    observer->proxy_watch = proxy_watch_new(loop, step, context);
+    observer->path_watch = path_watch_new(loop, step, context);
     observer->machine.collector = collector_new(loop, machine_task, collection_done, &observer->machine);
     observer->worker = hf_worker_start(loop, QB_LOOP_MED, &hooks, observer);
     observer->timer = timer_new(loop, QB_LOOP_MED, observer_tick, observer);
@@ -409,6 +418,8 @@ void observer_stop(struct observer *observer)
     collector_free(observer->machine.collector);
     collector_free(observer->proxies.collector);
     collector_free(observer->databases);
+    proxy_watch_free(observer->proxy_watch);
+    path_watch_free(observer->path_watch);
     guard_client_free(observer->path_query);
     daemon_probes_close(&observer->probes);
     /* A thread that is stuck in a call must not keep the daemon from exiting. It keeps its memory. */

@@ -7,6 +7,8 @@
 #include "daemon/cib/query.h"
 #include "daemon/node/base/modes.h"
 #include "daemon/node/alert/private.h"
+#include "daemon/sched/condition.h"
+#include "daemon/sched/history.h"
 #include "proto/attributes.h"
 #include "proto/vip_attribute.h"
 
@@ -131,6 +133,25 @@ static char *failed_companion(struct node *node, uint32_t id, const char *resour
     return NULL;
 }
 
+/* Returns what the node has reported about a proxy that the resource follows, or NULL. */
+static char *sick_companion(struct node *node, uint32_t id, const char *resource)
+{
+    HF_CLEANUP(colocated_freep) struct colocated *sets = NULL;
+
+    CIB_EACH_TRANSIENT (pair, state_of(node, id), HISTORY_CONDITION) {
+        struct condition condition = condition_parse(pair.value);
+
+        if (condition.state != CONDITION_DOWN && condition.empty == 0)
+            continue;
+        sets = sets != NULL ? sets : colocated_new(node_cib(node));
+        if (colocated_with(sets, pair.suffix, resource))
+            return hf_asprintf("%s %s on %s", pair.suffix,
+                               condition.state == CONDITION_DOWN ? "failed" : "had no working server",
+                               node_name(node, id));
+    }
+    return NULL;
+}
+
 void moves_replanned(struct node *node)
 {
     node->alerts->moves->replanned = node->wall;
@@ -148,7 +169,7 @@ static char *failure_on(struct node *node, uint32_t id, const char *resource, bo
     if (*fault != '\0')
         return hf_asprintf("on %s, %s", name, fault);
     failed = failed_companion(node, id, resource);
-    return failed == NULL ? NULL : hf_asprintf("%s failed on %s", failed, name);
+    return failed == NULL ? sick_companion(node, id, resource) : hf_asprintf("%s failed on %s", failed, name);
 }
 
 static char *plan_for(struct node *node, uint32_t id)
@@ -218,12 +239,14 @@ static void report_vip(struct node *node, const struct move *move, uint32_t from
     HF_CLEANUP(hf_freep)
     char *reason = from == 0 ? NULL : explain(node, from, move->resource, ordered, &failover);
     HF_CLEANUP(hf_freep) char *address = address_of(node, move->resource);
+    /* Clients of a sick node have waited since before the move. */
+    bool was_sick = failover && reason != NULL && node_is_heard(node, from);
     const struct event_record record = {.kind = RECORD_MOVED,
                                         .subject = address,
                                         .node = node_name(node, move->to),
                                         .from = from == 0 ? NULL : node_name(node, from),
                                         .reason = reason,
-                                        .ms = longest_outage(node, move)};
+                                        .ms = was_sick ? 0 : longest_outage(node, move)};
     HF_CLEANUP(hf_freep) char *text = describe(&record);
 
     node_log(node, LOG_NOTICE, "%s", text);

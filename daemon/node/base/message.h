@@ -14,6 +14,10 @@
 #include "lib/error.h"
 #include "lib/wire.h"
 
+/* The status of NODE_MESSAGE_PRIORITY is the rank, plus this many times the flags (enum vip_priority_flag).  A node
+ * before version 0.4.0 looks only at the lowest byte. */
+enum { NODE_RANK_FLAGS = 256 };
+
 enum node_message_kind {
     NODE_MESSAGE_REPLICA = 1, /* bytes are the replica's */
     NODE_MESSAGE_ACTION = 2,  /* coordinator to a node: carry this out */

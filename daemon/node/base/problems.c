@@ -89,6 +89,15 @@ bool problems_any(const struct node *node, const char *prefix)
     return false;
 }
 
+const char *problems_text(const struct node *node, const char *name)
+{
+    const struct problem *problem = node->problems->list;
+
+    while (problem != NULL && strcmp(problem->name, name) != 0)
+        problem = problem->next;
+    return problem != NULL ? problem->text : NULL;
+}
+
 void problems_end_all(struct node *node, const char *prefix)
 {
     for (const struct problem *problem = node->problems->list; problem != NULL; problem = problem->next)

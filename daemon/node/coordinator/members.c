@@ -254,6 +254,8 @@ void members_mark_lost(struct node *node)
         } else if (away->deadline <= node->now && !away->given_up) {
             away->given_up = true;
             give_up_on(node, hf_xml_get_or(state, "uname", id), id, &update);
+        } else if (away->given_up && cib_transient(state, NODE_LEFT_ALONE) != NULL) {
+            stranded_release(node, state, &update);
         }
     }
     lost_mark_unknown(node, &update);

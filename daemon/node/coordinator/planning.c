@@ -1,5 +1,8 @@
 /* planning.c - runs the scheduler for the coordinator in the background (planner.h), and adopts its plans. */
 #include "daemon/node/coordinator/private.h"
+
+#include "daemon/cib/colocated.h"
+#include "daemon/cib/query.h"
 #include "daemon/node/coordinator/rename.h"
 #include "lib/xml_copy.h"
 #include "proto/transition_log.h"
@@ -87,6 +90,33 @@ static void note_retry(struct node *node, const char *resource, bool active)
     problems_publish(node);
 }
 
+/* Without its failure, a preferred node would get the resource back, although nothing shows that it has
+ * recovered. */
+static bool has_preference(const struct node *node, const char *resource)
+{
+    HF_CLEANUP(colocated_freep) struct colocated *sets = colocated_new(node_cib(node));
+
+    HF_XML_EACH (location, cib_section(node_cib(node), "constraints"), "rsc_location") {
+        const char *subject = hf_xml_get(location, "rsc");
+
+        if (subject == NULL || strcmp(subject, resource) == 0 || colocated_with(sets, subject, resource))
+            return true;
+    }
+    return false;
+}
+
+static void clear_failures(struct node *node, const struct recovery_due *due)
+{
+    note_retry(node, due->resource, due->is_retry);
+    if (!due->is_retry && has_preference(node, due->resource))
+        return;
+    node_send(node, &(struct node_message){
+                        .kind = NODE_MESSAGE_CLEANUP,
+                        .to = due->node == NULL ? 0 : node_id_by_name(node, due->node),
+                        .text = (char *)due->resource,
+                    });
+}
+
 void planning_forget_failures(struct node *node)
 {
     struct recovery_due due;
@@ -94,14 +124,16 @@ void planning_forget_failures(struct node *node)
 
     while ((recovered = recovery_next_recovered(node->controller->recovery)) != NULL)
         note_retry(node, recovered, false);
-    while (recovery_next(node->controller->recovery, node->now, &due)) {
-        note_retry(node, due.resource, true);
-        node_send(node, &(struct node_message){
-                            .kind = NODE_MESSAGE_CLEANUP,
-                            .to = due.node == NULL ? 0 : node_id_by_name(node, due.node),
-                            .text = (char *)due.resource,
-                        });
-    }
+    while (recovery_next(node->controller->recovery, node->now, &due))
+        clear_failures(node, &due);
+}
+
+void planning_try_other_nodes(struct node *node)
+{
+    struct recovery_due due;
+
+    while (recovery_next_untried(node->controller->recovery, node->now, &due))
+        clear_failures(node, &due);
 }
 
 /* Takes a plan over and begins to walk it. */

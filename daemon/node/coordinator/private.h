@@ -331,6 +331,11 @@ void lease_terms_forget(struct controller *controller);
 /* Repeats the member's terms with the next plan.  It keeps none while it does not use the node lease. */
 void lease_terms_repeat(struct controller *controller, const char *id);
 
+/* --- stranded.c --- */
+
+/* state is that of a node that is left alone, because its daemon has died. */
+void stranded_release(struct node *node, const xmlNode *state, struct hf_buf *update);
+
 /* --- lost_machines.c --- */
 
 /* Records that the node's machine has just become unreachable. */
@@ -421,6 +426,8 @@ void planning_drop(struct controller *controller);
 void planning_release(struct node *node);
 /* Clears the failures that block resources and are due for a retry (recovery.h). */
 void planning_forget_failures(struct node *node);
+/* Clears only those failures that keep a service from a node which has not been tried in this outage. */
+void planning_try_other_nodes(struct node *node);
 void planning_run(struct node *node);
 
 /* --- reservations.c --- */
@@ -458,6 +465,8 @@ int64_t vip_failover_until(const struct node *node);
 
 /* Sends the priorities that the plan has changed. */
 void vip_distribute(struct node *node, const struct sched_output *plan);
+/* The node has a new daemon or guard, which must be told again. */
+void vip_priorities_repeat(struct controller *controller, const char *node_id);
 
 /* --- walk.c --- */
 

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "lib/alloc.h"
+#include "lib/buf.h"
 
 enum {
     SOONEST_MS = 5 * 1000,
@@ -12,12 +13,22 @@ enum {
     ELSEWHERE_LATEST_MS = 15 * 60 * 1000,
     FORGOTTEN_MS = 10 * 60 * 1000, /* a failure after this quiet time counts as a new problem */
     VISIBLE_MS = 2 * 1000,         /* how long an idle cluster shows a new failure, at least */
+    STEADY_MS = 30 * 1000,         /* a resource that has run for this long has ended its outage */
+    ROAM_MS = 60 * 1000,           /* between attempts on other nodes, for a VIP that serves nothing */
+    TRIED_S = 10,                  /* a failure this long before an outage belongs to it */
 };
 
 enum attempt {
     NOT_TRYING,
     ORDERED, /* its failures are being cleared */
     TRYING,  /* they are cleared, and a plan has placed it */
+};
+
+/* What the current plan says about a service that follows a VIP. */
+struct follower {
+    char *home;    /* the VIP's node, if the service has failed there */
+    char *untried; /* another node, whose failure is older than this outage; or NULL */
+    bool has_neighbours;
 };
 
 /* A resource that runs nowhere or, if node is set, cannot run on that node. */
@@ -32,6 +43,12 @@ struct trouble {
     bool urgent;   /* it lost its last node, or the configuration changed */
     bool retried;  /* its failures were cleared, and it is not known to have recovered */
     enum attempt attempt;
+    struct follower follower;
+    int64_t began;         /* epoch seconds: when this outage did */
+    struct hf_buf visited; /* the untried nodes that have had their attempt since, each between blanks */
+    int64_t roamed;        /* ms: when all nodes last had an attempt */
+    int64_t steady_at; /* ms: the outage is over then, unless the resource fails again; 0: it does not run */
+    bool has_spared;   /* the last retry has left the failures on other nodes */
 };
 
 struct recovery {
@@ -45,8 +62,17 @@ struct recovery *recovery_new(void)
     return hf_calloc(1, sizeof(struct recovery));
 }
 
+static void follower_clear(struct follower *follower)
+{
+    free(follower->home);
+    free(follower->untried);
+    *follower = (struct follower){0};
+}
+
 static void trouble_clear(struct trouble *trouble)
 {
+    follower_clear(&trouble->follower);
+    hf_buf_free(&trouble->visited);
     free(trouble->resource);
     free(trouble->node);
 }
@@ -96,6 +122,29 @@ static int64_t recovery_due_at(const struct trouble *trouble, const struct sched
     return now + wait;
 }
 
+/* The time of a failure is from the other node's clock, which may be slow. */
+static bool recovery_is_untried(const struct trouble *trouble, const struct sched_barred *barred)
+{
+    HF_CLEANUP(hf_freep) char *word = hf_asprintf(" %s ", barred->node);
+
+    return (barred->is_untried || barred->last < trouble->began - TRIED_S) &&
+           strstr(hf_buf_text(&trouble->visited), word) == NULL;
+}
+
+static void recovery_note_follower(struct trouble *trouble, const struct sched_barred *barred, int64_t now)
+{
+    struct follower *follower = &trouble->follower;
+
+    follower->has_neighbours = barred->has_neighbours;
+    if (follower->home == NULL && strcmp(barred->node, barred->home) == 0) {
+        follower->home = hf_strdup(barred->home);
+    } else if (follower->untried == NULL && recovery_is_untried(trouble, barred)) {
+        follower->untried = hf_strdup(barred->node);
+        trouble->due = trouble->tried + SOONEST_MS > now ? trouble->tried + SOONEST_MS : now;
+        trouble->urgent = true;
+    }
+}
+
 static void recovery_note(struct recovery *recovery, const struct sched_barred *barred, int64_t now,
                           int64_t wall)
 {
@@ -113,6 +162,12 @@ static void recovery_note(struct recovery *recovery, const struct sched_barred *
             .tried = now - SOONEST_MS,
         };
     }
+    if (trouble->began == 0 || (trouble->steady_at != 0 && trouble->steady_at <= now)) {
+        trouble->began = wall;
+        hf_buf_reset(&trouble->visited);
+        trouble->roamed = now;
+    }
+    trouble->steady_at = 0;
     trouble->seen = now;
     trouble->standing = true;
     if (trouble->due == INT64_MAX) {
@@ -120,6 +175,8 @@ static void recovery_note(struct recovery *recovery, const struct sched_barred *
         trouble->urgent = trouble->due <= now;
         recovery->unseen = true;
     }
+    if (barred->home != NULL && barred->node != NULL)
+        recovery_note_follower(trouble, barred, now);
     if (trouble->attempt == TRYING)
         trouble->attempt = NOT_TRYING;
 }
@@ -130,6 +187,7 @@ void recovery_planned(struct recovery *recovery, const struct sched_barred *barr
     for (size_t i = 0; i < recovery->count; i++) {
         recovery->troubles[i].stood = recovery->troubles[i].standing;
         recovery->troubles[i].standing = false;
+        follower_clear(&recovery->troubles[i].follower);
     }
     for (int i = 0; i < count; i++)
         recovery_note(recovery, &barred[i], now, wall);
@@ -141,6 +199,8 @@ void recovery_planned(struct recovery *recovery, const struct sched_barred *barr
         trouble->due = INT64_MAX;
         if (trouble->attempt == ORDERED)
             trouble->attempt = TRYING;
+        if (trouble->attempt == NOT_TRYING && trouble->steady_at == 0)
+            trouble->steady_at = now + STEADY_MS;
         if (now - trouble->seen >= FORGOTTEN_MS && !trouble->retried) {
             trouble_clear(trouble);
             *trouble = recovery->troubles[--recovery->count];
@@ -161,20 +221,65 @@ void recovery_idle(struct recovery *recovery, int64_t now)
     }
 }
 
+static int64_t recovery_sweep_at(const struct trouble *trouble)
+{
+    return trouble->has_spared && trouble->steady_at != 0 ? trouble->steady_at : INT64_MAX;
+}
+
+/* Returns the node whose failures a retry clears, or NULL for all. */
+static const char *recovery_choose_node(struct trouble *trouble, int64_t now)
+{
+    const struct follower *follower = &trouble->follower;
+
+    if (trouble->node != NULL)
+        return trouble->node;
+    trouble->has_spared = follower->home != NULL && (follower->has_neighbours || follower->untried != NULL ||
+                                                     now < trouble->roamed + ROAM_MS);
+    if (follower->untried != NULL)
+        hf_buf_printf(&trouble->visited, " %s ", follower->untried);
+    if (trouble->has_spared)
+        return follower->untried != NULL ? follower->untried : follower->home;
+    trouble->roamed = now;
+    return NULL;
+}
+
+static bool recovery_take(struct trouble *trouble, int64_t now, struct recovery_due *due)
+{
+    if (trouble->due > now)
+        return false;
+    trouble->due = INT64_MAX;
+    trouble->tried = now;
+    trouble->retried = true;
+    if (trouble->node == NULL)
+        trouble->attempt = ORDERED;
+    *due = (struct recovery_due){trouble->resource, recovery_choose_node(trouble, now), true};
+    return true;
+}
+
 bool recovery_next(struct recovery *recovery, int64_t now, struct recovery_due *due)
 {
     for (size_t i = 0; i < recovery->count; i++) {
         struct trouble *trouble = &recovery->troubles[i];
 
-        if (trouble->due > now)
-            continue;
-        trouble->due = INT64_MAX;
-        trouble->tried = now;
-        trouble->retried = true;
-        if (trouble->node == NULL)
-            trouble->attempt = ORDERED;
-        *due = (struct recovery_due){trouble->resource, trouble->node};
-        return true;
+        if (recovery_sweep_at(trouble) <= now) {
+            trouble->has_spared = false;
+            *due = (struct recovery_due){trouble->resource, NULL, false};
+            return true;
+        }
+        if (recovery_take(trouble, now, due))
+            return true;
+    }
+    return false;
+}
+
+bool recovery_next_untried(struct recovery *recovery, int64_t now, struct recovery_due *due)
+{
+    for (size_t i = 0; i < recovery->count; i++) {
+        const struct follower *follower = &recovery->troubles[i].follower;
+
+        if (follower->home != NULL && follower->untried != NULL &&
+            recovery_take(&recovery->troubles[i], now, due))
+            return true;
     }
     return false;
 }
@@ -241,8 +346,11 @@ int64_t recovery_deadline(const struct recovery *recovery)
 {
     int64_t deadline = INT64_MAX;
 
-    for (size_t i = 0; i < recovery->count; i++)
+    for (size_t i = 0; i < recovery->count; i++) {
         if (recovery->troubles[i].due < deadline)
             deadline = recovery->troubles[i].due;
+        if (recovery_sweep_at(&recovery->troubles[i]) < deadline)
+            deadline = recovery_sweep_at(&recovery->troubles[i]);
+    }
     return deadline;
 }

@@ -5,6 +5,10 @@
  * soon and then at intervals of a quarter of its downtime.  A configuration change may be the fix, so it
  * triggers a retry at once.  No other resource is moved to make room for an attempt.
  *
+ * A service that follows a VIP is retried where the VIP is, because an attempt on another node would move the
+ * VIP and restart its other services.  Another node gets an attempt if it has not had one during this outage,
+ * and at longer intervals if nothing else works behind the VIP.
+ *
  * A resource that runs elsewhere stays there.  Only a node that reported being unable to run it at all is
  * probed again, at long intervals. */
 #ifndef HF_NODE_COORDINATOR_RECOVERY_H
@@ -20,6 +24,7 @@ struct recovery;
 struct recovery_due {
     const char *resource;
     const char *node; /* NULL: on all */
+    bool is_retry;    /* otherwise the resource has recovered, and its failures on other nodes are obsolete */
 };
 
 struct recovery *recovery_new(void);
@@ -34,6 +39,8 @@ void recovery_planned(struct recovery *recovery, const struct sched_barred *barr
 void recovery_idle(struct recovery *recovery, int64_t now);
 /* Gets the next failure to clear.  Call repeatedly until it returns false. */
 bool recovery_next(struct recovery *recovery, int64_t now, struct recovery_due *due);
+/* The same for the retries that need not wait until other resources have settled. */
+bool recovery_next_untried(struct recovery *recovery, int64_t now, struct recovery_due *due);
 /* Whether a resource has been retried, and no plan reports its failures any more. */
 bool recovery_any_recovered(const struct recovery *recovery);
 /* Returns such a resource once, or NULL.  Call it only when the cluster is idle, so that the retry has ended.

@@ -4,6 +4,7 @@
 
 #include "daemon/cib/query.h"
 #include "daemon/node/coordinator/private.h"
+#include "daemon/sched/history.h"
 #include "proto/facts/facts.h"
 #include "proto/phrases.h"
 
@@ -171,8 +172,10 @@ static void status_seen(void *context, const struct cib_status_seen *seen)
     case CIB_STATUS_NODE:
         if (seen->name != NULL && strcmp(seen->name, NODE_LEASE_HOLD) == 0)
             break; /* it matters only once the node is lost */
-        if (seen->name == NULL)
+        if (seen->name == NULL) {
             members_renewed(node, seen->node_id);
+            vip_priorities_repeat(node->controller, seen->node_id);
+        }
         if (seen->name == NULL || strcmp(seen->name, NODE_LEASE_TOKEN) == 0)
             lease_terms_repeat(node->controller, seen->node_id);
         controller_want(node, "the state of a node changed");
@@ -183,6 +186,8 @@ static void status_seen(void *context, const struct cib_status_seen *seen)
             controller_want(node, "the node lease of an absent node changed");
         if (strcmp(seen->name, HISTORY_SEARCHING) == 0)
             controller_want(node, "a search for deleted resources began or ended");
+        if (strncmp(seen->name, HISTORY_CONDITION, strlen(HISTORY_CONDITION)) == 0)
+            controller_want(node, "the condition of a resource changed");
         if (node->controller->awaits_guard && strcmp(seen->name, facts_attribute(FACTS_GUARD)) == 0)
             controller_want(node, "the state of a guard changed");
         if (hidden_attr_is(seen->name) ||

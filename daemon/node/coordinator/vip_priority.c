@@ -1,5 +1,7 @@
 /* vip_priority.c - converts the scheduler's promotion scores to VRRP priorities, and sends them to the nodes.
  */
+#include <strings.h>
+
 #include "daemon/node/coordinator/private.h"
 
 enum {
@@ -54,10 +56,50 @@ static void tell(struct node *node, const struct sched_promotion *promotion, int
     node_send(node, &message);
 }
 
+void vip_priorities_repeat(struct controller *controller, const char *node_id)
+{
+    for (size_t i = 0; i < controller->n_told; i++)
+        if (controller->told[i].node == strtoul(node_id, NULL, 10))
+            controller->told[i].priority = -1;
+}
+
+/* The guard of an absent node may still bid, if that node keeps its VIPs without quorum or has only lost its
+ * daemon. */
+static bool knows_all_rivals(const struct node *node, const struct sched_output *plan)
+{
+    bool stops = strcasecmp(node_property(node, "no-quorum-policy", "stop"), "stop") == 0;
+
+    for (size_t i = 0; i < node->n_names; i++)
+        if (!node_is_member(node, node->names[i].id) && (!stops || node_is_heard(node, node->names[i].id)))
+            return false;
+    return sched_status(plan)->have_quorum;
+}
+
+/* The list begins with the VIP's best instance, and continues with those of other resources.  The owner's
+ * daemon may be gone when the next plan is made, so only VIP_UNRIVALLED depends on the health of the other
+ * nodes. */
+static int flags_of(const struct sched_promotion *list, int count, int rank, bool knows_rivals)
+{
+    const struct sched_promotion *own = &list[rank];
+    bool is_owner = own->promoted || own->owns, has_other = false, has_sound = false;
+    int flags = 0;
+
+    for (int i = 0; i < count && strcmp(list[i].resource, own->resource) == 0; i++) {
+        has_other = has_other || i != rank;
+        has_sound = has_sound || (i != rank && list[i].score >= 0 && !list[i].has_fault);
+    }
+    if (rank == 0 && own->promoted && knows_rivals && !has_sound)
+        flags |= VIP_UNRIVALLED;
+    if (own->is_portable && has_other)
+        flags |= VIP_NEEDS_DAEMON | (is_owner && own->followers > 0 ? VIP_TAKES_LOCKS : 0);
+    return flags | (own->is_portable && !own->is_ready && !is_owner ? VIP_UNREADY : 0);
+}
+
 void vip_distribute(struct node *node, const struct sched_output *plan)
 {
     int count, rank = 0;
     const struct sched_promotion *list = sched_promotions(plan, &count);
+    bool knows_rivals = knows_all_rivals(node, plan);
 
     for (int i = 0; i < count; i++) {
         int place, queued;
@@ -71,6 +113,7 @@ void vip_distribute(struct node *node, const struct sched_output *plan)
         /* Before it is started it may have no score yet, and 0 would be an order to stay away. */
         if (!list[i].active && list[i].score < 0)
             continue;
+        queued += NODE_RANK_FLAGS * flags_of(list + i - rank, count - i + rank, rank, knows_rivals);
         tell(node, &list[i], list[i].score < 0 ? 0 : PRIORITY_BEST - place * PRIORITY_STEP, queued);
     }
 }

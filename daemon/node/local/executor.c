@@ -278,16 +278,21 @@ void executor_done(struct node *node, const char *key, int rc, int status, const
         node_send(node, &message);
 }
 
+static void forget_recurring(const struct node *node, const struct operation *op, struct hf_buf *update)
+{
+    HF_CLEANUP(hf_freep) char *entry = hf_asprintf("%s_%s_%" PRIu32, op->resource, op->task, op->interval_ms);
+    char id[12];
+
+    cib_status_remove_history(update, node_id_text(node->self, id), op->resource, entry);
+}
+
 /* A recurring operation ended because it was asked to: its entry goes, and whoever asked is told. */
 static void cancelled(struct node *node, const struct operation_result *result)
 {
     struct executor *executor = &node->local->executor;
     struct hf_buf update = {0};
-    char id[12];
-    HF_CLEANUP(hf_freep)
-    char *entry = hf_asprintf("%s_%s_%" PRIu32, result->op.resource, result->op.task, result->op.interval_ms);
 
-    cib_status_remove_history(&update, node_id_text(node->self, id), result->op.resource, entry);
+    forget_recurring(node, &result->op, &update);
     gate_marks_note(node, result, &update);
     node_status_update(node, &update, result->sequence == 0 ? 0 : TICKET_RESULT | result->sequence);
     for (size_t i = executor->n_cancelling; i-- > 0;) { /* an earlier request may have had no answer */
@@ -375,8 +380,22 @@ static void end_result(struct node *node, const struct operation_result *result)
     }
     leases_result(node, result);
     failed_stops_note(node, result);
+    evictions_note(node, result);
     publish_result(node, result);
     cleanup_note_result(node, result);
+}
+
+/* With other digests, the scheduler would take the failure for that of an earlier configuration, and clear it. */
+void executor_record_failure(struct node *node, const struct operation *monitor, const xmlNode *entry,
+                             const char *reason)
+{
+    HF_CLEANUP(operation_result_clear) struct operation_result result = own_result(node, monitor);
+
+    keep_digests(&result.op, entry);
+    result.op.digests.of_start = false;
+    result.rc = RUNNER_OCF_ERROR;
+    result.reason = hf_strdup(reason);
+    end_result(node, &result);
 }
 
 /* A monitor that was started for a role which the VIP has no more. */
@@ -482,6 +501,7 @@ static void unpack_result(const struct node *node, struct operation_result *own,
     if (own->gated)
         operation_set(&own->reason, "");
     started_amend_probe(node, own);
+    abandoned_amend(node, own);
 }
 
 void executor_result(struct node *node, const struct operation_result *result)
@@ -489,6 +509,7 @@ void executor_result(struct node *node, const struct operation_result *result)
     HF_CLEANUP(operation_result_clear) struct operation_result own;
 
     batching_ended(&node->local->executor.batching, result->op.call_id);
+    abandoned_note_result(node, result);
     unpack_result(node, &own, result);
     take_result(node, &own);
 }
@@ -582,6 +603,11 @@ void executor_state_lost(struct node *node)
 bool executor_is_published(const struct node *node)
 {
     return node->local->executor.published;
+}
+
+bool executor_is_known(const struct node *node)
+{
+    return node->local->executor.known && !node->farewell && cib_replica_in_sync(node->replica);
 }
 
 bool executor_is_attached(const struct node *node)
@@ -826,6 +852,18 @@ void executor_cancel(struct node *node, const struct operation *op)
     node_effect_add(node, NODE_CANCEL)->call = operation_dup(op);
 }
 
+/* A VIP's move must not wait for a runner that hangs.  The runner obeys in order, and a new one has no monitors. */
+static void cancel_unanswered(struct node *node, const struct operation *recurring)
+{
+    struct hf_buf update = {0};
+
+    if (node->local->executor.attached)
+        executor_cancel(node, recurring);
+    forget_recurring(node, recurring, &update);
+    node_status_update(node, &update, 0);
+    executor_done(node, recurring->transition_key, 0, RUNNER_DONE, NULL);
+}
+
 static void cancel(struct node *node, const struct operation *action)
 {
     struct executor *executor = &node->local->executor;
@@ -840,9 +878,13 @@ static void cancel(struct node *node, const struct operation *action)
                       "a cancel request requires an operation and an interval");
         return;
     }
+    recurring.interval_ms = (uint32_t)interval_ms;
+    if (vip_is(action->class, action->provider, action->type)) {
+        cancel_unanswered(node, &recurring);
+        return;
+    }
     hf_grow(&executor->cancelling, &executor->cancelling_capacity, executor->n_cancelling + 1,
             sizeof(*executor->cancelling));
-    recurring.interval_ms = (uint32_t)interval_ms;
     operation_copy(&executor->cancelling[executor->n_cancelling++], &recurring);
     executor_cancel(node, &recurring);
 }
@@ -872,6 +914,7 @@ static struct operation *complete(struct node *node, struct operation op, const 
         operation_add_param(call, HISTORY_STOPS_PROMOTED, "true");
     add_start_call(node, call);
     own_lease_limit_stop(node, call);
+    conditions_limit_stop(node, call);
     add_digests(node, call, of);
     userdata_pack(call);
     return call;
@@ -983,6 +1026,12 @@ void executor_perform(struct node *node, const struct operation *action)
     if (!node->local->executor.known) {
         executor_done(node, action->transition_key, RUNNER_OCF_ERROR, RUNNER_NOT_CONNECTED,
                       "the action was scheduled before the state of this node was known");
+        return;
+    }
+    vip_leaves(node, action);
+    abandoned_note_action(node, action);
+    if (strcmp(action->task, "cancel") == 0 && vip_is(action->class, action->provider, action->type)) {
+        cancel(node, action);
         return;
     }
     if (!node->local->executor.attached) {

@@ -6,7 +6,8 @@
  * because a probe does not show that the agent has undone everything.
  *
  * The stop of a VIP fails only for lack of a guard, and the guard's answer to a probe is conclusive.  Such a
- * failure is therefore cleaned up when the guard is back. */
+ * failure is therefore cleaned up when the guard is back.  So is the stop that has followed a failed probe,
+ * because the node has started nothing that would have to be undone. */
 #include <strings.h>
 
 #include "daemon/cib/query.h"
@@ -88,7 +89,7 @@ bool failed_stops_has(const struct node *node, const char *resource)
 /* --- whether the node may act --- */
 
 /* An explicit on-fail=block asks for what Pacemaker does. */
-static bool failed_stops_are_left_to_operator(const struct node *node, const char *resource)
+bool failed_stops_are_left_to_operator(const struct node *node, const char *resource)
 {
     HF_CLEANUP(hf_freep) char *id = hf_strndup(resource, strcspn(resource, ":"));
     const xmlNode *primitive = cib_document_find(cib_replica_document(node->replica), id);
@@ -115,9 +116,8 @@ static bool failed_stops_is_last(const struct node *node, const char *resource)
 static bool failed_stops_may_act(const struct node *node, const char *resource)
 {
     return node->local->executor.attached && node->local->executor.known && !node->farewell &&
-           !own_lease_is_stopping(node) && started_with(node, resource) != NULL &&
-           !started_is_ending(node, resource) && failed_stops_is_last(node, resource) &&
-           !failed_stops_are_left_to_operator(node, resource);
+           !own_lease_is_stopping(node) && !started_is_ending(node, resource) &&
+           failed_stops_is_last(node, resource) && !failed_stops_are_left_to_operator(node, resource);
 }
 
 /* --- probing and stopping --- */
@@ -126,9 +126,9 @@ static void failed_stops_look_again(struct node *node, struct failed_stop *entry
 {
     const struct operation *start = started_with(node, entry->resource);
 
-    if (!vip_is(start->class, start->provider, start->type)) {
+    if (start != NULL && !vip_is(start->class, start->provider, start->type)) {
         started_recheck(node, entry->resource);
-    } else if (vip_guard_answers(node)) {
+    } else if (start == NULL || vip_guard_answers(node)) {
         node_cleanup(node, entry->resource, false, false);
     } else {
         entry->due = node->now + SOONEST_MS;
@@ -138,7 +138,8 @@ static void failed_stops_look_again(struct node *node, struct failed_stop *entry
 void failed_stops_tick(struct node *node)
 {
     for (struct failed_stop **link = &node->local->failed_stops, *entry; (entry = *link) != NULL;) {
-        if (entry->due <= node->now && started_with(node, entry->resource) == NULL) {
+        if (entry->due <= node->now && started_with(node, entry->resource) == NULL &&
+            !failed_stops_is_last(node, entry->resource)) {
             failed_stops_remove(link);
             continue;
         }
@@ -153,7 +154,7 @@ void failed_stops_tick(struct node *node)
 
 void failed_stops_found_nothing(struct node *node, const char *resource)
 {
-    if (!failed_stops_may_act(node, resource))
+    if (!failed_stops_may_act(node, resource) || started_with(node, resource) == NULL)
         return;
     node_log(node, LOG_NOTICE, "%s no longer runs on this node: repeating the stop that has failed",
              resource);

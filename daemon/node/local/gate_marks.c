@@ -60,15 +60,29 @@ void gate_marks_note(struct node *node, const struct operation_result *result, s
     }
 }
 
+struct renewal {
+    struct node *node;
+    struct hf_buf *update;
+};
+
+static void gate_marks_renew(void *payload, void *data, const xmlChar *resource)
+{
+    const struct renewal *renewal = data;
+
+    gate_marks_set(renewal->node, (const char *)resource, "true", renewal->update);
+}
+
+/* This daemon has seen every operation since it made a mark, even those that a new runner does not know. */
 void gate_marks_publish(struct node *node, const struct operation_result *entries, size_t count,
                         struct hf_buf *update)
 {
     struct executor *executor = &node->local->executor;
 
-    xmlHashFree(executor->gate_marks, NULL);
-    executor->gate_marks = xmlHashCreate(0);
+    if (executor->gate_marks == NULL)
+        executor->gate_marks = xmlHashCreate(0);
     CIB_EACH_TRANSIENT (pair, node_cib_state(node, node->self), HISTORY_GATED)
         gate_marks_set(node, pair.name + strlen(HISTORY_GATED), NULL, update);
+    xmlHashScan(executor->gate_marks, gate_marks_renew, &(struct renewal){node, update});
     for (const struct operation_result *entry = entries; entry < entries + count; entry++)
         if (entry->gated && !leases_is_followed(node, &entry->op))
             gate_marks_note(node, entry, update);

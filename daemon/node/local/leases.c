@@ -647,6 +647,17 @@ void leases_stop_again(struct node *node, const char *resource)
     leases_run_at_once(node, &find(node, resource)->last, "stop");
 }
 
+void leases_abandon(struct node *node, const char *resource)
+{
+    struct tenant *tenant = find(node, resource);
+
+    if (tenant == NULL)
+        return;
+    note_inactive(tenant);
+    file(node->local->leases, tenant);
+    leases_settle(node);
+}
+
 /* Stops what the lock was for, now: not when the coordinator comes to it. */
 static void yield(struct node *node, struct tenant *tenant)
 {

@@ -15,6 +15,8 @@ void local_init(struct node *node, const struct node_config *config)
     node->local->standby = standby_new();
     node->local->observations = observations_new();
     node->local->units = units_new();
+    node->local->checks = checks_new();
+    node->local->conditions = conditions_new();
     vip_init(node);
     vip_placement_init(node);
 }
@@ -26,8 +28,11 @@ void local_free(struct node *node)
     metadata_free(node);
     started_free(node);
     failed_stops_free(node);
+    abandoned_free(node);
     observations_free(node->local->observations);
     units_free(node->local->units);
+    checks_free(node->local->checks);
+    conditions_free(node->local->conditions);
     vip_free(node);
     hidden_attr_free(node->local->hidden);
     free(node->local->watchdog);

@@ -175,6 +175,10 @@ int64_t started_deadline(const struct node *node);
 /* Probes the resources whose stop has failed. */
 void failed_stops_tick(struct node *node);
 int64_t failed_stops_deadline(const struct node *node);
+/* Whether the node has VIPs, but their services are all down here, and it runs nothing else. */
+bool evictions_leave_nothing(const struct node *node);
+void abandoned_tick(struct node *node);
+int64_t abandoned_deadline(const struct node *node);
 
 /* --- units.c --- */
 
@@ -185,6 +189,17 @@ void units_settle(struct node *node);
 /* Whether a daemon that is about to exit should first wait for the stop of a stray. */
 bool units_delay_farewell(const struct node *node);
 int64_t units_deadline(const struct node *node);
+
+/* --- checks.c --- */
+
+void checks_take(struct node *node, const struct check_report *report);
+
+/* --- conditions.c --- */
+
+void conditions_take_proxy(struct node *node, const struct node_proxy *look);
+/* After each step. */
+void conditions_settle(struct node *node);
+int64_t conditions_deadline(const struct node *node);
 
 /* --- vip.c --- */
 

@@ -19,7 +19,7 @@ struct observations {
         char *text;
         int64_t changes_at;
     } sources[FACTS_SOURCE_COUNT];
-    bool runner_missing;
+    bool runner_missing, runner_hangs;
     bool ready;         /* the node can update the CIB */
     int64_t compare_at; /* when the CIB must be compared with the texts */
     int64_t compared_at, resend_at;
@@ -44,10 +44,28 @@ void observations_free(struct observations *observations)
     free(observations);
 }
 
+static bool observations_name_runner(const char *text)
+{
+    struct facts facts = {0};
+    bool is_named;
+
+    facts_parse(&facts, text);
+    is_named = facts_find(&facts, FACT_DAEMON, "holdfast-runner", NULL) != NULL;
+    facts_clear(&facts);
+    return is_named;
+}
+
+bool observations_runner_hangs(const struct node *node)
+{
+    return node->local->observations->runner_hangs;
+}
+
 void observations_take(struct node *node, enum fact_source source, const char *text, bool is_urgent)
 {
     struct observations *observations = node->local->observations;
 
+    if (source == FACTS_DAEMONS)
+        observations->runner_hangs = observations_name_runner(text);
     debounce_set(&observations->sources[source].facts, text, node->now);
     observations->sources[source].changes_at = node->now;
     if (is_urgent)

@@ -9,6 +9,7 @@
 #include "daemon/node/local/batching.h"
 #include "daemon/node/local/local.h"
 #include "daemon/node/quorum/quorum.h"
+#include "daemon/sched/condition.h"
 
 struct executor {
     bool attached;        /* to the agent runner */
@@ -63,7 +64,9 @@ struct local {
     int64_t search_at;        /* ms: the next search for resources that are no longer configured; 0: none */
     bool is_search_announced; /* with HISTORY_SEARCHING */
     struct failed_stop *failed_stops;
-    struct reload *reloads; /* waiting for their agents' meta-data */
+    struct abandoned *abandoned;
+    int64_t abandoned_look_at; /* ms */
+    struct reload *reloads;    /* waiting for their agents' meta-data */
     struct leases *leases;
     struct vips *vips;
     struct placements *placements;
@@ -76,6 +79,8 @@ struct local {
     struct standby *standby;
     struct observations *observations;
     struct units *units;
+    struct checks *checks;
+    struct conditions *conditions;
 };
 
 struct observations *observations_new(void);
@@ -94,8 +99,64 @@ enum vip_verdict {
 /* Whether the runner's history shows that this node's status must be published again. */
 bool audit_differs(struct node *node, const struct operation_result *entries, size_t count);
 
+/* --- checks.c --- */
+
+struct checks *checks_new(void);
+void checks_free(struct checks *checks);
+/* After a change of the configuration, call the first for each primitive, and then the second.  The first
+ * returns whether the primitive has a check. */
+bool checks_configure(struct node *node, const xmlNode *primitive);
+void checks_drop_unconfigured(struct node *node);
+/* Acts on the verdict of the resource's check, if it has one.  `published' is the resource's state in the
+ * CIB. */
+enum condition_state checks_look(struct node *node, const char *resource, enum condition_state published);
+/* Call this after checks_look(). */
+void checks_write_list(struct node *node);
+/* The verdict that has been recorded as a failure of the resource's last instance, or CHECK_PENDING. */
+enum check_verdict checks_failure(const struct node *node, const char *resource);
+/* Whether the running instance has passed its check, and now fails it. */
+bool checks_fails(const struct node *node, const char *resource);
+/* When checks_look() is due. */
+int64_t checks_deadline(const struct node *node);
+
+/* --- conditions.c --- */
+
+struct conditions *conditions_new(void);
+void conditions_free(struct conditions *conditions);
+/* Has the conditions and checks examined at the end of this step. */
+void conditions_stir(struct node *node);
+/* Shortens the stop of a unit or proxy that hangs, or whose check has failed. */
+void conditions_limit_stop(const struct node *node, struct operation *call);
+/* A recurring monitor has failed. */
+struct colocated;
+/* Whether a clone that is colocated with the VIP is down here, or has no working server at all. */
+bool conditions_fail_vip(const struct node *node, struct colocated *sets, const char *vip);
+void conditions_note_failure(struct node *node, const char *resource);
+/* Whether the resource is managed, and has been started here and not been told to stop. */
+bool conditions_is_running(const struct node *node, const char *resource);
+
+/* --- evictions.c --- */
+
+bool evictions_is_cloned(const struct node *node, const char *resource);
+/* Whether the resource follows a VIP, and another node could run it.  Unless may_have_failed is true, a node
+ * that it has had to leave does not count. */
+bool evictions_may_move(const struct node *node, const char *resource, bool may_have_failed);
+/* Records a failure of the resource's recurring monitor.  Returns false if it has none. */
+bool evictions_fail_monitor(struct node *node, const char *resource, const char *reason, bool evicts);
+/* Call this before a result is published. */
+void evictions_note(struct node *node, const struct operation_result *result);
+/* Whether a service that has never worked here should try another node again. */
+bool evictions_may_roam(const struct node *node, const char *resource);
+/* Publishes that the resource leaves without an attempt to restart it, so the node may still be able to run
+ * it. */
+void evictions_note_untried(struct node *node, const char *resource);
+/* Gives the operation an infinite failcount on this node. */
+void evictions_evict(struct node *node, const struct operation *op);
+
 /* --- executor.c --- */
 
+/* Whether the CIB has this node's state, and the node may act on it. */
+bool executor_is_known(const struct node *node);
 /* The resource's history on this node, or NULL. */
 const xmlNode *executor_history_of(const struct node *node, const char *resource);
 /* Whether an entry of the runner's history belongs in the CIB. */
@@ -106,6 +167,10 @@ void executor_record_term(struct node *node, const xmlNode *lrm_resource, const 
  * latest operation in lrm_resource. */
 void executor_record_move(struct node *node, const xmlNode *lrm_resource, const xmlNode *last,
                           const char *task, xmlDoc *scratch);
+/* Records a failure of a recurring monitor that its agent has not reported.  entry is the monitor's
+ * <lrm_rsc_op>. */
+void executor_record_failure(struct node *node, const struct operation *monitor, const xmlNode *entry,
+                             const char *reason);
 /* Records the resource's start again, as if its agent could not reload. */
 void executor_record_start(struct node *node, const struct operation *op);
 /* Tells the coordinator the result of an action that is not recorded in the CIB. */
@@ -195,6 +260,8 @@ void leases_run_at_once(struct node *node, const struct operation *start, const 
 bool leases_is_yielding(const struct node *node, const char *resource);
 /* Repeats the last stop of the resource in the same way. */
 void leases_stop_again(struct node *node, const char *resource);
+/* Counts a gated resource as stopped, which gives up its lock. */
+void leases_abandon(struct node *node, const char *resource);
 /* Whether a start or promotion waits for its lock. */
 bool leases_any_waiting(const struct node *node);
 /* Whether a resource is still active after the loss of its own lock. */
@@ -329,6 +396,8 @@ struct units *units_new(void);
 void units_free(struct units *units);
 /* Takes the result of each operation that is not recurring. */
 void units_result(struct node *node, const struct operation_result *result);
+/* Whether the resource is a unit that is inactive or starting. */
+bool units_is_down(const struct node *node, const char *resource);
 /* The stop of a stray has begun or ended. */
 void units_stopping(struct node *node, const char *resource, bool is_stopping);
 /* The ids of the ungated strays that are left running, separated by spaces; or NULL. */
@@ -377,6 +446,11 @@ void vip_adopt_into(struct node *node, xmlDoc *scratch);
 /* Whether publishing this node's status should wait for the guard. */
 bool vip_guard_awaited(const struct node *node);
 bool vip_guard_answers(const struct node *node);
+/* A demotion or stop is about to be handed to the agent runner, or cannot be. */
+void vip_leaves(struct node *node, const struct operation *action);
+/* Offers the VIPs that are colocated with this resource to the other nodes, without waiting for the
+ * coordinator. */
+void vip_leave(struct node *node, const char *resource);
 /* An operation was recorded. */
 void vip_recorded(struct node *node, const char *resource, uint64_t call_id);
 /* The term that a promotion of the resource here had: its lock's, or without one this node's; 0 for none. */
@@ -437,6 +511,19 @@ void failed_stops_note(struct node *node, const struct operation_result *result)
 bool failed_stops_has(const struct node *node, const char *resource);
 /* The probe that started_recheck() has run found the resource stopped. */
 void failed_stops_found_nothing(struct node *node, const char *resource);
+bool failed_stops_are_left_to_operator(const struct node *node, const char *resource);
 void failed_stops_free(struct node *node);
+
+/* --- abandoned.c --- */
+
+void abandoned_note_action(struct node *node, const struct operation *action);
+void abandoned_note_result(struct node *node, const struct operation_result *result);
+/* Turns the stop of an abandoned instance into a success. */
+void abandoned_amend(const struct node *node, struct operation_result *result);
+void abandoned_free(struct node *node);
+
+/* --- observations.c --- */
+
+bool observations_runner_hangs(const struct node *node);
 
 #endif

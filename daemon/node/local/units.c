@@ -287,9 +287,9 @@ static void units_write_list(struct node *node, struct units *units)
     units->generation++;
 }
 
-struct node_units node_units(const struct node *node)
+struct node_list node_units(const struct node *node)
 {
-    return (struct node_units){node->local->units->generation, node->local->units->list};
+    return (struct node_list){node->local->units->generation, node->local->units->list};
 }
 
 /* Has units_adopt() decide again, as if the unit had just started. */
@@ -577,8 +577,7 @@ bool units_any_left_running(const struct node *node)
 
 static bool units_can_look(const struct node *node)
 {
-    return node->local->executor.known && node->local->executor.attached && !node->farewell &&
-           cib_replica_in_sync(node->replica);
+    return executor_is_known(node) && node->local->executor.attached;
 }
 
 bool units_delay_farewell(const struct node *node)
@@ -589,6 +588,13 @@ bool units_delay_farewell(const struct node *node)
         if (units->at[i].stop_since != 0)
             return true;
     return false;
+}
+
+bool units_is_down(const struct node *node, const char *resource)
+{
+    const struct unit *unit = units_find(node->local->units, resource);
+
+    return unit != NULL && unit->is_down && !unit->is_outdated;
 }
 
 void units_changed(struct node *node, const char *resource, bool active, bool is_starting)
@@ -606,8 +612,11 @@ void units_changed(struct node *node, const char *resource, bool active, bool is
     unit->ask_at = 0;
     unit->missed_since = unit->is_down ? unit->missed_since : 0;
     units_look_by(node->local->units, node->now + LOOK_MS);
+    conditions_stir(node);
     if (unit->active == active)
         return;
+    if (!active && units_can_look(node) && conditions_is_running(node, resource))
+        node_hurry(node, resource); /* The monitor tells a failure from a restart by hand. */
     unit->active = active;
     unit->handled = false;
     unit->is_new = active;

@@ -27,6 +27,7 @@
  * and their guards make VRRP priorities of it. */
 #include <stdio.h>
 
+#include "daemon/cib/colocated.h"
 #include "daemon/cib/query.h"
 #include "lib/duration.h"
 #include "proto/guard/vip_options.h"
@@ -39,6 +40,7 @@ enum {
     GUARD_LIMIT_MS = 2000, /* this node's state is not published before the guard spoke, for so long */
     CONTESTED_MS = 10000,  /* a VIP is called contested for so long after the last sign of it */
     RESCORE_MS = 1000,     /* the least time between two monitors that are run for the sake of the score */
+    RELEASE_MS = 500,      /* for the agent to demote a VIP, before the guard is told directly */
     LOOKED_AT_PER_MS = 10, /* VIPs: a look at a thousand is followed by 100 ms without one */
 };
 
@@ -60,6 +62,8 @@ struct vip {
     int64_t settle_at;   /* ms */
     int priority;        /* as the coordinator said; -1: it has not */
     int rank;
+    unsigned flags;     /* enum vip_priority_flag */
+    int64_t release_at; /* ms: it should have been demoted by then; 0: no demotion is under way */
     bool abstains; /* it is deleted and not owned, so the guard has priority 0 instead */
     int track_weight;
     uint64_t contested; /* the guard's counter */
@@ -130,7 +134,8 @@ const char *vip_next_owned(const struct node *node, size_t *at)
 bool vip_is_backstop(const struct operation *call)
 {
     return call->interval_ms > 0 && vip_is(call->class, call->provider, call->type) &&
-           operation_param(call, "track_script") == NULL && operation_param(call, "track_attribute") == NULL;
+           operation_param(call, "track_script") == NULL && operation_param(call, "track_check") == NULL &&
+           operation_param(call, "track_attribute") == NULL;
 }
 
 /* Where in the list it is, or would be. */
@@ -455,6 +460,7 @@ static void order_priority(struct node *node, const struct vip *vip)
     effect->resource = hf_strdup(vip->resource);
     effect->level = vip->abstains ? 0 : vip->priority;
     effect->interval_ms = (uint32_t)vip->rank;
+    effect->ticket = vip->flags;
 }
 
 /* A node may leave in maintenance without stopping a deleted VIP.  Its guard must not take the address over when the owner
@@ -544,6 +550,8 @@ static void take_state(struct node *node, const struct vip_state *state, const s
     vip->taken = state->taken;
     if (master)
         vip->token = state->token;
+    else
+        vip->release_at = 0;
     free(vip->line);
     free(vip->unfit);
     vip->line = line_of(state, event);
@@ -616,6 +624,40 @@ void vip_hint(struct node *node, const char *name, bool fenced)
 
     effect->resource = hf_strdup(name);
     effect->level = fenced;
+}
+
+/* With many VIPs, the agents' demotions queue up, and name the successors. */
+void vip_leaves(struct node *node, const struct operation *action)
+{
+    struct vip *vip = find(node, action->resource);
+
+    if (vip != NULL && vip->promoted && vip->release_at == 0 && strcmp(action->task, "demote") == 0)
+        vip->release_at = node->now + RELEASE_MS + (int64_t)node->local->vips->n * LOOKED_AT_PER_MS;
+}
+
+void vip_leave(struct node *node, const char *resource)
+{
+    HF_CLEANUP(colocated_freep) struct colocated *sets = colocated_new(node_cib(node));
+
+    for (size_t i = 0; i < node->local->vips->n; i++) {
+        struct vip *vip = &node->local->vips->list[i];
+
+        if (vip->promoted && !(vip->flags & VIP_UNRIVALLED) && colocated_with(sets, resource, vip->resource))
+            vip->release_at = node->now;
+    }
+}
+
+/* The agent only passes the order on, so a runner that hangs or cannot start processes must not keep the VIP here. */
+static void release_if_overdue(struct node *node, struct vip *vip)
+{
+    if (vip->release_at == 0 || vip->release_at > node->now)
+        return;
+    vip->release_at = 0;
+    node_log(node, LOG_NOTICE, "%s should have left this node by now; asking the guard directly", vip->resource);
+    vip->flags |= VIP_RELEASE;
+    order_priority(node, vip);
+    vip->flags &= ~(unsigned)VIP_RELEASE;
+    order_priority(node, vip);
 }
 
 void vip_recorded(struct node *node, const char *resource, uint64_t call_id)
@@ -856,11 +898,14 @@ void vip_publish_again(struct node *node)
 void vip_priority(struct node *node, const struct node_message *message)
 {
     struct vip *vip = ensure(node, message->text);
+    int rank = message->status % NODE_RANK_FLAGS;
+    unsigned flags = (unsigned)(message->status / NODE_RANK_FLAGS) & UINT8_MAX & ~(unsigned)VIP_RELEASE;
 
-    if (vip->priority == message->rc && vip->rank == message->status)
+    if (vip->priority == message->rc && vip->rank == rank && vip->flags == flags)
         return;
     vip->priority = message->rc;
-    vip->rank = message->status;
+    vip->rank = rank;
+    vip->flags = flags;
     order_priority(node, vip);
 }
 
@@ -949,6 +994,7 @@ void vip_run(struct node *node)
 
         vips->look = (vip->settle_at != 0 && vip->settle_at <= node->now) ||
                      (vip->ready_at != 0 && vip->ready_at <= node->now) ||
+                     (vip->release_at != 0 && vip->release_at <= node->now) ||
                      (vip->rescore && vip->rescore_after <= node->now) ||
                      (vip->contested_until != 0 && vip->contested_until <= node->now);
     }
@@ -969,6 +1015,7 @@ void vip_run(struct node *node)
             vips->list[i].contested_until = 0;
         time_delay(node, &vips->list[i]);
         rescore(node, &vips->list[i]);
+        release_if_overdue(node, &vips->list[i]);
         abstain_if_deleted(node, &vips->list[i]);
     }
     publish_lines(node); /* before the coordinator learns that the guard let a VIP go */
@@ -997,6 +1044,7 @@ int64_t vip_deadline(const struct node *node)
         sooner(&deadline, vips->list[i].settle_at);
         sooner(&deadline, vips->list[i].contested_until);
         sooner(&deadline, vips->list[i].ready_at);
+        sooner(&deadline, vips->list[i].release_at);
         if (vips->list[i].rescore)
             sooner(&deadline, vips->list[i].rescore_after);
     }

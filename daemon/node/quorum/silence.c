@@ -105,6 +105,12 @@ bool silence_is_hang(const struct node *node)
     return silence_is_unanswered(node) && node->quorum->lock.alone == NODE_NOT_ALONE;
 }
 
+bool node_misses_others(const struct node *node)
+{
+    return node->n_members < node->n_names || !cib_replica_in_sync(node->replica) ||
+           silence_is_delayed(node) || silence_is_stale(node);
+}
+
 void silence_describe(const struct node *node, struct hf_buf *text)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf ids = {0};

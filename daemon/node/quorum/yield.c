@@ -5,7 +5,8 @@
  * the lock when corosync has been silent for a while, and bids again a moment later.  If the other node
  * works, it has the lock by then.  If it is dead, this node has the lock back when corosync reports the loss.
  *
- * A node that has won and then goes to standby makes the same offer.
+ * A node that has won and then goes to standby makes the same offer.  So does one whose services are all
+ * down.
  *
  * A node whose corosync delivers nothing can start nothing, and would keep a working partition from quorum.
  * It repeats the offer whenever it gets the lock.  It still bids in between, because only a bidder learns who
@@ -19,7 +20,10 @@
 #include "daemon/node/base/modes.h"
 #include "proto/attributes.h"
 
-enum { BID_MS = 250 }; /* for the other node to learn that the lock is free, and to bid */
+enum {
+    BID_MS = 250,            /* for the other node to learn that the lock is free, and to bid */
+    FAILED_OFFER_MS = 60000, /* between the offers of a failed node, since the other one may be no better */
+};
 
 /* This is shortly after corosync has lost its token, and well before the next view. */
 static int64_t yield_time(const struct node *node)
@@ -70,14 +74,21 @@ static void yield_release(struct node *node, int64_t until)
     quorum_view(node);
 }
 
-static bool yield_is_stranded(struct node *node)
+static bool yield_is_cut_off(struct node *node)
 {
-    uint32_t other;
+    return node->n_names == 2 && node->machines == 1 && serve_alone_member(node) == 0 &&
+           !node_left_cleanly(node, node->names[node->names[0].id == node->self].id);
+}
 
-    if (node->n_names != 2 || node->machines != 1 || serve_alone_member(node) != 0)
-        return false;
-    other = node->names[node->names[0].id == node->self].id;
-    return modes_in_standby(node, node->self) && !node_left_cleanly(node, other);
+void yield_if_failed(struct node *node, bool (*has_failed)(const struct node *))
+{
+    struct yield *yield = &node->quorum->yield;
+
+    if (node->now < yield->failed_after || !node->quorum->lock.owned || yield->state == YIELD_RELEASED ||
+        !yield_is_cut_off(node) || node_fencing_enabled(node) || !has_failed(node))
+        return;
+    yield->failed_after = node->now + FAILED_OFFER_MS;
+    yield_release(node, 0);
 }
 
 /* The delay lets the command that has set the standby finish. */
@@ -85,7 +96,7 @@ static void yield_in_standby(struct node *node, bool (*is_idle)(const struct nod
 {
     struct yield *yield = &node->quorum->yield;
 
-    if (!yield_is_stranded(node) || !is_idle(node)) {
+    if (!yield_is_cut_off(node) || !modes_in_standby(node, node->self) || !is_idle(node)) {
         yield->standby_due = 0;
     } else if (yield->standby_due == 0) {
         yield->standby_due = node->now + node->notice_ms;

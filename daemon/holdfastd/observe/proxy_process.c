@@ -1,0 +1,69 @@
+/* proxy_process.c - see proxy_process.h. */
+#include "daemon/holdfastd/observe/proxy_process.h"
+
+#include <errno.h>
+#include <signal.h>
+#include <string.h>
+
+#include "lib/file.h"
+
+enum { FILE_MAX = 64 * 1024 };
+
+/* Returns "" if the file cannot be read.  The caller frees the result. */
+static char *read_proc(long pid, const char *name)
+{
+    HF_CLEANUP(hf_freep) char *path = hf_asprintf("/proc/%ld/task/%ld/%s", pid, pid, name);
+    HF_CLEANUP(hf_buf_free) struct hf_buf text = {0};
+
+    return hf_strdup(hf_read_file(path, FILE_MAX, &text) == 0 ? hf_buf_text(&text) : "");
+}
+
+/* The letter that ps(1) shows, or 0 if there is no such process. */
+static char state_of(long pid)
+{
+    HF_CLEANUP(hf_freep) char *stat = read_proc(pid, "stat");
+    const char *name_end = strrchr(stat, ')');
+
+    if (name_end == NULL || name_end[1] == '\0')
+        return '\0';
+    return name_end[2];
+}
+
+static long newest_child(long pid)
+{
+    HF_CLEANUP(hf_freep) char *children = read_proc(pid, "children");
+    char *rest = children;
+    long newest = 0;
+
+    for (long child; (child = strtol(rest, &rest, 10)) > 0;)
+        newest = child;
+    return newest;
+}
+
+/* Some kernels do not name the function in which a process sleeps.  HAProxy's own watchdog ends a worker that
+ * loops. */
+static bool is_stuck(long pid)
+{
+    HF_CLEANUP(hf_freep) char *function = read_proc(pid, "wchan");
+    char state = state_of(pid);
+
+    if (state != 'S')
+        return state == 'T' || state == 't' || state == 'D';
+    return strlen(function) > 1 && strstr(function, "poll") == NULL && strstr(function, "select") == NULL;
+}
+
+int proxy_process_group(const char *pid_file)
+{
+    HF_CLEANUP(hf_buf_free) struct hf_buf text = {0};
+    long group = hf_read_file(pid_file, FILE_MAX, &text) == 0 ? strtol(hf_buf_text(&text), NULL, 10) : 0;
+
+    return group > 1 && group <= INT32_MAX ? (int)group : 0;
+}
+
+/* The leader stays a zombie while the agent runner hangs. */
+enum node_proxy_state proxy_process_state(int group, bool look_for_hang)
+{
+    if ((kill(-group, 0) != 0 && errno == ESRCH) || state_of(group) == 'Z')
+        return PROXY_GONE;
+    return look_for_hang && is_stuck(newest_child(group)) ? PROXY_STUCK : PROXY_RUNS;
+}

@@ -1,0 +1,13 @@
+/* proxy_process.h - looks at the processes of a proxy that an agent of Holdfast has started. */
+#ifndef HF_HOLDFASTD_OBSERVE_PROXY_PROCESS_H
+#define HF_HOLDFASTD_OBSERVE_PROXY_PROCESS_H
+
+#include "daemon/node/node.h"
+
+/* Returns the process group in the agent's pid file, or 0. */
+int proxy_process_group(const char *pid_file);
+/* Returns PROXY_GONE or PROXY_RUNS.  With look_for_hang, returns PROXY_STUCK if the newest worker is neither
+ * running nor waiting for clients. */
+enum node_proxy_state proxy_process_state(int group, bool look_for_hang);
+
+#endif

@@ -1,0 +1,216 @@
+/* proxy_watch.c - see proxy_watch.h. */
+#include "daemon/holdfastd/observe/proxy_watch.h"
+
+#include <glob.h>
+#include <string.h>
+
+#include "daemon/holdfastd/observe/proxy_process.h"
+#include "daemon/holdfastd/timer.h"
+#include "lib/clock.h"
+#include "lib/worker.h"
+#include "proto/haproxy/client.h"
+
+/* The agent's name and the resource's id follow; see agents/agent.sh. */
+#define STATE_DIRECTORY "/run/resource-agents/holdfast-"
+
+enum {
+    INTERVAL_MS = 500,
+    ANSWER_MS = 1000,
+    INCONCLUSIVE_MS = 3500,
+    BYTES_PER_SECOND = 128 * 1024, /* about 400 servers; a larger HAProxy is asked less often */
+};
+
+/* The looks own their resource names. */
+struct looks {
+    struct node_proxy *at;
+    size_t count, capacity;
+};
+
+/* The thread's results of one round. */
+struct round {
+    struct hf_job head;
+    bool asks; /* HAProxy is asked for its servers; otherwise only the processes are examined */
+    struct looks looks;
+    struct backend_facts facts;
+    size_t bytes;
+    bool is_incomplete;
+};
+
+struct proxy_watch {
+    qb_loop_t *loop;
+    void (*step)(void *context, struct node_event *event);
+    void *context;
+    struct timer *timer;
+    struct hf_worker *worker; /* NULL until the first round */
+    bool is_needed, is_busy;
+    struct looks reported;
+    struct backend_facts facts;
+    int64_t ask_at, conclusive_at; /* ms */
+};
+
+static void looks_clear(struct looks *looks)
+{
+    for (size_t i = 0; i < looks->count; i++)
+        free((char *)looks->at[i].resource);
+    free(looks->at);
+    *looks = (struct looks){0};
+}
+
+static const struct node_proxy *looks_find(const struct looks *looks, const char *resource)
+{
+    for (size_t i = 0; i < looks->count; i++)
+        if (strcmp(looks->at[i].resource, resource) == 0)
+            return &looks->at[i];
+    return NULL;
+}
+
+/* --- in the thread --- */
+
+static void round_ask_haproxy(struct round *round, struct node_proxy *look)
+{
+    HF_CLEANUP(hf_buf_free) struct hf_buf stat = {0};
+
+    if (!haproxy_ask(look->resource, ANSWER_MS, &stat)) {
+        round->is_incomplete = true;
+        look->state = proxy_process_state(look->group, true);
+        return;
+    }
+    look->state = PROXY_ANSWERS;
+    backend_facts_add_haproxy(&round->facts, look->resource, stat.data);
+    look->has_server = haproxy_count_empty(stat.data, &look->failed, &look->doubtful) > 0;
+    round->bytes += stat.length;
+}
+
+static void round_look(struct round *round, const char *pid_file)
+{
+    const char *agent = pid_file + strlen(STATE_DIRECTORY), *id = strchr(agent, '-') + 1;
+    bool is_haproxy = strncmp(agent, "haproxy-", strlen("haproxy-")) == 0;
+    struct node_proxy look = {.group = proxy_process_group(pid_file)};
+
+    if (look.group == 0)
+        return;
+    look.resource = hf_strndup(id, strcspn(id, "/"));
+    if (is_haproxy && round->asks)
+        round_ask_haproxy(round, &look);
+    else
+        look.state = proxy_process_state(look.group, false);
+    if (is_haproxy && !round->asks && look.state == PROXY_RUNS)
+        look.state = PROXY_UNSEEN;
+    hf_grow(&round->looks.at, &round->looks.capacity, round->looks.count + 1, sizeof(look));
+    round->looks.at[round->looks.count++] = look;
+}
+
+static void round_run(void *context, struct hf_job *head)
+{
+    glob_t found = {0};
+
+    glob(STATE_DIRECTORY "{haproxy,nginx}-*/pid", GLOB_BRACE, NULL, &found);
+    for (size_t i = 0; i < found.gl_pathc; i++)
+        round_look((struct round *)head, found.gl_pathv[i]);
+    globfree(&found);
+}
+
+/* --- on the loop --- */
+
+static void proxy_watch_report(struct proxy_watch *watch, struct node_proxy *look)
+{
+    const struct node_proxy *last = looks_find(&watch->reported, look->resource);
+
+    if (look->state == PROXY_UNSEEN && last != NULL) { /* it was not asked in this round */
+        look->state = last->state;
+        look->has_server = last->has_server;
+        look->failed = last->failed;
+        look->doubtful = last->doubtful;
+    }
+    if (last == NULL || last->state != look->state || last->group != look->group ||
+        last->has_server != look->has_server || last->failed != look->failed ||
+        last->doubtful != look->doubtful)
+        watch->step(watch->context, &(struct node_event){.type = NODE_PROXY, .proxy = look});
+}
+
+/* After a reload, HAProxy calls every server up until its first check.  That must not look like a recovery.
+ */
+static void proxy_watch_take_facts(struct proxy_watch *watch, struct round *round, int64_t now)
+{
+    watch->ask_at = now + (int64_t)(round->bytes / BYTES_PER_SECOND) * 1000;
+    if (!round->is_incomplete && !round->facts.checking)
+        watch->conclusive_at = now;
+    else if (now < watch->conclusive_at + INCONCLUSIVE_MS)
+        return;
+    backend_facts_clear(&watch->facts);
+    watch->facts = round->facts;
+    round->facts = (struct backend_facts){0};
+}
+
+static void round_done(void *context, struct hf_job *head)
+{
+    struct proxy_watch *watch = context;
+    struct round *round = (struct round *)head;
+    int64_t now = hf_boottime_ms();
+
+    watch->is_busy = false;
+    if (watch->is_needed || round->looks.count > 0)
+        timer_set(watch->timer, now + INTERVAL_MS);
+    if (round->asks || round->looks.count == 0)
+        proxy_watch_take_facts(watch, round, now);
+    for (size_t i = 0; i < round->looks.count; i++)
+        proxy_watch_report(watch, &round->looks.at[i]);
+    looks_clear(&watch->reported);
+    watch->reported = round->looks;
+    round->looks = (struct looks){0};
+}
+
+static void round_free(struct hf_job *head)
+{
+    struct round *round = (struct round *)head;
+
+    looks_clear(&round->looks);
+    backend_facts_clear(&round->facts);
+    free(round);
+}
+
+static void proxy_watch_on_timer(void *data)
+{
+    static const struct hf_worker_hooks hooks = {.run = round_run, .done = round_done, .free = round_free};
+    struct proxy_watch *watch = data;
+    struct round *round = hf_calloc(1, sizeof(*round));
+
+    if (watch->worker == NULL)
+        watch->worker = hf_worker_start(watch->loop, QB_LOOP_MED, &hooks, watch);
+    round->asks = hf_boottime_ms() >= watch->ask_at;
+    watch->is_busy = true;
+    hf_worker_add(watch->worker, &round->head);
+}
+
+void proxy_watch_configure(struct proxy_watch *watch, bool is_needed)
+{
+    watch->is_needed = is_needed;
+    for (size_t i = 0; i < watch->reported.count; i++)
+        watch->reported.at[i].group = 0;
+    if (is_needed && !watch->is_busy)
+        timer_set(watch->timer, hf_boottime_ms());
+}
+
+const struct backend_facts *proxy_watch_facts(const struct proxy_watch *watch)
+{
+    return &watch->facts;
+}
+
+struct proxy_watch *proxy_watch_new(qb_loop_t *loop, void (*step)(void *context, struct node_event *event),
+                                    void *context)
+{
+    struct proxy_watch *watch = hf_calloc(1, sizeof(*watch));
+
+    *watch = (struct proxy_watch){.loop = loop, .step = step, .context = context};
+    watch->timer = timer_new(loop, QB_LOOP_MED, proxy_watch_on_timer, watch);
+    return watch;
+}
+
+void proxy_watch_free(struct proxy_watch *watch)
+{
+    timer_free(watch->timer);
+    hf_worker_stop(watch->worker, false);
+    looks_clear(&watch->reported);
+    backend_facts_clear(&watch->facts);
+    free(watch);
+}

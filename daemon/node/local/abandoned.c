@@ -1,0 +1,197 @@
+/* abandoned.c - lets a failed service move behind its closed gate, if this node cannot stop it.
+ *
+ * A stop needs the agent runner, systemd and a process that can exit.  If one of them is sick, clients would
+ * wait for a stop that changes nothing for them.  An instance whose gate has been verified is therefore
+ * recorded as stopped.  That releases its lock and closes the gate, as if the node had been cut off.  The
+ * node keeps trying to stop the instance, and reports it until then. */
+#include "daemon/cib/shared_storage.h"
+#include "daemon/node/local/private.h"
+#include "daemon/sched/history.h"
+
+enum { GRACE_MS = 1500, RETRY_MS = 10000, NO_RUNNER_MS = 3000, LOOK_MS = 1000 };
+
+struct abandoned {
+    struct abandoned *next;
+    struct operation *stop;
+    bool is_given_up;  /* otherwise, the first stop is still within its grace time */
+    bool is_ordered;   /* by the coordinator, so the runner has it or has refused it */
+    bool is_recording; /* the next result is this file's own */
+    int64_t due;       /* ms */
+};
+
+static struct abandoned **abandoned_find(const struct node *node, const char *resource)
+{
+    struct abandoned **link = &node->local->abandoned;
+
+    while (*link != NULL && strcmp((*link)->stop->resource, resource) != 0)
+        link = &(*link)->next;
+    return link;
+}
+
+static void abandoned_report(struct node *node, const char *resource, const char *text)
+{
+    HF_CLEANUP(hf_freep) char *name = hf_asprintf(NODE_UNSTOPPED_TROUBLE "%s", resource);
+
+    problems_take(node, name, text);
+}
+
+static void abandoned_remove(struct abandoned **link)
+{
+    struct abandoned *entry = *link;
+
+    *link = entry->next;
+    operation_free(entry->stop);
+    free(entry);
+}
+
+static void abandoned_end(struct node *node, struct abandoned **link)
+{
+    if ((*link)->is_given_up)
+        abandoned_report(node, (*link)->stop->resource, NULL);
+    abandoned_remove(link);
+}
+
+static bool abandoned_may_be(const struct node *node, const char *resource)
+{
+    return xmlHashLookup(node->local->executor.gate_marks, BAD_CAST resource) != NULL &&
+           shared_storage_of(cib_document_configuration(cib_replica_document(node->replica)), resource) ==
+               NULL &&
+           !failed_stops_are_left_to_operator(node, resource) && evictions_may_move(node, resource, true);
+}
+
+static void abandoned_add(struct node *node, const struct operation *stop, bool is_ordered)
+{
+    struct abandoned *entry = hf_calloc(1, sizeof(*entry));
+
+    *entry = (struct abandoned){.next = node->local->abandoned,
+                                .stop = operation_dup(stop),
+                                .is_ordered = is_ordered,
+                                .due = node->now + (is_ordered ? GRACE_MS : 0)};
+    node->local->abandoned = entry;
+}
+
+void abandoned_note_action(struct node *node, const struct operation *action)
+{
+    struct abandoned **link = abandoned_find(node, action->resource);
+    bool is_stop = strcmp(action->task, "stop") == 0, was_given_up = *link != NULL && (*link)->is_given_up;
+
+    if (*link != NULL && (is_stop || leases_is_gain(action)))
+        abandoned_end(node, link);
+    if (is_stop &&
+        (was_given_up || (abandoned_may_be(node, action->resource) &&
+                          !history_shows_serving(executor_history_of(node, action->resource), false))))
+        abandoned_add(node, action, true);
+}
+
+/* Without a working runner, no monitor reports the failure, and the coordinator may be waiting for probes. */
+static void abandoned_look_at(void *payload, void *data, const xmlChar *name)
+{
+    struct node *node = data;
+    const char *resource = (const char *)name;
+    const struct operation *start = started_with(node, resource);
+    HF_CLEANUP(hf_freep) char *key = NULL;
+    struct operation stop;
+
+    if (start == NULL || *abandoned_find(node, resource) != NULL ||
+        !(units_is_down(node, resource) || checks_fails(node, resource)) || !abandoned_may_be(node, resource))
+        return;
+    stop = *start;
+    stop.task = "stop";
+    key = node_key_make(0, 0, RUNNER_OCF_OK, node->config.uuid);
+    stop.transition_key = key;
+    stop.target_rc = RUNNER_OCF_OK;
+    stop.timeout_ms = RETRY_MS;
+    abandoned_add(node, &stop, false);
+    vip_leave(node, resource);
+}
+
+static int64_t abandoned_next_look(const struct node *node)
+{
+    int64_t first = node->local->deferred.runner_lost_at + NO_RUNNER_MS;
+
+    if ((executor_is_attached(node) && !observations_runner_hangs(node)) || !executor_is_known(node) ||
+        xmlHashSize(node->local->executor.gate_marks) <= 0)
+        return INT64_MAX;
+    return first > node->local->abandoned_look_at ? first : node->local->abandoned_look_at;
+}
+
+static void abandoned_give_up(struct node *node, struct abandoned *entry)
+{
+    HF_CLEANUP(hf_freep)
+    char *text =
+        hf_asprintf("%s has failed and could not be stopped yet; its service gate is closed, so that it "
+                    "can run on another node\nhint: look at the service and at systemd on that node",
+                    entry->stop->resource);
+
+    entry->is_given_up = true;
+    abandoned_report(node, entry->stop->resource, text);
+    evictions_evict(node, entry->stop);
+    leases_abandon(node, entry->stop->resource);
+}
+
+void abandoned_note_result(struct node *node, const struct operation_result *result)
+{
+    struct abandoned **link = abandoned_find(node, result->op.resource), *entry = *link;
+
+    if (entry == NULL || entry->is_recording || strcmp(result->op.task, "stop") != 0)
+        return;
+    if (result->status == RUNNER_DONE && result->rc == RUNNER_OCF_OK) {
+        abandoned_end(node, link);
+        return;
+    }
+    if (!entry->is_given_up)
+        abandoned_give_up(node, entry);
+    entry->due = node->now + RETRY_MS;
+}
+
+void abandoned_amend(const struct node *node, struct operation_result *result)
+{
+    const struct abandoned *entry = *abandoned_find(node, result->op.resource);
+
+    if (entry == NULL || !entry->is_given_up || strcmp(result->op.task, "stop") != 0)
+        return;
+    result->status = RUNNER_DONE;
+    result->rc = RUNNER_OCF_OK;
+    operation_set(&result->reason, "the service gate is closed, and the node repeats the stop");
+}
+
+void abandoned_tick(struct node *node)
+{
+    if (abandoned_next_look(node) <= node->now) {
+        node->local->abandoned_look_at = node->now + LOOK_MS;
+        xmlHashScan(node->local->executor.gate_marks, abandoned_look_at, node);
+    }
+    for (struct abandoned *entry = node->local->abandoned; entry != NULL; entry = entry->next) {
+        if (entry->due > node->now)
+            continue;
+        entry->due = INT64_MAX;
+        if (!entry->is_given_up) {
+            abandoned_give_up(node, entry);
+            entry->is_recording = true;
+            executor_fail(node, entry->stop, "");
+            entry->is_recording = false;
+            entry->due = entry->is_ordered && executor_is_attached(node) ? INT64_MAX : node->now + RETRY_MS;
+        } else if (executor_is_attached(node)) {
+            entry->stop->no_record = true;
+            executor_run(node, entry->stop);
+        } else {
+            entry->due = node->now + RETRY_MS;
+        }
+    }
+}
+
+int64_t abandoned_deadline(const struct node *node)
+{
+    int64_t deadline = abandoned_next_look(node);
+
+    for (const struct abandoned *entry = node->local->abandoned; entry != NULL; entry = entry->next)
+        if (entry->due < deadline)
+            deadline = entry->due;
+    return deadline;
+}
+
+void abandoned_free(struct node *node)
+{
+    while (node->local->abandoned != NULL)
+        abandoned_remove(&node->local->abandoned);
+}

@@ -1,0 +1,378 @@
+/* conditions.c - publishes whether the proxies and the checked resources on this node can serve clients.
+ *
+ * A monitor runs every few seconds, and a failure of it leads to a restart.  That is too slow for a proxy
+ * that has died or hangs, and useless for one that has lost its servers.  The shell therefore looks at the
+ * proxies twice a second (NODE_PROXY), and checks.c has the verdicts of protocol checks.  Both become the
+ * attribute HISTORY_CONDITION, with which the scheduler takes a VIP to a node that does better.
+ *
+ * When all nodes lose the same servers, each notices at a different time.  A node therefore reports its doubt
+ * at the first failed check, but calls a backend empty only when the others must have noticed too. */
+#include "daemon/cib/colocated.h"
+#include "daemon/cib/query.h"
+#include "daemon/node/base/modes.h"
+#include "daemon/node/local/private.h"
+#include "daemon/sched/history.h"
+#include "proto/systemd/unit.h"
+
+enum {
+    STUCK_MS = 1500,    /* after the first query that has timed out */
+    KILL_HUNG_MS = 300, /* how long a stop waits before it kills */
+    KILL_FAILING_MS = 5000,
+    DOUBT_MS = 1500,     /* the other nodes share a doubt within this time, if they have the same cause */
+    FAILED_MS = 500,     /* one more look, for checks with a longer interval */
+    RELAPSE_MS = 600000, /* a second outage within this time is a relapse */
+    ORPHANED_MS = 4000,  /* for the coordinator to move a VIP away from a proxy that is down */
+    STEADY_MS = 60000,   /* after which a resource must be up for this long to attract a VIP */
+    TRIAL_MS = 3000,     /* or for this long, if the VIP's node does not serve */
+};
+
+struct watched {
+    struct watched *next;
+    char *resource;
+    bool is_proxy;              /* ocf:holdfast:haproxy or nginx */
+    bool has_backends;          /* HAProxy */
+    struct node_proxy look;     /* the last one, without its resource */
+    int64_t stuck_at, empty_at; /* ms: when the look becomes conclusive */
+    int64_t doubt_until;        /* ms: the doubt about backends that were empty lasts until then */
+    int64_t leave_at;           /* ms: it is down, and its VIPs should have left by then; or 0 */
+    bool is_hung;               /* that has been recorded as a failure */
+    struct condition condition;
+    bool is_ill, has_failed; /* the latter: since the last look */
+    int64_t trusted_at;      /* ms: when its trial after a relapse ends */
+    int64_t ill_at,
+        steady_at; /* ms: when it was last down or had an empty backend, or 0; the end of a relapse */
+    bool is_dirty; /* an update is on its way, so the CIB does not show what was last published */
+};
+
+struct conditions {
+    struct watched *list;
+    struct cib_digest configuration, own_state;
+    int64_t look_at;
+};
+
+struct conditions *conditions_new(void)
+{
+    return hf_calloc(1, sizeof(struct conditions));
+}
+
+static void conditions_free_list(struct watched *list)
+{
+    for (struct watched *next; list != NULL; list = next) {
+        next = list->next;
+        free(list->resource);
+        free(list);
+    }
+}
+
+void conditions_free(struct conditions *conditions)
+{
+    conditions_free_list(conditions->list);
+    free(conditions);
+}
+
+static struct watched **conditions_find(struct watched **link, const char *resource)
+{
+    while (*link != NULL && strcmp((*link)->resource, resource) != 0)
+        link = &(*link)->next;
+    return link;
+}
+
+static void conditions_look_by(struct node *node, int64_t time)
+{
+    if (time > node->now && time < node->local->conditions->look_at)
+        node->local->conditions->look_at = time;
+}
+
+void conditions_stir(struct node *node)
+{
+    node->local->conditions->look_at = 0;
+}
+
+bool conditions_is_running(const struct node *node, const char *resource)
+{
+    return history_shown_state(history_last(executor_history_of(node, resource))) == OPERATION_RUNNING &&
+           started_keeps_role(node, resource) &&
+           !modes_is_unmanaged(node, cib_document_find(cib_replica_document(node->replica), resource));
+}
+
+bool conditions_fail_vip(const struct node *node, struct colocated *sets, const char *vip)
+{
+    for (const struct watched *each = node->local->conditions->list; each != NULL; each = each->next)
+        if ((each->condition.state == CONDITION_DOWN ||
+             (each->condition.empty > 0 && !each->look.has_server)) &&
+            evictions_is_cloned(node, each->resource) && colocated_with(sets, each->resource, vip))
+            return true;
+    return false;
+}
+
+void conditions_note_failure(struct node *node, const char *resource)
+{
+    struct watched *watched = *conditions_find(&node->local->conditions->list, resource);
+
+    if (watched != NULL)
+        watched->has_failed = true;
+    conditions_stir(node);
+}
+
+/* --- the configuration --- */
+
+static bool conditions_has_agent(const xmlNode *primitive, const char *type)
+{
+    const xmlNode *agent = cib_template(primitive) != NULL ? cib_template(primitive) : primitive;
+
+    return strcmp(hf_xml_get_or(agent, "provider", ""), "holdfast") == 0 &&
+           strcmp(hf_xml_get_or(agent, "type", ""), type) == 0;
+}
+
+/* Moves the entries of the configured resources from *old to the list, and creates the missing ones. */
+static void conditions_collect(struct node *node, const xmlNode *parent, struct watched **old)
+{
+    HF_XML_EACH_ANY (child, parent) {
+        const char *id = hf_xml_get_or(child, "id", "");
+        bool is_haproxy = conditions_has_agent(child, "haproxy");
+        bool is_proxy = is_haproxy || conditions_has_agent(child, "nginx");
+        struct watched **link, *watched;
+
+        if (hf_xml_is(child, "group") || (hf_xml_is(child, "clone") && !cib_is_promotable(child)))
+            conditions_collect(node, child, old);
+        if (!hf_xml_is(child, "primitive") || (!checks_configure(node, child) && !is_proxy))
+            continue;
+        link = conditions_find(old, id);
+        watched =
+            *link != NULL ? *link : hf_memdup(&(struct watched){.resource = hf_strdup(id)}, sizeof(*watched));
+        *link = watched->next;
+        watched->is_proxy = is_proxy;
+        watched->has_backends = is_haproxy;
+        watched->next = node->local->conditions->list;
+        node->local->conditions->list = watched;
+    }
+}
+
+static void conditions_refresh(struct node *node)
+{
+    struct conditions *conditions = node->local->conditions;
+    struct cib_digest digest = cib_document_configuration_digest(cib_replica_document(node->replica));
+    struct watched *old;
+
+    if (cib_digest_equal(digest, conditions->configuration))
+        return;
+    conditions->configuration = digest;
+    conditions_stir(node);
+    old = HF_STEAL(conditions->list);
+    conditions_collect(node, cib_section(node_cib(node), "resources"), &old);
+    conditions_free_list(old);
+    checks_drop_unconfigured(node);
+}
+
+/* --- proxies --- */
+
+/* The coordinator may be unable to hear this node or to reach it, or may be waiting for a dead runner. */
+static void conditions_await_move(struct node *node, struct watched *watched, enum node_proxy_state state)
+{
+    if (state != PROXY_GONE && state != PROXY_STUCK)
+        watched->leave_at = 0;
+    else if (watched->leave_at == 0)
+        watched->leave_at = node->now + ORPHANED_MS + (state == PROXY_STUCK ? STUCK_MS : 0);
+}
+
+static int64_t conditions_next_leave(const struct node *node)
+{
+    int64_t next = INT64_MAX;
+
+    for (const struct watched *watched = node->local->conditions->list; watched != NULL;
+         watched = watched->next)
+        if (watched->leave_at != 0 && watched->leave_at < next)
+            next = watched->leave_at;
+    return next;
+}
+
+static void conditions_release_vips(struct node *node)
+{
+    for (struct watched *watched = node->local->conditions->list; watched != NULL; watched = watched->next) {
+        if (watched->leave_at == 0 || watched->leave_at > node->now)
+            continue;
+        watched->leave_at = INT64_MAX;
+        if ((node_misses_others(node) || !executor_is_attached(node)) &&
+            !modes_is_unmanaged(node,
+                                cib_document_find(cib_replica_document(node->replica), watched->resource)))
+            vip_leave(node, watched->resource);
+    }
+}
+
+void conditions_take_proxy(struct node *node, const struct node_proxy *look)
+{
+    struct watched *watched;
+
+    conditions_refresh(node);
+    watched = *conditions_find(&node->local->conditions->list, look->resource);
+    if (watched == NULL)
+        return;
+    if (look->state == PROXY_STUCK && watched->look.state != PROXY_STUCK)
+        watched->stuck_at = node->now + STUCK_MS;
+    if (look->doubtful > watched->look.doubtful)
+        watched->empty_at = node->now + DOUBT_MS;
+    if (look->failed > watched->look.failed && watched->empty_at < node->now + FAILED_MS)
+        watched->empty_at = node->now + FAILED_MS;
+    if (look->doubtful < watched->look.doubtful && watched->ill_at != 0)
+        watched->doubt_until = node->now + DOUBT_MS;
+    conditions_await_move(node, watched, look->state);
+    watched->look = *look;
+    watched->look.resource = NULL;
+    conditions_stir(node);
+}
+
+static struct condition conditions_of_backends(struct node *node, const struct watched *watched)
+{
+    const struct node_proxy *look = &watched->look;
+    struct condition before = watched->condition, now = {CONDITION_UP, look->failed, look->doubtful, false};
+
+    if (node->now < watched->empty_at && before.empty < now.empty)
+        now.empty = before.empty;
+    if (node->now < watched->doubt_until && before.doubtful > now.doubtful)
+        now.doubtful = before.doubtful;
+    conditions_look_by(node, watched->empty_at);
+    conditions_look_by(node, watched->doubt_until);
+    return now;
+}
+
+static struct condition conditions_of_proxy(struct node *node, struct watched *watched)
+{
+    enum node_proxy_state state = watched->look.state;
+    bool is_running = conditions_is_running(node, watched->resource);
+
+    /* A look during a stop or start does not describe the next instance. */
+    if (!is_running && (state == PROXY_GONE || state == PROXY_STUCK))
+        watched->look = (struct node_proxy){.state = PROXY_UNSEEN};
+    if (!is_running || state == PROXY_UNSEEN)
+        return (struct condition){.doubtful = watched->has_backends ? CONDITION_ALL : 0};
+    if (state == PROXY_GONE || (state == PROXY_STUCK && node->now >= watched->stuck_at))
+        return (struct condition){.state = CONDITION_DOWN};
+    if (state == PROXY_ANSWERS)
+        return conditions_of_backends(node, watched);
+    conditions_look_by(node, watched->stuck_at);
+    return (struct condition){state == PROXY_STUCK ? CONDITION_UNPROVEN : CONDITION_UNKNOWN,
+                              watched->condition.empty, watched->condition.empty, false};
+}
+
+/* --- the attribute --- */
+
+/* A resource that keeps failing must not call its VIP back after each restart. */
+static void conditions_count_outage(struct node *node, struct watched *watched, struct condition *now)
+{
+    bool is_running = conditions_is_running(node, watched->resource);
+    bool is_ill = now->state == CONDITION_DOWN || now->empty > 0 || watched->has_failed ||
+                  (watched->is_ill && !is_running);
+    bool relapses =
+        is_ill && !watched->is_ill && watched->ill_at != 0 && node->now < watched->ill_at + RELAPSE_MS;
+
+    if (relapses || (watched->is_ill && watched->condition.has_relapsed))
+        watched->steady_at = node->now + STEADY_MS;
+    if (is_ill || watched->is_ill)
+        watched->ill_at = node->now;
+    watched->is_ill = is_ill;
+    now->has_relapsed = node->now < watched->steady_at;
+    watched->has_failed = false;
+    if (!is_running)
+        watched->trusted_at = INT64_MAX;
+    else if (watched->trusted_at == INT64_MAX)
+        watched->trusted_at = node->now + TRIAL_MS;
+    if (now->has_relapsed && node->now < watched->trusted_at && now->state != CONDITION_DOWN)
+        now->state = CONDITION_UNPROVEN;
+    if (now->has_relapsed && is_running) {
+        conditions_look_by(node, watched->trusted_at);
+        conditions_look_by(node, watched->steady_at);
+    }
+}
+
+/* The monitor of a hung proxy would need several seconds more to come to the same result. */
+static void conditions_announce(struct node *node, struct watched *watched, struct condition now)
+{
+    if (now.empty > watched->condition.empty)
+        node_log(node, LOG_WARNING, "%s: %d of its backends have no working server", watched->resource,
+                 now.empty);
+    watched->is_hung = watched->is_hung && now.state != CONDITION_UP;
+    if (now.state != CONDITION_DOWN || watched->condition.state == CONDITION_DOWN)
+        return;
+    node_log(node, LOG_WARNING, "%s does not serve clients on this node", watched->resource);
+    watched->is_hung =
+        watched->look.state == PROXY_STUCK &&
+        evictions_fail_monitor(node, watched->resource, "HAProxy does not answer on its stats socket", false);
+    if (!watched->is_hung)
+        node_hurry(node, watched->resource);
+}
+
+static void conditions_look(struct node *node, struct watched *watched, const char *id, struct hf_buf *update)
+{
+    HF_CLEANUP(hf_freep) char *name = hf_asprintf(HISTORY_CONDITION "%s", watched->resource), *text = NULL;
+    const char *shown = cib_document_attribute(cib_replica_document(node->replica), id, name);
+    enum condition_state checked = checks_look(node, watched->resource, condition_parse(shown).state);
+    struct condition now = watched->is_proxy ? conditions_of_proxy(node, watched) : (struct condition){0};
+    bool differs;
+
+    if (watched->is_proxy)
+        conditions_announce(node, watched, now);
+    if (checked > now.state)
+        now.state = checked;
+    conditions_count_outage(node, watched, &now);
+    watched->condition = now;
+    text = condition_text(now);
+    differs = strcmp(text != NULL ? text : "", shown != NULL ? shown : "") != 0;
+    if (differs || watched->is_dirty)
+        cib_status_set_attribute(update, id, name, text);
+    watched->is_dirty = differs;
+}
+
+void conditions_settle(struct node *node)
+{
+    struct conditions *conditions = node->local->conditions;
+    struct hf_buf update = {0};
+    const xmlNode *state;
+    char id[12];
+
+    conditions_release_vips(node);
+    if (!executor_is_known(node)) {
+        conditions->look_at = 0;
+        return;
+    }
+    state = cib_document_node_state(cib_replica_document(node->replica), node_id_text(node->self, id));
+    conditions_refresh(node);
+    if (conditions->list != NULL &&
+        !cib_digest_equal(conditions->own_state, cib_document_element_digest(state)))
+        conditions_stir(node);
+    if (node->now < conditions->look_at && node->now < checks_deadline(node))
+        return;
+    conditions->own_state = cib_document_element_digest(state);
+    conditions->look_at = INT64_MAX;
+    for (struct watched *watched = conditions->list; watched != NULL; watched = watched->next)
+        conditions_look(node, watched, id, &update);
+    checks_write_list(node);
+    CIB_EACH_TRANSIENT (pair, state, HISTORY_CONDITION)
+        if (*conditions_find(&conditions->list, pair.suffix) == NULL)
+            cib_status_set_attribute(&update, id, pair.name, NULL);
+    node_status_update(node, &update, 0);
+}
+
+/* A hung program would ignore its stop until the timeout, and clients would wait for all that time. */
+void conditions_limit_stop(const struct node *node, struct operation *call)
+{
+    const struct watched *watched = *conditions_find(&node->local->conditions->list, call->resource);
+    enum check_verdict failure = checks_failure(node, call->resource);
+    bool is_hung = failure == CHECK_TIMES_OUT || (watched != NULL && watched->is_hung);
+    char text[12];
+
+    if ((!is_hung && failure != CHECK_FAILS) || strcmp(call->task, "stop") != 0 ||
+        operation_param(call, UNIT_KILL_PARAM) != NULL)
+        return;
+    snprintf(text, sizeof(text), "%d", is_hung ? KILL_HUNG_MS : KILL_FAILING_MS);
+    operation_add_param(call, UNIT_KILL_PARAM, text);
+}
+
+int64_t conditions_deadline(const struct node *node)
+{
+    int64_t due = checks_deadline(node), leave_at = conditions_next_leave(node);
+
+    if (!executor_is_known(node))
+        return leave_at;
+    due = leave_at < due ? leave_at : due;
+    return due < node->local->conditions->look_at ? due : node->local->conditions->look_at;
+}

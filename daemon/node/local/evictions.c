@@ -1,0 +1,228 @@
+/* evictions.c - takes a resource that belongs with a VIP off this node, when restarts do not help it.
+ *
+ * By default, a failed monitor leads to a restart in place, however often it fails.  Clients of the VIP would
+ * then wait for ever on a node where the service exits right after each start.  Such a failure therefore
+ * counts like a failed start, with an infinite failcount, which every coordinator understands.  A resource
+ * with migration-threshold keeps the policy that its administrator has chosen. */
+#include "daemon/cib/colocated.h"
+#include "daemon/cib/query.h"
+#include "daemon/node/base/modes.h"
+#include "daemon/node/local/private.h"
+#include "daemon/sched/history.h"
+
+enum {
+    ROAM_S = 60,
+    OUTAGE_S = 10,    /* an older failure on another node says nothing about this outage */
+    RELAPSE_S = 10,   /* an instance that fails so soon after its start has not recovered */
+    LAST_CHANCES = 3, /* restarts on a node that has no replacement, before they are spaced out */
+};
+
+static int64_t evictions_number(const xmlNode *op, const char *name)
+{
+    int64_t value = 0;
+
+    hf_parse_int64(hf_xml_get(op, name), &value);
+    return value;
+}
+
+static char *evictions_count_name(const struct operation *op)
+{
+    return hf_asprintf("fail-count-%s#%s_%" PRIu32, op->resource, op->task, op->interval_ms);
+}
+
+bool evictions_is_cloned(const struct node *node, const char *resource)
+{
+    const xmlNode *element = cib_document_find(cib_replica_document(node->replica), resource);
+
+    while (element != NULL && !hf_xml_is(element, "clone"))
+        element = element->parent;
+    return element != NULL;
+}
+
+static bool evictions_apply(const struct node *node, const char *resource)
+{
+    const xmlNode *primitive = cib_document_find(cib_replica_document(node->replica), resource);
+    HF_CLEANUP(colocated_freep) struct colocated *sets = NULL;
+    bool is_fatal = true;
+    size_t at = 0;
+
+    hf_parse_bool(node_property(node, "start-failure-is-fatal", "true"), &is_fatal);
+    if (!is_fatal || primitive == NULL || cib_meta(primitive, "migration-threshold") != NULL ||
+        cib_is_promotable(primitive->parent) || cib_is_promotable(primitive->parent->parent) ||
+        modes_is_unmanaged(node, primitive))
+        return false;
+    sets = colocated_new(node_cib(node));
+    for (const char *vip; (vip = vip_next_owned(node, &at)) != NULL;)
+        if (colocated_with(sets, resource, vip))
+            return true;
+    return false;
+}
+
+static bool evictions_has_failed_on(const struct node *node, uint32_t member, const char *resource,
+                                    int64_t since)
+{
+    HF_CLEANUP(hf_freep) char *prefix = hf_asprintf("fail-count-%s#", resource);
+    HF_CLEANUP(hf_freep) char *mark = hf_asprintf(HISTORY_UNTRIED "%s", resource);
+    int64_t untried = 0;
+    char id[12];
+    const xmlNode *state =
+        cib_document_node_state(cib_replica_document(node->replica), node_id_text(member, id));
+
+    hf_parse_int64(cib_transient(state, mark), &untried);
+    CIB_EACH_TRANSIENT (pair, state, prefix) {
+        HF_CLEANUP(hf_freep) char *name = hf_asprintf("last-failure-%s#%s", resource, pair.suffix);
+        int64_t time = node->wall;
+
+        hf_parse_int64(cib_transient(state, name), &time);
+        if (strcmp(pair.value, "INFINITY") == 0 && time >= since &&
+            (since == 0 || time > untried + HISTORY_UNTRIED_S))
+            return true;
+    }
+    return false;
+}
+
+/* A node does not count if the resource has failed there for good since this time, in epoch seconds.  With 0,
+ * even a failure that no restart has followed counts. */
+static bool evictions_has_replacement(const struct node *node, const char *resource, int64_t since)
+{
+    for (size_t i = 0; i < node->n_members; i++) {
+        uint32_t member = node->members[i].id;
+
+        if (member != node->self && !modes_in_standby(node, member) && !modes_in_maintenance(node, member) &&
+            !evictions_has_failed_on(node, member, resource, since))
+            return true;
+    }
+    return false;
+}
+
+bool evictions_may_move(const struct node *node, const char *resource, bool may_have_failed)
+{
+    return !evictions_is_cloned(node, resource) && evictions_apply(node, resource) &&
+           evictions_has_replacement(node, resource, may_have_failed ? INT64_MAX : 0);
+}
+
+static bool evictions_has_neighbour(const struct node *node, const char *resource)
+{
+    const xmlNode *histories =
+        hf_xml_child(hf_xml_child(node_cib_state(node, node->self), "lrm"), "lrm_resources");
+    HF_CLEANUP(colocated_freep) struct colocated *sets = colocated_new(node_cib(node));
+
+    HF_XML_EACH (history, histories, "lrm_resource") {
+        const char *id = hf_xml_get_or(history, "id", "");
+
+        if (strcmp(id, resource) != 0 && history_shown_state(history_last(history)) == OPERATION_RUNNING &&
+            colocated_with(sets, id, resource))
+            return true;
+    }
+    return false;
+}
+
+bool evictions_may_roam(const struct node *node, const char *resource)
+{
+    return evictions_has_replacement(node, resource, node->wall - ROAM_S) &&
+           evictions_may_move(node, resource, true) && !evictions_has_neighbour(node, resource);
+}
+
+static bool evictions_has_hit(const struct node *node, struct colocated *sets, const char *vip)
+{
+    CIB_EACH_TRANSIENT (pair, node_cib_state(node, node->self), "fail-count-") {
+        HF_CLEANUP(hf_freep) char *resource = hf_strndup(pair.suffix, strcspn(pair.suffix, "#"));
+
+        if (strcmp(pair.value, "INFINITY") == 0 && colocated_with(sets, resource, vip))
+            return true;
+    }
+    return false;
+}
+
+bool evictions_leave_nothing(const struct node *node)
+{
+    HF_CLEANUP(colocated_freep) struct colocated *sets = NULL;
+    size_t at = 0;
+
+    if (leases_any_active(node, false))
+        return false;
+    for (const char *vip; (vip = vip_next_owned(node, &at)) != NULL;) {
+        sets = sets != NULL ? sets : colocated_new(node_cib(node));
+        if (!evictions_has_hit(node, sets, vip) && !conditions_fail_vip(node, sets, vip))
+            return false;
+    }
+    return sets != NULL;
+}
+
+/* This must precede the operation's result, so that the first plan already moves the resource. */
+void evictions_evict(struct node *node, const struct operation *op)
+{
+    HF_CLEANUP(hf_freep) char *name = evictions_count_name(op);
+    struct hf_buf update = {0};
+    char id[12];
+
+    cib_status_set_attribute(&update, node_id_text(node->self, id), name, "INFINITY");
+    node_status_update(node, &update, 0);
+}
+
+void evictions_note_untried(struct node *node, const char *resource)
+{
+    HF_CLEANUP(hf_freep) char *name = hf_asprintf(HISTORY_UNTRIED "%s", resource);
+    HF_CLEANUP(hf_freep) char *time = hf_asprintf("%" PRId64, node->wall);
+    struct hf_buf update = {0};
+    char id[12];
+
+    cib_status_set_attribute(&update, node_id_text(node->self, id), name, time);
+    node_status_update(node, &update, 0);
+}
+
+void evictions_note(struct node *node, const struct operation_result *result)
+{
+    const struct operation *monitor = &result->op;
+    HF_CLEANUP(hf_freep) char *name = NULL;
+    const xmlNode *start;
+    int64_t failures = 0, started;
+    char id[12];
+
+    if (monitor->interval_ms == 0 || !operation_result_failed(result))
+        return;
+    conditions_note_failure(node, monitor->resource);
+    name = evictions_count_name(monitor);
+    start = history_last(executor_history_of(node, monitor->resource));
+    started = evictions_number(start, "last-rc-change") + evictions_number(start, "exec-time") / 1000;
+    hf_parse_int64(
+        cib_document_attribute(cib_replica_document(node->replica), node_id_text(node->self, id), name),
+        &failures);
+    if (strcmp(hf_xml_get_or(start, "operation", ""), "start") != 0 || node->wall > started + RELAPSE_S ||
+        failures <
+            (evictions_has_replacement(node, monitor->resource, node->wall - OUTAGE_S) ? 1 : LAST_CHANCES) ||
+        !evictions_apply(node, monitor->resource))
+        return;
+    node_log(node, LOG_WARNING, "%s has failed again right after its restart, which counts as a failed start",
+             monitor->resource);
+    evictions_evict(node, monitor);
+}
+
+/* The recurring monitor that belongs to the running instance, or NULL. */
+static const xmlNode *evictions_find_monitor(const xmlNode *history)
+{
+    int64_t since = evictions_number(history_last(history), "call-id");
+
+    HF_XML_EACH (op, history, "lrm_rsc_op")
+        if (evictions_number(op, "interval") > 0 && evictions_number(op, "call-id") > since)
+            return op;
+    return NULL;
+}
+
+bool evictions_fail_monitor(struct node *node, const char *resource, const char *reason, bool evicts)
+{
+    const xmlNode *history = executor_history_of(node, resource), *op = evictions_find_monitor(history);
+    struct operation monitor = {.resource = resource,
+                                .task = hf_xml_get(op, "operation"),
+                                .class = hf_xml_get(history, "class"),
+                                .provider = hf_xml_get_or(history, "provider", ""),
+                                .type = hf_xml_get(history, "type"),
+                                .interval_ms = (uint32_t)evictions_number(op, "interval")};
+
+    if (op == NULL)
+        return false;
+    if (evicts)
+        evictions_evict(node, &monitor);
+    executor_record_failure(node, &monitor, op, reason);
+    return true;
+}
