@@ -78,8 +78,15 @@ check "the ban is lifted" hf n1 --wait=60 resource clear vip-clone
 within 20 "it announces again" announced_by n1 n2 n3
 routed stop n2
 within 20 "status names a node without a routing daemon" status_says 'node n2 is not eligible'
+check "it still serves, as a graceful restart requires" on n2 curl -fsS -m 3 -o /dev/null "http://$vip/"
 routed start n2
 within 60 "it announces again" announced_by n1 n2 n3
+
+story "a proxy loses its servers"
+on n2 nft 'add table inet path; add chain inet path out { type filter hook output priority 0; }; add rule inet path out tcp dport 8080 reject'
+within 15 "its node withdraws the address" announced_by n1 n3
+on n2 nft delete table inet path
+within 30 "and announces it again" announced_by n1 n2 n3
 
 story "a guard fails"
 guard n2 KILL

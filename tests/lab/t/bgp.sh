@@ -67,7 +67,7 @@ check "a move to that node is refused" says 'no BGP session' hf n2 resource move
 routed stop n2
 within 10 "without an eligible node, status names the cause" \
     status_says n1 "node n2 is not eligible: neither BIRD nor FRR's bgpd is running"
-within 10 "and no node has a route" exports_nothing n2
+within 10 "the last owner keeps the address, as a graceful restart requires" owns_vip n2
 check "the verdict is down" exits 2 hf n1 status --nagios
 routed birdc 1 enable '"n1_*"' >/dev/null
 routed plug n1 2

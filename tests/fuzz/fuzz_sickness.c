@@ -1,0 +1,33 @@
+/* fuzz_sickness.c - local checks, their reports, conditions, HAProxy's statistics and known hosts from any
+ * bytes.
+ *
+ * Links: daemon/sched/condition.c libipvs.a libcheckdproto.a libconf.a libholdfast.a -lqb -lxml2 */
+#include <stdint.h>
+#include <stdlib.h>
+
+#include "daemon/checkd/check/local.h"
+#include "daemon/sched/condition.h"
+#include "proto/checkd/watch.h"
+#include "proto/conf/known_hosts.h"
+#include "proto/haproxy/stat.h"
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
+{
+    HF_CLEANUP(hf_freep) char *text = hf_strndup((const char *)data, size);
+    HF_CLEANUP(hf_freep) char *words = hf_strdup(text), *line = hf_strdup(text), *table = hf_strdup(text);
+    struct condition condition = condition_parse(text);
+    struct check_report report;
+    struct check *check = NULL;
+    int failed, doubtful;
+
+    hf_error_free(local_check_parse(words, &check));
+    check_release(check);
+    check_report_parse(line, &report);
+    free(known_hosts_apply(text, "judge.example:7433"));
+    haproxy_count_empty(table, &failed, &doubtful);
+    if (failed > doubtful || condition.empty < 0 || condition.empty > CONDITION_ALL)
+        abort();
+    return 0;
+}

@@ -1,0 +1,118 @@
+#!/bin/bash
+# sick_proxy.sh [all] - a VIP leaves a proxy that is down, whatever the preferences are, and stays if no node does better.
+# With `all', the daemons hang too.
+# shellcheck disable=SC2317 # the functions are called by check and within
+. "$(dirname "$0")/../stories.sh"
+need haproxy nft curl python3
+
+is_served_by() { has_vip "$1" && served; } # NODE
+is_well() { hf n1 status --nagios; }
+status_has() { hf "$1" status --brief | grep -E -- "$2"; } # NODE PATTERN
+moves() { hf n1 history story | grep -c 'moved from'; }
+signal_proxy() { on "$1" pkill "-$2" -f "$serving_haproxy"; } # NODE SIGNAL
+break_proxy() { on "$1" sh -c 'echo "  misspelt keyword" >>/etc/haproxy/shop.cfg' && signal_proxy "$1" KILL; }
+block_servers() { on "$1" nft 'add table inet path; add chain inet path out { type filter hook output priority 0; }
+    add rule inet path out tcp dport 8080 reject with tcp reset'; }
+unblock_servers() { on "$1" nft delete table inet path; }
+is_prompt() { timeout $((2 * ${HOLDFAST_PATIENCE:-1})) lab exec "$1" holdfast status --brief; [ $? != 124 ]; } # NODE
+is_replaced() { on "$1" pgrep -x "$2" | grep -vx "$3"; } # NODE PROGRAM PID
+
+# Repairs both proxies, and returns the VIP to n1.
+start_over() {
+    for node in n1 n2; do on $node sed -i /misspelt/d /etc/haproxy/shop.cfg; done
+    hf n1 --wait=60 resource cleanup >/dev/null
+    within 60 "the cluster is well again" is_well
+    check "the VIP is moved to n1" hf n1 --wait=60 resource move vip n1
+}
+
+story "HAProxy, with stickiness, a preference and an earlier move"
+check "the lab is up" lab up --nodes 2 --arbiter --lease 2000 --token 3000
+on client sh -c 'mkdir /tmp/site && cd /tmp/site && setsid python3 -m http.server 8080 >/dev/null 2>&1 </dev/null &'
+check "it is configured" hf n1 --wait=60 configure haproxy "$vip/24" to 10.77.0.250:8080
+check "with a file" hf n1 --wait=60 haproxy eject haproxy --to /etc/haproxy/shop.cfg
+check "stickiness" hf n1 configure rsc_defaults resource-stickiness=50000
+check "a preference" hf n1 configure location liked vip-clone role=Promoted 5000: n1
+check "a move" hf n1 --wait=60 resource move vip n1
+within 30 "n1 serves" is_served_by n1
+[ "$failed" = 0 ] || finish
+
+story "all nodes lose their servers"
+before=$(moves)
+block_servers n1 && block_servers n2
+within 20 "status reports it" status_has n1 'all backend servers'
+equal "nothing has moved" "$before" "$(moves)"
+
+story "only the owner lacks them"
+unblock_servers n2
+within 10 "n2 serves" is_served_by n2
+within 10 "the timeline names the cause, and no outage" eval "hf n1 history story | grep '(haproxy had no working server on n1)'"
+unblock_servers n1
+start_over
+
+story "the proxy dies, and cannot start again"
+break_proxy n1
+within 5 "n2 serves" is_served_by n2
+
+story "a ban or standby keeps the VIP there"
+check "n2 is banned" hf n1 resource ban vip-clone n2
+within 20 "status names the ban" status_has n1 'cannot move to n2, because .*ban'
+check "n2 goes to standby" hf n1 node standby n2
+check "the ban is lifted" hf n1 resource clear vip-clone
+within 20 "status names the standby" status_has n1 'cannot move to n2, because .*standby'
+check "n2 returns" hf n1 node online n2
+within 20 "n2 serves" is_served_by n2
+[ "${1:-}" = all ] || finish
+
+story "the proxy hangs"
+start_over
+signal_proxy n1 STOP
+within 8 "n2 serves" is_served_by n2
+
+story "the runner hangs, and the proxy dies"
+start_over
+on n1 pkill -STOP -x holdfast-runner
+check "status is prompt" is_prompt n1
+break_proxy n1
+within 8 "n2 serves" is_served_by n2
+on n1 pkill -CONT -x holdfast-runner
+
+story "status is prompt while a daemon hangs"
+start_over
+for daemon in holdfastd holdfast-guard; do
+    on n2 pkill -STOP -x $daemon
+    check "$daemon hangs" is_prompt n2
+    on n2 pkill -CONT -x $daemon
+done
+
+story "the VIP's agent fails on all nodes"
+start_over
+for node in n1 n2; do on $node mount --bind /bin/false /usr/lib/ocf/resource.d/holdfast/VIP; done
+hf n1 resource refresh >/dev/null
+within 20 "status reports it" status_has n1 'vip-clone cannot run'
+check "the guard keeps serving" served
+for node in n1 n2; do on $node umount /usr/lib/ocf/resource.d/holdfast/VIP; done
+
+story "helpers that hang are restarted"
+start_over
+copy=$(on n1 pgrep -x holdfast-copy) tickle=$(on n1 pgrep -x holdfast-tickle)
+check "they are stopped" on n1 kill -STOP "$copy" "$tickle"
+within 30 "holdfast-tickle is replaced" is_replaced n1 holdfast-tickle "$tickle"
+within 30 "holdfast-copy has ended" exits 1 on n1 kill -0 "$copy"
+check "changes still work" hf n1 --wait=60 resource meta vip-clone set priority 1
+
+story "the nodes are cut apart, and the owner then loses its servers"
+start_over
+check "the link is cut" lab cut n1 n2
+within 30 "n1 continues alone" online n1 n1
+block_servers n1
+within 40 "n2 serves" is_served_by n2
+unblock_servers n1
+check "the link is repaired" lab heal
+
+story "corosync hangs, and the proxy dies"
+start_over
+on n1 pkill -STOP -x corosync
+check "status is prompt" is_prompt n1
+break_proxy n1
+within 18 "n2 serves" is_served_by n2
+finish

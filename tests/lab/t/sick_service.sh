@@ -1,0 +1,132 @@
+#!/bin/bash
+# sick_service.sh - a gated service leaves a node where it hangs or cannot be stopped, and is retried in place if it starts nowhere.
+# shellcheck disable=SC2317 # the functions are called by check and within
+. "$(dirname "$0")/../stories.sh"
+. "$top/tests/lab/units.sh"
+need socat curl
+
+is_served_by() { [ "$(served)" = "$1" ]; } # NODE
+has_passed() { on n1 /usr/libexec/holdfast/compat/cibadmin -Q | grep 'condition-shop" value="up'; }
+is_well() { hf n1 status --nagios && status_has 'ready to take over' && has_passed; }
+moves() { hf n1 history story | grep -c 'moved from'; }
+are_served_by() { for port in $ports; do [ "$(on client socat -T1 -u "TCP:$vip:$port,connect-timeout=1" -)" = "$1" ] || return; done; }
+start_over() {
+    hf n1 --wait=60 resource cleanup >/dev/null
+    check "the VIP is moved to n1" hf n1 --wait=60 resource move vip n1
+    within 60 "the cluster is well again" is_well
+}
+slow_generator() { printf '#!/bin/sh\nsleep %s\n' "$2" | on "$1" install -D /dev/stdin /run/systemd/system-generators/slow; } # NODE SECONDS
+
+story "a service with a check"
+units_cluster
+put_unit shop.service <<'UNIT'
+[Service]
+Type=exec
+ExecStartPre=test ! -e /run/broken
+ExecStart=socat TCP-LISTEN:80,fork,reuseaddr EXEC:/usr/local/bin/page
+UNIT
+for node in n1 n2; do
+    on $node install -D /dev/stdin /usr/local/bin/page <<'SCRIPT'
+#!/bin/sh
+while read -r line && [ ${#line} -gt 1 ]; do :; done
+[ ! -e /run/sick ] || exec printf 'HTTP/1.0 500 Sick\r\n\r\n'
+printf 'HTTP/1.0 200 OK\r\n\r\n%s\n' "$(hostname)"
+SCRIPT
+done
+check "a wrong check is refused" says 'unknown check' hf n1 configure service shop with vip check="htp /"
+check "it is configured" hf n1 --wait=60 configure service shop with vip check="http / port 80"
+within 30 "n1 serves" is_served_by n1
+within 30 "the cluster is well" is_well
+[ "$failed" = 0 ] || finish
+
+story "it hangs"
+on n1 systemctl kill --signal=STOP shop
+within 8 "n2 serves" is_served_by n2
+
+story "right afterwards, it cannot start on the new owner"
+within 10 "it passes its check" has_passed
+on n2 sh -c 'touch /run/broken; pkill -KILL -x socat'
+within 6 "n1 serves" is_served_by n1
+on n2 rm /run/broken
+
+story "it hangs after a restart of holdfastd"
+start_over
+check "the daemons restart" on n1 /usr/libexec/holdfast/restart
+within 60 "the cluster is well again" is_well
+on n1 systemctl kill --signal=STOP shop
+within 8 "n2 serves" is_served_by n2
+
+story "it dies, and systemd does not answer"
+start_over
+kill -STOP "$(lab pid n1)"
+on n1 pkill -KILL -x socat
+within 12 "n2 serves" is_served_by n2
+within 10 "status reports the old instance" status_has 'could not be stopped yet'
+kill -CONT "$(lab pid n1)"
+within 40 "the report ends" status_lacks 'could not be stopped yet'
+check "n2 still serves" is_served_by n2
+
+story "it dies while the runner hangs"
+start_over
+on n1 sh -c 'pkill -STOP -x holdfast-runner; pkill -KILL -x socat'
+within 10 "n2 serves" is_served_by n2
+on n1 pkill -CONT -x holdfast-runner
+within 40 "the report ends" status_lacks 'could not be stopped yet'
+
+story "it fails its check everywhere, and the first node recovers"
+start_over
+for node in n1 n2; do on $node touch /run/sick; done
+within 30 "status gives the current reason" status_has 'n2: the check of shop fails.*500'
+on n1 rm /run/sick
+within 90 "n1 serves" is_served_by n1
+on n2 rm /run/sick
+
+story "a recovery does not return it to a preferred node where it has failed"
+start_over
+check "n1 is preferred" hf n1 configure location liked vip-clone role=Promoted 100: n1
+on n1 touch /run/sick
+within 15 "n2 serves" is_served_by n2
+within 10 "it passes its check" has_passed
+on n2 systemctl kill --signal=STOP shop
+within 60 "n2 serves again" is_served_by n2
+before=$(moves)
+sleep 40
+equal "nothing has moved since" "$before" "$(moves)"
+on n1 rm /run/sick
+check "the preference is deleted" hf n1 configure delete liked
+
+story "holdfastd stays away"
+start_over
+on n1 sh -c 'mkdir -p /run/systemd/system/holdfastd.service.d && cd /run/systemd/system/holdfastd.service.d &&
+    printf "[Service]\nRestart=no\n" >once.conf && systemctl daemon-reload && pkill -KILL -x holdfastd'
+within 20 "n2 serves" is_served_by n2
+on n1 systemctl start holdfastd
+within 40 "n1 stops its instance" is_down n1 shop
+check "n2 still serves" is_served_by n2
+
+story "a second service can start nowhere"
+start_over
+printf '[Service]\nExecStartPre=test ! -e /mnt/broken\nExecStart=sleep 1000\n' | put_unit worker.service
+check "it is configured" hf n1 --wait=60 configure service worker with vip gated=false stop-timeout=3s
+before=$(moves)
+on n1 sh -c 'touch /mnt/broken; systemctl kill worker'
+sleep 45
+check "the VIP has moved at most twice" test "$(moves)" -le $((before + 2))
+check "the healthy service is served" served
+on n1 rm /mnt/broken
+within 90 "the second service recovers by itself" status_has 'worker.*Started'
+check "it is stopped" hf n1 --wait=60 resource stop worker
+
+story "slow reloads count against no timeout"
+start_over
+printf '[Service]\nType=exec\nExecStart=socat TCP-LISTEN:%%i,fork,reuseaddr EXEC:hostname\n' | put_unit echo@.service
+ports=$(seq 8081 8085)
+for port in $ports; do
+    check "echo@$port" hf n1 --wait=60 configure service "echo@$port" with vip gated=false start-timeout=4s stop-timeout=4s
+done
+slow_generator n1 5 && slow_generator n2 5
+on n1 sh -c 'systemctl kill echo@8081; sleep 2' # Its restart begins a reload.
+check "n1 goes to standby" hf n1 node standby n1
+within 90 "n2 serves them all" are_served_by n2
+refute "nothing has timed out" eval 'hf n1 history story | grep -i "did not complete"'
+finish

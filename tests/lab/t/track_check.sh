@@ -1,0 +1,42 @@
+#!/bin/bash
+# track_check.sh - a VIP tracks a protocol check, and a check that flaps causes no futile move.
+# shellcheck disable=SC2317 # the functions are called by check and within
+. "$(dirname "$0")/../stories.sh"
+need dnsmasq ping
+
+start_dns() { on "$1" dnsmasq --conf-file=/dev/null --user=root --no-resolv --address=/example.org/192.0.2.1 --pid-file=/run/dns.pid; }
+signal_dns() { on "$1" pkill "-$2" -F /run/dns.pid; } # NODE SIGNAL
+is_well() { hf n1 status --nagios; }
+status_has() { hf n1 status | grep -E -- "$1"; }
+flap() { for _ in 1 2 3; do signal_dns "$1" KILL; sleep 2.5; start_dns "$1"; sleep 1.5; done; }
+loses_nothing() { on client ping -q -i 0.1 -c 110 "$vip" | grep " 110 received"; }
+
+story "a VIP in front of DNS servers"
+check "the lab is up" lab up --nodes 2 --arbiter --lease 2000 --token 3000
+start_dns n1 && start_dns n2
+check "fencing is off" hf n1 configure property stonith-enabled=false
+check "a wrong check is refused" says "'evry' is not an option" hf n1 configure vip "$vip/24" track_check="dns example.org evry 1s"
+check "so is a command" says 'expected a network check' hf n1 configure vip "$vip/24" track_check="command true"
+check "it is configured" hf n1 --wait=60 configure vip "$vip/24" track_check="dns example.org every 1s timeout 1s"
+within 30 "the cluster is well" is_well
+check "it is moved to n1" hf n1 --wait=60 resource move vip n1
+[ "$failed" = 0 ] || finish
+
+story "the owner's server hangs"
+signal_dns n1 STOP
+within 6 "n2 has the VIP" has_vip n2
+within 20 "status names the check" status_has 'check-1'
+
+story "the check flaps on the owner, and the backup is worse"
+flap n2 &
+flapper=$!
+check "no packet is lost" loses_nothing
+wait $flapper
+
+story "the other server recovers, and the owner's dies"
+signal_dns n1 CONT
+within 30 "the cluster is well" is_well
+check "it is moved to n2" hf n1 --wait=60 resource move vip n2
+signal_dns n2 KILL
+within 4 "n1 has the VIP" has_vip n1
+finish
