@@ -36,6 +36,40 @@ static void attempts_become_rare(void **state)
     recovery_free(recovery);
 }
 
+static const char *next_retry(struct recovery *recovery, const struct sched_barred *both, int64_t second)
+{
+    struct recovery_due due;
+
+    recovery_planned(recovery, both, 2, second * 1000, WALL + second);
+    assert_true(recovery_next(recovery, second * 1000, &due));
+    return due.node;
+}
+
+/* The scheduler may plan the VIP for either node while the service can run on neither. */
+static void a_service_is_retried_where_it_has_failed_least_recently(void **state)
+{
+    static const char *const nodes[] = {"n1", "n2"};
+
+    for (int home = 0; home < 2; home++) {
+        struct recovery *recovery = recovery_new();
+        struct sched_barred both[2];
+
+        for (int i = 0; i < 2; i++)
+            both[i] = (struct sched_barred){.resource = "web",
+                                            .node = nodes[i],
+                                            .idle = true,
+                                            .home = nodes[home],
+                                            .is_untried = true,
+                                            .last = WALL};
+        for (int round = 1; round < 5; round++) {
+            both[round % 2].last = WALL + 20 * round;
+            assert_string_equal(next_retry(recovery, both, 20L * round), nodes[1 - round % 2]);
+            recovery_planned(recovery, NULL, 0, 20000L * round, WALL + 20 * round);
+        }
+        recovery_free(recovery);
+    }
+}
+
 /* The stop after a failed start takes longer than the delay of the retry. */
 static void a_failure_is_visible_before_it_is_cleared(void **state)
 {
@@ -216,6 +250,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(attempts_become_rare),
+        cmocka_unit_test(a_service_is_retried_where_it_has_failed_least_recently),
         cmocka_unit_test(a_failure_is_visible_before_it_is_cleared),
         cmocka_unit_test(a_change_may_be_the_cure),
         cmocka_unit_test(an_attempt_has_an_end),

@@ -27,7 +27,9 @@ enum attempt {
 /* What the current plan says about a service that follows a VIP. */
 struct follower {
     char *home;    /* the VIP's node, if the service has failed there */
-    char *untried; /* another node, whose failure is older than this outage; or NULL */
+    char *oldest;  /* the node with the oldest failure */
+    char *untried; /* the same among the nodes that have had no attempt in this outage, or NULL */
+    int64_t oldest_at, untried_at; /* epoch seconds: when those failures happened */
     bool has_neighbours;
 };
 
@@ -65,6 +67,7 @@ struct recovery *recovery_new(void)
 static void follower_clear(struct follower *follower)
 {
     free(follower->home);
+    free(follower->oldest);
     free(follower->untried);
     *follower = (struct follower){0};
 }
@@ -131,18 +134,44 @@ static bool recovery_is_untried(const struct trouble *trouble, const struct sche
            strstr(hf_buf_text(&trouble->visited), word) == NULL;
 }
 
+static void recovery_keep_older(char **node, int64_t *time, const struct sched_barred *barred)
+{
+    if (*node != NULL && *time <= barred->last)
+        return;
+    free(*node);
+    *node = hf_strdup(barred->node);
+    *time = barred->last;
+}
+
 static void recovery_note_follower(struct trouble *trouble, const struct sched_barred *barred, int64_t now)
 {
     struct follower *follower = &trouble->follower;
 
     follower->has_neighbours = barred->has_neighbours;
-    if (follower->home == NULL && strcmp(barred->node, barred->home) == 0) {
+    if (follower->home == NULL && strcmp(barred->node, barred->home) == 0)
         follower->home = hf_strdup(barred->home);
-    } else if (follower->untried == NULL && recovery_is_untried(trouble, barred)) {
-        follower->untried = hf_strdup(barred->node);
-        trouble->due = trouble->tried + SOONEST_MS > now ? trouble->tried + SOONEST_MS : now;
-        trouble->urgent = true;
-    }
+    recovery_keep_older(&follower->oldest, &follower->oldest_at, barred);
+    if (!recovery_is_untried(trouble, barred))
+        return;
+    recovery_keep_older(&follower->untried, &follower->untried_at, barred);
+    trouble->due = trouble->tried + SOONEST_MS > now ? trouble->tried + SOONEST_MS : now;
+    trouble->urgent = true;
+}
+
+static void recovery_begin_outage(struct trouble *trouble, int64_t now, int64_t wall)
+{
+    trouble->began = wall;
+    hf_buf_reset(&trouble->visited);
+    trouble->roamed = now;
+}
+
+/* Only an instance that has worked leaves its node untried, so the previous outage had ended. */
+static void recovery_note_relapse(struct recovery *recovery, const struct sched_barred *barred, int64_t now)
+{
+    struct trouble *trouble = barred->is_untried ? recovery_find(recovery, barred->resource, NULL) : NULL;
+
+    if (trouble != NULL && barred->last > trouble->began)
+        recovery_begin_outage(trouble, now, barred->last);
 }
 
 static void recovery_note(struct recovery *recovery, const struct sched_barred *barred, int64_t now,
@@ -162,11 +191,8 @@ static void recovery_note(struct recovery *recovery, const struct sched_barred *
             .tried = now - SOONEST_MS,
         };
     }
-    if (trouble->began == 0 || (trouble->steady_at != 0 && trouble->steady_at <= now)) {
-        trouble->began = wall;
-        hf_buf_reset(&trouble->visited);
-        trouble->roamed = now;
-    }
+    if (trouble->began == 0 || (trouble->steady_at != 0 && trouble->steady_at <= now))
+        recovery_begin_outage(trouble, now, wall);
     trouble->steady_at = 0;
     trouble->seen = now;
     trouble->standing = true;
@@ -189,6 +215,8 @@ void recovery_planned(struct recovery *recovery, const struct sched_barred *barr
         recovery->troubles[i].standing = false;
         follower_clear(&recovery->troubles[i].follower);
     }
+    for (int i = 0; i < count; i++)
+        recovery_note_relapse(recovery, &barred[i], now);
     for (int i = 0; i < count; i++)
         recovery_note(recovery, &barred[i], now, wall);
     for (size_t i = recovery->count; i-- > 0;) {
@@ -233,14 +261,18 @@ static const char *recovery_choose_node(struct trouble *trouble, int64_t now)
 
     if (trouble->node != NULL)
         return trouble->node;
-    trouble->has_spared = follower->home != NULL && (follower->has_neighbours || follower->untried != NULL ||
-                                                     now < trouble->roamed + ROAM_MS);
-    if (follower->untried != NULL)
+    trouble->has_spared = follower->home != NULL;
+    if (!trouble->has_spared)
+        return NULL;
+    if (follower->untried != NULL) {
         hf_buf_printf(&trouble->visited, " %s ", follower->untried);
-    if (trouble->has_spared)
-        return follower->untried != NULL ? follower->untried : follower->home;
+        return follower->untried;
+    }
+    if (follower->has_neighbours || now < trouble->roamed + ROAM_MS)
+        return follower->home;
     trouble->roamed = now;
-    return NULL;
+    return follower
+        ->oldest; /* If all failures were cleared, a preference could choose the same node again. */
 }
 
 static bool recovery_take(struct trouble *trouble, int64_t now, struct recovery_due *due)
@@ -277,7 +309,9 @@ bool recovery_next_untried(struct recovery *recovery, int64_t now, struct recove
     for (size_t i = 0; i < recovery->count; i++) {
         const struct follower *follower = &recovery->troubles[i].follower;
 
+        /* The node of a fresh failure may still be stopping the service. */
         if (follower->home != NULL && follower->untried != NULL &&
+            follower->untried_at + SOONEST_MS / 1000 < recovery->troubles[i].began &&
             recovery_take(&recovery->troubles[i], now, due))
             return true;
     }
