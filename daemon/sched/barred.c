@@ -73,13 +73,13 @@ static bool is_candidate(const struct run *run, struct resource *rsc, const stru
            node->online && !node->unclean && !node->standby && !node->maintenance;
 }
 
-/* For a resource that runs elsewhere, only a failed probe is listed.  Clearing other failures could move
- * it. */
+/* For a resource that runs elsewhere, clearing a failure could move it.  Therefore only a failed probe is
+ * listed, and a failure that keeps a VIP on a sick node. */
 static void look_at(struct run *run, const struct failed_op *failed, struct barred_list *list)
 {
     struct resource *rsc = sc_rsc_find(run, failed->resource);
     struct node *node = failed->node;
-    bool idle;
+    bool idle, holds_vip;
 
     if (!is_candidate(run, rsc, node))
         return;
@@ -87,13 +87,16 @@ static void look_at(struct run *run, const struct failed_op *failed, struct barr
     if (sc_eq(sc_get(failed->xml, "operation"), "promote") && sc_will_be_on(sc_top(rsc), node))
         return;
     idle = is_idle(run, rsc);
-    if (!idle && (!is_probe(failed) || sc_failcount(run, node, rsc, NULL, FC_EFFECTIVE, NULL) > 0))
+    holds_vip = !idle && sc_vip_is_held_back(run, rsc, node);
+    if (!idle && !holds_vip &&
+        (!is_probe(failed) || sc_failcount(run, node, rsc, NULL, FC_EFFECTIVE, NULL) > 0))
         return;
     add_barred(run, rsc,
                &(struct sched_barred){
                    .resource = sc_base_name(run, rsc->history_id != NULL ? rsc->history_id : rsc->id),
                    .node = node->name,
                    .idle = idle,
+                   .holds_vip = holds_vip,
                    .last = sc_xml_long(failed->xml, "last-rc-change", 0),
                },
                list);
@@ -154,15 +157,20 @@ static void look_at_count(struct run *run, struct node *node, const struct failc
                           struct barred_list *list)
 {
     struct resource *rsc = counted_resource(run, count);
+    bool idle;
 
-    if (!is_candidate(run, rsc, node) || !is_idle(run, rsc) || !sc_threshold_reached(run, rsc, node, NULL) ||
+    if (!is_candidate(run, rsc, node) || !sc_threshold_reached(run, rsc, node, NULL) ||
         waits_for_a_person(run, rsc, node, count->resource))
+        return;
+    idle = is_idle(run, rsc);
+    if (!idle && !sc_vip_is_held_back(run, rsc, node))
         return;
     add_barred(run, rsc,
                &(struct sched_barred){
                    .resource = sc_base_name(run, count->resource),
                    .node = node->name,
-                   .idle = true,
+                   .idle = idle,
+                   .holds_vip = !idle,
                    .last = count->last_failure,
                },
                list);

@@ -665,6 +665,8 @@ int sc_vip_lack(const struct vip_company *company, int empty);
 void sc_anycast_avoid_sick(struct run *run, struct resource *clone);
 /* Sets barred->home and has_neighbours for a resource that runs nowhere. */
 void sc_vip_home(struct run *run, struct resource *rsc, struct sched_barred *barred);
+/* Whether the VIP that a running service follows would do better on the node, if the service could run there. */
+bool sc_vip_is_held_back(struct run *run, struct resource *rsc, struct node *node);
 
 /* --- failed_promotions.c --- */
 /* Sets failed_promotions and promotion_paused of the instances, which have their nodes and priorities. */

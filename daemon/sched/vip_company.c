@@ -308,22 +308,62 @@ static struct resource *company_find_vip(struct search *search, struct resource 
     return vip;
 }
 
+/* Returns the VIP that the service follows, and sets search->node to its owner; or returns NULL. */
+static struct resource *company_find_home(struct search *search, struct resource *rsc)
+{
+    struct resource *vip = sc_top(rsc)->kind == KIND_CLONE ? NULL : company_find_vip(search, rsc);
+
+    for (int i = 0; vip != NULL && i < vip->children.n; i++)
+        if (vip->children.at[i]->next_role == ROLE_PROMOTED)
+            search->node = vip->children.at[i]->assigned;
+    search->seen.n = 0;
+    return search->node != NULL ? vip : NULL;
+}
+
 void sc_vip_home(struct run *run, struct resource *rsc, struct sched_barred *barred)
 {
     struct vip_company company = {0};
     struct search search = {.run = run, .company = &company};
-    struct resource *vip = sc_top(rsc)->kind == KIND_CLONE ? NULL : company_find_vip(&search, rsc);
+    struct resource *vip = company_find_home(&search, rsc);
 
-    for (int i = 0; vip != NULL && i < vip->children.n; i++)
-        if (vip->children.at[i]->next_role == ROLE_PROMOTED)
-            search.node = vip->children.at[i]->assigned;
-    if (search.node == NULL)
+    if (vip == NULL)
         return;
     barred->home = search.node->name;
     barred->has_neighbours = sc_vip_has_cloned_proxy(run, vip);
-    search.seen.n = 0;
     company_add_followers(&search, vip);
     for (int i = 0; i < search.seen.n; i++)
         barred->has_neighbours |=
             search.seen.at[i]->kind == KIND_PRIMITIVE && search.seen.at[i]->assigned != NULL;
+}
+
+/* The services have been placed by now, so their scores no longer tell where they could run. */
+static struct vip_company company_if_forgiven(struct run *run, struct resource *vip, struct node *node,
+                                              bool owns)
+{
+    struct vip_company company = {0}, ignored = {0};
+    struct search services = {.run = run, .node = node, .company = &ignored};
+
+    company_add_proxies(&(struct search){.run = run, .node = node, .owns = owns, .company = &company}, vip);
+    company_add_followers(&services, vip);
+    for (int i = 0; i < services.seen.n; i++) {
+        struct resource *rsc = services.seen.at[i];
+
+        company.missing += rsc->kind == KIND_PRIMITIVE && rsc->assigned == NULL &&
+                           sc_threshold_reached(run, rsc, node, NULL);
+    }
+    return company;
+}
+
+bool sc_vip_is_held_back(struct run *run, struct resource *rsc, struct node *node)
+{
+    struct search search = {.run = run};
+    struct resource *vip =
+        sc_threshold_reached(run, rsc, node, NULL) ? company_find_home(&search, rsc) : NULL;
+    struct vip_company own, other;
+
+    if (vip == NULL || search.node == node || !sc_will_be_on(vip, node))
+        return false;
+    own = company_if_forgiven(run, vip, sc_node_find(run, search.node->name), true);
+    other = company_if_forgiven(run, vip, node, false);
+    return sc_vip_lack(&other, own.empty) < sc_vip_lack(&own, 0);
 }

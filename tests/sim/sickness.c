@@ -279,6 +279,24 @@ static void a_service_returns_to_a_node_where_it_failed_long_ago(struct report *
     site_end(&site);
 }
 
+static void an_old_failure_of_a_service_does_not_keep_the_vip_with_a_sick_proxy(struct report *report)
+{
+    for (enum illness illness = NO_SERVERS; illness < ILLNESSES; illness++) {
+        struct site site = site_new(report, true, 2);
+        int first = site.owner;
+
+        site_ask(&site,
+                 "<change>" FOLLOWER("r", NVPAIR("meta_attributes", "migration-threshold", "1")) "</change>");
+        cluster_break(site.cluster, (unsigned)first, "r");
+        site_elapse(&site, 4L * LIMIT_MS);
+        expect(report, site.owner != first, "the VIP moves with the service");
+        site_sicken(&site, (unsigned)site.owner, illness);
+        site_expect(&site, ROUND_MS, LIMIT_MS, 1);
+        expect(report, cluster_where(site.cluster, "r") == first, "the service is back on its first node");
+        site_end(&site);
+    }
+}
+
 static void the_vip_leaves_a_dead_proxy_without_the_runner(struct report *report)
 {
     struct site site = site_new(report, true, 2);
@@ -308,6 +326,7 @@ static const struct story stories[] = {
     STORY(a_preferred_proxy_that_keeps_failing_does_not_call_the_vip_back),
     STORY(a_recent_relapse_does_not_keep_a_service_down),
     STORY(a_service_returns_to_a_node_where_it_failed_long_ago),
+    STORY(an_old_failure_of_a_service_does_not_keep_the_vip_with_a_sick_proxy),
     STORY(the_vip_leaves_a_dead_proxy_without_the_runner),
     STORY(the_vip_leaves_a_proxy_that_no_daemon_watches),
     {NULL, NULL},

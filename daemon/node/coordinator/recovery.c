@@ -113,7 +113,8 @@ static int64_t recovery_wait(const struct trouble *trouble, int64_t now)
 }
 
 /* A resource that has just lost its last node is retried as soon as the blocking failure is old enough,
- * regardless of earlier attempts.  This does not apply after a failed attempt, which never ran anywhere. */
+ * regardless of earlier attempts.  This does not apply after a failed attempt, which never ran anywhere.
+ * The same holds for a failure that keeps a VIP on a sick node, unless a recent attempt has left it. */
 static int64_t recovery_due_at(const struct trouble *trouble, const struct sched_barred *barred, int64_t now,
                                int64_t wall)
 {
@@ -122,6 +123,9 @@ static int64_t recovery_due_at(const struct trouble *trouble, const struct sched
 
     if (trouble->node == NULL && !trouble->stood && trouble->attempt != TRYING)
         wait = age >= SOONEST_MS ? 0 : wait - age;
+    if (barred->holds_vip && !trouble->stood &&
+        (trouble->tried < trouble->since || age >= ELSEWHERE_SOONEST_MS))
+        wait = age >= SOONEST_MS ? 0 : SOONEST_MS - age;
     return now + wait;
 }
 
