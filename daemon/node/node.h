@@ -189,11 +189,13 @@ struct node_proxy {
     const char *resource;
     int group; /* its process group */
     bool has_server; /* in any backend */
+    bool has_listened; /* on a TCP port, since that group was started */
     enum node_proxy_state {
         PROXY_UNSEEN,
         PROXY_ANSWERS, /* on its stats socket */
         PROXY_RUNS,    /* nothing more is known */
         PROXY_STUCK,   /* it does not answer, and its worker is stopped or blocked */
+        PROXY_CLOSED,  /* it has been paused or is shutting down, and no longer listens for clients */
         PROXY_GONE,
     } state;
     int failed, doubtful; /* PROXY_ANSWERS: its backends, as haproxy_count_empty() counts them */

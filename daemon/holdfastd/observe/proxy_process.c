@@ -1,11 +1,17 @@
 /* proxy_process.c - see proxy_process.h. */
 #include "daemon/holdfastd/observe/proxy_process.h"
 
+#include <dirent.h>
 #include <errno.h>
+#include <linux/inet_diag.h>
+#include <linux/netlink.h>
+#include <netinet/tcp.h>
 #include <signal.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "lib/file.h"
+#include "lib/netlink.h"
 
 enum { FILE_MAX = 64 * 1024 };
 
@@ -66,4 +72,57 @@ enum node_proxy_state proxy_process_state(int group, bool look_for_hang)
     if ((kill(-group, 0) != 0 && errno == ESRCH) || state_of(group) == 'Z')
         return PROXY_GONE;
     return look_for_hang && is_stuck(newest_child(group)) ? PROXY_STUCK : PROXY_RUNS;
+}
+
+/* --- listening sockets --- */
+
+static void add_listener(void *context, struct netlink_bytes payload)
+{
+    const struct inet_diag_msg *socket = (const void *)payload.bytes;
+
+    if (payload.length >= sizeof(*socket))
+        hf_buf_printf(context, "socket:[%u]", socket->idiag_inode);
+}
+
+/* Listening sockets are opened first, so the search ends early in a busy process. */
+static bool has_any_of(long pid, const char *sockets)
+{
+    HF_CLEANUP(hf_freep) char *path = hf_asprintf("/proc/%ld/fd", pid);
+    DIR *descriptors = opendir(path);
+    bool found = false;
+
+    if (descriptors == NULL)
+        return errno != ENOENT;
+    for (const struct dirent *entry; !found && (entry = readdir(descriptors)) != NULL;) {
+        char target[32] = "";
+
+        found = readlinkat(dirfd(descriptors), entry->d_name, target, sizeof(target) - 1) > 0 &&
+                strstr(sockets, target) != NULL;
+    }
+    closedir(descriptors);
+    return found;
+}
+
+static bool children_have_any_of(long pid, const char *sockets)
+{
+    HF_CLEANUP(hf_freep) char *children = read_proc(pid, "children");
+    char *rest = children;
+
+    for (long child; (child = strtol(rest, &rest, 10)) > 0;)
+        if (has_any_of(child, sockets))
+            return true;
+    return false;
+}
+
+/* An error is no evidence against the proxy. */
+bool proxy_process_listens(int group)
+{
+    const struct inet_diag_req body = {.idiag_states = 1 << TCP_LISTEN};
+    HF_CLEANUP(hf_buf_free) struct hf_buf sockets = {0};
+
+    if (netlink_call(&(struct netlink_request){NETLINK_SOCK_DIAG, TCPDIAG_GETSOCK, NLM_F_DUMP, &body,
+                                               sizeof(body), add_listener, &sockets}) != 0)
+        return true;
+    return has_any_of(newest_child(group), hf_buf_text(&sockets)) ||
+           has_any_of(group, hf_buf_text(&sockets)) || children_have_any_of(group, hf_buf_text(&sockets));
 }

@@ -15,6 +15,7 @@
 
 enum {
     INTERVAL_MS = 500,
+    LISTENERS_MS = 1400, /* every third round */
     ANSWER_MS = 1000,
     INCONCLUSIVE_MS = 3500,
     BYTES_PER_SECOND = 128 * 1024, /* about 400 servers; a larger HAProxy is asked less often */
@@ -30,6 +31,7 @@ struct looks {
 struct round {
     struct hf_job head;
     bool asks; /* HAProxy is asked for its servers; otherwise only the processes are examined */
+    bool seeks_listeners;
     struct looks looks;
     struct backend_facts facts;
     size_t bytes;
@@ -43,9 +45,10 @@ struct proxy_watch {
     struct timer *timer;
     struct hf_worker *worker; /* NULL until the first round */
     bool is_needed, is_busy;
+    bool repeats; /* the next looks are reported even if they have not changed */
     struct looks reported;
     struct backend_facts facts;
-    int64_t ask_at, conclusive_at; /* ms */
+    int64_t ask_at, seek_at, conclusive_at; /* ms */
 };
 
 static void looks_clear(struct looks *looks)
@@ -96,6 +99,7 @@ static void round_look(struct round *round, const char *pid_file)
         look.state = proxy_process_state(look.group, false);
     if (is_haproxy && !round->asks && look.state == PROXY_RUNS)
         look.state = PROXY_UNSEEN;
+    look.has_listened = round->seeks_listeners && proxy_process_listens(look.group);
     hf_grow(&round->looks.at, &round->looks.capacity, round->looks.count + 1, sizeof(look));
     round->looks.at[round->looks.count++] = look;
 }
@@ -112,17 +116,35 @@ static void round_run(void *context, struct hf_job *head)
 
 /* --- on the loop --- */
 
-static void proxy_watch_report(struct proxy_watch *watch, struct node_proxy *look)
+/* A proxy that has never listened on a TCP port may serve UDP or Unix sockets. */
+static void proxy_watch_find_closed(struct proxy_watch *watch, const struct round *round,
+                                    struct node_proxy *look, const struct node_proxy *last)
+{
+    bool is_new = last == NULL || last->group != look->group;
+
+    if (is_new)
+        watch->seek_at = 0;
+    if (is_new || look->has_listened || !last->has_listened)
+        return;
+    look->has_listened = true;
+    if (round->seeks_listeners && look->state != PROXY_GONE) {
+        look->state = PROXY_CLOSED;
+        watch->seek_at = 0;
+    }
+}
+
+static void proxy_watch_report(struct proxy_watch *watch, const struct round *round, struct node_proxy *look)
 {
     const struct node_proxy *last = looks_find(&watch->reported, look->resource);
 
+    proxy_watch_find_closed(watch, round, look, last);
     if (look->state == PROXY_UNSEEN && last != NULL) { /* it was not asked in this round */
-        look->state = last->state;
+        look->state = last->state == PROXY_CLOSED ? PROXY_RUNS : last->state;
         look->has_server = last->has_server;
         look->failed = last->failed;
         look->doubtful = last->doubtful;
     }
-    if (last == NULL || last->state != look->state || last->group != look->group ||
+    if (last == NULL || watch->repeats || last->state != look->state || last->group != look->group ||
         last->has_server != look->has_server || last->failed != look->failed ||
         last->doubtful != look->doubtful)
         watch->step(watch->context, &(struct node_event){.type = NODE_PROXY, .proxy = look});
@@ -154,7 +176,8 @@ static void round_done(void *context, struct hf_job *head)
     if (round->asks || round->looks.count == 0)
         proxy_watch_take_facts(watch, round, now);
     for (size_t i = 0; i < round->looks.count; i++)
-        proxy_watch_report(watch, &round->looks.at[i]);
+        proxy_watch_report(watch, round, &round->looks.at[i]);
+    watch->repeats = false;
     looks_clear(&watch->reported);
     watch->reported = round->looks;
     round->looks = (struct looks){0};
@@ -174,10 +197,14 @@ static void proxy_watch_on_timer(void *data)
     static const struct hf_worker_hooks hooks = {.run = round_run, .done = round_done, .free = round_free};
     struct proxy_watch *watch = data;
     struct round *round = hf_calloc(1, sizeof(*round));
+    int64_t now = hf_boottime_ms();
 
     if (watch->worker == NULL)
         watch->worker = hf_worker_start(watch->loop, QB_LOOP_MED, &hooks, watch);
-    round->asks = hf_boottime_ms() >= watch->ask_at;
+    round->asks = now >= watch->ask_at;
+    round->seeks_listeners = now >= watch->seek_at;
+    if (round->seeks_listeners)
+        watch->seek_at = now + LISTENERS_MS;
     watch->is_busy = true;
     hf_worker_add(watch->worker, &round->head);
 }
@@ -185,8 +212,7 @@ static void proxy_watch_on_timer(void *data)
 void proxy_watch_configure(struct proxy_watch *watch, bool is_needed)
 {
     watch->is_needed = is_needed;
-    for (size_t i = 0; i < watch->reported.count; i++)
-        watch->reported.at[i].group = 0;
+    watch->repeats = true;
     if (is_needed && !watch->is_busy)
         timer_set(watch->timer, hf_boottime_ms());
 }

@@ -16,6 +16,7 @@
 
 enum {
     STUCK_MS = 1500,    /* after the first query that has timed out */
+    CLOSED_MS = 3000,   /* HAProxy pauses for 2 s during a reload that cannot bind a port */
     KILL_HUNG_MS = 300, /* how long a stop waits before it kills */
     KILL_FAILING_MS = 5000,
     DOUBT_MS = 1500,     /* the other nodes share a doubt within this time, if they have the same cause */
@@ -47,6 +48,9 @@ struct watched {
 struct conditions {
     struct watched *list;
     struct cib_digest configuration, own_state;
+    struct cib_digest *plain; /* by position: the top-level resources that had nothing to watch */
+    size_t plain_count, plain_capacity;
+    struct cib_digest inheritable; /* of everything that could have given them a check or another agent */
     int64_t look_at;
 };
 
@@ -67,6 +71,7 @@ static void conditions_free_list(struct watched *list)
 void conditions_free(struct conditions *conditions)
 {
     conditions_free_list(conditions->list);
+    free(conditions->plain);
     free(conditions);
 }
 
@@ -124,55 +129,95 @@ static bool conditions_has_agent(const xmlNode *primitive, const char *type)
            strcmp(hf_xml_get_or(agent, "type", ""), type) == 0;
 }
 
-/* Moves the entries of the configured resources from *old to the list, and creates the missing ones. */
-static void conditions_collect(struct node *node, const xmlNode *parent, struct watched **old)
+/* Moves the entries of a resource's primitives from *old to the list, and creates the missing ones. */
+static void conditions_collect(struct node *node, const xmlNode *resource, struct watched **old)
 {
-    HF_XML_EACH_ANY (child, parent) {
-        const char *id = hf_xml_get_or(child, "id", "");
-        bool is_haproxy = conditions_has_agent(child, "haproxy");
-        bool is_proxy = is_haproxy || conditions_has_agent(child, "nginx");
-        struct watched **link, *watched;
+    const char *id = hf_xml_get_or(resource, "id", "");
+    bool is_haproxy = conditions_has_agent(resource, "haproxy");
+    bool is_proxy = is_haproxy || conditions_has_agent(resource, "nginx");
+    struct watched **link, *watched;
 
-        if (hf_xml_is(child, "group") || (hf_xml_is(child, "clone") && !cib_is_promotable(child)))
+    if (hf_xml_is(resource, "group") || (hf_xml_is(resource, "clone") && !cib_is_promotable(resource))) {
+        HF_XML_EACH_ANY (child, resource)
             conditions_collect(node, child, old);
-        if (!hf_xml_is(child, "primitive") || (!checks_configure(node, child) && !is_proxy))
-            continue;
-        link = conditions_find(old, id);
-        watched =
-            *link != NULL ? *link : hf_memdup(&(struct watched){.resource = hf_strdup(id)}, sizeof(*watched));
-        *link = watched->next;
-        watched->is_proxy = is_proxy;
-        watched->has_backends = is_haproxy;
-        watched->next = node->local->conditions->list;
-        node->local->conditions->list = watched;
     }
+    if (!hf_xml_is(resource, "primitive") || (!checks_configure(node, resource) && !is_proxy))
+        return;
+    link = conditions_find(old, id);
+    watched =
+        *link != NULL ? *link : hf_memdup(&(struct watched){.resource = hf_strdup(id)}, sizeof(*watched));
+    *link = watched->next;
+    watched->is_proxy = is_proxy;
+    watched->has_backends = is_haproxy;
+    watched->next = node->local->conditions->list;
+    node->local->conditions->list = watched;
+}
+
+/* Skips the plain resources, so that a change costs little in a large cluster.  Returns the digest of what
+ * those could inherit. */
+static struct cib_digest conditions_collect_all(struct node *node)
+{
+    struct conditions *conditions = node->local->conditions;
+    struct cib_digest inheritable = cib_document_element_digest(cib_section(node_cib(node), "rsc_defaults"));
+    struct watched *old = HF_STEAL(conditions->list);
+    size_t count = 0;
+
+    HF_XML_EACH_ANY (resource, cib_section(node_cib(node), "resources")) {
+        struct cib_digest digest = cib_document_element_digest(resource);
+        const struct watched *before = conditions->list;
+        size_t at = count++;
+
+        if (at < conditions->plain_count && cib_digest_equal(digest, conditions->plain[at]))
+            continue;
+        conditions_collect(node, resource, &old);
+        hf_grow(&conditions->plain, &conditions->plain_capacity, count, sizeof(digest));
+        conditions->plain[at] = (struct cib_digest){0};
+        if (conditions->list == before && !hf_xml_is(resource, "template"))
+            conditions->plain[at] = digest;
+        else
+            inheritable = cib_digest_add(inheritable, digest);
+    }
+    conditions->plain_count = count;
+    conditions_free_list(old);
+    return inheritable;
 }
 
 static void conditions_refresh(struct node *node)
 {
     struct conditions *conditions = node->local->conditions;
     struct cib_digest digest = cib_document_configuration_digest(cib_replica_document(node->replica));
-    struct watched *old;
 
     if (cib_digest_equal(digest, conditions->configuration))
         return;
     conditions->configuration = digest;
     conditions_stir(node);
-    old = HF_STEAL(conditions->list);
-    conditions_collect(node, cib_section(node_cib(node), "resources"), &old);
-    conditions_free_list(old);
+    if (!cib_digest_equal(conditions_collect_all(node), conditions->inheritable)) {
+        conditions->plain_count = 0;
+        conditions->inheritable = conditions_collect_all(node);
+    }
     checks_drop_unconfigured(node);
 }
 
 /* --- proxies --- */
 
+static bool conditions_is_mute(enum node_proxy_state state)
+{
+    return state == PROXY_STUCK || state == PROXY_CLOSED;
+}
+
+/* Returns how long a look must last before it counts. */
+static int64_t conditions_patience(enum node_proxy_state state)
+{
+    return state == PROXY_STUCK ? STUCK_MS : state == PROXY_CLOSED ? CLOSED_MS : 0;
+}
+
 /* The coordinator may be unable to hear this node or to reach it, or may be waiting for a dead runner. */
 static void conditions_await_move(struct node *node, struct watched *watched, enum node_proxy_state state)
 {
-    if (state != PROXY_GONE && state != PROXY_STUCK)
+    if (state != PROXY_GONE && !conditions_is_mute(state))
         watched->leave_at = 0;
     else if (watched->leave_at == 0)
-        watched->leave_at = node->now + ORPHANED_MS + (state == PROXY_STUCK ? STUCK_MS : 0);
+        watched->leave_at = node->now + ORPHANED_MS + conditions_patience(state);
 }
 
 static int64_t conditions_next_leave(const struct node *node)
@@ -207,8 +252,8 @@ void conditions_take_proxy(struct node *node, const struct node_proxy *look)
     watched = *conditions_find(&node->local->conditions->list, look->resource);
     if (watched == NULL)
         return;
-    if (look->state == PROXY_STUCK && watched->look.state != PROXY_STUCK)
-        watched->stuck_at = node->now + STUCK_MS;
+    if (conditions_is_mute(look->state) && !conditions_is_mute(watched->look.state))
+        watched->stuck_at = node->now + conditions_patience(look->state);
     if (look->doubtful > watched->look.doubtful)
         watched->empty_at = node->now + DOUBT_MS;
     if (look->failed > watched->look.failed && watched->empty_at < node->now + FAILED_MS)
@@ -241,16 +286,16 @@ static struct condition conditions_of_proxy(struct node *node, struct watched *w
     bool is_running = conditions_is_running(node, watched->resource);
 
     /* A look during a stop or start does not describe the next instance. */
-    if (!is_running && (state == PROXY_GONE || state == PROXY_STUCK))
+    if (!is_running && (state == PROXY_GONE || conditions_is_mute(state)))
         watched->look = (struct node_proxy){.state = PROXY_UNSEEN};
     if (!is_running || state == PROXY_UNSEEN)
         return (struct condition){.doubtful = watched->has_backends ? CONDITION_ALL : 0};
-    if (state == PROXY_GONE || (state == PROXY_STUCK && node->now >= watched->stuck_at))
+    if (state == PROXY_GONE || (conditions_is_mute(state) && node->now >= watched->stuck_at))
         return (struct condition){.state = CONDITION_DOWN};
     if (state == PROXY_ANSWERS)
         return conditions_of_backends(node, watched);
     conditions_look_by(node, watched->stuck_at);
-    return (struct condition){state == PROXY_STUCK ? CONDITION_UNPROVEN : CONDITION_UNKNOWN,
+    return (struct condition){conditions_is_mute(state) ? CONDITION_UNPROVEN : CONDITION_UNKNOWN,
                               watched->condition.empty, watched->condition.empty, false};
 }
 
@@ -287,6 +332,9 @@ static void conditions_count_outage(struct node *node, struct watched *watched, 
 /* The monitor of a hung proxy would need several seconds more to come to the same result. */
 static void conditions_announce(struct node *node, struct watched *watched, struct condition now)
 {
+    const char *reason = watched->look.state == PROXY_CLOSED ? "it has stopped listening for clients"
+                                                             : "HAProxy does not answer on its stats socket";
+
     if (now.empty > watched->condition.empty)
         node_log(node, LOG_WARNING, "%s: %d of its backends have no working server", watched->resource,
                  now.empty);
@@ -294,9 +342,8 @@ static void conditions_announce(struct node *node, struct watched *watched, stru
     if (now.state != CONDITION_DOWN || watched->condition.state == CONDITION_DOWN)
         return;
     node_log(node, LOG_WARNING, "%s does not serve clients on this node", watched->resource);
-    watched->is_hung =
-        watched->look.state == PROXY_STUCK &&
-        evictions_fail_monitor(node, watched->resource, "HAProxy does not answer on its stats socket", false);
+    watched->is_hung = conditions_is_mute(watched->look.state) &&
+                       evictions_fail_monitor(node, watched->resource, reason, false);
     if (!watched->is_hung)
         node_hurry(node, watched->resource);
 }

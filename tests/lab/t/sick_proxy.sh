@@ -68,6 +68,25 @@ start_over
 signal_proxy n1 STOP
 within 8 "n2 serves" is_served_by n2
 
+for signal in USR1 TTOU; do
+    story "after SIG$signal, the proxy keeps a connection but no longer listens"
+    start_over
+    on client sh -c "setsid sh -c '{ printf GET; sleep 20; } | socat - TCP:$vip:80' >/dev/null 2>&1 </dev/null &"
+    within 5 "a client is connected" eval "on n1 ss -Htn state established src $vip:80 | grep ."
+    on n1 pkill "-$signal" -n -f "$serving_haproxy"
+    within 8 "n2 serves" is_served_by n2
+    within 10 "status names the cause" eval "hf n1 status | grep 'stopped listening'"
+done
+
+story "a reload pauses the proxy, because a new port is in use"
+start_over
+on n1 sh -c 'setsid socat TCP-LISTEN:8404 - >/dev/null 2>&1 </dev/null &'
+before=$(moves)
+on n1 sh -c 'printf "frontend taken # misspelt\n  bind :8404 # misspelt\n" >>/etc/haproxy/shop.cfg'
+within 40 "status reports it" eval "hf n1 status | grep 'could not load it'"
+check "n1 still serves" is_served_by n1
+equal "nothing has moved" "$before" "$(moves)"
+
 story "the runner hangs, and the proxy dies"
 start_over
 on n1 pkill -STOP -x holdfast-runner
