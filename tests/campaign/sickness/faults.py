@@ -12,8 +12,9 @@ from . import matrix, site
 READ_ONLY_UNIT = """[Service]
 Type=oneshot
 RemainAfterExit=yes
-ExecStart=mount -o bind,ro /var/lib /var/lib
-ExecStop=umount --lazy /var/lib
+Environment="STATE=/var/lib/corosync /var/lib/holdfast /var/lib/holdfast-arbiter"
+ExecStart=sh -ec "for each in $STATE; do mkdir -p $$each; mount -o bind,ro $$each $$each; done"
+ExecStop=umount --lazy $STATE
 [Unit]
 Wants=network.target
 Before=network.target
@@ -79,8 +80,9 @@ def break_service(machines, machine, workload):
 
 
 def start_corosync(machines, machine):
-    """Nothing restarts a corosync that has died."""
-    machines.run(machine, "sh", "-c", "pidof -q corosync || { systemctl reset-failed corosync; systemctl start corosync holdfastd; }")
+    """Nothing restarts a corosync that has died, or has not completed its start."""
+    machines.run(machine, "sh", "-c", "systemctl is-active -q corosync || { pkill -KILL -x corosync; systemctl stop corosync; "
+                 "systemctl reset-failed corosync; systemctl start corosync holdfastd; }")
 
 
 def exhaust(machines, machine, how):
