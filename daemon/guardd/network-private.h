@@ -47,7 +47,8 @@ struct network {
     bool asked_addresses;      /* at least once */
     bool has_address_protocol; /* the kernel has reported IFA_PROTO */
     struct cached_interface *cached;
-    struct ifaddrs *listing; /* cached until any interface changes; NULL: not loaded */
+    struct ifaddrs *listing; /* NULL: not loaded */
+    bool listing_is_current; /* no interface has changed since */
     uint64_t last_version;
     struct network_changes changes;
     struct held_rule *rules;

@@ -2,6 +2,7 @@
 #include "daemon/guardd/network-private.h"
 
 #include <errno.h>
+#include <ifaddrs.h>
 #include <linux/rtnetlink.h>
 #include <net/ethernet.h>
 #include <net/if.h>
@@ -67,6 +68,8 @@ void network_free(struct network *network)
         close(network->packet);
     network_forget_held(network);
     network_forget(network, 0);
+    if (network->listing != NULL)
+        freeifaddrs(network->listing);
     free(network->rules);
     free(network->lost);
     free(network);

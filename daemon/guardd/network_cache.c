@@ -41,9 +41,7 @@ void network_forget(struct network *network, int ifindex)
         free(cached->addresses);
         free(cached);
     }
-    if (network->listing != NULL)
-        freeifaddrs(network->listing);
-    network->listing = NULL;
+    network->listing_is_current = false;
 }
 
 bool network_filter_events(int fd)
@@ -169,12 +167,18 @@ static struct cached_interface *cache_interface(struct network *network, const c
     return cached;
 }
 
-/* NULL if getifaddrs() fails. */
+/* If getifaddrs() fails, as it does without a free descriptor, the last listing is better than none. */
 static const struct ifaddrs *cache_listing(struct network *network)
 {
-    if (network->listing == NULL && getifaddrs(&network->listing) != 0)
-        network->listing = NULL;
-    return network->listing;
+    struct ifaddrs *fresh;
+
+    if (network->listing_is_current || getifaddrs(&fresh) != 0)
+        return network->listing;
+    if (network->listing != NULL)
+        freeifaddrs(network->listing);
+    network->listing = fresh;
+    network->listing_is_current = true;
+    return fresh;
 }
 
 static void cache_address(struct cached_interface *cached, const struct sockaddr *from)
@@ -212,10 +216,11 @@ size_t network_addresses(struct network *network, const char *name, int ifindex,
     struct cached_interface *cached = cache_interface(network, name, ifindex);
 
     if (!cached->listed) {
+        cached->count = 0;
         for (const struct ifaddrs *one = cache_listing(network); one != NULL; one = one->ifa_next)
             if (one->ifa_addr != NULL && strcmp(one->ifa_name, name) == 0)
                 cache_address(cached, one->ifa_addr);
-        cached->listed = network->listing != NULL;
+        cached->listed = network->listing_is_current;
     }
     *addresses = cached->addresses;
     return cached->count;

@@ -120,7 +120,7 @@ int haproxy_count_empty(char *text, int *failed, int *doubtful)
     struct haproxy_stat reader = haproxy_stat_begin(text);
     const char *row[STAT_COLUMNS];
     bool more = haproxy_stat_next(&reader, row);
-    int working = 0;
+    int working = 0, disabled = 0;
 
     *failed = *doubtful = 0;
     while (more) {
@@ -132,6 +132,9 @@ int haproxy_count_empty(char *text, int *failed, int *doubtful)
         *failed += best == HEALTH_FAILED;
         *doubtful += best == HEALTH_FAILED || best == HEALTH_DOUBTFUL;
         working += best == HEALTH_WORKING;
+        disabled += best == HEALTH_IGNORED;
     }
+    *failed += working == 0 ? disabled : 0;
+    *doubtful += working == 0 ? disabled : 0;
     return working;
 }

@@ -34,8 +34,8 @@ bool haproxy_stat_next(struct haproxy_stat *stat, const char *row[STAT_COLUMNS])
 /* Returns the state in holdfast-checkd's terms: "up", "down", "checking", "draining" or "maintenance". */
 const char *haproxy_stat_state(const char *const row[STAT_COLUMNS]);
 /* Counts the backends in a reply whose servers have all failed two checks or are down, and those that have no
- * server whose last check has passed.  Servers that were taken out on purpose are ignored.  The text is
- * split.  Returns the number of backends that work. */
+ * server whose last check has passed.  Servers that were taken out on purpose are ignored, unless no backend
+ * works.  The text is split.  Returns the number of backends that work. */
 int haproxy_count_empty(char *text, int *failed, int *doubtful);
 
 #endif

@@ -32,6 +32,7 @@ struct site {
     bool has_proxy;
     unsigned nodes;
     enum illness ill[N3 + 1];
+    bool check_fails[N3 + 1];
     int64_t ill_since[N3 + 1], now;
     int owner;
     unsigned moves;
@@ -72,7 +73,7 @@ static void site_report_check(struct site *site, unsigned node)
     HF_CLEANUP(hf_freep) char *name = list == NULL ? NULL : hf_strndup(list, strcspn(list, " "));
     struct check_report report = {CHECK_PASSES, name, "no answer"};
 
-    if (!site_runs(site, node))
+    if (!site_runs(site, node) || site->check_fails[node])
         report.verdict = CHECK_FAILS;
     else if (site->ill[node] != WELL)
         report.verdict = site->now >= site->ill_since[node] + CHECK_MS ? CHECK_TIMES_OUT : CHECK_PENDING;
@@ -85,9 +86,12 @@ static void site_report(struct site *site, unsigned node)
     if (site->ill[node] == EXITS && site_runs(site, node))
         cluster_break(site->cluster, node, site_resource(site));
     /* Each node polls at its own times. */
-    if (daemon_node(&site->cluster->machines[node]) != NULL &&
-        (site->now + 2L * node * LOOK_MS) % POLL_MS == 0)
-        (site->has_proxy ? site_report_proxy : site_report_check)(site, node);
+    if (daemon_node(&site->cluster->machines[node]) == NULL ||
+        (site->now + 2L * node * LOOK_MS) % POLL_MS != 0)
+        return;
+    if (site->has_proxy)
+        site_report_proxy(site, node);
+    site_report_check(site, node);
 }
 
 /* --- the judge --- */
@@ -297,6 +301,24 @@ static void an_old_failure_of_a_service_does_not_keep_the_vip_with_a_sick_proxy(
     }
 }
 
+static void a_check_that_passes_first_on_the_backup_moves_nothing(struct report *report)
+{
+    struct site site = site_new(report, true, 2);
+    int owner;
+
+    site_ask(&site, "<change><create into='proxy'>" NVPAIR("meta_attributes", "check",
+                                                           "http /") "</create></change>");
+    site.check_fails[N1] = site.check_fails[N2] = true;
+    site_elapse(&site, 4L * LIMIT_MS);
+    owner = site.owner;
+    site.check_fails[owner == N1 ? N2 : N1] = false;
+    site_elapse(&site, 2L * POLL_MS);
+    site.check_fails[owner] = false;
+    site_expect(&site, 2L * LIMIT_MS, 0, 0);
+    expect(report, site.owner == owner, "the VIP has stayed");
+    site_end(&site);
+}
+
 static void the_vip_leaves_a_dead_proxy_without_the_runner(struct report *report)
 {
     struct site site = site_new(report, true, 2);
@@ -327,6 +349,7 @@ static const struct story stories[] = {
     STORY(a_recent_relapse_does_not_keep_a_service_down),
     STORY(a_service_returns_to_a_node_where_it_failed_long_ago),
     STORY(an_old_failure_of_a_service_does_not_keep_the_vip_with_a_sick_proxy),
+    STORY(a_check_that_passes_first_on_the_backup_moves_nothing),
     STORY(the_vip_leaves_a_dead_proxy_without_the_runner),
     STORY(the_vip_leaves_a_proxy_that_no_daemon_watches),
     {NULL, NULL},

@@ -29,7 +29,10 @@ struct watch {
 static void watch_set(struct watch *watch, struct watched *watched, enum check_verdict verdict,
                       const char *reason)
 {
-    if (watched->verdict == verdict)
+    bool has_other_reason = (verdict == CHECK_FAILS || verdict == CHECK_TIMES_OUT) && reason != NULL &&
+                            watched->reason != NULL && strcmp(reason, watched->reason) != 0;
+
+    if (watched->verdict == verdict && !has_other_reason)
         return;
     watched->verdict = verdict;
     free(watched->reason);

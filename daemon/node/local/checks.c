@@ -16,8 +16,9 @@
 enum {
     PATIENCE_MS = 20000, /* if the start timeout is unknown */
     ROAM_LOOK_MS = 5000,
-    DOUBT_MS = 90000, /* an instance that follows a failed one so soon is reported until it passes */
-    REPORT_MS = 3000, /* a new instance that fails its check for this long is reported */
+    DOUBT_MS = 90000,   /* an instance that follows a failed one so soon is reported until it passes */
+    RECOVERY_MS = 3000, /* when a common cause ends, the checks of all nodes pass within this time */
+    REPORT_MS = 3000,   /* a new instance that fails its check for this long is reported */
 };
 
 struct check {
@@ -26,10 +27,12 @@ struct check {
     bool is_configured;
     bool is_inherited; /* the previous daemon may have seen it pass */
     bool is_untested;  /* it was added or changed while the resource was running */
+    bool has_served;   /* the instance has passed, possibly in a run before a probe or a maintenance */
     uint64_t run;  /* tells the reports about one instance from those about the next; 0: none is running */
     int64_t since; /* ms: when that run began */
     int64_t due;   /* ms: when to look again */
     int64_t doubt_until; /* ms */
+    int64_t trusted_at;  /* ms: a clone that has recovered attracts no VIP until then */
     enum check_verdict verdict;
     char *reason;
     bool has_passed, has_failed; /* in this run; the failure has been recorded */
@@ -156,6 +159,7 @@ bool checks_configure(struct node *node, const xmlNode *primitive)
     free(check->text);
     check->text = hf_strdup(text);
     check->run = 0;
+    check->has_served = false;
     check->is_inherited = !checks->was_configured;
     check->is_untested = checks->was_configured && conditions_is_running(node, id);
     return true;
@@ -202,6 +206,19 @@ struct node_list node_checks(const struct node *node)
 
 /* --- verdicts --- */
 
+static bool checks_is_failing(const struct check *check)
+{
+    return check->verdict == CHECK_FAILS || check->verdict == CHECK_TIMES_OUT;
+}
+
+void checks_note_call(const struct node *node, const struct operation *call)
+{
+    struct check *check = checks_find(node, call->resource);
+
+    if (check != NULL && (strcmp(call->task, "start") == 0 || strcmp(call->task, "stop") == 0))
+        check->has_served = false;
+}
+
 /* The program is restarted when the list changes, which must not erase the verdicts of the other checks. */
 void checks_take(struct node *node, const struct check_report *report)
 {
@@ -214,21 +231,19 @@ void checks_take(struct node *node, const struct check_report *report)
             continue;
         if (report->verdict == CHECK_PASSES && !checks_is_proven(node, check))
             checks_publish_proof(node, check, true);
+        if (report->verdict == CHECK_PASSES && checks_is_failing(check) &&
+            evictions_is_cloned(node, check->resource))
+            check->trusted_at = node->now + RECOVERY_MS;
         check->verdict = report->verdict;
         check->has_news = true;
         free(check->reason);
         check->reason = hf_strdup(report->reason);
         if (report->verdict == CHECK_PASSES) {
-            check->has_passed = true;
+            check->has_passed = check->has_served = true;
             check->has_failed = check->is_untested = false;
         }
         conditions_stir(node);
     }
-}
-
-static bool checks_is_failing(const struct check *check)
-{
-    return check->verdict == CHECK_FAILS || check->verdict == CHECK_TIMES_OUT;
 }
 
 static bool checks_has_come(const struct node *node, struct check *check, int64_t after_ms)
@@ -297,14 +312,16 @@ enum condition_state checks_look(struct node *node, const char *resource, enum c
     if (is_running && check->run == 0) {
         check->run = ++node->local->checks->runs;
         check->since = node->now - (check->is_inherited ? checks_age_ms(node, resource) : 0);
-        check->has_passed = check->is_inherited && published == CONDITION_UP;
-        check->verdict = check->has_passed ? CHECK_PASSES : CHECK_PENDING;
+        check->verdict = check->is_inherited && published == CONDITION_UP ? CHECK_PASSES : CHECK_PENDING;
+        check->has_served = check->has_served || check->verdict == CHECK_PASSES;
+        check->has_passed = check->has_served;
         check->has_failed = false;
     }
     check->is_inherited = false;
     if (!is_running) {
         check->run = 0;
         check->is_untested = false;
+        check->has_served = check->has_served && !units_is_down(node, resource);
         checks_report(node, check, false);
         return CONDITION_UNPROVEN;
     }
@@ -313,6 +330,8 @@ enum condition_state checks_look(struct node *node, const char *resource, enum c
         checks_act(node, check);
         return CONDITION_DOWN;
     }
+    if (!checks_has_come(node, check, check->trusted_at - check->since))
+        return CONDITION_UNPROVEN;
     return check->verdict == CHECK_PASSES    ? CONDITION_UP
            : check->verdict == CHECK_PENDING ? CONDITION_UNPROVEN
                                              : CONDITION_UNKNOWN;

@@ -915,6 +915,7 @@ static struct operation *complete(struct node *node, struct operation op, const 
     add_start_call(node, call);
     own_lease_limit_stop(node, call);
     conditions_limit_stop(node, call);
+    checks_note_call(node, call);
     add_digests(node, call, of);
     userdata_pack(call);
     return call;

@@ -110,6 +110,8 @@ void checks_drop_unconfigured(struct node *node);
 /* Acts on the verdict of the resource's check, if it has one.  `published' is the resource's state in the
  * CIB. */
 enum condition_state checks_look(struct node *node, const char *resource, enum condition_state published);
+/* Call this for each operation that is sent to the runner. */
+void checks_note_call(const struct node *node, const struct operation *call);
 /* Call this after checks_look(). */
 void checks_write_list(struct node *node);
 /* The verdict that has been recorded as a failure of the resource's last instance, or CHECK_PENDING. */

@@ -47,4 +47,6 @@ def target(case, challenged):
         return 2
     if case.what in ("service", "servers"):
         return 5
+    if challenged and case.how in ("no-memory", "no-descriptors"):
+        return 40  # The daemons crash one after the other, and a guard that has restarted counts the absence of holdfastd anew.
     return 15 if challenged or case.where in ("owner", "all") else 2

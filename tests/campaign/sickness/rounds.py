@@ -42,7 +42,10 @@ class Campaign:
         status, output = self.machines.run("n1", "holdfast", "status", "--nagios")
         if status != 0:
             self.machines.run("n1", "holdfast", "--wait=10", "resource", "cleanup")
-        return [output.strip()] if status != 0 else []
+            return [output.strip()]
+        if self.machines.run("n1", "holdfast", "cluster", "settle", "--wait=10").status != 0 or self.probes.moves(now() - 1):
+            return ["the cluster is still busy"]
+        return []
 
     def recover(self):
         return wait_for(RECOVERY_S * PATIENCE, self.find_trouble)
@@ -87,8 +90,8 @@ class Campaign:
             node = rng.choice(self.machines.nodes)
             self.report.say(f"    history: {deed.__name__} {node}")
             deed(self.machines, node, self.workload)
-        if trouble := self.recover():
-            raise CampaignError(f"ordinary administration has left trouble: {trouble}")
+            if trouble := self.recover():
+                raise CampaignError(f"ordinary administration has left trouble: {trouble}")
 
     def victims(self, case):
         owner = self.probes.owners()[-1][1]

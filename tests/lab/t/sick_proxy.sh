@@ -87,6 +87,12 @@ within 40 "status reports it" eval "hf n1 status | grep 'could not load it'"
 check "n1 still serves" is_served_by n1
 equal "nothing has moved" "$before" "$(moves)"
 
+story "an administrator disables the servers of one node"
+start_over
+on n1 sh -c 'echo "disable server servers/10.77.0.250:8080" | socat - /run/resource-agents/holdfast-haproxy-haproxy/stats.sock'
+within 8 "n2 serves" is_served_by n2
+on n1 sh -c 'echo "enable server servers/10.77.0.250:8080" | socat - /run/resource-agents/holdfast-haproxy-haproxy/stats.sock'
+
 story "the runner hangs, and the proxy dies"
 start_over
 on n1 pkill -STOP -x holdfast-runner

@@ -39,6 +39,15 @@ within 30 "n1 serves" is_served_by n1
 within 30 "the cluster is well" is_well
 [ "$failed" = 0 ] || finish
 
+story "a check that goes on failing gets another reason"
+check "a resource that nothing serves" hf n1 --wait=60 configure primitive idle ocf:heartbeat:Dummy meta check="http / port 8099"
+within 20 "status gives the first reason" status_has 'the check of idle fails.*refused'
+for node in n1 n2; do
+    on $node sh -c 'setsid timeout 60 socat TCP-LISTEN:8099,fork,reuseaddr "SYSTEM:echo HTTP/1.0 500 Sick; echo; sleep 0.2" >/dev/null 2>&1 &'
+done
+within 10 "and then the second" status_has 'the check of idle fails.*500'
+check "it is deleted" hf n1 --wait=60 configure delete idle
+
 story "it hangs"
 on n1 systemctl kill --signal=STOP shop
 within 8 "n2 serves" is_served_by n2
@@ -55,6 +64,15 @@ check "the daemons restart" on n1 /usr/libexec/holdfast/restart
 within 60 "the cluster is well again" is_well
 on n1 systemctl kill --signal=STOP shop
 within 8 "n2 serves" is_served_by n2
+
+story "it hangs during a maintenance, and is probed afterwards"
+start_over
+within 10 "it passes its check" eval "on n1 /usr/libexec/holdfast/compat/cibadmin -Q | grep 'shop.*value=\"up '"
+check "the maintenance begins" hf n1 --wait=60 resource maintenance shop on
+on n1 systemctl kill --signal=STOP shop
+check "it ends" hf n1 resource maintenance shop off
+check "the service is probed" hf n1 resource refresh
+within 10 "n2 serves" is_served_by n2
 
 story "it dies, and systemd does not answer"
 start_over
