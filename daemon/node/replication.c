@@ -210,14 +210,20 @@ static void expelled(struct node *node, cib_member member)
 {
     uint32_t id = cib_member_node(member);
 
-    if (id == node->self) {
+    if (member == cib_member_make(node->self, node->config.pid)) {
         node_log(node, LOG_CRIT, "this node was expelled for not answering in time: starting again");
         node_effect_add(node, NODE_EXIT)->level = 1;
         return;
     }
-    node_log(node, LOG_ERR, "%s was expelled from the group", node_name(node, id));
     node_expel(node, member);
-    controller_expelled(node, id);
+    /* A corosync without memory can miss the end of a daemon, and then lists it beside its successor. */
+    if (node_is_member(node, id)) {
+        node_log(node, LOG_WARNING, "corosync still lists an earlier holdfastd of %s, which is ignored",
+                 node_name(node, id));
+    } else {
+        node_log(node, LOG_ERR, "%s was expelled from the group", node_name(node, id));
+        controller_expelled(node, id);
+    }
     quorum_changed(node);
 }
 

@@ -399,6 +399,28 @@ static void who_never_heard_that_it_was_expelled_is_a_member_again(struct report
     }
 }
 
+/* The group lists a dead daemon beside its successor.  The successor took the expulsion of the dead one for
+ * its own, and so did each daemon after it. */
+static void a_dead_daemon_that_stays_in_the_group_does_no_harm(struct report *report)
+{
+    for (uint64_t seed = 1; seed <= 6; seed++) {
+        struct cluster *cluster = make(report, 2 + seed % 2, seed, without_fencing);
+        unsigned node = (unsigned)(seed / 2 % 2), exits;
+
+        expect_settled(report, cluster);
+        world_keep_listed(cluster_world(cluster), node);
+        cluster_kill(cluster, node, seed > 3 ? 15000 : 500);
+        exits = cluster_exits(cluster);
+        cluster_elapse(cluster, 40000);
+        expect(report, cluster_exits(cluster) == exits, "the new daemon stays");
+        expect_settled(report, cluster);
+        expect(report, cluster_request(cluster, node, "<cleanup refresh='true'/>", 5000) == HF_OK,
+               "it works");
+        expect_settled(report, cluster);
+        cluster_free(cluster);
+    }
+}
+
 /* A query about machines is answered by all nodes that are present.  Absent nodes are listed without an
  * answer. */
 static void all_machines_are_asked(struct report *report)
@@ -587,6 +609,7 @@ static const struct story stories[] = {
     STORY(a_runner_comes_back_while_members_change),
     STORY(all_machines_are_asked),
     STORY(who_never_heard_that_it_was_expelled_is_a_member_again),
+    STORY(a_dead_daemon_that_stays_in_the_group_does_no_harm),
     STORY(a_server_that_fails_is_one_alert),
     STORY(a_slow_start_or_stop_is_told_to_all_instances),
     STORY(whatever_is_slow_ends),

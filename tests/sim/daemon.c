@@ -773,7 +773,7 @@ bool daemon_knows_all(const struct machine *machine)
     for (unsigned i = 0; i < cluster->options.nodes; i++) {
         if (world_has(machine->daemon->ring.heard, i) != cluster->machines[i].kernel.runs)
             return false;
-        daemons += world_is_on(cluster->world, i);
+        daemons += world_is_on(cluster->world, i) + world_keeps_listed(cluster->world, i);
     }
     return machine->daemon->n_members == daemons;
 }

@@ -124,6 +124,8 @@ static void totem_announce(struct world *world, world_set machines, const struct
     EACH_HOST (host, world, machines) {
         if (host->listed != 0)
             hf_buf_add(&view.bytes, &host->listed, sizeof(host->listed));
+        if (host->leftover != 0 && host->leftover != host->listed)
+            hf_buf_add(&view.bytes, &host->leftover, sizeof(host->leftover));
     }
     EACH_HOST (host, world, machines) {
         host->ring.safe = host->ring.position;
@@ -397,6 +399,16 @@ void world_stay_out(struct world *world, unsigned node, bool stays_out)
     world->hosts[node].stays_out = stays_out;
 }
 
+void world_keep_listed(struct world *world, unsigned node)
+{
+    world->hosts[node].leftover = world->hosts[node].listed;
+}
+
+bool world_keeps_listed(const struct world *world, unsigned node)
+{
+    return world->hosts[node].leftover != 0;
+}
+
 void world_leave_group(struct world *world, unsigned node)
 {
     world->hosts[node].left = true;
@@ -417,7 +429,7 @@ void totem_halt(struct host *host)
 {
     process_end(&host->corosync);
     host->ring = (struct ring){.sequence = host->ring.sequence};
-    host->listed = 0;
+    host->listed = host->leftover = 0;
     host->alone = false;
     totem_review(host->world);
 }

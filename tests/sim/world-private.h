@@ -46,7 +46,8 @@ struct host {
     bool alone;              /* dead or left: the program is a group of one */
     world_set cut;           /* the machines that it cannot receive from */
     struct ring ring;
-    cib_member listed; /* this machine's member in the group; 0: none */
+    cib_member listed;   /* this machine's member in the group; 0: none */
+    cib_member leftover; /* see world_keep_listed() */
     struct queue inbox, outbox;
     uint64_t delivered; /* position in the ring */
     struct alarm gather, send, rejoin;

@@ -110,6 +110,8 @@ void world_hold_deliveries(struct world *world, unsigned node, int64_t ms);
 void world_corosync(struct world *world, unsigned node, bool runs);
 /* SIGSTOP to corosync, or SIGCONT: the others lose the machine, and the program is told nothing. */
 void world_hang_corosync(struct world *world, unsigned node, bool hung);
+/* The group goes on listing the present process after its end, as when corosync has had no memory to say so. */
+void world_keep_listed(struct world *world, unsigned node);
 /* A hung corosync reports a ring of one that carries no message, as it does behind a broken link. */
 void world_report_lone_ring(struct world *world, unsigned node);
 /* The same for a ring of several machines, all with a hung corosync. */
@@ -154,6 +156,8 @@ struct hf_error *world_disk_load(struct world *world, unsigned node, struct cib_
 bool world_is_on(const struct world *world, unsigned node);
 /* Whether its corosync is stopped, or holds its deliveries. */
 bool world_corosync_hangs(const struct world *world, unsigned node);
+/* Whether world_keep_listed() is in effect. */
+bool world_keeps_listed(const struct world *world, unsigned node);
 /* Whether corosync carries messages between the two machines, which may be the same one. */
 bool world_share_ring(const struct world *world, unsigned one, unsigned other);
 /* The process, or NULL. */
