@@ -407,6 +407,23 @@ static void look_at_clock(struct guardd *guardd, int64_t now)
     guardd_step(guardd, (struct guard_event){.type = GUARD_ON_CLOCK, .wall = hf_realtime_ns()});
 }
 
+/* Gated services cannot start without a gate in the kernel.  All parts of the guard depend on the gate's
+ * mode, so it starts again once the shortage is over. */
+static void retry_gate(struct guardd *guardd, int64_t now)
+{
+    struct gate *gate;
+
+    if (!gate_lacks_resources(guardd->gate) || now < guardd->gate_at)
+        return;
+    guardd->gate_at = now + 2 * SECOND;
+    gate = gate_open(guardd->config.pins);
+    if (gate_mode(gate) == GATE_KERNEL) {
+        hf_notice("the gate can now be loaded into the kernel; restarting to use it");
+        guardd->ending = guardd->again = true;
+    }
+    gate_close(gate);
+}
+
 /* holdfastd stores the delays, because the guard must not touch a disk. */
 static void report_delays(struct guardd *guardd, int64_t now)
 {
@@ -447,6 +464,7 @@ void guardd_run(struct guardd *guardd)
         }
         carriers_tick(guardd->carriers, now);
         look_at_clock(guardd, now);
+        retry_gate(guardd, now);
         links_tick(guardd->links, now);
         links_tell_notices(guardd->links, guardd->control);
         if (delay_meter_is_due(&guardd->delays, now))

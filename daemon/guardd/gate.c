@@ -120,6 +120,10 @@ static struct hf_error *load_error(int number, const char *pins)
                             "hint: if %s is from another "
                             "version of Holdfast, remove it and start again",
                             pins);
+    case EMFILE:
+    case ENFILE:
+    case ENOMEM:
+        return hf_error_errno(number, "cannot load the gate's BPF program");
     default:
         return hf_error_errno(number, "cannot load the gate's BPF program (kernel 5.8 or later is needed)");
     }
@@ -239,6 +243,11 @@ struct gate *gate_open(const char *pins)
         gate->object = NULL;
     }
     return gate;
+}
+
+bool gate_lacks_resources(const struct gate *gate)
+{
+    return gate->lacks_resources;
 }
 
 bool gate_is_out_of_reach(const struct gate *gate)

@@ -35,6 +35,8 @@ void gate_close(struct gate *gate);
 enum gate_mode gate_mode(const struct gate *gate);
 /* Why it is GATE_USER_SPACE, and what to do; "" if it is not. Borrowed. */
 const char *gate_reason(const struct gate *gate);
+/* Whether it is GATE_USER_SPACE for want of memory or descriptors, so that gate_open() may succeed later. */
+bool gate_lacks_resources(const struct gate *gate);
 /* Whether a temporary shortage keeps this process from the gate of an earlier guard, which would stay closed. */
 bool gate_is_out_of_reach(const struct gate *gate);
 

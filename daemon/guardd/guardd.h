@@ -47,6 +47,7 @@ struct guardd {
     struct hf_keepalive keepalive;
     int signals;
     int64_t clock_at; /* when the clocks are compared next */
+    int64_t gate_at;  /* when a gate that lacked resources is tried again */
     bool ending;
     bool again; /* restart with a new configuration after ending */
 };
