@@ -9,6 +9,7 @@ ON_ARBITER = {"holdfast-arbiterd", "systemd", "dbus-daemon", "machine"}
 OF_PROCESSES = ["killed", "hung", "slow", "looping"]
 OF_MACHINES = ["no-dns", "full-disk", "read-only-disk", "slow-disk", "no-memory", "no-descriptors", "small-mtu", "packet-loss", "one-way"]
 START_TIMEOUT_S = 20
+BUS_TIMEOUT_S = 90
 
 
 class Case(typing.NamedTuple):
@@ -39,6 +40,8 @@ def cases(workload):
 
 def target(case, challenged):
     """The longest wait of clients that the manual promises, in seconds.  In a challenged case, the service has failed too."""
+    if case == ("dbus-daemon", "hung", "all", "boot"):
+        return 45 + BUS_TIMEOUT_S  # systemd may wait for the bus after it has started corosync, and before it starts holdfastd.
     if case.when == "boot":
         return 45
     if case.what == "service" and case.where == "all" and case.how in ("killed", "hung"):
