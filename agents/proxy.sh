@@ -304,11 +304,18 @@ start() {
 
 # --- stop ---
 
+read_clock() { # sets clock to the milliseconds since the boot
+    read -r clock _ </proc/uptime
+    clock=$((${clock%.*} * 1000 + (1${clock#*.} - 100) * 10))
+}
+
+# Goes by the clock, because each look can take longer than the pause on a busy machine.
 all_gone_within() { # MILLISECONDS
-    left=$((($1 + 99) / 100))
+    read_clock
+    deadline=$((clock + $1))
     while [ -n "$(master_pid)" ]; do
-        [ $left -gt 0 ] || return 1
-        left=$((left - 1))
+        read_clock
+        [ $clock -lt $deadline ] || return 1
         sleep 0.1
     done
 }
@@ -335,7 +342,7 @@ stop() { # [SECONDS for open connections]
         log_info "connections were still open after $graceful ms and have been closed"
     else
         kill -s KILL -- "-$group" 2>/dev/null
-        until all_gone_within 1000; do kill -s KILL -- "-$group" 2>/dev/null; done
+        until all_gone_within 1000; do group=$(master_pid) && kill -s KILL -- "-$group" 2>/dev/null; done
         log_info "$title had to be killed"
     fi
     rm -rf "$dir"
