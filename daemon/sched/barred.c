@@ -20,20 +20,46 @@ static bool may_be_tried(const struct run *run, struct resource *rsc)
            wanted != ROLE_STOPPED && !run->stop_all && sc_attr(&rsc->meta, "failure-timeout") == NULL;
 }
 
-/* Instances of an anonymous clone are interchangeable, so any unassigned instance counts. */
-static bool is_idle(const struct run *run, struct resource *rsc)
+/* Instances of an anonymous clone are interchangeable.  Returns the first one that passes the test, or NULL.
+ */
+static struct resource *find_instance(struct resource *rsc, bool (*test)(const struct resource *))
 {
     struct resource *top = sc_top(rsc);
 
     if (!sc_is_anonymous_clone(top) || sc_is_bundled(top))
-        return rsc->assigned == NULL;
+        return test(rsc) ? rsc : NULL;
     for (int i = 0; i < top->children.n; i++) {
-        const struct resource *other = sc_find_in_instance(top->children.at[i], rsc->xml_id);
+        struct resource *other = sc_find_in_instance(top->children.at[i], rsc->xml_id);
 
-        if (other != NULL && other->assigned == NULL)
-            return true;
+        if (other != NULL && test(other))
+            return other;
     }
-    return false;
+    return NULL;
+}
+
+static bool is_unassigned(const struct resource *rsc)
+{
+    return rsc->assigned == NULL;
+}
+
+static bool is_blocked(const struct resource *rsc)
+{
+    return (rsc->flags & RSC_BLOCKED) != 0;
+}
+
+static bool is_idle(struct resource *rsc)
+{
+    return find_instance(rsc, is_unassigned) != NULL;
+}
+
+/* An instance that is blocked on one node must not keep another node from a retry. */
+static struct resource *stand_in(struct resource *rsc, const struct node *node)
+{
+    const struct resource *blocked = rsc != NULL ? find_instance(rsc, is_blocked) : NULL;
+
+    if (blocked == NULL)
+        return rsc;
+    return sc_will_be_on(sc_top(rsc), node) ? NULL : find_instance(rsc, is_unassigned);
 }
 
 static bool is_probe(const struct failed_op *failed)
@@ -60,6 +86,11 @@ static void add_barred(struct run *run, struct resource *rsc, struct sched_barre
                 list->at[i].last = barred->last;
             return;
         }
+    /* The retry of an idle resource clears the failures on all nodes, and with them the block. */
+    if (barred->idle && find_instance(rsc, is_blocked) != NULL) {
+        barred->idle = false;
+        barred->holds_vip = true;
+    }
     if (barred->idle) {
         sc_vip_home(run, rsc, barred);
         barred->is_untried = is_untried(run, barred);
@@ -77,7 +108,7 @@ static bool is_candidate(const struct run *run, struct resource *rsc, const stru
  * listed, and a failure that keeps a VIP on a sick node. */
 static void look_at(struct run *run, const struct failed_op *failed, struct barred_list *list)
 {
-    struct resource *rsc = sc_rsc_find(run, failed->resource);
+    struct resource *rsc = stand_in(sc_rsc_find(run, failed->resource), failed->node);
     struct node *node = failed->node;
     bool idle, holds_vip;
 
@@ -86,7 +117,7 @@ static void look_at(struct run *run, const struct failed_op *failed, struct barr
     /* A failed promotion that does not ban the node has its own retries (failed_promotions.c). */
     if (sc_eq(sc_get(failed->xml, "operation"), "promote") && sc_will_be_on(sc_top(rsc), node))
         return;
-    idle = is_idle(run, rsc);
+    idle = is_idle(rsc);
     holds_vip = !idle && sc_vip_is_held_back(run, rsc, node);
     if (!idle && !holds_vip &&
         (!is_probe(failed) || sc_failcount(run, node, rsc, NULL, FC_EFFECTIVE, NULL) > 0))
@@ -156,13 +187,13 @@ static struct resource *counted_resource(const struct run *run, const struct fai
 static void look_at_count(struct run *run, struct node *node, const struct failcount *count,
                           struct barred_list *list)
 {
-    struct resource *rsc = counted_resource(run, count);
+    struct resource *rsc = stand_in(counted_resource(run, count), node);
     bool idle;
 
     if (!is_candidate(run, rsc, node) || !sc_threshold_reached(run, rsc, node, NULL) ||
         waits_for_a_person(run, rsc, node, count->resource))
         return;
-    idle = is_idle(run, rsc);
+    idle = is_idle(rsc);
     if (!idle && !sc_vip_is_held_back(run, rsc, node))
         return;
     add_barred(run, rsc,

@@ -192,12 +192,37 @@ static void a_vip_leaves_a_resource_that_a_blocked_one_needs(struct report *repo
     strand(report, "<change>" META("target-role", "Stopped") "</change>");
 }
 
+static void a_blocked_instance_does_not_hold_up_the_others(struct report *report)
+{
+    for (unsigned blocked = N1; blocked <= N2; blocked++) {
+        struct cluster *cluster = one_resource_cluster(
+            report,
+            (struct cluster_options){.configuration = STORY_BEGIN("false") STORY_RESOURCE(
+                                         "<clone id='all'>" STORY_PRIMITIVE("c") "</clone>") "</change>"});
+        struct machine *other = &cluster->machines[1 - blocked];
+
+        cluster->machines[blocked].ailments.stop_percent = ALWAYS;
+        cluster_sicken(cluster, blocked, "c");
+        cluster_elapse(cluster, 5000);
+        other->ailments.start_percent = ALWAYS;
+        cluster_break(cluster, 1 - blocked, "c");
+        cluster_elapse(cluster, 2000);
+        expect(report, cluster_runs_with(cluster, 1 - blocked, "c") == NULL, "the other instance is down");
+        other->ailments.start_percent = 0;
+        cluster_elapse(cluster, 10000);
+        expect(report, cluster_runs_with(cluster, 1 - blocked, "c") != NULL, "it is started again");
+        expect(report, cluster->failed_stops == 1, "the block stays");
+        cluster_free(cluster);
+    }
+}
+
 int main(int argc, char **argv)
 {
     static const struct story stories[] = {
         STORY(a_resource_that_ends_late_moves),
         STORY(an_earlier_block_does_not_delay_the_probe),
         STORY(so_does_a_gated_one),
+        STORY(a_blocked_instance_does_not_hold_up_the_others),
         STORY(a_restarted_daemon_keeps_probing),
         STORY(a_probe_alone_lifts_no_block),
         STORY(maintenance_delays_the_stop),
