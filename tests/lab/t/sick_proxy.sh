@@ -117,6 +117,16 @@ within 20 "status reports it" status_has n1 'vip-clone cannot run'
 check "the guard keeps serving" served
 for node in n1 n2; do on $node umount /usr/lib/ocf/resource.d/holdfast/VIP; done
 
+story "a stop has failed on n1, and a start on n2"
+start_over
+on n1 sed -i "1a [ ! -e /run/crash ] || kill -SEGV \$\$" /usr/lib/ocf/resource.d/holdfast/haproxy && on n1 touch /run/crash
+within 20 "the proxy is blocked on n1" eval "hf n1 status | grep 'FAILED n1 (blocked)'"
+break_proxy n2
+within 20 "it cannot start on n2" eval "hf n1 status | grep 'haproxy start on n2'"
+on n1 rm /run/crash && on n2 sed -i /misspelt/d /etc/haproxy/shop.cfg
+within 70 "it is retried there" on n2 pgrep -f "$serving_haproxy"
+check "n1 is still blocked" eval "hf n1 status | grep 'FAILED n1 (blocked)'"
+
 story "helpers that hang are restarted"
 start_over
 copy=$(on n1 pgrep -x holdfast-copy) tickle=$(on n1 pgrep -x holdfast-tickle)
