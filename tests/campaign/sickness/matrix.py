@@ -52,4 +52,6 @@ def target(case, challenged):
         return 5
     if challenged and case.how in ("no-memory", "no-descriptors"):
         return 40  # The daemons crash one after the other, and a guard that has restarted counts the absence of holdfastd anew.
+    if challenged and case.how == "packet-loss":
+        return 40  # corosync may lose its token, and form a new ring.
     return 15 if challenged or case.where in ("owner", "all") else 2
