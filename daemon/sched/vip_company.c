@@ -159,6 +159,7 @@ static void company_add_proxies(struct search *search, struct resource *clone)
         if (company_is_there(search, with->primary, promoted, started))
             continue;
         company_lacks(search, with->primary);
+        search->company->lacks_proxy |= company_is_cloned(with);
         if (company_is_cloned(with) && !sc_will_be_on(sc_top(with->primary), search->node))
             search->company->sick = with->primary;
     }
