@@ -4,6 +4,7 @@
 #include "lib/xml.h"
 #include "status/find/evidence.h"
 #include "status/find/finders.h"
+#include "status/observed/observed.h"
 
 static struct finding *add(struct findings *findings, enum finding_code code, bool matters,
                            const struct status_node *node, const char *state)
@@ -157,11 +158,12 @@ static void find_unanswered(const struct status_report *report, struct findings 
                 "run 'holdfast check' on %s", fresh->node);
 }
 
-static bool is_instance(const struct status_report *report, const char *primitive)
+/* Whether the resource is an instance of a clone that its VIP's clients do not reach. */
+static bool is_spare(const struct status_report *report, const char *primitive, const char *node)
 {
     for (int i = 0; i < report->n_services; i++)
         if (strcmp(report->services[i].primitive, primitive) == 0)
-            return report->services[i].is_clone;
+            return report->services[i].is_clone && !observed_has_its_address(report, primitive, node);
     return false;
 }
 
@@ -173,12 +175,12 @@ void find_node_problems(const struct status_report *report, struct findings *fin
         const struct status_problem *problem = &report->problems.item[i];
         bool fencing = problem->code == FINDING_FENCE_TEST_FAILED;
         bool is_outage = problem->code == FINDING_RESOURCE_STOPPED;
-        struct finding *finding =
-            findings_add(findings, problem->code,
-                         is_outage && !is_instance(report, problem->name) ? SEVERITY_DOWN : SEVERITY_DEGRADED,
-                         problem->code == FINDING_NODE_PROBLEM || is_outage ? problem->name : problem->node,
-                         problem->node, "%s%s%s %.*s", problem->node, problem->when, fencing ? "" : ":",
-                         problem->message_length, problem->text);
+        struct finding *finding = findings_add(
+            findings, problem->code,
+            is_outage && !is_spare(report, problem->name, problem->node) ? SEVERITY_DOWN : SEVERITY_DEGRADED,
+            problem->code == FINDING_NODE_PROBLEM || is_outage ? problem->name : problem->node, problem->node,
+            "%s%s%s %.*s", problem->node, problem->when, fencing ? "" : ":", problem->message_length,
+            problem->text);
 
         if (problem->hint != NULL)
             finding_set_remedy(finding, "%s", problem->hint);

@@ -4,6 +4,7 @@
  * the clients sees it so. If only a standby node does, the outage would come with the next failover. */
 #include <inttypes.h>
 
+#include "status/observed/observed.h"
 #include "status/observed/private.h"
 
 /* The fields of FACT_BACKEND. */
@@ -56,14 +57,28 @@ static void search_addresses(struct address_search *search, const struct status_
     }
 }
 
-/* If no address is colocated with the load balancer, any address may lead to it. */
-static bool receives_clients(const struct observed *observed, const char *resource, const char *node)
+static struct address_search search_on(const struct observed *observed, const char *resource,
+                                       const char *node)
 {
     struct address_search search = {
         .observed = observed, .balancer = observed_resource(observed, resource), .node = node};
 
     search_addresses(&search, observed->report->model->resources, observed->report->model->n_resources);
+    return search;
+}
+
+/* If no address is colocated with the load balancer, any address may lead to it. */
+static bool receives_clients(const struct observed *observed, const char *resource, const char *node)
+{
+    struct address_search search = search_on(observed, resource, node);
+
     return search.colocated ? search.colocated_here : search.any_here;
+}
+
+bool observed_has_its_address(const struct status_report *report, const char *resource, const char *node)
+{
+    return search_on(&(struct observed){.cib = report->root, .report = report}, resource, node)
+        .colocated_here;
 }
 
 /* --- findings --- */

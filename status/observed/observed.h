@@ -22,5 +22,7 @@ char *observed_lock_node(const struct status_report *report, const char *server)
 /* Whether the node would have a majority of the lock servers after the loss of another node.  True without
  * lock servers. */
 bool observed_reaches_majority(const struct status_report *report, const char *node, const char *lost);
+/* Whether the node serves an address that is colocated with the resource. */
+bool observed_has_its_address(const struct status_report *report, const char *resource, const char *node);
 
 #endif

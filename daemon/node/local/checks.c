@@ -7,7 +7,8 @@
  * A new instance has the time of its start timeout to pass.  If it does not, the check may be wrong, or the
  * service may lack something that no restart provides.  It is then tried on each node once, and is left
  * running on the last one unless it hangs.  If the check has ever passed, the other nodes are tried again
- * later. */
+ * later, or else the instance is restarted.  Each restart allows it more time, because it may be recovering.
+ */
 #include "daemon/cib/query.h"
 #include "daemon/node/local/private.h"
 #include "daemon/sched/history.h"
@@ -16,8 +17,11 @@
 enum {
     PATIENCE_MS = 20000, /* if the start timeout is unknown */
     ROAM_LOOK_MS = 5000,
+    RESTART_MS = 75000, /* more than the wait for another node's turn */
+    RESTART_DOUBLINGS = 4,
     DOUBT_MS = 90000,   /* an instance that follows a failed one so soon is reported until it passes */
     RECOVERY_MS = 3000, /* when a common cause ends, the checks of all nodes pass within this time */
+    SHARED_MS = 1200,   /* when a common cause begins, they all fail within this time */
     REPORT_MS = 3000,   /* a new instance that fails its check for this long is reported */
 };
 
@@ -31,8 +35,10 @@ struct check {
     uint64_t run;  /* tells the reports about one instance from those about the next; 0: none is running */
     int64_t since; /* ms: when that run began */
     int64_t due;   /* ms: when to look again */
-    int64_t doubt_until; /* ms */
-    int64_t trusted_at;  /* ms: a clone that has recovered attracts no VIP until then */
+    int64_t doubt_until;  /* ms */
+    int64_t trusted_at;   /* ms: a clone that has recovered attracts no VIP until then */
+    int64_t spared_until; /* ms: a clone that has failed keeps its VIP until then */
+    int restarts;         /* of instances that have never passed, since the last one that has */
     enum check_verdict verdict;
     char *reason;
     bool has_passed, has_failed; /* in this run; the failure has been recorded */
@@ -79,31 +85,6 @@ static struct check *checks_find(const struct node *node, const char *resource)
     return check;
 }
 
-/* --- problems --- */
-
-/* A failing instance of a clone is no outage by itself. */
-static void checks_report(struct node *node, struct check *check, bool is_failing)
-{
-    HF_CLEANUP(hf_freep) char *outage = NULL, *other = NULL, *text = NULL;
-    bool is_usable = check->verdict != CHECK_UNUSABLE;
-
-    if (check->is_reported == is_failing && !(is_failing && check->has_news))
-        return;
-    check->is_reported = is_failing;
-    check->has_news = false;
-    outage = hf_asprintf(NODE_UNSERVED_TROUBLE "%s", check->resource);
-    other = hf_asprintf(NODE_CHECK_TROUBLE "%s", check->resource);
-    if (!is_failing) {
-        problems_take(node, outage, NULL);
-        problems_take(node, other, NULL);
-        return;
-    }
-    text = hf_asprintf("the check of %s %s: %s\nhint: look at the service on that node, and at the check in "
-                       "'holdfast configure show %s'",
-                       check->resource, is_usable ? "fails" : "cannot run", check->reason, check->resource);
-    problems_take(node, is_usable && !evictions_is_cloned(node, check->resource) ? outage : other, text);
-}
-
 /* --- whether a check is known to be right --- */
 
 static char *checks_hash(const struct check *check)
@@ -136,6 +117,33 @@ static bool checks_is_proven(const struct node *node, const struct check *check)
             return true;
     }
     return false;
+}
+
+/* --- problems --- */
+
+/* Whether a failing instance of a clone is an outage depends on where its VIP is, which status knows. */
+static void checks_report(struct node *node, struct check *check, bool is_failing)
+{
+    HF_CLEANUP(hf_freep) char *outage = NULL, *other = NULL, *text = NULL;
+    bool is_usable = check->verdict != CHECK_UNUSABLE, is_outage;
+
+    if (check->is_reported == is_failing && !(is_failing && check->has_news))
+        return;
+    check->is_reported = is_failing;
+    check->has_news = false;
+    outage = hf_asprintf(NODE_UNSERVED_TROUBLE "%s", check->resource);
+    other = hf_asprintf(NODE_CHECK_TROUBLE "%s", check->resource);
+    if (!is_failing) {
+        problems_take(node, outage, NULL);
+        problems_take(node, other, NULL);
+        return;
+    }
+    text = hf_asprintf("the check of %s %s: %s\nhint: look at the service on that node, and at the check in "
+                       "'holdfast configure show %s'",
+                       check->resource, is_usable ? "fails" : "cannot run", check->reason, check->resource);
+    is_outage = is_usable && (!evictions_is_cloned(node, check->resource) || checks_is_proven(node, check));
+    problems_take(node, is_outage ? outage : other, text);
+    problems_take(node, is_outage ? other : outage, NULL);
 }
 
 /* --- the configuration --- */
@@ -234,6 +242,8 @@ void checks_take(struct node *node, const struct check_report *report)
         if (report->verdict == CHECK_PASSES && checks_is_failing(check) &&
             evictions_is_cloned(node, check->resource))
             check->trusted_at = node->now + RECOVERY_MS;
+        if (check->verdict == CHECK_PASSES && evictions_is_cloned(node, check->resource))
+            check->spared_until = node->now + SHARED_MS;
         check->verdict = report->verdict;
         check->has_news = true;
         free(check->reason);
@@ -241,6 +251,7 @@ void checks_take(struct node *node, const struct check_report *report)
         if (report->verdict == CHECK_PASSES) {
             check->has_passed = check->has_served = true;
             check->has_failed = check->is_untested = false;
+            check->restarts = 0;
         }
         conditions_stir(node);
     }
@@ -262,7 +273,7 @@ static void checks_act(struct node *node, struct check *check)
     bool was_started =
         start != NULL && start->task != NULL && strcmp(start->task, "start") == 0 && start->timeout_ms > 0;
     HF_CLEANUP(hf_freep) char *reason = NULL;
-    bool moves;
+    bool moves, is_overdue = false;
 
     if (check->has_failed || check->is_untested ||
         (!check->has_passed && !checks_has_come(node, check, was_started ? start->timeout_ms : PATIENCE_MS)))
@@ -271,11 +282,14 @@ static void checks_act(struct node *node, struct check *check)
     if (!moves && !check->has_passed && checks_is_proven(node, check)) {
         moves = evictions_may_roam(node, check->resource);
         check->due = node->now + ROAM_LOOK_MS;
+        is_overdue = checks_has_come(node, check, (int64_t)RESTART_MS << check->restarts);
     }
-    if (!moves && !check->has_passed && check->verdict != CHECK_TIMES_OUT)
+    if (!moves && !is_overdue && !check->has_passed && check->verdict != CHECK_TIMES_OUT)
         return;
     reason = hf_asprintf("its check has failed: %s", check->reason);
     check->has_failed = evictions_fail_monitor(node, check->resource, reason, moves);
+    if (check->has_failed && is_overdue && check->restarts < RESTART_DOUBLINGS)
+        check->restarts++;
     if (check->has_failed)
         check->doubt_until = node->now + DOUBT_MS;
     if (check->has_failed && moves && check->has_passed)
@@ -319,12 +333,16 @@ enum condition_state checks_look(struct node *node, const char *resource, enum c
     }
     check->is_inherited = false;
     if (!is_running) {
+        if (check->is_reported && !check->has_passed)
+            check->doubt_until = node->now + DOUBT_MS;
         check->run = 0;
         check->is_untested = false;
         check->has_served = check->has_served && !units_is_down(node, resource);
         checks_report(node, check, false);
         return CONDITION_UNPROVEN;
     }
+    if (checks_is_failing(check) && !checks_has_come(node, check, check->spared_until - check->since))
+        return CONDITION_UNPROVEN;
     checks_report(node, check, checks_is_worth_reporting(node, check));
     if (checks_is_failing(check)) {
         checks_act(node, check);
@@ -349,6 +367,13 @@ bool checks_fails(const struct node *node, const char *resource)
     const struct check *check = checks_find(node, resource);
 
     return check != NULL && check->run != 0 && check->has_passed && checks_is_failing(check);
+}
+
+bool checks_awaits_first_pass(const struct node *node, const char *resource)
+{
+    const struct check *check = checks_find(node, resource);
+
+    return check != NULL && !check->has_passed && checks_is_proven(node, check);
 }
 
 int64_t checks_deadline(const struct node *node)

@@ -171,6 +171,16 @@ void evictions_note_untried(struct node *node, const char *resource)
     node_status_update(node, &update, 0);
 }
 
+/* An instance may also run for a while and then exit, without ever having served. */
+static bool evictions_is_failed_start(const struct node *node, const char *resource, int64_t age_s,
+                                      int64_t failures)
+{
+    if (age_s > RELAPSE_S)
+        return checks_awaits_first_pass(node, resource) &&
+               evictions_has_replacement(node, resource, INT64_MAX);
+    return failures >= (evictions_has_replacement(node, resource, node->wall - OUTAGE_S) ? 1 : LAST_CHANCES);
+}
+
 void evictions_note(struct node *node, const struct operation_result *result)
 {
     const struct operation *monitor = &result->op;
@@ -188,12 +198,11 @@ void evictions_note(struct node *node, const struct operation_result *result)
     hf_parse_int64(
         cib_document_attribute(cib_replica_document(node->replica), node_id_text(node->self, id), name),
         &failures);
-    if (strcmp(hf_xml_get_or(start, "operation", ""), "start") != 0 || node->wall > started + RELAPSE_S ||
-        failures <
-            (evictions_has_replacement(node, monitor->resource, node->wall - OUTAGE_S) ? 1 : LAST_CHANCES) ||
+    if (strcmp(hf_xml_get_or(start, "operation", ""), "start") != 0 ||
+        !evictions_is_failed_start(node, monitor->resource, node->wall - started, failures) ||
         !evictions_apply(node, monitor->resource))
         return;
-    node_log(node, LOG_WARNING, "%s has failed again right after its restart, which counts as a failed start",
+    node_log(node, LOG_WARNING, "%s has not recovered since its start, which counts as a failed start",
              monitor->resource);
     evictions_evict(node, monitor);
 }

@@ -118,6 +118,8 @@ void checks_write_list(struct node *node);
 enum check_verdict checks_failure(const struct node *node, const char *resource);
 /* Whether the running instance has passed its check, and now fails it. */
 bool checks_fails(const struct node *node, const char *resource);
+/* Whether the last instance has never passed a check that is known to be right. */
+bool checks_awaits_first_pass(const struct node *node, const char *resource);
 /* When checks_look() is due. */
 int64_t checks_deadline(const struct node *node);
 

@@ -58,6 +58,18 @@ on n2 sh -c 'touch /run/broken; pkill -KILL -x socat'
 within 6 "n1 serves" is_served_by n1
 on n2 rm /run/broken
 
+story "each new instance waits for a while without listening, and then exits"
+start_over
+on n1 sh -c 'mkdir -p /run/systemd/system/shop.service.d && cat >/run/systemd/system/shop.service.d/slow.conf && systemctl daemon-reload' <<'UNIT'
+[Service]
+ExecStart=
+ExecStart=sh -c "sleep 13; exit 1"
+UNIT
+sleep 11 # an exit so long after the start leads to a restart in place
+on n1 pkill -KILL -x socat
+within 19 "n2 serves" is_served_by n2
+on n1 sh -c 'rm /run/systemd/system/shop.service.d/slow.conf && systemctl daemon-reload'
+
 story "it hangs after a restart of holdfastd"
 start_over
 check "the daemons restart" on n1 /usr/libexec/holdfast/restart
@@ -113,6 +125,20 @@ equal "nothing has moved since" "$before" "$(moves)"
 on n1 rm /run/sick
 check "the preference is deleted" hf n1 configure delete liked
 
+story "it never listens after a start, and no other node is eligible"
+start_over
+check "n2 goes to standby" hf n1 --wait=60 node standby n2
+on n1 sh -c 'mkdir -p /run/systemd/system/shop.service.d && cat >/run/systemd/system/shop.service.d/stuck.conf && systemctl daemon-reload' <<'UNIT'
+[Service]
+ExecStart=
+ExecStart=sleep 1000
+UNIT
+on n1 pkill -KILL -x socat
+within 20 "it is stuck" on n1 pgrep -fx 'sleep 1000'
+on n1 sh -c 'rm /run/systemd/system/shop.service.d/stuck.conf && systemctl daemon-reload'
+within 120 "it is restarted" is_served_by n1
+check "n2 returns" hf n1 --wait=60 node online n2
+
 story "holdfastd stays away"
 start_over
 on n1 sh -c 'mkdir -p /run/systemd/system/holdfastd.service.d && cd /run/systemd/system/holdfastd.service.d &&
@@ -120,7 +146,7 @@ on n1 sh -c 'mkdir -p /run/systemd/system/holdfastd.service.d && cd /run/systemd
 within 20 "n2 serves" is_served_by n2
 on n1 systemctl start holdfastd
 within 40 "n1 stops its instance" is_down n1 shop
-check "n2 still serves" is_served_by n2
+within 20 "the earlier move takes the service back" is_served_by n1
 
 story "a second service can start nowhere"
 start_over
