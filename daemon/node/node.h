@@ -199,6 +199,7 @@ struct node_proxy {
         PROXY_GONE,
     } state;
     int failed, doubtful; /* PROXY_ANSWERS: its backends, as haproxy_count_empty() counts them */
+    int paused;           /* PROXY_ANSWERS: its frontends that accept no clients */
 };
 
 /* What became of a NODE_FENCE effect; run and requester are the effect's ticket and client. */

@@ -67,7 +67,7 @@ const char *haproxy_stat_state(const char *const row[STAT_COLUMNS])
 
 struct haproxy_stat haproxy_stat_begin(char *text)
 {
-    struct haproxy_stat stat;
+    struct haproxy_stat stat = {0};
 
     stat_find_columns(strsep(&text, "\n"), stat.places);
     stat.rest = text;
@@ -83,10 +83,23 @@ bool haproxy_stat_next(struct haproxy_stat *stat, const char *row[STAT_COLUMNS])
         for (enum stat_column column = 0; column < STAT_COLUMNS; column++)
             row[column] = stat->places[column] < count ? fields[stat->places[column]] : "";
         row[STAT_CHECK] += strspn(row[STAT_CHECK], "* "); /* '*' marks a check in progress */
-        if (*row[STAT_SERVER] != '\0' && *row[STAT_BACKEND] != '\0')
+        if (strcmp(row[STAT_SERVER], "FRONTEND") == 0)
+            stat->paused += strcmp(row[STAT_STATUS], "PAUSED") == 0;
+        else if (*row[STAT_SERVER] != '\0' && *row[STAT_BACKEND] != '\0')
             return true;
     }
     return false;
+}
+
+int haproxy_count_paused(const char *text)
+{
+    HF_CLEANUP(hf_freep) char *copy = strstr(text, "PAUSED") != NULL ? hf_strdup(text) : hf_strdup("");
+    struct haproxy_stat reader = haproxy_stat_begin(copy);
+    const char *row[STAT_COLUMNS];
+
+    while (haproxy_stat_next(&reader, row))
+        continue;
+    return reader.paused;
 }
 
 /* --- backends without a working server --- */

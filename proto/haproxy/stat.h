@@ -6,7 +6,7 @@
 #include <stddef.h>
 
 /* Asks for all servers, without frontends and backends. */
-#define HAPROXY_STAT_REQUEST "show stat -1 4 -1\n"
+#define HAPROXY_STAT_REQUEST "show stat -1 5 -1\n" /* frontends and servers */
 
 enum stat_column {
     STAT_BACKEND,
@@ -25,6 +25,7 @@ enum stat_column {
 struct haproxy_stat {
     char *rest;
     size_t places[STAT_COLUMNS];
+    int paused; /* frontends so far that accept no clients */
 };
 
 /* The text is split in place, and the rows point into it. */
@@ -33,6 +34,8 @@ struct haproxy_stat haproxy_stat_begin(char *text);
 bool haproxy_stat_next(struct haproxy_stat *stat, const char *row[STAT_COLUMNS]);
 /* Returns the state in holdfast-checkd's terms: "up", "down", "checking", "draining" or "maintenance". */
 const char *haproxy_stat_state(const char *const row[STAT_COLUMNS]);
+/* Counts the frontends that have been disabled at run time, or are paused for a reload. */
+int haproxy_count_paused(const char *text);
 /* Counts the backends in a reply whose servers have all failed two checks or are down, and those that have no
  * server whose last check has passed.  Servers that were taken out on purpose are ignored, unless no backend
  * works.  The text is split.  Returns the number of backends that work. */

@@ -5,6 +5,7 @@
 #include <errno.h>
 #include <linux/inet_diag.h>
 #include <linux/netlink.h>
+#include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <signal.h>
 #include <string.h>
@@ -76,11 +77,21 @@ enum node_proxy_state proxy_process_state(int group, bool look_for_hang)
 
 /* --- listening sockets --- */
 
+static bool is_on_loopback(const struct inet_diag_msg *socket)
+{
+    struct in6_addr address;
+
+    memcpy(&address, socket->id.idiag_src, sizeof(address));
+    return socket->idiag_family == AF_INET ? address.s6_addr[0] == IN_LOOPBACKNET
+                                           : IN6_IS_ADDR_LOOPBACK(&address);
+}
+
+/* A statistics page on the loopback interface serves no client. */
 static void add_listener(void *context, struct netlink_bytes payload)
 {
     const struct inet_diag_msg *socket = (const void *)payload.bytes;
 
-    if (payload.length >= sizeof(*socket))
+    if (payload.length >= sizeof(*socket) && !is_on_loopback(socket))
         hf_buf_printf(context, "socket:[%u]", socket->idiag_inode);
 }
 

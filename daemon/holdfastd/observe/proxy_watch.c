@@ -80,6 +80,7 @@ static void round_ask_haproxy(struct round *round, struct node_proxy *look)
     }
     look->state = PROXY_ANSWERS;
     backend_facts_add_haproxy(&round->facts, look->resource, stat.data);
+    look->paused = haproxy_count_paused(stat.data);
     look->has_server = haproxy_count_empty(stat.data, &look->failed, &look->doubtful) > 0;
     round->bytes += stat.length;
 }
@@ -143,10 +144,11 @@ static void proxy_watch_report(struct proxy_watch *watch, const struct round *ro
         look->has_server = last->has_server;
         look->failed = last->failed;
         look->doubtful = last->doubtful;
+        look->paused = last->paused;
     }
     if (last == NULL || watch->repeats || last->state != look->state || last->group != look->group ||
         last->has_server != look->has_server || last->failed != look->failed ||
-        last->doubtful != look->doubtful)
+        last->doubtful != look->doubtful || last->paused != look->paused)
         watch->step(watch->context, &(struct node_event){.type = NODE_PROXY, .proxy = look});
 }
 

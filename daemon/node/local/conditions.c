@@ -34,9 +34,11 @@ struct watched {
     bool has_backends;          /* HAProxy */
     struct node_proxy look;     /* the last one, without its resource */
     int64_t stuck_at, empty_at; /* ms: when the look becomes conclusive */
-    int64_t doubt_until;        /* ms: the doubt about backends that were empty lasts until then */
-    int64_t leave_at;           /* ms: it is down, and its VIPs should have left by then; or 0 */
-    bool is_hung;               /* that has been recorded as a failure */
+    int64_t paused_at;          /* ms: likewise for a paused frontend */
+    bool is_pause_reported;
+    int64_t doubt_until; /* ms: the doubt about backends that were empty lasts until then */
+    int64_t leave_at;    /* ms: it is down, and its VIPs should have left by then; or 0 */
+    bool is_hung;        /* that has been recorded as a failure */
     struct condition condition;
     bool is_ill, has_failed; /* the latter: since the last look */
     int64_t trusted_at;      /* ms: when its trial after a relapse ends */
@@ -119,6 +121,20 @@ void conditions_note_failure(struct node *node, const char *resource)
     conditions_stir(node);
 }
 
+static void conditions_report_pause(struct node *node, struct watched *watched, bool is_paused)
+{
+    HF_CLEANUP(hf_freep) char *name = NULL, *text = NULL;
+
+    if (watched->is_pause_reported == is_paused)
+        return;
+    watched->is_pause_reported = is_paused;
+    name = hf_asprintf(NODE_PAUSED_TROUBLE "%s", watched->resource);
+    text = hf_asprintf("a frontend of %s is disabled, and refuses its clients\n"
+                       "hint: send 'enable frontend NAME' to HAProxy's stats socket on that node",
+                       watched->resource);
+    problems_take(node, name, is_paused ? text : NULL);
+}
+
 /* --- the configuration --- */
 
 static bool conditions_has_agent(const xmlNode *primitive, const char *type)
@@ -178,6 +194,8 @@ static struct cib_digest conditions_collect_all(struct node *node)
             inheritable = cib_digest_add(inheritable, digest);
     }
     conditions->plain_count = count;
+    for (struct watched *each = old; each != NULL; each = each->next)
+        conditions_report_pause(node, each, false);
     conditions_free_list(old);
     return inheritable;
 }
@@ -254,6 +272,8 @@ void conditions_take_proxy(struct node *node, const struct node_proxy *look)
         return;
     if (conditions_is_mute(look->state) && !conditions_is_mute(watched->look.state))
         watched->stuck_at = node->now + conditions_patience(look->state);
+    if (look->paused > 0 && watched->look.paused == 0)
+        watched->paused_at = node->now + CLOSED_MS;
     if (look->doubtful > watched->look.doubtful)
         watched->empty_at = node->now + DOUBT_MS;
     if (look->failed > watched->look.failed && watched->empty_at < node->now + FAILED_MS)
@@ -266,15 +286,31 @@ void conditions_take_proxy(struct node *node, const struct node_proxy *look)
     conditions_stir(node);
 }
 
+/* Returns the number of frontends that have been paused for longer than a reload takes. */
+static int conditions_count_paused(struct node *node, const struct watched *watched)
+{
+    if (watched->look.paused == 0 || watched->look.state != PROXY_ANSWERS ||
+        !conditions_is_running(node, watched->resource))
+        return 0;
+    conditions_look_by(node, watched->paused_at);
+    return node->now >= watched->paused_at ? watched->look.paused : 0;
+}
+
+/* A paused frontend counts like a backend without a server. */
 static struct condition conditions_of_backends(struct node *node, const struct watched *watched)
 {
     const struct node_proxy *look = &watched->look;
     struct condition before = watched->condition, now = {CONDITION_UP, look->failed, look->doubtful, false};
+    int paused = conditions_count_paused(node, watched);
 
     if (node->now < watched->empty_at && before.empty < now.empty)
         now.empty = before.empty;
     if (node->now < watched->doubt_until && before.doubtful > now.doubtful)
         now.doubtful = before.doubtful;
+    if (now.empty < paused)
+        now.empty = paused;
+    if (now.doubtful < look->paused)
+        now.doubtful = look->paused;
     conditions_look_by(node, watched->empty_at);
     conditions_look_by(node, watched->doubt_until);
     return now;
@@ -358,6 +394,7 @@ static void conditions_look(struct node *node, struct watched *watched, const ch
 
     if (watched->is_proxy)
         conditions_announce(node, watched, now);
+    conditions_report_pause(node, watched, conditions_count_paused(node, watched) > 0);
     if (checked > now.state)
         now.state = checked;
     conditions_count_outage(node, watched, &now);

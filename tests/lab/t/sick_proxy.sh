@@ -78,6 +78,15 @@ for signal in USR1 TTOU; do
     within 10 "status names the cause" eval "hf n1 status | grep 'stopped listening'"
 done
 
+story "the clients' frontend is disabled, and a statistics page remains"
+start_over
+on n1 sh -c 'printf "frontend stats # misspelt\n  bind :8405 # misspelt\n" >>/etc/haproxy/shop.cfg'
+within 40 "the page is there" listens n1 :8405
+on n1 sh -c 'echo "disable frontend clients" | socat - /run/resource-agents/holdfast-haproxy-haproxy/stats.sock'
+within 10 "n2 serves" is_served_by n2
+check "status names the cause" eval "hf n1 status | grep 'a frontend of haproxy is disabled'"
+on n1 sh -c 'echo "enable frontend clients" | socat - /run/resource-agents/holdfast-haproxy-haproxy/stats.sock'
+
 story "a reload pauses the proxy, because a new port is in use"
 start_over
 on n1 sh -c 'setsid socat TCP-LISTEN:8404 - >/dev/null 2>&1 </dev/null &'
@@ -92,6 +101,33 @@ start_over
 on n1 sh -c 'echo "disable server servers/10.77.0.250:8080" | socat - /run/resource-agents/holdfast-haproxy-haproxy/stats.sock'
 within 8 "n2 serves" is_served_by n2
 on n1 sh -c 'echo "enable server servers/10.77.0.250:8080" | socat - /run/resource-agents/holdfast-haproxy-haproxy/stats.sock'
+
+story "a check of the proxy fails on all nodes"
+start_over
+on client touch /tmp/site/flag
+check "it is added" hf n1 --wait=60 resource meta haproxy set check "http /flag at 10.77.0.250 port 8080"
+within 10 "it passes" eval "on n1 /usr/libexec/holdfast/compat/cibadmin -Q | grep 'proven-haproxy'"
+sleep 2
+before=$(moves)
+on client rm /tmp/site/flag
+sleep 6
+within 20 "the verdict is down" exits 2 hf n1 status --nagios
+equal "nothing has moved" "$before" "$(moves)"
+check "the check is removed" hf n1 --wait=60 resource meta haproxy delete check
+
+story "the proxies are restarted while the preferred node has no server"
+start_over
+check "the move is cleared" hf n1 --wait=60 resource clear vip
+check "stickiness is off" hf n1 configure rsc_defaults resource-stickiness=0
+block_servers n1
+within 8 "n2 serves" is_served_by n2
+sleep 1 # the move is recorded a little later
+before=$(moves)
+check "they are restarted" hf n1 --wait=60 resource restart haproxy-clone
+sleep 5
+equal "nothing has moved" "$before" "$(moves)"
+unblock_servers n1
+check "stickiness is on again" hf n1 configure rsc_defaults resource-stickiness=50000
 
 story "the runner hangs, and the proxy dies"
 start_over
