@@ -167,7 +167,8 @@ void adverts_receive(struct guard *guard, const struct guard_event *event)
         adverts_with_same_vrid(guard, vip, &arrival);
     }
     for (unsigned i = 0; arrival.well_formed && i < arrival.advert.count && i < VRRP_ADDRESSES_MAX; i++) {
-        const struct gate_address key = guard_address_from_vrrp(&arrival.advert.addresses[i]);
+        const struct gate_address named = guard_address_from_vrrp(&arrival.advert.addresses[i]);
+        const struct gate_address key = guard_address_key(&named, arrival.interface);
         const struct address *address = sorted_find(&guard->addresses, &key);
 
         if (address != NULL)

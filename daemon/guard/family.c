@@ -202,7 +202,7 @@ static void family_announce(struct guard *guard, const struct family *family,
         if (decision->refresh && !gates_has_turn(guard, &address->refresh_turn))
             continue;
         update = update_add(guard, GUARD_DO_ANNOUNCE, UPDATE_SIZE(gate));
-        update->gate.address = address->state.address;
+        update->gate.address = address->key;
         update->gate.times = decision->announce;
     }
 }

@@ -48,7 +48,7 @@ static void gates_enter(struct guard *guard, struct address *address)
     } else {
         return;
     }
-    update->gate.address = address->state.address;
+    update->gate.address = address->key;
     update->gate.metric = bgp_route_metric(guard, address->vip);
 }
 
@@ -185,9 +185,9 @@ bool gates_has_turn(const struct guard *guard, unsigned *turn)
     return (*turn)++ % rounds == 0;
 }
 
-void gates_report(struct guard *guard, const struct guard_address *report)
+void gates_report(struct guard *guard, const struct gate_address *key, const struct guard_address *report)
 {
-    struct address *address = sorted_find(&guard->addresses, &report->address);
+    struct address *address = sorted_find(&guard->addresses, key);
 
     if (address == NULL)
         return;

@@ -241,7 +241,7 @@ static void guard_dispatch(struct guard *guard, const struct guard_event *event)
             health_warn(guard, sorted_find(&guard->vips, event->vip), event->text);
         break;
     case GUARD_ON_ADDRESS:
-        gates_report(guard, event->address);
+        gates_report(guard, event->key, event->address);
         break;
     }
 }

@@ -82,9 +82,9 @@ enum guard_input {
     GUARD_ON_LINK_FRAME, /* server, bytes, length */
     /* The network. */
     GUARD_ON_PACKET,  /* interface, packet: of VRRP; age */
-    GUARD_ON_CLAIM,   /* interface, claimed, mac: another machine claims an address */
+    GUARD_ON_CLAIM,   /* interface, claimed, mac: another machine claims the address with this key */
     GUARD_ON_NETWORK, /* an interface, an address or a filter has changed; present: an interface has failed */
-    GUARD_ON_ADDRESS, /* address: its `protected' or its `fault' has changed */
+    GUARD_ON_ADDRESS, /* key, address: its `protected' or its `fault' has changed */
     GUARD_ON_ROUTING, /* vip, text: one of its routes or rules cannot be added; repeated while that lasts */
     GUARD_ON_BACKLOG, /* present: addresses are still waiting to be added or removed */
 };
@@ -124,7 +124,10 @@ struct guard_event {
             const struct vrrp_received *packet;
             int64_t age; /* how long it has waited to be read */
         };
-        const struct guard_address *address;
+        struct {
+            const struct gate_address *key;
+            const struct guard_address *address;
+        };
         const char *vip;
         int64_t wall; /* CLOCK_REALTIME, ns */
         bool present;
@@ -169,6 +172,7 @@ struct guard_update {
     union {
         struct {
             struct guard_address address;          /* until: what the kernel has already */
+            struct gate_address key;               /* names the address in all other updates */
             char parent[GUARD_INTERFACE_MAX + 1];  /* the VIP's interface; may carry a macvlan */
             char adverts[GUARD_INTERFACE_MAX + 1]; /* the interface for adverts */
             bool inherited;                        /* an earlier guard may have added the address */

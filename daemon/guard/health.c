@@ -52,10 +52,12 @@ static bool health_is_link_local(const struct gate_address *address)
 static bool health_is_virtual(const struct guard *guard, const struct vip_config *config,
                               const struct gate_address *address)
 {
+    const struct gate_address key = guard_address_key(address, config->interface);
+
     for (unsigned i = 0; i < config->address_count; i++)
         if (guard_address_equal(&vip_address_at(config, i)->address, address))
             return true;
-    return sorted_find(&guard->addresses, address) != NULL;
+    return sorted_find(&guard->addresses, &key) != NULL;
 }
 
 /* Returns the source address for adverts: the configured one if the interface has it, else the interface's
@@ -155,7 +157,7 @@ static void health_defend(struct guard *guard, const struct address *address)
 {
     struct guard_update *update = update_add(guard, GUARD_DO_ANNOUNCE, UPDATE_SIZE(gate));
 
-    update->gate.address = address->state.address;
+    update->gate.address = address->key;
     update->gate.times = 1;
 }
 
@@ -175,7 +177,7 @@ void health_probe(struct guard *guard, struct vip *vip)
                        guard_address_equal(&address->state.address, &vip->claim.address);
 
         if (first || suspect || gates_has_turn(guard, &address->probe_turn))
-            update_add(guard, GUARD_DO_PROBE, UPDATE_SIZE(gate))->gate.address = address->state.address;
+            update_add(guard, GUARD_DO_PROBE, UPDATE_SIZE(gate))->gate.address = address->key;
         if (serves && suspect && vip->claim.is_rival && address->gate == GATE_OPEN)
             health_defend(guard, address);
     }
@@ -248,7 +250,7 @@ void health_claimed(struct guard *guard, const struct guard_event *event)
     if (!health_has_answer(guard, vip))
         vip->claim.since = guard->now;
     vip->claim.heard_at = guard->now;
-    vip->claim.address = *event->claimed;
+    vip->claim.address = address->state.address;
     memcpy(vip->claim.mac, event->mac, sizeof(vip->claim.mac));
     vip->claim.is_rival = family_all_master(vip);
     if (vip->claim.is_rival) {

@@ -59,7 +59,8 @@ static bool lifecycle_addresses_free(const struct guard *guard, const struct vip
     char text[46];
 
     for (unsigned i = 0; i < config->address_count; i++) {
-        const struct address *address = sorted_find(&guard->addresses, &vip_address_at(config, i)->address);
+        const struct gate_address key = vip_address_key(config, i);
+        const struct address *address = sorted_find(&guard->addresses, &key);
 
         if (address == NULL || address->vip == old)
             continue;
@@ -245,6 +246,7 @@ static struct address *lifecycle_new_address(struct guard *guard, const struct v
     struct address *address = spares_take(&guard->spare_addresses);
     struct guard_address *state = &address->state;
 
+    address->key = vip_address_key(&vip->config, place);
     state->address = vip_address_at(&vip->config, place)->address;
     address->probe_turn = address->refresh_turn = (unsigned)guard->addresses.count;
     state->protected = guard->settings.gate.kernel;
@@ -289,6 +291,7 @@ static void lifecycle_protect(struct guard *guard, struct vip *vip, unsigned pla
     address->changed = true;
     update = update_await(guard, GUARD_DO_PROTECT, UPDATE_SIZE(protect));
     update->protect.address = address->state;
+    update->protect.key = address->key;
     COPY_TEXT(update->protect.parent, vip->config.interface);
     COPY_TEXT(update->protect.adverts, vip_advert_interface(&vip->config));
     update->protect.inherited = inherited != NULL;
@@ -302,7 +305,7 @@ static void lifecycle_protect(struct guard *guard, struct vip *vip, unsigned pla
 
 static void lifecycle_unprotect(struct guard *guard, struct address *address)
 {
-    update_add(guard, GUARD_DO_UNPROTECT, UPDATE_SIZE(gate))->gate.address = address->state.address;
+    update_add(guard, GUARD_DO_UNPROTECT, UPDATE_SIZE(gate))->gate.address = address->key;
     address->state.gone = true;
     update_tell(guard, NULL, GUARD_ADDRESS, &address->state, sizeof(address->state));
     sorted_remove(&guard->addresses, address);
@@ -342,7 +345,8 @@ static void lifecycle_begin(struct guard *guard, struct vip *vip, bool serves, c
 static void lifecycle_bequeath(struct guard *guard, const struct vip *vip, struct vip *heir)
 {
     for (unsigned i = 0; i < heir->config.address_count; i++) {
-        struct address *address = sorted_find(&guard->addresses, &vip_address_at(&heir->config, i)->address);
+        const struct gate_address key = vip_address_key(&heir->config, i);
+        struct address *address = sorted_find(&guard->addresses, &key);
 
         if (address == NULL)
             continue;

@@ -28,8 +28,9 @@ enum { VIPS_FEW = 8, FAMILIES_MAX = 2, TEXT_SIZE = GUARD_TEXT_MAX + 1 };
 enum gate_state { GATE_UNVERIFIED, GATE_OPEN, GATE_SHUTTING, GATE_STUCK, GATE_SHUT };
 
 struct address {
-    struct guard_address state; /* begins with the key */
-    bool changed;               /* since clients were told */
+    struct gate_address key; /* vip_address_key() */
+    struct guard_address state;
+    bool changed; /* since clients were told */
     struct vip *vip;
     enum gate_state gate;
     int64_t until;                         /* the gate's latest requested deadline */
@@ -374,7 +375,7 @@ void gates_tick(struct guard *guard, struct group *group);
  * round. */
 bool gates_has_turn(const struct guard *guard, unsigned *turn);
 /* GUARD_ON_ADDRESS */
-void gates_report(struct guard *guard, const struct guard_address *report);
+void gates_report(struct guard *guard, const struct gate_address *key, const struct guard_address *report);
 
 /* --- locks.c: locks, by daemon/lease/ --- */
 

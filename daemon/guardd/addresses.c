@@ -32,6 +32,7 @@ static const int announce_after[] = {0, 100, 500, 2000};
 
 struct interface {
     char name[GUARD_INTERFACE_MAX + 1]; /* the key */
+    uint32_t zone;                      /* its own, or that of a macvlan's parent */
     unsigned users;
     unsigned gated_users;           /* those that need the gate attached for all VIPs */
     struct network_interface found; /* ifindex 0: there is none */
@@ -42,7 +43,8 @@ struct interface {
 };
 
 struct entry {
-    struct guard_address state; /* begins with the key; as last reported to the handler */
+    struct gate_address key;
+    struct guard_address state; /* as last reported to the handler */
     struct interface *interface;
     struct interface *outer; /* also carries client traffic; may equal interface */
     bool assigned;           /* the address may be on the interface */
@@ -165,8 +167,10 @@ static void interface_check(struct addresses *addresses, struct interface *inter
         found.ifindex = 0;
     if (found.ifindex != interface->found.ifindex && interface->found.ifindex != 0)
         interface_leave(addresses, interface);
-    if (found.ifindex != interface->found.ifindex && found.ifindex != 0)
+    if (found.ifindex != interface->found.ifindex && found.ifindex != 0) {
         network_keep_neighbours(addresses->network, found.ifindex);
+        gate_set_zone(addresses->gate, found.ifindex, interface->zone);
+    }
     interface->found = found;
     interface->version =
         found.ifindex == 0 ? 0 : network_version(addresses->network, interface->name, found.ifindex);
@@ -186,13 +190,15 @@ static bool interface_is_gated_for(const struct interface *interface, bool every
     return !everywhere || strcmp(interface->name, "lo") != 0;
 }
 
-static struct interface *interface_use(struct addresses *addresses, const char *name, bool everywhere)
+static struct interface *interface_use(struct addresses *addresses, const char *name, const char *link,
+                                       bool everywhere)
 {
     struct interface *interface = sorted_find(&addresses->interfaces, name);
 
     if (interface == NULL) {
         interface = hf_calloc(1, sizeof(*interface));
         guard_copy(interface->name, sizeof(interface->name), name);
+        interface->zone = guard_zone_of(link);
         sorted_reserve(&addresses->interfaces, 1);
         sorted_insert(&addresses->interfaces, interface);
     }
@@ -272,7 +278,7 @@ static void entry_report(const struct addresses *addresses, struct entry *entry)
         return;
     entry->state.protected = protected;
     guard_copy(entry->state.fault, sizeof(entry->state.fault), fault);
-    addresses->handler(addresses->context, &entry->state);
+    addresses->handler(addresses->context, &entry->key, &entry->state);
 }
 
 static uint32_t entry_flags(const struct entry *entry)
@@ -283,7 +289,7 @@ static uint32_t entry_flags(const struct entry *entry)
 
 static struct hf_error *entry_arm(struct gate *gate, const struct entry *entry)
 {
-    return gate_arm(gate, &entry->state.address, entry_flags(entry));
+    return gate_arm(gate, &entry->key, entry_flags(entry));
 }
 
 static bool entry_unexport(struct addresses *addresses, struct entry *entry)
@@ -404,7 +410,7 @@ static bool entry_check_gate(struct gate *gate, struct entry *entry)
 
     if (gate_mode(gate) == GATE_USER_SPACE)
         return true;
-    if (!gate_look(gate, &state->address, &found)) {
+    if (!gate_look(gate, &entry->key, &found)) {
         hf_warn("VIP %s: another program removed it from the gate; restoring it", state->id);
         error = entry_arm(gate, entry);
     } else if (found.deadline > (uint64_t)state->until) {
@@ -413,7 +419,7 @@ static bool entry_check_gate(struct gate *gate, struct entry *entry)
         return true;
     }
     if (error == NULL)
-        error = gate_open_until(gate, &state->address, entry_flags(entry), state->until);
+        error = gate_open_until(gate, &entry->key, entry_flags(entry), state->until);
     return error == NULL || entry_note(entry, error);
 }
 
@@ -452,8 +458,8 @@ static void forward_leave(struct addresses *addresses, struct entry *entry, size
         struct entry *heir = addresses->entries.items[i];
 
         if (heir->governed[0] == ifindex || heir->governed[1] == ifindex) {
-            entry_note(heir, forwarding_govern(addresses->gate, addresses->network, ifindex,
-                                               &heir->state.address, false));
+            entry_note(heir,
+                       forwarding_govern(addresses->gate, addresses->network, ifindex, &heir->key, false));
             return;
         }
     }
@@ -477,7 +483,7 @@ static void forward_check(struct addresses *addresses, struct entry *entry)
             continue;
 
         struct hf_error *error =
-            forwarding_govern(addresses->gate, addresses->network, ifindex, &entry->state.address, enable);
+            forwarding_govern(addresses->gate, addresses->network, ifindex, &entry->key, enable);
 
         entry->enabled[side] = enable && error == NULL;
         if (error == NULL)
@@ -658,8 +664,7 @@ static void needs_count(struct addresses *addresses, struct entry *entry, int ch
 {
     addresses->needs[entry_need(entry)] += (size_t)change;
     if (entry->port != 0)
-        entry_note(entry,
-                   gate_set_port(addresses->gate, entry->port, change > 0 ? &entry->state.address : NULL));
+        entry_note(entry, gate_set_port(addresses->gate, entry->port, change > 0 ? &entry->key : NULL));
 }
 
 static void needs_tell(const struct addresses *addresses)
@@ -694,10 +699,23 @@ static void on_uplinks(void *context)
 
 /* --- updates --- */
 
+/* Version 0.3.0 has armed a link-local address without its zone. */
+static void entry_replace_unzoned(struct addresses *addresses, struct entry *entry)
+{
+    struct gate_entry old;
+
+    if (sorted_find(&addresses->entries, &entry->state.address) != NULL ||
+        !gate_look(addresses->gate, &entry->state.address, &old))
+        return;
+    if (entry_note(entry,
+                   gate_open_until(addresses->gate, &entry->key, entry_flags(entry), entry->state.until)))
+        entry_note(entry, gate_disarm(addresses->gate, &entry->state.address));
+}
+
 void addresses_protect(struct addresses *addresses, const struct guard_update *update, const char *outer)
 {
     const struct guard_address *address = &update->protect.address;
-    struct entry *entry = sorted_find(&addresses->entries, &address->address);
+    struct entry *entry = sorted_find(&addresses->entries, &update->protect.key);
     struct interface *before = NULL, *outer_before = NULL;
     bool everywhere_before = entry != NULL && entry->everywhere;
 
@@ -705,7 +723,7 @@ void addresses_protect(struct addresses *addresses, const struct guard_update *u
         needs_count(addresses, entry, -1);
     if (entry == NULL) {
         entry = hf_calloc(1, sizeof(*entry));
-        entry->state.address = address->address;
+        entry->key = update->protect.key;
         sorted_reserve(&addresses->entries, 1);
         sorted_insert(&addresses->entries, entry);
     } else if (entry_unassign(addresses, entry)) {
@@ -720,8 +738,10 @@ void addresses_protect(struct addresses *addresses, const struct guard_update *u
     entry_note(entry, entry_arm(addresses->gate, entry));
     needs_count(addresses, entry, 1);
     needs_tell(addresses);
-    entry->interface = interface_use(addresses, address->interface, entry->everywhere);
-    entry->outer = interface_use(addresses, outer, entry->everywhere);
+    entry->interface =
+        interface_use(addresses, address->interface, update->protect.parent, entry->everywhere);
+    entry->outer = interface_use(addresses, outer, outer, entry->everywhere);
+    entry_replace_unzoned(addresses, entry);
     if (!entry->everywhere &&
         network_foreign_prefix(addresses->network, entry->interface->found.ifindex, &address->address) < 0)
         entry->free_on = entry->interface->found.ifindex;
@@ -867,11 +887,19 @@ bool addresses_any_open(const struct addresses *addresses, int64_t now)
     return false;
 }
 
-bool addresses_is_on(const struct addresses *addresses, const struct gate_address *key, int ifindex)
+const struct gate_address *addresses_key_on(const struct addresses *addresses,
+                                            const struct gate_address *address, int ifindex)
 {
-    const struct entry *entry = sorted_find(&addresses->entries, key);
+    const struct entry *entry = sorted_find(&addresses->entries, address);
 
-    return entry != NULL && entry->interface->found.ifindex == ifindex;
+    if (!gate_address_needs_zone(address))
+        return entry != NULL && entry->interface->found.ifindex == ifindex ? &entry->key : NULL;
+    for (size_t i = 0; i < addresses->entries.count; i++) {
+        entry = addresses->entries.items[i];
+        if (entry->interface->found.ifindex == ifindex && guard_address_equal(&entry->state.address, address))
+            return &entry->key;
+    }
+    return NULL;
 }
 
 int64_t addresses_deadline(const struct addresses *addresses)
@@ -892,7 +920,7 @@ void addresses_tick(struct addresses *addresses, int64_t now)
 
         if (now >= entry_announce_at(entry)) {
             entry->announcements_left--;
-            addresses_announce(addresses, &entry->state.address, 1, now);
+            addresses_announce(addresses, &entry->key, 1, now);
         }
         if (entry_announce_at(entry) < addresses->announce_at)
             addresses->announce_at = entry_announce_at(entry);
@@ -906,9 +934,11 @@ void addresses_log_stale(const struct addresses *addresses)
     char text[46];
 
     for (size_t i = 0; i < count; i++) {
+        const struct gate_address address = guard_address_of_key(&armed[i]);
+
         if (sorted_find(&addresses->entries, &armed[i]) != NULL)
             continue;
-        guard_address_text(&armed[i], text);
+        guard_address_text(&address, text);
         hf_warn("the gate blocks %s, which belongs to no configured VIP; "
                 "hint: to unblock it, stop the guard and "
                 "run 'holdfast-guard --clear'",

@@ -14,7 +14,8 @@
 struct addresses;
 
 /* Called when an address's `protected' or `fault' has changed. */
-typedef void addresses_handler(void *context, const struct guard_address *address);
+typedef void addresses_handler(void *context, const struct gate_address *key,
+                               const struct guard_address *address);
 
 /* gate, network, loop and errands outlive it. */
 struct addresses *addresses_new(struct gate *gate, struct network *network, struct loop *loop,
@@ -44,8 +45,9 @@ void addresses_announce(struct addresses *addresses, const struct gate_address *
 
 /* The name of the address's interface (borrowed), or NULL if the address is not protected. */
 const char *addresses_interface(const struct addresses *addresses, const struct gate_address *key);
-/* Whether it is protected on this interface. */
-bool addresses_is_on(const struct addresses *addresses, const struct gate_address *key, int ifindex);
+/* The key of an address (borrowed), or NULL if it is not protected on this interface. */
+const struct gate_address *addresses_key_on(const struct addresses *addresses,
+                                            const struct gate_address *address, int ifindex);
 
 /* Repairs deviations from the orders, and fails if a gate stays wrong.  Waits for rtnl only after a
  * change. */

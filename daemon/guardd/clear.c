@@ -58,9 +58,10 @@ static void clear_routes(struct network *network, const struct gate *gate, const
     struct routing *routing = routing_new(network, NULL, NULL);
 
     for (size_t i = 0; i < orders->vip_count; i++) {
+        const struct gate_address key = vip_address_key(&orders->vips[i], 0);
         struct gate_entry entry = {0};
 
-        gate_look(gate, &orders->vips[i].addresses[0].address, &entry);
+        gate_look(gate, &key, &entry);
         routing_inherit(routing, &orders->vips[i], (int64_t)entry.deadline);
     }
     routing_check(routing, INT64_MAX);

@@ -82,17 +82,19 @@ static void on_packet(void *context, const char *interface, const struct vrrp_re
 static void on_claim(void *context, int ifindex, const struct gate_address *address, const uint8_t mac[6])
 {
     struct guardd *guardd = context;
-    const char *name = addresses_interface(guardd->addresses, address);
+    const struct gate_address *key = addresses_key_on(guardd->addresses, address, ifindex);
 
-    if (!addresses_is_on(guardd->addresses, address, ifindex) || network_is_own_mac(guardd->network, mac))
+    if (key == NULL || network_is_own_mac(guardd->network, mac))
         return;
-    guardd_step(guardd, (struct guard_event){
-                            .type = GUARD_ON_CLAIM, .interface = name, .claimed = address, .mac = mac});
+    guardd_step(guardd, (struct guard_event){.type = GUARD_ON_CLAIM,
+                                             .interface = addresses_interface(guardd->addresses, key),
+                                             .claimed = key,
+                                             .mac = mac});
 }
 
-static void on_address(void *context, const struct guard_address *address)
+static void on_address(void *context, const struct gate_address *key, const struct guard_address *address)
 {
-    guardd_step(context, (struct guard_event){.type = GUARD_ON_ADDRESS, .address = address});
+    guardd_step(context, (struct guard_event){.type = GUARD_ON_ADDRESS, .key = key, .address = address});
 }
 
 static void on_routing(void *context, const char *vip, const char *text)
@@ -286,9 +288,11 @@ static void start_guard(struct guardd *guardd)
         hf_grow(&deadlines, &capacity, count + orders.vips[i].address_count, sizeof(*deadlines));
         survey_vip(&survey, &orders.vips[i]);
         for (unsigned k = 0; k < orders.vips[i].address_count; k++) {
+            const struct gate_address key = vip_address_key(&orders.vips[i], k);
             struct gate_entry entry = {0};
 
-            gate_look(guardd->gate, &vip_address_at(&orders.vips[i], k)->address, &entry);
+            if (!gate_look(guardd->gate, &key, &entry)) /* version 0.3.0 has no zones */
+                gate_look(guardd->gate, &vip_address_at(&orders.vips[i], k)->address, &entry);
             deadlines[count++] = (int64_t)entry.deadline;
         }
         /* A VIP without an address has no gate, so it gets a lease's time to become MASTER again. */

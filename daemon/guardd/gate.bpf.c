@@ -55,6 +55,27 @@ struct {
     __type(value, struct gate_forwarding);
 } forwarding SEC(".maps");
 
+/* The zones of the interfaces that VIPs name, by their index. */
+struct {
+    __uint(type, BPF_MAP_TYPE_HASH);
+    __uint(max_entries, GATE_HOOKS_MAX);
+    __type(key, __u32);
+    __type(value, __u32);
+} zones SEC(".maps");
+
+static inline __attribute__((always_inline)) const struct gate_entry *
+entry_in_zone(const struct gate_address *address, __u32 ifindex)
+{
+    const __u32 *zone = gate_address_needs_zone(address) ? bpf_map_lookup_elem(&zones, &ifindex) : 0;
+    struct gate_address key;
+
+    if (zone == 0)
+        return 0;
+    key = *address;
+    __builtin_memcpy(&key.bytes[GATE_ZONE_AT], zone, sizeof(*zone));
+    return bpf_map_lookup_elem(&vips, &key);
+}
+
 static inline __attribute__((always_inline)) int packet_load(const struct packet *packet, __u32 offset,
                                                              void *to, __u32 length)
 {
@@ -64,9 +85,11 @@ static inline __attribute__((always_inline)) int packet_load(const struct packet
 static inline __attribute__((always_inline)) const struct gate_entry *
 packet_entry(const struct packet *packet, const struct gate_address *address)
 {
-    const struct gate_entry *entry = bpf_map_lookup_elem(&vips, address);
     const __u32 ifindex = packet->frame->ifindex;
+    const struct gate_entry *entry = entry_in_zone(address, ifindex);
 
+    if (entry == 0)
+        entry = bpf_map_lookup_elem(&vips, address);
     if (entry == 0 || (entry->flags & GATE_EVERYWHERE))
         return entry;
     return bpf_map_lookup_elem(&uplinks, &ifindex) == 0 ? entry : 0;

@@ -53,7 +53,7 @@ struct gate {
     } programs[COPIES][PROGRAMS];
     bool pinned;
     bool lacks_resources; /* it was not loaded, for want of memory or descriptors */
-    bool tcx; /* the kernel has it */
+    bool tcx;             /* the kernel has it */
     atomic_bool keeps_covering;
     pthread_mutex_t *lock; /* for the attachments of interfaces, and the members below */
     int *named;            /* the interfaces that gate_attach() was called for */
@@ -318,6 +318,14 @@ struct hf_error *gate_set_port(struct gate *gate, uint16_t port, const struct ga
     return NULL;
 }
 
+void gate_set_zone(struct gate *gate, int ifindex, uint32_t zone)
+{
+    const uint32_t key = (uint32_t)ifindex;
+
+    if (gate_mode(gate) == GATE_KERNEL)
+        bpf_map_update_elem(gate_map_fd(gate, "zones"), &key, &zone, BPF_ANY);
+}
+
 /* The map is pinned while it holds at least one VIP. */
 static struct hf_error *set_pinned(struct gate *gate, bool pinned)
 {
@@ -558,24 +566,15 @@ static bool program_name(uint32_t id, char name[GATE_NAME_MAX + 1])
 static int load_copy(struct gate *gate, int which)
 {
     struct bpf_object *object = open_object();
-    int result, fd;
+    struct bpf_map *map;
+    int result = 0, fd;
 
     if (object == NULL)
         return errno;
     for (int i = 0; i < PROGRAMS; i++)
         bpf_program__set_autoload(bpf_object__find_program_by_name(object, program_names[i]), i == which);
-    result = -bpf_map__reuse_fd(bpf_object__find_map_by_name(object, "vips"), bpf_map__fd(gate->vips));
-    if (result == 0)
-        result = -bpf_map__reuse_fd(bpf_object__find_map_by_name(object, "hooks"), bpf_map__fd(gate->hooks));
-    if (result == 0)
-        result =
-            -bpf_map__reuse_fd(bpf_object__find_map_by_name(object, "uplinks"), gate_map_fd(gate, "uplinks"));
-    if (result == 0)
-        result =
-            -bpf_map__reuse_fd(bpf_object__find_map_by_name(object, "ports"), gate_map_fd(gate, "ports"));
-    if (result == 0)
-        result = -bpf_map__reuse_fd(bpf_object__find_map_by_name(object, "forwarding"),
-                                    bpf_map__fd(gate->forwarding));
+    bpf_object__for_each_map(map, object) if (result == 0) result =
+        -bpf_map__reuse_fd(map, gate_map_fd(gate, bpf_map__name(map)));
     if (result == 0)
         result = -bpf_object__load(object);
     if (result == 0) {
@@ -819,6 +818,7 @@ void gate_forget(struct gate *gate, int ifindex)
     named_remove(gate, ifindex);
     set_uplink(gate, ifindex, false);
     bpf_map_delete_elem(bpf_map__fd(gate->hooks), &key);
+    bpf_map_delete_elem(gate_map_fd(gate, "zones"), &key);
 }
 
 bool gate_supports(unsigned link_type)

@@ -33,7 +33,8 @@ static void perform_listen_anew(struct guardd *guardd, struct survey *survey)
                            vip_has_family(vip, true) ? VRRP_IPV4 : VRRP_IPV6);
         for (unsigned k = 0; k < vip->address_count; k++) {
             const struct gate_address *address = &vip_address_at(vip, k)->address;
-            const char *interface = addresses_interface(guardd->addresses, address);
+            const struct gate_address key = vip_address_key(vip, k);
+            const char *interface = addresses_interface(guardd->addresses, &key);
 
             perform_listen(guardd, survey, vip_advert_interface(vip), guard_address_family(address));
             if (interface != NULL)
@@ -51,8 +52,8 @@ static void perform_protect(struct guardd *guardd, struct survey *survey, const 
     addresses_protect(guardd->addresses, update,
                       strcmp(address->interface, parent) != 0 ? parent : update->protect.adverts);
     if (update->protect.inherited && update->protect.exported)
-        addresses_inherit_route(guardd->addresses, &address->address);
-    addresses_forward(guardd->addresses, &address->address, update->protect.forwards ? parent : NULL);
+        addresses_inherit_route(guardd->addresses, &update->protect.key);
+    addresses_forward(guardd->addresses, &update->protect.key, update->protect.forwards ? parent : NULL);
     if (update->protect.everywhere)
         return;
     perform_listen(guardd, survey, update->protect.adverts, guard_address_family(&address->address));
@@ -72,12 +73,13 @@ static struct hf_error *perform_check(struct guardd *guardd, struct survey *surv
     return error;
 }
 
-static void perform_probe(struct guardd *guardd, const struct gate_address *address)
+static void perform_probe(struct guardd *guardd, const struct gate_address *key)
 {
+    const struct gate_address address = guard_address_of_key(key);
     struct network_interface found;
 
-    if (network_find(guardd->network, addresses_interface(guardd->addresses, address), &found))
-        probe_ask(guardd->probe, &found, address);
+    if (network_find(guardd->network, addresses_interface(guardd->addresses, key), &found))
+        probe_ask(guardd->probe, &found, &address);
 }
 
 static struct hf_error *perform_macvlan(struct network *network, const struct guard_update *update)

@@ -5,6 +5,8 @@
 #include <ctype.h>
 #include <string.h>
 
+#include "lib/fnv.h"
+
 static const uint8_t mapped[12] = {[10] = 0xff, [11] = 0xff};
 
 bool guard_address_is_ipv4(const struct gate_address *address)
@@ -66,6 +68,28 @@ void guard_address_text(const struct gate_address *address, char text[46])
 bool guard_address_equal(const struct gate_address *a, const struct gate_address *b)
 {
     return memcmp(a->bytes, b->bytes, sizeof(a->bytes)) == 0;
+}
+
+uint32_t guard_zone_of(const char *interface)
+{
+    return hf_fnv32_text(HF_FNV32_START, interface) | 1;
+}
+
+struct gate_address guard_address_key(const struct gate_address *address, const char *interface)
+{
+    struct gate_address key = *address;
+
+    if (gate_address_needs_zone(address))
+        memcpy(&key.bytes[GATE_ZONE_AT], &(uint32_t){guard_zone_of(interface)}, sizeof(uint32_t));
+    return key;
+}
+
+struct gate_address guard_address_of_key(const struct gate_address *key)
+{
+    struct gate_address address = *key;
+
+    memset(&address.bytes[GATE_ZONE_AT], 0, sizeof(uint32_t));
+    return gate_address_needs_zone(&address) ? address : *key;
 }
 
 struct vrrp_address guard_address_to_vrrp(const struct gate_address *address)

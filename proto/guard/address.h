@@ -17,6 +17,12 @@ bool guard_address_is_ipv4(const struct gate_address *address);
 enum vrrp_family guard_address_family(const struct gate_address *address);
 bool guard_address_equal(const struct gate_address *a, const struct gate_address *b);
 
+/* Returns the number that stands for an interface in keys (gate_map.h).  It is never 0. */
+uint32_t guard_zone_of(const char *interface);
+/* Returns the key of an address on an interface, and the address of a key. */
+struct gate_address guard_address_key(const struct gate_address *address, const char *interface);
+struct gate_address guard_address_of_key(const struct gate_address *key);
+
 /* To and from what the VRRP state machine has, which names the family. */
 struct vrrp_address guard_address_to_vrrp(const struct gate_address *address);
 struct gate_address guard_address_from_vrrp(const struct vrrp_address *address);

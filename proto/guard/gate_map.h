@@ -13,6 +13,17 @@ struct gate_address {
     __u8 bytes[16];
 };
 
+/* A link-local address is unique only on its link.  Its key therefore holds a number for the link, the zone,
+ * in bytes that are zero in the address.  The key of any other address is the address. */
+enum { GATE_ZONE_AT = 4 };
+
+static inline __attribute__((always_inline)) int gate_address_needs_zone(const struct gate_address *address)
+{
+    const __u8 *at = address->bytes;
+
+    return at[0] == 0xfe && at[1] == 0x80 && (at[2] | at[3] | at[4] | at[5] | at[6] | at[7]) == 0;
+}
+
 /* What the gate knows of a VIP. */
 struct gate_entry {
     __u64 deadline; /* CLOCK_BOOTTIME, ns: shut from then on; 0 is always shut */

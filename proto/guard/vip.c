@@ -16,7 +16,8 @@ bool guard_name_ok(const char *name)
     size_t length = 0;
 
     /* strspn() would build a table for each name.  In ASCII, - . / and : surround the digits. */
-    for (char c; ((c = name[length]) >= 'a' && c <= 'z') || (c >= '@' && c <= 'Z') || (c >= '-' && c <= ':') || c == '_';)
+    for (char c; ((c = name[length]) >= 'a' && c <= 'z') || (c >= '@' && c <= 'Z') ||
+                 (c >= '-' && c <= ':') || c == '_';)
         length++;
     return length > 0 && length <= GUARD_NAME_MAX && name[length] == '\0';
 }
@@ -769,4 +770,11 @@ const char *vip_right_name(enum vrrp_right right)
     static const char *const names[] = {"none", "quorum", "lock"};
 
     return (unsigned)right < HF_ARRAY_LENGTH(names) ? names[right] : "unknown";
+}
+
+struct gate_address vip_address_key(const struct vip_config *vip, unsigned place)
+{
+    const struct gate_address *address = &vip_address_at(vip, place)->address;
+
+    return vip_has_layer2(vip) ? guard_address_key(address, vip->interface) : *address;
 }

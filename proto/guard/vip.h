@@ -185,6 +185,9 @@ static inline const struct vip_address *vip_address_at(const struct vip_config *
     return place < VIP_ADDRESSES_MAX ? &vip->addresses[place] : &vip->more[place - VIP_ADDRESSES_MAX];
 }
 
+/* Returns the key of that address (gate_map.h).  A VIP without layer 2 belongs to no link. */
+struct gate_address vip_address_key(const struct vip_config *vip, unsigned place);
+
 /* How many are in `addresses'. */
 static inline uint8_t vip_named_count(const struct vip_config *vip)
 {

@@ -109,10 +109,12 @@ static void connect_guard(struct rig *rig)
 
 /* --- updates --- */
 
-static struct guard_address *find_gate(struct rig *rig, const struct gate_address *address)
+static struct guard_address *find_gate(struct rig *rig, const struct gate_address *key)
 {
+    const struct gate_address address = guard_address_of_key(key);
+
     for (size_t i = 0; i < rig->gate_count; i++)
-        if (guard_address_equal(&rig->gates[i].address, address))
+        if (guard_address_equal(&rig->gates[i].address, &address))
             return &rig->gates[i];
     return NULL;
 }
