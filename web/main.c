@@ -42,6 +42,8 @@ static const char usage_text[] =
     "holdfastd uses these options for requests from other nodes:\n"
     "      --servers        print the services and servers of this machine\n"
     "      --switch         apply a request of 'holdfast web' from standard input\n"
+    "The unit uses this option, because the daemon cannot write to /etc:\n"
+    "      --certificate    create the self-signed certificate if it is missing or outdated\n"
     "Example: holdfast-webd --foreground\n";
 
 /* --- the server --- */
@@ -158,6 +160,17 @@ static struct hf_error *serve(void)
     return hf_error_new(HF_FAILED, "the server process has exited");
 }
 
+static int provide_certificate(void)
+{
+    HF_CLEANUP(web_config_free) struct web_config config = {0};
+    HF_CLEANUP(hf_freep) char *fingerprint = NULL;
+    struct hf_error *error = switch_read_config(&config);
+
+    if (error == NULL && config.tls)
+        error = certificate_provide(&config, &fingerprint);
+    return error == NULL ? HF_OK : hf_daemon_fail(NAME, error);
+}
+
 /* --- for holdfastd --- */
 
 static int print_servers(void)
@@ -184,12 +197,13 @@ static int obey(void)
 
 int main(int argc, char **argv)
 {
-    bool foreground = false, verbose = false, servers = false, switches = false;
+    bool foreground = false, verbose = false, servers = false, switches = false, certifies = false;
     const struct hf_option known[] = {
         {.name = "foreground", .letter = 'f', .flag = &foreground},
         {.name = "verbose", .letter = 'v', .flag = &verbose},
         {.name = "servers", .flag = &servers},
         {.name = "switch", .flag = &switches},
+        {.name = "certificate", .flag = &certifies},
     };
     const struct hf_program program = {
         .name = NAME, .usage = usage_text, .options = known, .option_count = HF_ARRAY_LENGTH(known)};
@@ -203,5 +217,5 @@ int main(int argc, char **argv)
     if (switches)
         return obey();
     hf_daemon_begin(NAME, foreground, verbose);
-    return hf_daemon_fail(NAME, serve());
+    return certifies ? provide_certificate() : hf_daemon_fail(NAME, serve());
 }
