@@ -212,8 +212,11 @@ static void client_add_node(struct client *client, const char *base)
     curl_easy_setopt(node->curl, CURLOPT_TCP_KEEPALIVE, 1L);
     curl_easy_setopt(node->curl, CURLOPT_TCP_KEEPIDLE, (long)PROBE_S);
     curl_easy_setopt(node->curl, CURLOPT_TCP_KEEPINTVL, 1L);
-    if (client->ca != NULL)
+    if (client->ca != NULL) {
         curl_easy_setopt(node->curl, CURLOPT_CAINFO, client->ca);
+        curl_easy_setopt(node->curl, CURLOPT_CAPATH,
+                         NULL); /* Debian's libcurl would also trust /etc/ssl/certs. */
+    }
 }
 
 /* Adds the local holdfast-webd, for use on a cluster node. */

@@ -244,8 +244,10 @@ static struct hf_error *set_server(CURL *curl, const struct mail *mail, const ch
     curl_easy_setopt(curl, CURLOPT_URL, url);
     curl_easy_setopt(curl, CURLOPT_USE_SSL,
                      (long)(strcmp(tls, "no") == 0 ? CURLUSESSL_NONE : CURLUSESSL_ALL));
-    if (mail->ca_file != NULL)
+    if (mail->ca_file != NULL) {
         curl_easy_setopt(curl, CURLOPT_CAINFO, mail->ca_file);
+        curl_easy_setopt(curl, CURLOPT_CAPATH, NULL); /* Debian's libcurl would also trust /etc/ssl/certs. */
+    }
     curl_easy_setopt(curl, CURLOPT_NOPROXY, "*");
     curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT, (long)CONNECT_S);
     curl_easy_setopt(curl, CURLOPT_TIMEOUT, (long)TOTAL_S);

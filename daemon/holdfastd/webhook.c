@@ -32,6 +32,7 @@ static struct hf_error *take_setting(CURL *curl, struct curl_slist **headers, co
         *headers = curl_slist_append(*headers, header);
     } else if (strcmp(name, "ca_file") == 0) {
         curl_easy_setopt(curl, CURLOPT_CAINFO, value);
+        curl_easy_setopt(curl, CURLOPT_CAPATH, NULL); /* Debian's libcurl would also trust /etc/ssl/certs. */
     } else if (strcmp(name, "proxy") == 0) {
         curl_easy_setopt(curl, CURLOPT_PROXY, value);
     } else {
