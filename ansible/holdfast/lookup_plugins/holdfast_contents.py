@@ -27,6 +27,8 @@ class LookupModule(LookupBase):
         entry = {"src": term} if isinstance(term, str) else dict(term)
         if ("src" in entry) == ("content" in entry):
             raise AnsibleLookupError(f"{entry.get('dest', 'each file')} needs either 'src' or 'content'")
+        if entry.get("content", "") is None:
+            raise AnsibleLookupError(f"the content of {entry.get('dest', 'a file')} has no value\nhint: write \"\" for an empty file")
         # Before version 2.19, Ansible converts a template's result to a list or dictionary if it looks like one.
         if isinstance(entry.get("content"), (dict, list)):
             raise AnsibleLookupError(f"the content of {entry.get('dest', 'a file')} is not text\n"

@@ -57,7 +57,7 @@
 
     - name: Apply the configuration
       holdfast_apply:
-        files: "{{ query('holdfast_contents', *holdfast_configuration) }}"
+        files: "{{ query('holdfast_contents', *([holdfast_configuration] | flatten)) }}"
         rollback_after: "{{ holdfast_rollback_after }}"
         timeout: "{{ holdfast_timeout }}"
         deferred: "{{ ansible_check_mode and not _holdfast_plan.can_preview }}"

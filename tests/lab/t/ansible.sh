@@ -170,6 +170,8 @@ story_mistakes() {
     story "mistakes are reported"
     check "another cluster's name" says "node of the cluster 'web'" play -e holdfast_cluster=other
     check "an error of setup, despite no_log" says "already has a lease" play -e holdfast_lease=7s
+    check "contents without a value" says 'has no value' play --check -e '{"holdfast_files": [{"dest": "/etc/shop/name", "content": null}]}'
+    check "one description needs no brackets" play --check -e holdfast_configuration=site.crm
     edit files/haproxy.cfg '$a nonsense'
     check "a file that HAProxy rejects" says nonsense play
     edit files/haproxy.cfg '$d'
