@@ -15,6 +15,7 @@
 #include "cli/config/resources.h"
 #include "cli/config/statements.h"
 #include "daemon/cib/document.h"
+#include "lib/process/program.h"
 #include "lib/xml.h"
 #include "lib/xml_copy.h"
 
@@ -81,10 +82,18 @@ static struct hf_error *try_service(void *context, const char *statement)
     return balancer_try(statement);
 }
 
+static bool has_program(void *context, const char *program)
+{
+    HF_CLEANUP(hf_freep) char *found = strchr(program, '/') == NULL ? program_find(program) : NULL;
+
+    return found != NULL || access(program, F_OK) == 0 || errno == EACCES;
+}
+
 static const struct import_host host = {.match = match_files,
                                         .read = read_file,
                                         .variable = variable,
                                         .metadata = metadata,
+                                        .has_program = has_program,
                                         .port = port,
                                         .try_service = try_service};
 

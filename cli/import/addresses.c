@@ -57,7 +57,7 @@ static bool same_address(const char *one, const char *other)
 
 static const char *const address_blocks[] = {"virtual_ipaddress", "virtual_ipaddress_excluded"};
 
-bool import_has_address(const struct import_item *instance, const char *address)
+static bool lists_address(const struct import_item *instance, const char *address)
 {
     for (size_t i = 0; i < HF_ARRAY_LENGTH(address_blocks); i++)
         for (struct import_item *list = NULL;
@@ -66,6 +66,39 @@ bool import_has_address(const struct import_item *instance, const char *address)
                 if (same_address(import_item_word(item, 0), address))
                     return true;
     return false;
+}
+
+/* Returns the first instance that has claimed the address for this purpose. */
+static struct import_item *claim_address(const struct import *import, const char *purpose,
+                                         const char *address, struct import_item *instance)
+{
+    unsigned char bytes[16];
+    char text[INET6_ADDRSTRLEN];
+    int family;
+
+    if (!read_address(address, bytes, &family))
+        return NULL;
+    return import_index_claim(import->root, purpose, inet_ntop(family, bytes, text, sizeof(text)), instance);
+}
+
+static void claim_addresses(const struct import *import, const char *purpose, struct import_item *instance)
+{
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(address_blocks); i++)
+        for (struct import_item *list = NULL;
+             (list = import_each(instance, address_blocks[i], list)) != NULL;)
+            for (const struct import_item *item = list->first; item != NULL; item = item->next)
+                claim_address(import, purpose, import_item_word(item, 0), instance);
+}
+
+void import_list_addresses(struct import *import)
+{
+    for (struct import_item *item = NULL; (item = import_each(import->root, "vrrp_instance", item)) != NULL;)
+        claim_addresses(import, "listed", item);
+}
+
+struct import_item *import_instance_with(const struct import *import, const char *address)
+{
+    return claim_address(import, "listed", address, NULL);
 }
 
 static bool has_address(const struct vip *vip, const char *text)
@@ -126,15 +159,26 @@ static const char *take_address_words(struct import *import, struct import_item 
     return nic;
 }
 
+static const char *interface_of(const struct import_item *instance)
+{
+    const struct import_item *item = instance != NULL ? import_each(instance, "interface", NULL) : NULL;
+
+    return item != NULL ? import_item_word(item, 1) : "";
+}
+
 /* Returns an earlier instance with this address, or NULL. Two resources with one address would cause
  * split-brain. */
 static const struct import_item *earlier_owner(const struct vip *vip, const char *address)
 {
-    for (struct import_item *each = NULL;
-         (each = import_each(vip->import->root, "vrrp_instance", each)) != NULL && each != vip->instance;)
-        if (each->id != NULL && import_has_address(each, address))
-            return each;
-    return NULL;
+    const struct import_item *first = claim_address(vip->import, "imported", address, NULL);
+
+    if (first != NULL && strncasecmp(address, "fe80:", strlen("fe80:")) == 0 &&
+        strcmp(interface_of(first), interface_of(vip->instance)) != 0)
+        return NULL; /* a link-local address is unique only on its link */
+    return first != NULL && (vip->instance == NULL || vip->instance->parent != first->parent ||
+                             first->number < vip->instance->number)
+               ? first
+               : NULL;
 }
 
 static void take_address(struct vip *vip, struct import_item *item)
@@ -186,7 +230,7 @@ static void take_address(struct vip *vip, struct import_item *item)
         import_look(vip->import, item,
                     "an address on lo answers on every interface, but split-brain is prevented only on "
                     "advert_nic; hint: check that advert_nic is the interface by which clients reach it");
-    if (vip->twin != NULL && !import_has_address(vip->twin, text))
+    if (vip->twin != NULL && !lists_address(vip->twin, text))
         import_look(vip->import, item,
                     "%s is only in this file, not in %s: under keepalived it did not fail over",
                     import_item_word(item, 0), vip->import->input->peer.file);
@@ -306,11 +350,16 @@ static void put_announcements(struct vip *vip, struct hf_buf *parameters)
         if (item == NULL)
             item = import_global(import, hf_arena_printf(import->arena, "vrrp_%s", names[i].name));
         if (item != NULL && item->fate != IMPORT_IGNORED && import_seconds(import, item, &value)) {
+            if (value > 0 && value < 1 && strstr(names[i].name, "repeat") != NULL)
+                import_look(import, item, "'%s' is not a whole number: 1 is used", item->words[1]);
             if (value == 0 && strcmp(names[i].name, "garp_interval") == 0)
                 import_is(import, item, IMPORT_NEEDLESS, "0 is the default");
             else /* keepalived sends at least one */
                 import_vip_add(import, item, NULL, names[i].name, &taken,
-                               value < 1 && strstr(names[i].name, "repeat") != NULL ? "1" : item->words[1]);
+                               value < 1 && strstr(names[i].name, "repeat") != NULL
+                                   ? "1"
+                                   : hf_arena_printf(import->arena, "%s%s", *item->words[1] == '.' ? "0" : "",
+                                                     item->words[1]));
         }
         import_pair(parameters, names[i].name, taken.length > 0 ? hf_buf_text(&taken) : usual);
     }
@@ -324,7 +373,15 @@ static void put_interval(struct vip *vip, struct hf_buf *parameters)
 
     if (!import_seconds(import, item, &seconds))
         return;
-    if (seconds >= 0.01 && seconds < 0.1) {
+    if (seconds < 0.01) {
+        import_is(import, item, IMPORT_IGNORED, "VRRP has no interval below 0.01 s");
+        import_look(import, item, "%s: left out", item->note);
+        return;
+    }
+    if (seconds < 0.1) {
+        if ((long)(seconds * 1e6 + 0.5) % 10000 != 0)
+            import_look(import, item, "VRRP counts in steps of 0.01 s, so the interval becomes %.2f s",
+                        seconds);
         import_pair(parameters, "advert_int", hf_arena_printf(import->arena, "%.2f", seconds));
         import_is(import, item, IMPORT_DONE, "advert_int");
         return;
@@ -343,16 +400,22 @@ static void put_interval(struct vip *vip, struct hf_buf *parameters)
 static bool is_taken(struct import *import, const struct import_item *instance, const char *nic,
                      const char *vrid)
 {
-    for (struct import_item *item = NULL;
-         (item = import_each(import->root, "vrrp_instance", item)) != NULL && item != instance;) {
-        struct import_item *other = import_find(import, item, "virtual_router_id"),
-                           *interface = import_find(import, item, "interface");
+    HF_CLEANUP(hf_freep) char *key = hf_asprintf("%s %s", vrid, nic);
+    const struct import_item *first = import_index_claim(import->root, "vrid", key, NULL);
 
-        if (other != NULL && interface != NULL && strcmp(import_item_word(other, 1), vrid) == 0 &&
-            strcmp(import_item_word(interface, 1), nic) == 0)
-            return true;
-    }
-    return false;
+    return first != NULL && first->number < instance->number;
+}
+
+static void claim_vrid(struct import *import, struct import_item *instance)
+{
+    const struct import_item *vrid = import_find(import, instance, "virtual_router_id"),
+                             *interface = import_find(import, instance, "interface");
+    HF_CLEANUP(hf_freep) char *key = NULL;
+
+    if (vrid == NULL || interface == NULL)
+        return;
+    key = hf_asprintf("%s %s", import_item_word(vrid, 1), import_item_word(interface, 1));
+    import_index_claim(import->root, "vrid", key, instance);
 }
 
 static void put_vrid(struct vip *vip, struct hf_buf *parameters)
@@ -490,35 +553,39 @@ static bool has_any_address(struct import *import, struct import_item *instance)
 /* Returns the instance with this name if it is imported, or NULL. */
 static struct import_item *instance_named(const struct import *import, const char *name)
 {
-    for (struct import_item *item = NULL; (item = import_each(import->root, "vrrp_instance", item)) != NULL;)
-        if (strcmp(import_item_word(item, 1), name) == 0 && item->id != NULL)
-            return item;
-    return NULL;
+    struct import_item *item = import_index_named(import->root, "vrrp_instance", name);
+
+    return item != NULL && item->id != NULL ? item : NULL;
+}
+
+/* An instance belongs to the first group that lists it. */
+static void claim_members(struct import *import, struct import_item *group)
+{
+    struct import_item *list = import_find(import, group, "group");
+
+    for (struct import_item *item = list == NULL ? NULL : list->first; item != NULL; item = item->next)
+        for (size_t i = 0; i < item->count; i++) /* a line may list several members */
+            import_index_claim(import->root, "member", item->words[i], group);
 }
 
 /* Finds the instance's sync group and the members that are imported. */
 static void find_team(struct vip *vip)
 {
     struct import *import = vip->import;
+    struct import_item *list;
     size_t capacity = 0;
 
-    for (struct import_item *group = NULL;
-         vip->group == NULL && (group = import_each(import->root, "vrrp_sync_group", group)) != NULL;) {
-        struct import_item *list = import_find(import, group, "group");
+    vip->group = import_index_claim(import->root, "member", import_item_word(vip->instance, 1), NULL);
+    list = import_find(import, vip->group, "group");
+    for (struct import_item *item = list == NULL ? NULL : list->first; item != NULL; item = item->next)
+        for (size_t i = 0; i < item->count; i++) {
+            struct import_item *member = instance_named(import, item->words[i]);
 
-        vip->n_team = 0;
-        for (struct import_item *item = list == NULL ? NULL : list->first; item != NULL; item = item->next)
-            for (size_t i = 0; i < item->count; i++) { /* a line may list several members */
-                struct import_item *member = instance_named(import, item->words[i]);
-
-                if (member == NULL)
-                    continue;
-                hf_grow(&vip->team, &capacity, vip->n_team + 1, sizeof(struct import_item *));
-                vip->team[vip->n_team++] = member;
-                if (member == vip->instance)
-                    vip->group = group;
-            }
-    }
+            if (member == NULL)
+                continue;
+            hf_grow(&vip->team, &capacity, vip->n_team + 1, sizeof(struct import_item *));
+            vip->team[vip->n_team++] = member;
+        }
     if (vip->group != NULL)
         return;
     hf_grow(&vip->team, &capacity, 1, sizeof(struct import_item *));
@@ -594,13 +661,10 @@ static void name_own_nic(struct vip *vip)
 static const struct import_item *earlier_instance(const struct import *import,
                                                   const struct import_item *instance)
 {
-    struct import_item *each = NULL;
+    const struct import_item *first =
+        import_index_named(import->root, "vrrp_instance", import_item_word(instance, 1));
 
-    while ((each = import_each(import->root, "vrrp_instance", each)) != NULL && each != instance)
-        if (*import_item_word(instance, 1) != '\0' &&
-            strcmp(import_item_word(each, 1), import_item_word(instance, 1)) == 0)
-            return each;
-    return NULL;
+    return *import_item_word(instance, 1) != '\0' && first != instance ? first : NULL;
 }
 
 static void leave_out(struct import *import, struct import_item *instance, const char *why)
@@ -696,7 +760,12 @@ void import_addresses(struct import *import)
 {
     const struct import_item *earlier;
 
-    for (struct import_item *item = NULL; (item = import_each(import->root, "vrrp_instance", item)) != NULL;)
+    for (struct import_item *item = NULL;
+         (item = import_each(import->root, "vrrp_sync_group", item)) != NULL;)
+        claim_members(import, item);
+    for (struct import_item *item = NULL;
+         (item = import_each(import->root, "vrrp_instance", item)) != NULL;) {
+        claim_vrid(import, item);
         if ((earlier = earlier_instance(import, item)) != NULL)
             leave_out(import, item,
                       hf_arena_printf(
@@ -706,6 +775,9 @@ void import_addresses(struct import *import)
         else if (has_any_address(import, item) || import_works_without_address(item))
             item->id =
                 import_id(import, *import_item_word(item, 1) == '\0' ? "vip" : import_item_word(item, 1));
+        if (item->id != NULL)
+            claim_addresses(import, "imported", item);
+    }
     for (struct import_item *item = NULL; (item = import_each(import->root, "vrrp_instance", item)) != NULL;)
         if (item->fate != IMPORT_IGNORED)
             take_instance(import, item);

@@ -48,6 +48,11 @@ static long time_of(struct writer *writer, struct import_item *item, long otherw
         return otherwise;
     if (item->fate != IMPORT_DONE)
         import_is(writer->import, item, IMPORT_DONE, "timing of the check");
+    if (seconds > 0 && seconds < 0.001) {
+        import_look(writer->import, item, "%s s is less than a millisecond: left out",
+                    import_item_word(item, 1));
+        return otherwise;
+    }
     return seconds == 0 ? otherwise : (long)(seconds * 1000 + 0.5);
 }
 

@@ -7,6 +7,7 @@
 
 #include "cli/import/nodes.h"
 #include "cli/import/work.h"
+#include "daemon/cib/query.h"
 #include "daemon/cib/support.h"
 #include "fence/unusable.h"
 #include "lib/xml.h"
@@ -147,6 +148,17 @@ static void fit_nodes(struct fitting *fitting, struct hf_buf *missed)
     }
 }
 
+/* The name must be the one in this cluster's corosync.conf. */
+static void leave_out_cluster_name(struct fitting *fitting)
+{
+    CIB_EACH_PAIR (pair, hf_xml_child(fitting->configuration, "crm_config"), CIB_PROPERTIES) {
+        if (strcmp(pair.name, "cluster-name") != 0)
+            continue;
+        hf_xml_remove(pair.element);
+        fitting->changed = true;
+    }
+}
+
 static struct hf_error *refuse_missed(const struct fitting *fitting, const char *missed)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf members = {0};
@@ -178,6 +190,7 @@ static struct hf_error *fit(struct fitting *fitting, const struct import_policy 
         return error;
     nodes_rename(fitting->configuration, map, look, import);
     fit_nodes(fitting, &missed);
+    leave_out_cluster_name(fitting);
     return policy->refuses_unmapped && missed.length > 0 ? refuse_missed(fitting, hf_buf_text(&missed))
                                                          : NULL;
 }

@@ -68,5 +68,7 @@ const char *import_statements(const struct import *import);
 /* The root of all items: every one has a fate. */
 const struct import_item *import_items(const struct import *import);
 const struct import_doubt *import_doubts(const struct import *import, size_t *count);
+/* The programs that the file names and this machine lacks.  The text is the name, which may be repeated. */
+const struct import_doubt *import_missing_programs(const struct import *import, size_t *count);
 
 #endif

@@ -489,6 +489,8 @@ struct hf_error *import_ipvsadm(const struct import_input *input, struct import 
     xmlHashFree(table.servers, NULL);
     if (error != NULL)
         import_free(table.import);
+    if (error == NULL)
+        virtual_finish(table.import);
     *import = error == NULL ? import_end(table.import) : NULL;
     return error;
 }

@@ -5,6 +5,7 @@
 #ifndef HF_CLI_IMPORT_ITEM_H
 #define HF_CLI_IMPORT_ITEM_H
 
+#include <libxml/hash.h>
 #include <stdbool.h>
 #include <stddef.h>
 
@@ -28,7 +29,10 @@ struct import_item {
     size_t count;
     bool has_block, quoted; /* quoted refers to the first value */
     struct import_item *parent, *first, *last, *next;
-    const struct import_word *known; /* NULL for a value, or a keyword that is invalid here */
+    xmlHashTable *index;                            /* only a root can have one (index.h) */
+    struct import_item *next_alike, *next_namesake; /* in that index */
+    const struct import_word *known;                /* NULL for a value, or a keyword that is invalid here */
+    const char *tracked; /* of a vrrp_instance: the attributes of the services that it follows */
     enum import_fate fate;
     const char *note;
     const char *id; /* of the resource that it becomes, or NULL */

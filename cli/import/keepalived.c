@@ -93,6 +93,7 @@ static struct hf_error *read_source(struct import *import, const struct import_s
     free(lines.line);
     if (error == NULL)
         name_words(import, root, BLOCK_TOP);
+    import_index_build(root);
     return error;
 }
 
@@ -135,6 +136,7 @@ struct hf_error *import_keepalived(const struct import_input *input, struct impo
         *import = NULL;
         return error;
     }
+    import_list_addresses(work);
     import_services(work);
     import_addresses(work);
     import_machine(work);

@@ -398,6 +398,7 @@ static void take_fallback_command(const struct ldirectord_section *section, stru
         virtual_add_option(import, service, "%s %s user root", events[i][0],
                            virtual_quote(import, hf_arena_printf(import->arena, "%s %s %s", command,
                                                                  events[i][1], arguments)));
+    import_note_program(import, find_setting(section, "fallbackcommand"), command);
     import_look(import, find_setting(section, "fallbackcommand"),
                 "the command now runs on every node, not only on the active director");
 }
@@ -491,6 +492,7 @@ struct hf_error *import_ldirectord(const struct import_input *input, struct impo
     }
     xmlHashFree(keys, NULL);
     xmlHashFree(recipients, NULL);
+    virtual_finish(work);
     *import = import_end(work);
     return NULL;
 }

@@ -225,6 +225,7 @@ static void write_command(struct check *check, bool is_perl, long server_port)
                         import_quoted(import, ldirectord_value(check->section, "checkcommand", "/bin/true")),
                         own, service->at.port, service->ipv6 ? "\"[$1]\"" : "$1", server_port);
 
+    import_note_program(import, service->item, ldirectord_value(check->section, "checkcommand", ""));
     hf_buf_printf(&check->text, "command %s user root", virtual_quote(import, line));
     check->port = 0;
 }

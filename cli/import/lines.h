@@ -30,6 +30,8 @@ struct import_host {
     /* Optional. Returns the meta-data of ocf:PROVIDER:TYPE, or NULL if it is not installed. The caller frees
      * the result. */
     xmlDoc *(*metadata)(void *context, const char *agent);
+    /* Optional. Whether a program with this path or name exists. */
+    bool (*has_program)(void *context, const char *program);
     /* Optional. Returns the number of a named "tcp", "udp" or "sctp" port, or 0. */
     long (*port)(void *context, const char *name, const char *protocol);
     /* Optional. Returns HF_USAGE if ocf:holdfast:IPVS would reject this statement. */

@@ -87,6 +87,18 @@ static bool is_shell_operator(const char *word)
     return false;
 }
 
+void import_note_program(struct import *import, const struct import_item *item, const char *program)
+{
+    const struct import_host *host = import->input->host;
+
+    if (item == NULL || *program == '\0' || host->has_program == NULL ||
+        host->has_program(host->context, program))
+        return;
+    hf_grow(&import->programs, &import->programs_capacity, import->n_programs + 1, sizeof(*import->programs));
+    import->programs[import->n_programs++] =
+        (struct import_doubt){.item = item, .text = import_one_line(import->arena, program)};
+}
+
 const char *import_script_line(struct import *import, struct import_item *item)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf line = {0};
@@ -101,6 +113,8 @@ const char *import_script_line(struct import *import, struct import_item *item)
     if (*at == '<')
         return hf_arena_printf(import->arena, "bash -c %s", import_quoted(import, at));
     while ((word = next_word(import, &at, &open)) != NULL) {
+        if (line.length == 0)
+            import_note_program(import, item, word);
         if (is_shell_operator(word))
             import_look(import, item,
                         "keepalived uses no shell, so '%s' is an argument of the program, and it stays one; "

@@ -148,6 +148,20 @@ static const char *own_file(const struct import *import)
     return first == NULL ? "" : first->file;
 }
 
+static void write_missing_programs(struct hf_writer *writer, const struct import *import)
+{
+    struct remarks remarks = {0};
+    size_t count;
+    const struct import_doubt *programs = import_missing_programs(import, &count);
+
+    for (size_t i = 0; i < count; i++)
+        add_line(remark_of(&remarks, IMPORT_OPEN, programs[i].item->file, programs[i].text), programs[i].item,
+                 NULL);
+    write_remarks(writer, &remarks, IMPORT_OPEN,
+                  "Programs that this machine lacks, and every node needs:", own_file(import));
+    free_remarks(&remarks);
+}
+
 void import_write_comments(struct hf_writer *writer, const struct import *import)
 {
     struct remarks remarks = {0};
@@ -162,6 +176,7 @@ void import_write_comments(struct hf_writer *writer, const struct import *import
             add_line(remark_of(&remarks, item->fate, item->file, item->note), item,
                      import_item_word(item, 0));
     write_remarks(writer, &remarks, IMPORT_OPEN, "Needs a look:", own_file(import));
+    write_missing_programs(writer, import);
     write_remarks(writer, &remarks, IMPORT_MISSING, "Not here:", own_file(import));
     write_remarks(writer, &remarks, IMPORT_IGNORED, "Without effect:", own_file(import));
     write_remarks(writer, &remarks, IMPORT_NEEDLESS, "Not needed:", own_file(import));
@@ -185,6 +200,12 @@ void import_write_doubts(struct hf_writer *writer, const struct import *import)
         hf_write_string(writer, "text", NULL, doubts[i].text);
         hf_write_end(writer);
     }
+    hf_write_end(writer);
+    doubts = import_missing_programs(import, &count);
+    hf_write_list(writer, "missing-programs");
+    for (size_t i = 0; i < count; i++)
+        if (i == 0 || strcmp(doubts[i].text, doubts[i - 1].text) != 0)
+            hf_write_string(writer, NULL, NULL, doubts[i].text);
     hf_write_end(writer);
 }
 

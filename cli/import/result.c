@@ -10,6 +10,7 @@ struct import *import_begin(const struct import_input *input)
     work->arena = hf_arena_new();
     work->input = input;
     work->ids = xmlHashCreate(0);
+    work->uncreated = xmlHashCreate(0);
     work->root = import_item_root(work->arena);
     return work;
 }
@@ -74,9 +75,13 @@ void import_free(struct import *import)
     hf_buf_free(&import->resources);
     hf_buf_free(&import->constraints);
     hf_buf_free(&import->others);
+    import_index_free(import->root);
+    import_index_free(import->peer);
     hf_arena_free(import->arena);
     free(import->doubts);
+    free(import->programs);
     xmlHashFree(import->ids, NULL);
+    xmlHashFree(import->uncreated, NULL);
     free(import);
 }
 
@@ -94,4 +99,10 @@ const struct import_doubt *import_doubts(const struct import *import, size_t *co
 {
     *count = import->n_doubts;
     return import->doubts;
+}
+
+const struct import_doubt *import_missing_programs(const struct import *import, size_t *count)
+{
+    *count = import->n_programs;
+    return import->programs;
 }

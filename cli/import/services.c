@@ -224,15 +224,11 @@ static void put_timeouts(struct import_service *service, struct hf_buf *options)
 static void put_sync(struct import_service *service, struct hf_buf *options)
 {
     struct import *import = service->import;
-    struct import_item *general = import_global(import, "lvs_sync_daemon"), *used = general;
+    struct import_item *used =
+        import_find(import, import_instance_with(import, service->address), "lvs_sync_daemon_interface");
 
-    for (struct import_item *each = NULL;
-         (each = import_each(import->root, "vrrp_instance", each)) != NULL;) {
-        struct import_item *own = import_find(import, each, "lvs_sync_daemon_interface");
-
-        if (own != NULL && *service->address != '\0' && import_has_address(each, service->address))
-            used = own;
-    }
+    if (used == NULL)
+        used = import_global(import, "lvs_sync_daemon");
     if (used == NULL || *import_item_word(used, 1) == '\0' || strlen(import_item_word(used, 1)) > 15)
         return;
     import_put_pair(options, "sync", import_item_word(used, 1));
@@ -244,11 +240,8 @@ static void put_sync(struct import_service *service, struct hf_buf *options)
 static void look_for_address(struct import_service *service)
 {
     struct import *import = service->import;
-    bool found = *service->address == '\0';
 
-    for (struct import_item *each = NULL; (each = import_each(import->root, "vrrp_instance", each)) != NULL;)
-        found = found || import_has_address(each, service->address);
-    if (!found)
+    if (*service->address != '\0' && import_instance_with(import, service->address) == NULL)
         import_look(import, service->item,
                     "no vrrp_instance in this file has the address: also import the file that has it, or run "
                     "'holdfast configure vip %s'",
@@ -268,11 +261,12 @@ static bool has_down_command(const struct import_service *service)
 static void follow_service(struct import_service *service)
 {
     struct import *import = service->import;
-    struct import_balanced *balanced = HF_ARENA_NEW(import->arena, struct import_balanced);
+    struct import_item *instance = import_instance_with(import, service->address);
 
-    *balanced = (struct import_balanced){
-        service->address, hf_arena_printf(import->arena, "%s-quorum", service->id), import->balanced};
-    import->balanced = balanced;
+    if (instance != NULL)
+        instance->tracked =
+            hf_arena_printf(import->arena, "%s-quorum%s%s", service->id, instance->tracked != NULL ? " " : "",
+                            instance->tracked != NULL ? instance->tracked : "");
     import_look(import, service->item,
                 "the address leaves a node whose own servers are down; a script that stopped keepalived for "
                 "that purpose is no longer needed");
@@ -283,10 +277,9 @@ void import_track_services(struct import *import, struct import_item *const *ins
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf names = {0};
 
-    for (const struct import_balanced *each = import->balanced; each != NULL; each = each->next)
-        for (size_t i = 0; i < count; i++)
-            if (import_has_address(instances[i], each->address))
-                import_put_word(&names, each->attribute);
+    for (size_t i = 0; i < count; i++)
+        if (instances[i]->tracked != NULL)
+            import_put_word(&names, instances[i]->tracked);
     import_pair(parameters, "track_attribute", hf_buf_text(&names));
 }
 
@@ -420,6 +413,13 @@ static void write_resource(struct import_service *service, struct import_service
     if (strcmp(own.values[IMPORT_SERVERS], other.values[IMPORT_SERVERS]) != 0 && *service->address != '\0' &&
         has_down_command(service))
         follow_service(service);
+    else if (import->peer == NULL && service->count == 1 &&
+             import_each(service->servers[0], "notify_down", NULL) != NULL)
+        import_look(
+            import, service->item,
+            "the only server has a notify_down, as in a pair whose other machine lists another server; all "
+            "nodes "
+            "would use this one, even when it is down; hint: add --peer FILE, the other machine's file");
     look_for_address(service);
     import_is(import, service->item, IMPORT_DONE, "%s and its clone %s-clone", service->id, service->id);
 }

@@ -51,20 +51,16 @@ static bool find_definition(struct import *import, struct tracked *tracked)
 {
     const struct import_item *user = tracked->item->parent->parent;
     const char *word = kinds[tracked->kind].block;
-    struct import_item *block = NULL;
+    struct import_item *block = import_index_named(import->root, word, tracked->name);
 
-    while ((block = import_each(import->root, word, block)) != NULL &&
-           strcmp(import_item_word(block, 1), tracked->name) != 0)
-        continue;
     tracked->block = block;
     if (block == NULL) {
         leave_out(import, tracked, IMPORT_IGNORED,
                   hf_arena_printf(import->arena, "there is no %s %s", word, tracked->name));
         return false;
     }
-    for (const struct import_item *each = block; each != NULL; each = each->next)
-        if (each == user)
-            return true;
+    if (user->parent == block->parent && user->number >= block->number)
+        return true;
     leave_out(import, tracked, IMPORT_IGNORED,
               hf_arena_printf(import->arena,
                               "keepalived does not find it, because it is defined later, in line %d; "

@@ -7,6 +7,14 @@
 #include <strings.h>
 
 #include "lib/quote.h"
+#include "proto/guard/vip.h"
+
+/* An address that services use. */
+struct import_uncreated {
+    const struct import_item *item; /* its first service */
+    const char *attributes;
+    size_t count;
+};
 
 /* --- addresses --- */
 
@@ -251,6 +259,37 @@ static void write_resource(struct import *import, const struct virtual_service *
                   id, id);
 }
 
+static void note_address(struct import *import, const struct virtual_service *service, const char *id)
+{
+    struct import_uncreated *address = xmlHashLookup(import->uncreated, (const xmlChar *)service->at.host);
+
+    if (address == NULL) {
+        address = HF_ARENA_NEW(import->arena, struct import_uncreated);
+        *address = (struct import_uncreated){.item = service->item};
+        xmlHashAddEntry(import->uncreated, (const xmlChar *)service->at.host, address);
+    }
+    if (address->count++ < VIP_TRACKS_MAX)
+        address->attributes =
+            hf_arena_printf(import->arena, "%s%s%s-quorum", address->count > 1 ? address->attributes : "",
+                            address->count > 1 ? "," : "", id);
+}
+
+static void look_at_address(void *payload, void *import, const xmlChar *host)
+{
+    const struct import_uncreated *address = payload;
+
+    import_look(import, address->item,
+                "the import does not create the address%s; hint: run 'holdfast configure vip %s "
+                "track_attribute=%s' unless a resource has it",
+                address->count > VIP_TRACKS_MAX ? ", and a VIP cannot track all of its services" : "",
+                (const char *)host, address->attributes);
+}
+
+void virtual_finish(struct import *import)
+{
+    xmlHashScan(import->uncreated, look_at_address, import);
+}
+
 void virtual_write(struct import *import, struct virtual_service *service)
 {
     while (service->first != NULL && service->first->removed)
@@ -272,10 +311,7 @@ void virtual_write(struct import *import, struct virtual_service *service)
     if (service->mark != 0)
         import_look(import, service->item, "the firewall of every node must set mark %ld", service->mark);
     else
-        import_look(import, service->item,
-                    "the import does not create the address; hint: run 'holdfast configure vip %s "
-                    "track_attribute=%s-quorum' unless a resource has it",
-                    service->at.host, parameters.id);
+        note_address(import, service, parameters.id);
     hf_buf_free(&parameters.servers);
     hf_buf_free(&parameters.phrases);
 }

@@ -54,5 +54,7 @@ struct virtual_server *virtual_add_server(struct import *import, struct virtual_
                                           const struct virtual_server *server);
 /* Writes the resource and its clone, and gives the service's item its fate. */
 void virtual_write(struct import *import, struct virtual_service *service);
+/* Tells how to create each address.  Call this after the last service. */
+void virtual_finish(struct import *import);
 
 #endif

@@ -21,6 +21,8 @@ struct import_item *import_each(const struct import_item *parent, const char *na
 {
     struct import_item *item = before == NULL ? parent->first : before->next;
 
+    if (parent->index != NULL && (before == NULL || is_named(before, name)))
+        return before == NULL ? import_index_first(parent, name) : before->next_alike;
     while (item != NULL && !is_named(item, name))
         item = item->next;
     return item;
@@ -59,10 +61,10 @@ struct import_item *import_twin(const struct import *import, const struct import
 {
     if (import->peer == NULL || item->known == NULL)
         return NULL;
-    for (struct import_item *twin = NULL;
-         (twin = import_each(import->peer, item->known->name, twin)) != NULL;)
-        if (strcmp(import_item_word(twin, 1), import_item_word(item, 1)) == 0 &&
-            strcmp(import_item_word(twin, 2), import_item_word(item, 2)) == 0)
+    for (struct import_item *twin =
+             import_index_named(import->peer, item->known->name, import_item_word(item, 1));
+         twin != NULL; twin = twin->next_namesake)
+        if (strcmp(import_item_word(twin, 2), import_item_word(item, 2)) == 0)
             return twin;
     return NULL;
 }
@@ -93,7 +95,8 @@ bool import_seconds(struct import *import, struct import_item *item, double *sec
         return false;
     text = import_item_word(item, 1);
     *seconds = strtod(text, &end);
-    if (isdigit((unsigned char)*text) && *end == '\0' && *seconds >= 0 && *seconds <= 86400)
+    if (end != text && text[strspn(text, "0123456789.")] == '\0' && *end == '\0' && *seconds >= 0 &&
+        *seconds <= 86400)
         return true;
     import_is(import, item, IMPORT_IGNORED, "'%s' is not a number of seconds", text);
     import_look(import, item, "'%s' is not a number of seconds: left out", text);
@@ -215,7 +218,10 @@ bool import_vip_add(struct import *import, struct import_item *item, const char 
 {
     bool has_words = strncmp(name, "virtual_", strlen("virtual_")) == 0 || strcmp(name, "track_script") == 0;
     const char *between = values->length == 0 ? "" : has_words ? "; " : " ";
-    HF_CLEANUP(hf_freep) char *addresses = hf_asprintf("ip=%s", ip != NULL ? ip : "192.0.2.1 2001:db8::1");
+    const char *stand_in = ip == NULL                   ? "192.0.2.1 2001:db8::1"
+                           : strchr(value, ':') != NULL ? "2001:db8::1"
+                                                        : "192.0.2.1";
+    HF_CLEANUP(hf_freep) char *addresses = hf_asprintf("ip=%s", ip != NULL && *ip != '\0' ? ip : stand_in);
     HF_CLEANUP(hf_freep) char *pair = hf_asprintf("%s=%s%s%s", name, hf_buf_text(values), between, value);
     struct vip_options options;
     struct hf_error *error = vip_options_parse("vip", (char *const[]){addresses, pair}, 2, &options);

@@ -6,6 +6,7 @@
 #include <libxml/hash.h>
 
 #include "cli/import/import.h"
+#include "cli/import/index.h"
 #include "cli/import/words.h"
 
 struct import {
@@ -14,18 +15,14 @@ struct import {
     struct import_item *root, *peer; /* peer: NULL without the other file */
     struct import_doubt *doubts;
     size_t n_doubts, capacity;
-    xmlHashTable *ids;                            /* maps each used id to its last numeric suffix */
+    xmlHashTable *ids;             /* maps each used id to its last numeric suffix */
+    xmlHashTable *uncreated;       /* for virtual.c: the addresses of the services */
+    struct import_doubt *programs; /* those that this machine lacks; the text is the name */
+    size_t n_programs, programs_capacity;
     unsigned unordered_rules[2];                  /* routing rules without a priority so far: IPv4, IPv6 */
-    struct import_balanced *balanced;             /* the latest first */
     struct hf_buf resources, constraints, others; /* statements */
     bool runs_scripts;                            /* import_script_user() has been called */
     const char *script_user; /* the default user for commands, or NULL if not known yet */
-};
-
-/* An address that has to leave a node whose servers are down. */
-struct import_balanced {
-    const char *address, *attribute; /* attribute: of a node, 1 while enough servers are up */
-    struct import_balanced *next;
 };
 
 struct import *import_begin(const struct import_input *input);
@@ -60,6 +57,8 @@ const char *import_script_line(struct import *import, struct import_item *item);
 /* "USER" or "USER:GROUP" from the item's words from number at on.  If there are none, or item is NULL, it is
  * keepalived's default: script_user, else keepalived_script if this machine has that account, else root. */
 const char *import_script_user(struct import *import, const struct import_item *item, size_t at);
+/* Records a program that the item runs, if this machine does not have it. */
+void import_note_program(struct import *import, const struct import_item *item, const char *program);
 /* Whether /etc/passwd of this machine has the user. */
 bool import_has_account(struct import *import, const char *name);
 /* The word in single quotes, if sh needs them. */
@@ -110,7 +109,9 @@ void import_track_services(struct import *import, struct import_item *const *ins
 /* Adds the interfaces of the instance's routes and rules to track_interface, because keepalived tracks
  * them. */
 void import_route_interfaces(struct import *import, struct import_item *instance, struct hf_buf *names);
-/* Whether an instance has this address, however it is written. */
-bool import_has_address(const struct import_item *instance, const char *address);
+/* Indexes the instances' addresses.  Afterwards, the second function returns the first instance that has an
+ * address, however it is written, or NULL. */
+void import_list_addresses(struct import *import);
+struct import_item *import_instance_with(const struct import *import, const char *address);
 
 #endif

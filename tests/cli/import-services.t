@@ -24,6 +24,8 @@ $ service 'quorum 5\n hysteresis 5' 'weight 3\n TCP_CHECK { }' | grep -v check=
     real_servers="10.0.0.1:80 weight 3" \
 $ # Commands keep their user and their words, and only misc_dynamic makes the exit status a weight.
 $ service 'quorum_up "/bin/echo a&b"\n omega' 'notify_down "/bin/echo $HOME" nobody nogroup\n MISC_CHECK {\n misc_path "/bin/echo x;y"\n misc_dynamic\n user root\n }'
+#   line 5: the only server has a notify_down, as in a pair whose other machine lists another server; all nodes would use this one, even when it is down
+#     hint: add --peer FILE, the other machine's file
 #   line 7: the command runs as daemon, as under keepalived, but also once when the service starts
 #   line 8: omega: quorum-down and notify-down do not run when the service is stopped
     params service=192.0.2.10:80 scheduler=wlc method=nat options="quorum-up \"/bin/echo 'a&b'\" user daemon initial up on-down cut attribute ipvs-192.0.2.10-80-quorum" \

@@ -29,6 +29,9 @@ $ holdfast import pair.conf --id a --peer pair.conf --peer-id b --node a
 #   line 15: the weight 5 of chk does not exceed the priority difference, 11, so its failure alone does not move the address
 #   line 16: keepalived ignores 'intreface'; did you mean 'interface'?
 #
+# Programs that this machine lacks, and every node needs:
+#   line 4: /no/such/check
+#
 # Not needed:
 #   line 2 router_id: node names come from corosync.conf
 #   line 9 state: the cluster decides which node has the address first
@@ -96,6 +99,9 @@ $ holdfast import pair.conf --id a --apply
 #   line 15: the weight 5 of chk moves the address here; under keepalived it did so only if the priorities differed by less than 5
 #     hint: add --peer FILE to keep that
 #   line 16: keepalived ignores 'intreface'; did you mean 'interface'?
+#
+# Programs that this machine lacks, and every node needs:
+#   line 4: /no/such/check
 #
 # Not needed:
 #   line 2 router_id: node names come from corosync.conf

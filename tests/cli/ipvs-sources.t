@@ -193,6 +193,8 @@ $ one virtual=192.0.2.10:3306 ' real=10.0.0.1 gate' ' login="probe"' ' passwd="a
     check="mysql user probe password \"a b\" database shop every 10s timeout 30s retries 0" \
 $ one virtual=192.0.2.10:993 ' real=10.0.0.1 gate' ' fallbackcommand="/usr/local/bin/page"'
 #   line 3: the command now runs on every node, not only on the active director
+# Programs that this machine lacks, and every node needs:
+#   line 3: /usr/local/bin/page
     params service=192.0.2.10:993 scheduler=wrr method=dr options="on-down cut quorum-down \"/usr/local/bin/page start 192.0.2.10:993 tcp\" user root quorum-up \"/usr/local/bin/page stop 192.0.2.10:993 tcp\" user root attribute ipvs-192.0.2.10-993-quorum" \
     real_servers=10.0.0.1:993 \
     check="tcp tls expect \"* OK\" every 10s timeout 30s retries 0" \
@@ -224,6 +226,8 @@ $ one 'virtual6=[2001:db8::10]:25' ' real6=[2001:db8::21]:25 gate' ' scheduler=s
     check="smtp every 10s timeout 30s retries 0" \
 $ one virtual=7 ' real=10.0.0.1:80 gate' ' protocol=fwm' ' checktype=external' ' checkcommand="/usr/local/bin/probe"'
 #   line 1: the firewall of every node must set mark 7
+# Programs that this machine lacks, and every node needs:
+#   line 1: /usr/local/bin/probe
     params service="mark 7" scheduler=wrr method=dr options="on-down cut attribute ipvs-mark-7-quorum" \
     real_servers=10.0.0.1:80 \
     check="command \"/usr/local/bin/probe 7 0 $1 80\" user root every 10s timeout 5s retries 0" \
