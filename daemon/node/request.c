@@ -2,6 +2,7 @@
  *
  * Reading is answered from this node's copy of the CIB; a change goes through the replica, which answers
  * when every member has it; `settle` is a question to the coordinator. */
+#include "daemon/cib/excerpt.h"
 #include "daemon/cib/pairs.h"
 #include "daemon/cib/query.h"
 #include "daemon/node/alert/alerts.h"
@@ -52,7 +53,7 @@ static char *text_without_status(const xmlNode *root)
     return hf_buf_take(&text);
 }
 
-static void query_cib(struct node *node, uint64_t client, bool status)
+static void query_cib(struct node *node, uint64_t client, bool status, const char *about)
 {
     const struct cib_document *document = cib_replica_document(node->replica);
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *visible = NULL;
@@ -67,7 +68,9 @@ static void query_cib(struct node *node, uint64_t client, bool status)
                             visible == NULL ? "" : whole ? " view=\"whole\"" : " view=\"partial\"");
     if (visible != NULL)
         text = hf_xml_text(xmlDocGetRootElement(visible), false);
-    else
+    else if (about != NULL)
+        text = cib_excerpt(document, about);
+    if (text == NULL)
         text = status ? hf_xml_text(node_cib(node), false) : text_without_status(node_cib(node));
     node_reply(node, client, NULL, attribute, text);
 }
@@ -163,7 +166,7 @@ static void handle_query(struct node *node, uint64_t client, const xmlNode *requ
     if (hf_xml_get(request, "user") != NULL && length >= CIB_ACL_QUERY_MAX)
         node_reply(node, client, hf_error_new(HF_USAGE, "the query for another user is too long"), NULL, NULL);
     else if (strcmp(what, "cib") == 0 || strcmp(what, "configuration") == 0)
-        query_cib(node, client, strcmp(what, "cib") == 0);
+        query_cib(node, client, strcmp(what, "cib") == 0, hf_xml_get(request, "about"));
     else if (strcmp(what, "node") == 0)
         query_node(node, client);
     else if (strcmp(what, "lost") == 0)
