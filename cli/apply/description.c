@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "cli/apply/equivalence.h"
+#include "cli/apply/names.h"
 #include "cli/apply/operational.h"
 #include "cli/apply/short_form.h"
 #include "cli/config/resources.h"
@@ -15,6 +16,9 @@
 #include "lib/error_position.h"
 #include "lib/print.h"
 #include "lib/xml.h"
+
+/* More than that cannot fit into a configuration. */
+enum { STATEMENTS_MAX = 100000, SHORT_FORMS_MAX = 15000 };
 
 /* Statements are applied in this order, so that each can refer to any other, whichever file it is in. */
 enum stage {
@@ -40,7 +44,8 @@ struct description {
     struct session *session;
     struct entry *entry;
     size_t count, capacity;
-    crm_id_set *ids;
+    size_t short_count;
+    crm_id_set *ids, *references;
     const char *suspect, *symptom; /* a file that may be incomplete, and why */
 };
 
@@ -52,6 +57,7 @@ static void description_clear(struct description *description)
     }
     free(description->entry);
     crm_id_set_free(description->ids);
+    crm_id_set_free(description->references);
 }
 
 static struct hf_error *located(const struct entry *entry, struct hf_error *error)
@@ -60,6 +66,16 @@ static struct hf_error *located(const struct entry *entry, struct hf_error *erro
 }
 
 /* --- reading --- */
+
+static struct hf_error *with_short_forms(struct hf_error *error)
+{
+    HF_CLEANUP(hf_error_freep) struct hf_error *cause = error;
+
+    return hf_error_new(
+        hf_error_kind(cause),
+        "%s\nhint: a description may also use vip, haproxy, ipvs, service, gateway and postgres",
+        hf_error_text(cause));
+}
 
 static struct hf_error *read_entry(struct description *description, const char *source,
                                    const struct crm_words *words)
@@ -71,12 +87,19 @@ static struct hf_error *read_entry(struct description *description, const char *
     struct hf_error *error;
 
     *entry = (struct entry){.source = source, .line = words->word[0].line};
+    names_note_references(description->references, words);
     error = short_form_read(&entry->form, words);
+    description->short_count += entry->form.kind != SHORT_NONE;
+    if (error == NULL && (description->count > STATEMENTS_MAX || description->short_count > SHORT_FORMS_MAX))
+        error = hf_error_new(HF_REFUSED,
+                             "a description can have at most %d statements, of which %d are short forms",
+                             STATEMENTS_MAX, SHORT_FORMS_MAX);
     if (error != NULL || entry->form.kind != SHORT_NONE)
         return located(entry, error);
     error = crm_parse_words(words, &entry->statement);
     if (error != NULL)
-        return hf_error_wrap(error, "%s", source);
+        return hf_error_wrap(!crm_is_statement(words->word[0].text) ? with_short_forms(error) : error, "%s",
+                             source);
     return located(entry, statements_prepare(&(struct statements_edit){.session = description->session,
                                                                        .statements = &one}));
 }
@@ -108,6 +131,16 @@ static struct hf_error *read_file(struct description *description, const char *p
 
 /* --- building --- */
 
+static void adopt_ids(const struct description *description, const xmlNode *current)
+{
+    HF_CLEANUP(hf_freep)
+    struct short_form **forms = hf_calloc(description->count + 1, sizeof(struct short_form *));
+
+    for (size_t i = 0; i < description->count; i++)
+        forms[i] = &description->entry[i].form;
+    names_adopt(forms, description->count, current, description->references, description->ids);
+}
+
 static struct hf_error *reserve_ids(struct description *description, const xmlNode *current)
 {
     for (size_t i = 0; i < description->count; i++) {
@@ -125,8 +158,7 @@ static struct hf_error *reserve_ids(struct description *description, const xmlNo
         return located(entry, hf_error_new(HF_REFUSED, "'%s' is already defined in %s, line %d", id,
                                            first->source, first->line));
     }
-    for (size_t i = 0; i < description->count; i++)
-        short_form_adopt_ids(&description->entry[i].form, current, description->ids);
+    adopt_ids(description, current);
     return NULL;
 }
 
@@ -159,12 +191,12 @@ static struct hf_error *identify_node(const struct session *session, const struc
 }
 
 static struct hf_error *add_entry(const struct description *description, struct entry *entry,
-                                  struct crm_edit *edit)
+                                  struct crm_edit *edit, struct short_expansion *expansion)
 {
     struct hf_error *error = NULL;
 
     if (entry->form.kind != SHORT_NONE) {
-        error = short_form_expand(&entry->form, edit, description->ids);
+        error = short_form_expand(&entry->form, edit, expansion);
         if (error == NULL)
             entry->statement = (struct crm_statement){
                 .section = "resources",
@@ -185,6 +217,7 @@ static struct hf_error *add_entry(const struct description *description, struct 
 static struct hf_error *add_entries(const struct description *description, xmlNode *target)
 {
     HF_CLEANUP(crm_edit_end) struct crm_edit edit = {0};
+    HF_CLEANUP(short_expansion_clear) struct short_expansion expansion = {.reserved = description->ids};
     struct hf_error *error = NULL;
 
     crm_edit_begin_anew(&edit, target);
@@ -192,8 +225,8 @@ static struct hf_error *add_entries(const struct description *description, xmlNo
     for (enum stage stage = STAGE_PLAIN; stage < STAGE_END; stage++)
         for (size_t i = 0; i < description->count && error == NULL; i++)
             if (stage_of(&description->entry[i]) == stage)
-                error =
-                    located(&description->entry[i], add_entry(description, &description->entry[i], &edit));
+                error = located(&description->entry[i],
+                                add_entry(description, &description->entry[i], &edit, &expansion));
     return error != NULL ? error : crm_edit_finish(&edit);
 }
 
@@ -234,6 +267,30 @@ static struct hf_error *check_statements(const struct description *description, 
     return error;
 }
 
+/* `configure service' chooses the gate by default, but a file of version 0.3.0 must keep its meaning. */
+static void warn_of_ungated(const struct description *description, const struct crm_edit *edit,
+                            const xmlNode *current)
+{
+    HF_CLEANUP(crm_edit_end) struct crm_edit old = {0};
+
+    crm_edit_begin(&old, (xmlNode *)current);
+    for (const struct entry *entry = description->entry; entry < description->entry + description->count;
+         entry++) {
+        const struct unit_service *service = &entry->form.service;
+        const xmlNode *was = entry->form.kind == SHORT_SERVICE ? resource_find(&old, service->id) : NULL;
+
+        if (entry->form.kind != SHORT_SERVICE || service->gated != UNIT_GATE_UNSET ||
+            service->requirement != NULL || (was != NULL && !unit_service_is_gated(was)) ||
+            unit_service_is_gated(resource_find(edit, service->id)))
+            continue;
+        hf_print_message(
+            "holdfast: warning: %s: line %d: %s %s the service gate, unlike with 'configure service'\n"
+            "hint: add gated=true or gated=false to each service\n",
+            entry->source, entry->line, service->id, was != NULL ? "will no longer use" : "will not use");
+        return;
+    }
+}
+
 static const char *first_deleted(const xmlNode *parent, const struct crm_edit *edit)
 {
     const char *id = NULL;
@@ -268,7 +325,8 @@ struct hf_error *description_build(struct session *session, char *const *paths, 
                                    const xmlNode *current, xmlNode *target)
 {
     HF_CLEANUP(description_clear)
-    struct description description = {.session = session, .ids = crm_id_set_new()};
+    struct description description = {
+        .session = session, .ids = crm_id_set_new(), .references = crm_id_set_new()};
     struct hf_error *error = NULL;
     struct crm_edit edit;
 
@@ -288,6 +346,8 @@ struct hf_error *description_build(struct session *session, char *const *paths, 
         error = check_complete(&description, &edit, current);
     if (!session->force && error == NULL)
         error = check_statements(&description, &edit);
+    if (error == NULL && description.short_count > 0)
+        warn_of_ungated(&description, &edit, current);
     crm_edit_end(&edit);
     session_upgrade(target);
     equivalence_align(current, target);

@@ -42,7 +42,7 @@ static struct hf_error *undo(struct session *session, const xmlNode *original, c
     int64_t deadline = hf_monotonic_ms() + PATIENCE_MS;
 
     for (;;) {
-        struct hf_error *error = session_change_step(session, applied, original, NULL);
+        struct hf_error *error = session_change_step(session, applied, original, STEP_UNDONE, NULL);
         enum hf_error_kind kind = hf_error_kind(error);
 
         if ((kind != HF_FAILED && kind != HF_NO_QUORUM && kind != HF_TIMED_OUT) ||

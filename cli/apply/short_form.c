@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #include "cli/config/haproxies.h"
 #include "cli/config/hosts.h"
@@ -19,7 +20,7 @@ static enum short_kind kind_of(const struct crm_word *word)
         [SHORT_SERVICE] = "service", [SHORT_GATEWAY] = "gateway", [SHORT_POSTGRES] = "postgres"};
 
     for (size_t i = SHORT_VIP; i < HF_ARRAY_LENGTH(names) && !word->quoted; i++)
-        if (strcmp(word->text, names[i]) == 0)
+        if (strcasecmp(word->text, names[i]) == 0)
             return (enum short_kind)i;
     return SHORT_NONE;
 }
@@ -123,78 +124,80 @@ const xmlNode *short_form_proxy(const xmlNode *vip, const xmlNode **constraint)
     return NULL;
 }
 
-static void adopt_id(char **id, const xmlNode *resource, crm_id_set *reserved)
+char *short_series_name(enum short_series series, unsigned number)
 {
-    const char *old = hf_xml_get(resource, "id");
+    static const char *const bases[] = {
+        [SERIES_VIP] = "vip", [SERIES_HAPROXY] = "haproxy", [SERIES_IPVS] = "ipvs"};
 
-    if (*id == NULL && old != NULL && xmlHashAddEntry(reserved, (const xmlChar *)old, reserved) == 0)
-        *id = hf_strdup(old);
+    return number == 0 ? hf_strdup(bases[series]) : hf_asprintf("%s%u", bases[series], number + 1);
 }
 
-void short_form_adopt_ids(struct short_form *form, const xmlNode *current, crm_id_set *reserved)
+char **short_form_id(struct short_form *form, enum short_series series)
 {
-    const xmlNode *resources = hf_xml_child(current, "resources"), *vip = NULL, *constraint;
-
-    if (form->kind == SHORT_IPVS)
-        adopt_id(&form->id, balancers_find(resources, &form->balancer.key), reserved);
-    if (form->kind == SHORT_VIP || form->kind == SHORT_HAPROXY)
-        vip = vips_find(resources, form->words[0]);
-    if (!resource_is_own(vip, "VIP"))
-        return;
-    adopt_id(&form->id, vip, reserved);
-    if (form->kind == SHORT_HAPROXY)
-        adopt_id(&form->proxy, short_form_proxy(vip, &constraint), reserved);
+    if (series == SERIES_HAPROXY)
+        return form->kind == SHORT_HAPROXY ? &form->proxy : NULL;
+    if (series == SERIES_IPVS)
+        return form->kind == SHORT_IPVS ? &form->id : NULL;
+    return form->kind == SHORT_VIP || form->kind == SHORT_HAPROXY ? &form->id : NULL;
 }
 
-static void choose_id(char **id, const char *base, const struct crm_edit *edit, const crm_id_set *reserved)
+static void choose_id(struct short_form *form, enum short_series series, const struct crm_edit *edit,
+                      struct short_expansion *expansion)
 {
-    for (unsigned i = 1; *id == NULL; i++) {
-        HF_CLEANUP(hf_freep) char *name = i == 1 ? hf_strdup(base) : hf_asprintf("%s%u", base, i);
+    for (char **id = short_form_id(form, series); *id == NULL;) {
+        HF_CLEANUP(hf_freep) char *name = short_series_name(series, expansion->numbers[series]);
         HF_CLEANUP(hf_freep) char *clone = hf_asprintf("%s-clone", name);
 
-        if (!crm_id_set_has(reserved, name) && crm_edit_find(edit, name) == NULL &&
+        if (!crm_id_set_has(expansion->reserved, name) && crm_edit_find(edit, name) == NULL &&
             crm_edit_find(edit, clone) == NULL)
             *id = HF_STEAL(name);
-    }
-}
-
-/* If the statements create an HAProxy, gives it the form's id in place of the generator's. */
-static void name_proxy(const struct short_form *form, const struct crm_statements *statements)
-{
-    bool created = false;
-
-    for (size_t i = 0; i < statements->count; i++) {
-        xmlNode *element = statements->statement[i].element;
-
-        if (resource_is_own(element, "haproxy")) {
-            hf_xml_set(element, "id", form->proxy);
-            created = true;
-        } else if (created && hf_xml_is(element, "clone")) {
-            hf_xml_setf(element, "id", "%s-clone", form->proxy);
-            hf_xml_set(hf_xml_child(element, "member"), "id", form->proxy);
-        } else if (created && hf_xml_is(element, "rsc_colocation")) {
-            hf_xml_setf(element, "id", "%s-with-%s-clone", form->id, form->proxy);
-            hf_xml_setf(element, "with-rsc", "%s-clone", form->proxy);
-        }
+        else
+            expansion->numbers[series]++;
     }
 }
 
 /* --- expansion --- */
 
-static struct hf_error *expand_vip(struct short_form *form, struct crm_edit *edit, const crm_id_set *reserved)
+void short_expansion_clear(struct short_expansion *expansion)
+{
+    addresses_freep(&expansion->addresses);
+    balancers_index_freep(&expansion->balancers);
+}
+
+static struct addresses *addresses_of(struct short_expansion *expansion, const struct crm_edit *edit)
+{
+    if (expansion->addresses == NULL)
+        expansion->addresses = addresses_new(hf_xml_child(edit->configuration, "resources"));
+    return expansion->addresses;
+}
+
+static struct hf_error *expand_service(const struct short_form *form, struct crm_edit *edit,
+                                       struct short_expansion *expansion)
+{
+    struct unit_service service = form->service;
+    const char *vip = addresses_owner(addresses_of(expansion, edit), service.vip, NULL);
+
+    if (vip != NULL)
+        service.vip = vip;
+    return unit_service_edit(edit, &service);
+}
+
+static struct hf_error *expand_vip(struct short_form *form, struct crm_edit *edit,
+                                   struct short_expansion *expansion)
 {
     HF_CLEANUP(crm_statements_free) struct crm_statements statements = {0};
     HF_CLEANUP(hf_freep) char *clone = NULL;
+    struct addresses *taken = addresses_of(expansion, edit);
     struct hf_error *error;
 
-    choose_id(&form->id, "vip", edit, reserved);
+    choose_id(form, SERIES_VIP, edit, expansion);
     form->words[form->count++] = hf_asprintf("id=%s", form->id);
     if (form->kind == SHORT_VIP) {
-        error = vips_statements(edit->configuration, form->count, form->words, &statements);
+        error = vips_statements_among(edit->configuration, taken, form->count, form->words, &statements);
     } else {
-        choose_id(&form->proxy, "haproxy", edit, reserved);
-        error = haproxies_statements(edit->configuration, form->count, form->words, &statements, &clone);
-        name_proxy(form, &statements);
+        choose_id(form, SERIES_HAPROXY, edit, expansion);
+        error = haproxies_statements(edit->configuration, &(struct haproxy_batch){taken, form->proxy},
+                                     form->count, form->words, &statements, &clone);
     }
     for (size_t i = 0; i < statements.count && error == NULL; i++) {
         if (hf_xml_is(statements.statement[i].element, "primitive"))
@@ -202,21 +205,28 @@ static struct hf_error *expand_vip(struct short_form *form, struct crm_edit *edi
         if (error == NULL)
             error = crm_edit_apply(edit, &statements.statement[i], CRM_CREATE);
     }
+    if (error == NULL)
+        addresses_add(taken, crm_edit_find(edit, form->id));
     return error;
 }
 
-struct hf_error *short_form_expand(struct short_form *form, struct crm_edit *edit, const crm_id_set *reserved)
+struct hf_error *short_form_expand(struct short_form *form, struct crm_edit *edit,
+                                   struct short_expansion *expansion)
 {
     if (form->kind == SHORT_SERVICE)
-        return unit_service_edit(edit, &form->service);
+        return expand_service(form, edit, expansion);
+    if (form->kind == SHORT_GATEWAY || form->kind == SHORT_POSTGRES)
+        short_expansion_clear(expansion); /* they add addresses */
     if (form->kind == SHORT_GATEWAY)
         return gateway_edit(edit, &form->gateway);
     if (form->kind == SHORT_POSTGRES)
         return postgres_form_edit(edit, &form->postgres);
     if (form->kind != SHORT_IPVS)
-        return expand_vip(form, edit, reserved);
-    choose_id(&form->id, "ipvs", edit, reserved);
+        return expand_vip(form, edit, expansion);
+    choose_id(form, SERIES_IPVS, edit, expansion);
     replace_text(&form->balancer.id, form->id);
     form->balancer.named = true;
-    return balancer_edit(edit, &form->balancer);
+    if (expansion->balancers == NULL)
+        expansion->balancers = balancers_index(hf_xml_child(edit->configuration, "resources"));
+    return balancer_edit_among(edit, &form->balancer, expansion->balancers, addresses_of(expansion, edit));
 }

@@ -189,7 +189,9 @@ static enum short_kind expand_line(struct crm_edit *edit, const char *line)
         error = short_form_read(&form, &words);
     if (error != NULL || lexer.at != lexer.end)
         return SHORT_NONE;
-    error = short_form_expand(&form, edit, NULL);
+    HF_CLEANUP(short_expansion_clear) struct short_expansion expansion = {0};
+
+    error = short_form_expand(&form, edit, &expansion);
     return error == NULL ? form.kind : SHORT_NONE;
 }
 

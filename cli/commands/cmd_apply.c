@@ -101,7 +101,7 @@ static struct hf_error *commit_with_timer(struct session *session, const struct 
     if (error != NULL)
         return error;
     session->wait_ms = -1;
-    error = session_change_step(session, before, after, changed);
+    error = session_change_step(session, before, after, STEP_DESCRIBED, changed);
 
     /* Without an answer, the change may have been made. */
     bool uncertain = hf_error_kind(error) == HF_TIMED_OUT || hf_error_kind(error) == HF_FAILED;
@@ -130,7 +130,7 @@ static struct hf_error *commit(struct session *session, const struct request *re
     bool changed = false;
     struct hf_error *error = request->rollback != NULL && !equivalence_holds(old, wanted)
                                  ? commit_with_timer(session, request, old, wanted, &changed)
-                                 : session_change_step(session, old, wanted, &changed);
+                                 : session_change_step(session, old, wanted, STEP_DESCRIBED, &changed);
 
     if (error != NULL)
         return error;

@@ -150,7 +150,8 @@ static struct hf_error *run_commit(struct session *session, int argc, char **arg
     else
         session_stop_collecting(session);
     session->file = session->live;
-    error = session_change_step(session, configuration_of(base), configuration_of(cib), &changed);
+    error =
+        session_change_step(session, configuration_of(base), configuration_of(cib), STEP_EDITED, &changed);
     session->file = file;
     if (session->dry_run)
         return error;
@@ -211,6 +212,6 @@ static const struct command commands[] = {
     {"delete", "NAME", "Delete a shadow CIB", "trial", run_delete, NULL, 0, COMPLETE_SHADOWS},
 };
 
-const struct command_area area_cib = {
-    "cib", "Shadow CIBs: copies of the configuration for trying out changes", commands,
-    HF_ARRAY_LENGTH(commands), NULL};
+const struct command_area area_cib = {"cib",
+                                      "Shadow CIBs: copies of the configuration for trying out changes",
+                                      commands, HF_ARRAY_LENGTH(commands), NULL};

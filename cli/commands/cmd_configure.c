@@ -21,6 +21,7 @@
 #include "cli/config/options.h"
 #include "cli/config/resources.h"
 #include "cli/config/secrets.h"
+#include "cli/config/services.h"
 #include "cli/config/statements.h"
 #include "cli/config/vips.h"
 #include "daemon/cib/document.h"
@@ -162,7 +163,8 @@ static struct hf_error *run_statement_text(struct session *session, int argc, ch
 static struct hf_error *end_unchanged(struct session *session)
 {
     session->result.attempted = !session_is_collecting(session);
-    return session->result.attempted && session->wait_ms >= 0 ? session_settle(session, session->wait_ms) : NULL;
+    return session->result.attempted && session->wait_ms >= 0 ? session_settle(session, session->wait_ms)
+                                                              : NULL;
 }
 
 static struct hf_error *run_vip(struct session *session, int argc, char **argv)
@@ -215,7 +217,7 @@ static struct hf_error *run_haproxy(struct session *session, int argc, char **ar
         error = syntax_check_settings(argc - 1, argv + 1);
     if (error != NULL)
         return error;
-    error = haproxies_statements(configuration_of(cib), argc - 1, argv + 1, &statements, &proxy);
+    error = haproxies_statements(configuration_of(cib), NULL, argc - 1, argv + 1, &statements, &proxy);
     if (error != NULL && haproxies_exist(configuration_of(cib), argc - 1, argv + 1, &old_vip, &old_proxy)) {
         hf_error_free(error);
         hf_write_string(session->writer, "vip", NULL, old_vip);
@@ -257,18 +259,6 @@ static void write_element(struct hf_writer *writer, const xmlNode *element)
         hf_write_end(writer);
     }
     hf_write_end(writer);
-}
-
-/* Objects by what names them: their id, and for nodes their name. */
-static const xmlNode *object_in(const xmlNode *configuration, const xmlNode *object)
-{
-    const char *key = hf_xml_is(object, "node") ? "uname" : "id";
-
-    HF_XML_EACH (other, hf_xml_child(configuration, (const char *)object->parent->name), NULL)
-        if (strcmp((const char *)other->name, (const char *)object->name) == 0 &&
-            strcmp(hf_xml_get_or(other, key, ""), hf_xml_get_or(object, key, "")) == 0)
-            return other;
-    return NULL;
 }
 
 /* What a person asks for: ids, names of nodes, patterns of them, "property", "type:NAME", "tag:ID",
@@ -638,7 +628,8 @@ static struct hf_error *run_show(struct session *session, int argc, char **argv)
         if (strcmp(argv[i], "--short") != 0)
             continue;
         if (xml || argc > 2)
-            return hf_error_new(HF_USAGE, "--short prints the whole configuration, and takes no other arguments");
+            return hf_error_new(HF_USAGE,
+                                "--short prints the whole configuration, and takes no other arguments");
         show_short(session->writer, cib);
         return NULL;
     }
@@ -674,7 +665,8 @@ static bool takes_effect_at_once(const struct session *session)
 struct hf_error *configure_load(struct session *session, const char *file, const char *source, bool replaces)
 {
     struct crm_statements statements;
-    struct statements_edit edit = {.session = session, .statements = &statements,
+    struct statements_edit edit = {.session = session,
+                                   .statements = &statements,
                                    .scope = replaces ? STATEMENTS_REPLACE : STATEMENTS_UPDATE};
     HF_CLEANUP(hf_freep) char *text = NULL;
     struct hf_error *error;
@@ -686,7 +678,8 @@ struct hf_error *configure_load(struct session *session, const char *file, const
     if (error != NULL)
         return error;
     if (edit.scope == STATEMENTS_REPLACE && statements.count > 0 && takes_effect_at_once(session))
-        error = command_confirm(session, "Replace the whole configuration, including any standby, maintenance and moves?");
+        error = command_confirm(
+            session, "Replace the whole configuration, including any standby, maintenance and moves?");
     if (error != NULL) {
         crm_statements_free(&statements);
         return error;
@@ -802,7 +795,7 @@ struct names_edit {
     char **names;
 };
 
-/* The name of a gateway stands for all its objects. */
+/* The name of a gateway stands for all its objects, and that of a service includes its constraints. */
 static struct hf_error *delete_named(struct crm_edit *edit, char *const *names, int count)
 {
     char **ids = NULL;
@@ -816,6 +809,8 @@ static struct hf_error *delete_named(struct crm_edit *edit, char *const *names, 
             gateway_objects(edit, names[i], &ids, &total);
         if (total > before)
             continue;
+        if (hf_xml_is(crm_edit_find(edit, names[i]), "primitive"))
+            unit_service_objects(edit, names[i], &ids, &total);
         ids = hf_realloc(ids, total + 1, sizeof(*ids));
         ids[total++] = hf_strdup(names[i]);
     }
@@ -847,7 +842,8 @@ static struct hf_error *rename_editor(struct crm_edit *edit, void *context)
 
     if (error != NULL || wanted->session->force)
         return error;
-    return crm_acl_rules_check(hf_xml_child(xmlDocGetRootElement(before), "configuration"), edit->configuration);
+    return crm_acl_rules_check(hf_xml_child(xmlDocGetRootElement(before), "configuration"),
+                               edit->configuration);
 }
 
 static struct hf_error *change_by(struct session *session, session_editor *editor, int argc, char **argv)
@@ -871,15 +867,16 @@ static struct hf_error *confirm_deletion(struct session *session, int count, cha
         if (object != NULL && crm_is_resource(object))
             hf_buf_printf(&resources, "%s%s", resources.length > 0 ? ", " : "", ids[i]);
     }
-    return resources.length == 0
-               ? error
-               : command_confirm(session, "Deleting a resource can stop it. Delete %s?", hf_buf_text(&resources));
+    return resources.length == 0 ? error
+                                 : command_confirm(session, "Deleting a resource can stop it. Delete %s?",
+                                                   hf_buf_text(&resources));
 }
 
 static struct hf_error *run_delete(struct session *session, int argc, char **argv)
 {
-    struct hf_error *error =
-        session->interactive && takes_effect_at_once(session) ? confirm_deletion(session, argc - 1, argv + 1) : NULL;
+    struct hf_error *error = session->interactive && takes_effect_at_once(session)
+                                 ? confirm_deletion(session, argc - 1, argv + 1)
+                                 : NULL;
 
     return error != NULL ? error : change_by(session, delete_editor, argc, argv);
 }
@@ -1082,7 +1079,9 @@ static struct hf_error *run_verify_pending(struct session *session, int argc, ch
 
 static bool is_revision(const char *name)
 {
-    const char *number = strncmp(name, REVISION_GIVEN_UP, strlen(REVISION_GIVEN_UP)) == 0 ? name + strlen(REVISION_GIVEN_UP) : name;
+    const char *number = strncmp(name, REVISION_GIVEN_UP, strlen(REVISION_GIVEN_UP)) == 0
+                             ? name + strlen(REVISION_GIVEN_UP)
+                             : name;
     int64_t value;
 
     return hf_parse_int64(number, &value) && value >= 0;
@@ -1203,9 +1202,31 @@ static void write_difference(struct hf_writer *writer, const xmlNode *before, co
     hf_write_end(writer);
 }
 
+/* Objects by what names them: their id, and for nodes their name. */
+static const xmlChar *key_of(const xmlNode *object)
+{
+    return (const xmlChar *)hf_xml_get_or(object, hf_xml_is(object, "node") ? "uname" : "id", "");
+}
+
+static xmlHashTable *index_objects(const xmlNode *configuration)
+{
+    xmlHashTable *index = xmlHashCreate(0);
+
+    HF_XML_EACH_ANY (section, configuration)
+        HF_XML_EACH_ANY (object, section)
+            xmlHashAddEntry3(index, key_of(object), object->name, section->name, object);
+    return index;
+}
+
+static const xmlNode *object_in(xmlHashTable *index, const xmlNode *object)
+{
+    return xmlHashLookup3(index, key_of(object), object->name, object->parent->name);
+}
+
 void configure_write_differences(struct hf_writer *writer, const xmlNode *before, const xmlNode *after)
 {
     crm_id_set *significant = crm_id_set_new();
+    xmlHashTable *old = index_objects(before), *new = index_objects(after);
 
     crm_id_set_references(significant, before);
     crm_id_set_references(significant, after);
@@ -1213,14 +1234,16 @@ void configure_write_differences(struct hf_writer *writer, const xmlNode *before
     HF_XML_EACH_ANY (section, before)
         HF_XML_EACH_ANY (object, section)
             if (!hf_xml_is(object, "fencing-level"))
-                write_difference(writer, object, object_in(after, object), significant);
+                write_difference(writer, object, object_in(new, object), significant);
     HF_XML_EACH_ANY (section, after)
         HF_XML_EACH_ANY (object, section)
-            if (!hf_xml_is(object, "fencing-level") && object_in(before, object) == NULL)
+            if (!hf_xml_is(object, "fencing-level") && object_in(old, object) == NULL)
                 write_difference(writer, NULL, object, significant);
     write_difference(writer, hf_xml_child(before, "fencing-topology"),
                      hf_xml_child(after, "fencing-topology"), significant);
     hf_write_end(writer);
+    xmlHashFree(old, NULL);
+    xmlHashFree(new, NULL);
     crm_id_set_free(significant);
 }
 
@@ -1299,7 +1322,9 @@ static const struct command commands[] = {
      "Create or change an IPVS service, which distributes clients over real servers",
      "192.0.2.10:80 wlc dr to 192.0.2.21 to 192.0.2.22 check http /health", run_ipvs, "WORD...",
      COMMAND_IPVS | COMMAND_DRY_RUN, COMPLETE_NOTHING},
-    {"service", "UNIT with VIP [id=NAME] [start-timeout=TIME] [stop-timeout=TIME] [check=CHECK] [gated=BOOLEAN] [requires=quorum]",
+    {"service",
+     "UNIT with VIP [id=NAME] [start-timeout=TIME] [stop-timeout=TIME] [check=CHECK] [gated=BOOLEAN] "
+     "[requires=quorum]",
      "Run a systemd service or timer on the node that has a VIP", "myapp with vip", run_service,
      "UNIT with VIP [OPTION...]", COMMAND_WHOLE | COMMAND_DRY_RUN, COMPLETE_RESOURCES},
     {"gateway",
@@ -1308,7 +1333,8 @@ static const struct command commands[] = {
      "Create or change a gateway whose connections survive a failover: two VIPs and conntrackd",
      "inside=192.0.2.30/24 outside=203.0.113.30/24 nodes=node1,node2", run_gateway, "SETTING...",
      COMMAND_WHOLE | COMMAND_DRY_RUN, COMPLETE_GATEWAY},
-    {"postgres", "ADDRESS[/PREFIX] [pgdata=DIR] [strict=true] [PARAMETER=VALUE...] [gated=false] [nic=NAME] [id=NAME]",
+    {"postgres",
+     "ADDRESS[/PREFIX] [pgdata=DIR] [strict=true] [PARAMETER=VALUE...] [gated=false] [nic=NAME] [id=NAME]",
      "Adopt or create this node's PostgreSQL database, and give it a standby and a VIP",
      "192.0.2.40/24 pgdata=/var/lib/postgresql/15/main id=orders", run_postgres, "ADDRESS [SETTING...]",
      COMMAND_WHOLE | COMMAND_DRY_RUN, COMPLETE_NOTHING},
@@ -1360,7 +1386,8 @@ static const struct command commands[] = {
     STATEMENT("xml", "ELEMENT", "Define an object in XML", "'<tag id=\"shop\"><obj_ref id=\"web\"/></tag>'"),
     {"statement", "TEXT", "Run a statement that is given as a single argument", "'group shop db web'",
      run_statement_text, NULL, COMMAND_DRY_RUN, COMPLETE_NOTHING},
-    {"show", "[xml] [ID|PATTERN|type:TYPE|tag:ID|related:WORD|changed|obscure:PATTERN ... [and|or] ...] | --short",
+    {"show",
+     "[xml] [ID|PATTERN|type:TYPE|tag:ID|related:WORD|changed|obscure:PATTERN ... [and|or] ...] | --short",
      "Print the configuration or selected objects", "type:primitive", run_show, "[ID...] [--short]", 0,
      COMPLETE_OBJECTS},
     {"edit", "[ID...]", "Edit the configuration or selected objects in an editor", "web", run_edit, NULL,

@@ -401,7 +401,7 @@ static struct hf_error *step(struct session *session, const xmlDoc *from, const 
 
     session->wait_ms = -1;
     error = session_change_step(session, hf_xml_child(xmlDocGetRootElement(from), "configuration"),
-                                hf_xml_child(xmlDocGetRootElement(to), "configuration"), NULL);
+                                hf_xml_child(xmlDocGetRootElement(to), "configuration"), STEP_UNDONE, NULL);
     session->wait_ms = wait_ms;
     return error;
 }

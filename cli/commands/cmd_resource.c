@@ -5,6 +5,7 @@
 #include "cli/commands/unmanaged.h"
 #include "cli/config/agents.h"
 #include "cli/session/snapshot.h"
+#include "cli/session/result.h"
 #include "cli/shell/command.h"
 #include "cli/config/hosts.h"
 #include "cli/config/options.h"
@@ -27,7 +28,8 @@ struct meta_edit {
 };
 
 /* A member's own value, or that of its template, would take precedence over its container's. */
-static void override_members(struct crm_edit *edit, const xmlNode *container, const char *name, const char *value)
+static void override_members(struct crm_edit *edit, const xmlNode *container, const char *name,
+                             const char *value)
 {
     HF_XML_EACH_ANY (member, container) {
         const char *own = cib_value(member, CIB_META, name, NULL);
@@ -90,9 +92,12 @@ static struct hf_error *set_meta(struct session *session, char **ids, int count,
                                  const char *value)
 {
     struct meta_edit wanted = {.ids = ids, .count = count, .name = name, .value = value};
-    struct session_edit edit = {
-        .editor = meta_editor, .context = &wanted, .is_request = true, .ids = ids,
-        .n_ids = strcmp(name, "target-role") == 0 ? count : 0};
+    struct session_edit edit = {.editor = meta_editor,
+                                .context = &wanted,
+                                .is_request = true,
+                                .ids = ids,
+                                .about = count == 1 ? ids[0] : NULL,
+                                .n_ids = strcmp(name, "target-role") == 0 ? count : 0};
 
     return session_change(session, &edit, NULL);
 }
@@ -237,7 +242,8 @@ static struct hf_error *restart_one(struct session *session, char **argv)
         return error;
     }
     back = set_own_role(session, argv + 1, before, NULL);
-    if (hf_error_kind(back) == HF_FAILED || hf_error_kind(back) == HF_TIMED_OUT || hf_error_kind(back) == HF_NO_QUORUM)
+    if (hf_error_kind(back) == HF_FAILED || hf_error_kind(back) == HF_TIMED_OUT ||
+        hf_error_kind(back) == HF_NO_QUORUM)
         safety_net_use(net); /* holdfastd may have been restarting, or cut off for a moment */
     else
         safety_net_remove(net);
@@ -251,11 +257,13 @@ static struct hf_error *restart_one(struct session *session, char **argv)
     }
     if (error == NULL)
         return hf_error_wrap(back, "'%s' was stopped, but %s", argv[1],
-                             hf_error_kind(back) == HF_TIMED_OUT ? "its start is not confirmed" : "did not start again");
+                             hf_error_kind(back) == HF_TIMED_OUT ? "its start is not confirmed"
+                                                                 : "did not start again");
     hf_error_free(back);
     return hf_error_wrap(error, "'%s' %s", argv[1],
-                         hf_error_kind(error) == HF_TIMED_OUT ? "was not seen to stop, so it may not have been restarted"
-                                                              : "did not stop, so the restart was cancelled");
+                         hf_error_kind(error) == HF_TIMED_OUT
+                             ? "was not seen to stop, so it may not have been restarted"
+                             : "did not stop, so the restart was cancelled");
 }
 
 /* A misspelled name must be found before the first resource is restarted. */
@@ -285,7 +293,7 @@ static struct hf_error *run_restart(struct session *session, int argc, char **ar
             hf_write_line(session->writer, "Restarted %s.", argv[i]);
     }
     if (error == NULL)
-        hf_buf_free(&session->result.lines); /* target-role is back at its old value */
+        result_forget(session); /* target-role is back at its old value */
     return error;
 }
 
@@ -391,8 +399,8 @@ static struct hf_error *find_address(struct session *session, const xmlNode *res
 
     if (resource == NULL)
         return NULL; /* what is wrong with it is said by who changes it */
-    error = hosts_value(hf_xml_get_or(resource, "provider", ""), hf_xml_get_or(resource, "type", ""), argv[3], argv[4],
-                        address);
+    error = hosts_value(hf_xml_get_or(resource, "provider", ""), hf_xml_get_or(resource, "type", ""), argv[3],
+                        argv[4], address);
     if (error == NULL || !session->force)
         return error;
     hf_error_free(error);
@@ -441,7 +449,8 @@ static struct hf_error *run_attribute(struct session *session, int argc, char **
     if (argc == 2 || (argc <= 4 && strcmp(argv[2], "show") == 0))
         return show_attribute(session, argv[1], set, argc == 4 ? argv[3] : NULL);
     if (argc == 5 && strcmp(argv[2], "set") == 0 && strcmp(argv[0], "param") == 0) {
-        struct session_edit edit = {.editor = parameter_editor, .context = &(struct parameter_edit){session, argv}};
+        struct session_edit edit = {
+            .editor = parameter_editor, .context = &(struct parameter_edit){session, argv}, .about = argv[1]};
 
         return session_change(session, &edit, NULL);
     }

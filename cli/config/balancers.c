@@ -139,6 +139,14 @@ struct hf_error *balancer_try(const char *statement)
     return ask_program(&balancer, statement);
 }
 
+static bool is_endpoint(const char *word)
+{
+    struct endpoint at;
+    HF_CLEANUP(hf_error_freep) struct hf_error *error = endpoint_parse(word, &at);
+
+    return error == NULL;
+}
+
 struct hf_error *balancer_read(struct balancer *balancer, int count, char *const *words)
 {
     struct hf_buf statement = {0};
@@ -146,7 +154,13 @@ struct hf_error *balancer_read(struct balancer *balancer, int count, char *const
     struct hf_error *error;
 
     *balancer = (struct balancer){0};
-    for (int i = 0; i < count; i++) {
+    for (int i = 0, last_server = -2; i < count; i++) {
+        bool is_further_server = last_server == i - 1 && is_endpoint(words[i]);
+
+        if (is_further_server) /* as in `configure haproxy' */
+            put_word(&statement, "to");
+        if (is_further_server || (i > 0 && strcmp(words[i - 1], "to") == 0))
+            last_server = i;
         if (strncmp(words[i], "id=", 3) == 0) {
             free(balancer->id);
             balancer->id = hf_strdup(words[i] + 3);
@@ -182,25 +196,50 @@ void balancer_clear(struct balancer *balancer)
 
 /* --- the configuration --- */
 
-const xmlNode *balancers_find(const xmlNode *element, const struct service_key *key)
+static void index_add(xmlHashTable *index, const struct service_key *key, const char *id)
+{
+    HF_CLEANUP(hf_freep) char *text = service_name(key);
+
+    if (xmlHashLookup(index, (const xmlChar *)text) == NULL)
+        xmlHashAddEntry(index, (const xmlChar *)text, hf_strdup(id));
+}
+
+static void index_add_below(xmlHashTable *index, const xmlNode *element)
 {
     HF_XML_EACH_ANY (child, element) {
-        struct service_key other;
-        const xmlNode *found = NULL;
-        struct hf_error *error;
+        HF_CLEANUP(hf_error_freep) struct hf_error *error = NULL;
+        struct service_key key;
 
-        if (!balancer_is(child)) {
-            found = balancers_find(child, key);
-        } else {
-            error = service_key_parse(balancer_parameter(child, "service"), &other);
-            if (error == NULL && service_key_compare(&other, key) == 0)
-                found = child;
-            hf_error_free(error);
-        }
-        if (found != NULL)
-            return found;
+        if (!balancer_is(child))
+            index_add_below(index, child);
+        else if ((error = service_key_parse(balancer_parameter(child, "service"), &key)) == NULL)
+            index_add(index, &key, hf_xml_get_or(child, "id", ""));
     }
-    return NULL;
+}
+
+xmlHashTable *balancers_index(const xmlNode *resources)
+{
+    xmlHashTable *index = xmlHashCreate(0);
+
+    index_add_below(index, resources);
+    return index;
+}
+
+static void free_entry(void *id, const xmlChar *key)
+{
+    free(id);
+}
+
+void balancers_index_freep(xmlHashTable **index)
+{
+    xmlHashFree(HF_STEAL(*index), free_entry);
+}
+
+const char *balancers_owner(xmlHashTable *index, const struct service_key *key)
+{
+    HF_CLEANUP(hf_freep) char *text = service_name(key);
+
+    return xmlHashLookup(index, (const xmlChar *)text);
 }
 
 static char *free_id(const struct crm_edit *edit)
@@ -359,16 +398,19 @@ static struct hf_error *tie_anycast(struct crm_edit *edit, const struct balancer
 
 /* Makes the VIP track the service, so that it leaves a node with too few healthy servers if another node has
  * enough. */
-static void have_vip_follow(struct crm_edit *edit, struct balancer *balancer)
+static void have_vip_follow(struct crm_edit *edit, struct balancer *balancer,
+                            const struct addresses *addresses)
 {
     const char *attribute = balancer->attribute;
     char address[ENDPOINT_TEXT];
     struct endpoint at = balancer->key.at;
+    const char *owner;
     const xmlNode *vip;
 
     at.port = 0;
     endpoint_text(&at, address);
-    vip = balancer->key.mark != 0 ? NULL : vips_find(hf_xml_child(edit->configuration, "resources"), address);
+    owner = balancer->key.mark != 0 ? NULL : addresses_owner(addresses, address, NULL);
+    vip = owner != NULL ? crm_edit_find(edit, owner) : NULL;
     if (vip == NULL)
         return;
     balancer->vip = hf_strdup(hf_xml_get_or(vip, "id", ""));
@@ -385,11 +427,20 @@ static void have_vip_follow(struct crm_edit *edit, struct balancer *balancer)
 
 struct hf_error *balancer_edit(struct crm_edit *edit, void *context)
 {
-    struct balancer *balancer = context;
     const xmlNode *resources = hf_xml_child(edit->configuration, "resources");
-    const xmlNode *found =
-        balancer->named ? crm_edit_find(edit, balancer->id) : balancers_find(resources, &balancer->key);
-    HF_CLEANUP(hf_freep) char *attributes = balancers_attributes(edit);
+    HF_CLEANUP(balancers_index_freep) xmlHashTable *services = balancers_index(resources);
+    HF_CLEANUP(addresses_freep) struct addresses *addresses = addresses_new(resources);
+
+    return balancer_edit_among(edit, context, services, addresses);
+}
+
+struct hf_error *balancer_edit_among(struct crm_edit *edit, struct balancer *balancer, xmlHashTable *services,
+                                     const struct addresses *addresses)
+{
+    const char *owner = balancers_owner(services, &balancer->key),
+               *id = balancer->named ? balancer->id : owner;
+    const xmlNode *found = id != NULL ? crm_edit_find(edit, id) : NULL;
+    HF_CLEANUP(hf_freep) char *attributes = found != NULL ? balancers_attributes(edit) : NULL;
     struct hf_error *error = NULL;
 
     if (found != NULL && !balancer_is(found))
@@ -400,22 +451,23 @@ struct hf_error *balancer_edit(struct crm_edit *edit, void *context)
         free(balancer->id);
         balancer->id = found != NULL ? hf_strdup(hf_xml_get_or(found, "id", "")) : free_id(edit);
     }
-    if (found == NULL && balancers_find(resources, &balancer->key) != NULL)
+    if (found == NULL && owner != NULL)
         return hf_error_new(HF_REFUSED, "service %s already belongs to resource %s",
-                            value_of(balancer, "service"),
-                            hf_xml_get_or(balancers_find(resources, &balancer->key), "id", "?"));
+                            value_of(balancer, "service"), owner);
     if (found == NULL)
         error = create(edit, balancer);
     if (error != NULL)
         return error;
     found = crm_edit_find(edit, balancer->id);
     set_parameters(edit, (xmlNode *)found, balancer);
-    balancers_untrack(edit, attributes);
+    index_add(services, &balancer->key, balancer->id);
+    if (attributes != NULL)
+        balancers_untrack(edit, attributes);
     free(balancer->attribute);
     balancer->attribute = attribute_in(balancer_parameter(found, "options"));
     free(balancer->clone);
     free(HF_STEAL(balancer->vip));
     balancer->clone = hf_strdup(hf_xml_is(found->parent, "clone") ? hf_xml_get(found->parent, "id") : NULL);
-    have_vip_follow(edit, balancer);
+    have_vip_follow(edit, balancer, addresses);
     return tie_anycast(edit, balancer);
 }

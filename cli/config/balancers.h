@@ -3,6 +3,7 @@
 #define HF_CLI_CONFIG_BALANCERS_H
 
 #include "proto/checkd/key.h"
+#include "cli/config/addresses.h"
 #include "cli/crm/edit.h"
 
 /* Whether the element is an ocf:holdfast:IPVS primitive. */
@@ -10,8 +11,11 @@ bool balancer_is(const xmlNode *element);
 /* Returns "" if the parameter is not set. */
 const char *balancer_parameter(const xmlNode *primitive, const char *name);
 
-/* Returns the primitive below element that provides the service, or NULL. */
-const xmlNode *balancers_find(const xmlNode *element, const struct service_key *key);
+/* An index of the services below an element, by their keys. */
+xmlHashTable *balancers_index(const xmlNode *resources);
+void balancers_index_freep(xmlHashTable **index);
+/* Returns the id of the primitive that provides the service, or NULL. */
+const char *balancers_owner(xmlHashTable *index, const struct service_key *key);
 
 /* A parsed `configure ipvs' command. */
 struct balancer {
@@ -32,6 +36,9 @@ struct hf_error *balancer_try(const char *statement) HF_MUST_CHECK;
 void balancer_clear(struct balancer *balancer);
 /* A session_editor that creates or updates the resource and its clone, and makes the VIP track it. */
 struct hf_error *balancer_edit(struct crm_edit *edit, void *balancer) HF_MUST_CHECK;
+/* The same for a caller that adds many services, and keeps indexes.  The service is added to the first. */
+struct hf_error *balancer_edit_among(struct crm_edit *edit, struct balancer *balancer, xmlHashTable *services,
+                                     const struct addresses *addresses) HF_MUST_CHECK;
 
 /* Lists the node attributes that services set, for balancers_untrack(). The caller frees the result. */
 char *balancers_attributes(const struct crm_edit *edit);

@@ -9,19 +9,16 @@
 #include "cli/config/proxies.h"
 #include "cli/config/resources.h"
 #include "cli/config/sentence.h"
+#include "cli/config/validity.h"
 #include "cli/config/vips.h"
 #include "lib/buf.h"
-#include "lib/duration.h"
 #include "lib/xml.h"
 
-enum { PORT = 80, TLS_PORT = 443, TIMEOUT_MAX_MS = 24 * 24 * 3600 * 1000 };
+enum { PORT = 80, TLS_PORT = 443 };
 
 /* The options that become agent parameters of the same name. */
-static const struct {
-    const char *name;
-    bool is_path; /* otherwise a duration */
-} settings[] = {{"certificate", true},     {"check", true},           {"timeout", false},
-                {"timeout_client", false}, {"timeout_server", false}, {"timeout_connect", false}};
+static const char *const settings[] = {"certificate",    "check",          "timeout",
+                                       "timeout_client", "timeout_server", "timeout_connect"};
 
 /* The parsed arguments. The strings in vip are borrowed, and the array has room for all arguments. The
  * buffers are owned. */
@@ -49,7 +46,7 @@ static int setting_index(const char *word)
     size_t length = strcspn(word, "=");
 
     for (size_t i = 0; i < HF_ARRAY_LENGTH(settings); i++)
-        if (strlen(settings[i].name) == length && strncmp(settings[i].name, word, length) == 0)
+        if (strlen(settings[i]) == length && strncmp(settings[i], word, length) == 0)
             return (int)i;
     return -1;
 }
@@ -63,19 +60,8 @@ static const char *setting_of(const struct request *request, const char *name)
 
 static struct hf_error *take_setting(struct request *request, int index, const char *word)
 {
-    const char *value = word + strlen(settings[index].name) + 1;
-    int64_t ms;
-
-    if (settings[index].is_path && (*value != '/' || strpbrk(value, " \t\r\n\"'\\#$") != NULL))
-        return hf_error_new(HF_USAGE,
-                            "invalid path in '%s'\n"
-                            "hint: begin it with /, and use no spaces, quotes, backslashes, # or $",
-                            word);
-    if (!settings[index].is_path &&
-        (!hf_duration_ms(value, HF_BARE_SECONDS, &ms) || ms < 1 || ms > TIMEOUT_MAX_MS))
-        return hf_error_new(HF_USAGE, "found '%s', expected a duration from 1ms to 24d", word);
     request->setting[index] = word;
-    return NULL;
+    return validity_of_haproxy(settings[index], word + strlen(settings[index]) + 1);
 }
 
 static struct hf_error *take_option(struct request *request, char *word)
@@ -87,9 +73,9 @@ static struct hf_error *take_option(struct request *request, char *word)
         return take_setting(request, index, word);
     if (strncmp(word, "mode=", 5) == 0) {
         request->mode = word + 5;
-        if (strcmp(request->mode, "http") != 0 && strcmp(request->mode, "tcp") != 0)
-            return hf_error_new(HF_USAGE, "found '%s', expected mode=http or mode=tcp", word);
-    } else if (strncmp(word, "port=", 5) == 0) {
+        return validity_of_haproxy("mode", request->mode);
+    }
+    if (strncmp(word, "port=", 5) == 0) {
         if (!hf_parse_int64(word + 5, &port) || port < 1 || port > UINT16_MAX)
             return hf_error_new(HF_USAGE, "found '%s', expected a port from 1 to %d", word, UINT16_MAX);
         request->port = (uint16_t)port;
@@ -184,7 +170,7 @@ static struct hf_error *read_request(struct request *request, int count, char *c
             error = hf_error_new(HF_USAGE,
                                  "%s= requires 'to SERVER...'\n"
                                  "hint: without servers, set it in HAProxy's configuration file",
-                                 settings[i].name);
+                                 settings[i]);
     return error;
 }
 
@@ -279,8 +265,9 @@ static struct hf_error *do_without_fencing(struct crm_statements *statements)
     return sentence_end(&sentence, statements);
 }
 
-struct hf_error *haproxies_statements(const xmlNode *configuration, int count, char *const *words,
-                                      struct crm_statements *statements, char **proxy)
+struct hf_error *haproxies_statements(const xmlNode *configuration, const struct haproxy_batch *batch,
+                                      int count, char *const *words, struct crm_statements *statements,
+                                      char **proxy)
 {
     HF_CLEANUP(request_clear) struct request request = {0};
     const xmlNode *there = NULL;
@@ -289,7 +276,9 @@ struct hf_error *haproxies_statements(const xmlNode *configuration, int count, c
     *statements = (struct crm_statements){0};
     *proxy = NULL;
     if (error == NULL)
-        error = vips_statements(configuration, request.n_vip, request.vip, statements);
+        error = batch != NULL ? vips_statements_among(configuration, batch->taken, request.n_vip, request.vip,
+                                                      statements)
+                              : vips_statements(configuration, request.n_vip, request.vip, statements);
     if (error != NULL)
         return error;
     if (request.servers.length == 0)
@@ -299,7 +288,7 @@ struct hf_error *haproxies_statements(const xmlNode *configuration, int count, c
     if (there != NULL) {
         *proxy = hf_strdup(hf_xml_get_or(there, "id", ""));
     } else {
-        HF_CLEANUP(hf_freep) char *id = free_id(configuration);
+        HF_CLEANUP(hf_freep) char *id = batch != NULL ? hf_strdup(batch->id) : free_id(configuration);
 
         *proxy = hf_asprintf("%s-clone", id);
         error = say_proxy(&request, id, *proxy, statements);
@@ -370,7 +359,7 @@ bool haproxies_exist(const xmlNode *configuration, int count, char *const *words
     const xmlNode *vip = NULL;
 
     if (error == NULL)
-        error = haproxies_statements(xmlDocGetRootElement(empty), count, words, &wanted, &clone);
+        error = haproxies_statements(xmlDocGetRootElement(empty), NULL, count, words, &wanted, &clone);
     if (error == NULL)
         vip = find_same_vip(configuration, wanted.statement[VIP].element, count, words);
     if (vip == NULL)

@@ -4,7 +4,14 @@
 
 #include <libxml/tree.h>
 
+#include "cli/config/addresses.h"
 #include "cli/crm/parse.h"
+
+/* What a caller that adds many proxies knows already. */
+struct haproxy_batch {
+    const struct addresses *taken;
+    const char *id; /* for a new proxy */
+};
 
 /* Generates the statements for a VIP with HAProxy from these arguments:
  *
@@ -14,9 +21,10 @@
  * Without servers, HAProxy uses its configuration file, and an existing resource for that file is reused.
  * Fencing is disabled unless it has been configured. The first statement is the VIP's primitive, and *proxy
  * is the id of HAProxy's clone. The caller frees *proxy and the statements, which are empty on error. See
- * vips_statements() for the errors. */
-struct hf_error *haproxies_statements(const xmlNode *configuration, int count, char *const *words,
-                                      struct crm_statements *statements, char **proxy) HF_MUST_CHECK;
+ * vips_statements() for the errors. batch may be NULL. */
+struct hf_error *haproxies_statements(const xmlNode *configuration, const struct haproxy_batch *batch,
+                                      int count, char *const *words, struct crm_statements *statements,
+                                      char **proxy) HF_MUST_CHECK;
 
 /* Whether the configuration already has the VIP and the proxy that these arguments describe. If so, the two
  * ids are set, and borrowed from the configuration. */

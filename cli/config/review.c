@@ -8,6 +8,7 @@
 #include "daemon/cib/query.h"
 #include "proto/checkd/verify.h"
 #include "proto/checkd/words.h"
+#include "cli/config/changed.h"
 #include "cli/config/gated.h"
 #include "cli/config/idle_vips.h"
 #include "cli/config/modes.h"
@@ -29,8 +30,6 @@ enum { CALL_OVERHEAD = 1024 /* bytes of an agent call besides the resource's par
 
 #define WEBHOOK_HINT "to post to a URL, run 'holdfast configure alert ID webhook to URL'"
 
-typedef struct hf_error *reviewer(const xmlNode *before, const xmlNode *primitive);
-
 /* cli/config/balancers.c is not used here, because it would link every command into programs that only need a
  * session. */
 static bool is_ipvs(const xmlNode *primitive)
@@ -44,34 +43,6 @@ static const char *parameter(const xmlNode *primitive, const char *name)
     const char *value = cib_parameter(primitive, name);
 
     return value == NULL ? "" : value;
-}
-
-static struct hf_error *each_primitive(const xmlNode *before, const xmlNode *element, reviewer *review)
-{
-    struct hf_error *error = NULL;
-
-    HF_XML_EACH_ANY (child, element)
-        if (error == NULL)
-            error =
-                hf_xml_is(child, "primitive") ? review(before, child) : each_primitive(before, child, review);
-    return error;
-}
-
-static const xmlNode *find_primitive(const xmlNode *element, const char *id)
-{
-    HF_XML_EACH_ANY (child, element) {
-        const xmlNode *found = hf_xml_is(child, "primitive") ? child : find_primitive(child, id);
-
-        if (found != NULL && strcmp(hf_xml_get_or(found, "id", ""), id) == 0)
-            return found;
-    }
-    return NULL;
-}
-
-/* The same resource before the change, or NULL. */
-static const xmlNode *earlier(const xmlNode *before, const xmlNode *primitive)
-{
-    return find_primitive(hf_xml_child(before, "resources"), hf_xml_get_or(primitive, "id", ""));
 }
 
 /* --- size --- */
@@ -91,16 +62,16 @@ static size_t size_of(const xmlNode *primitive)
     return largest;
 }
 
-static bool grows_beyond(const xmlNode *before, const xmlNode *primitive, size_t limit)
+static bool grows_beyond(const xmlNode *old, const xmlNode *primitive, size_t limit)
 {
     size_t size = size_of(primitive);
 
-    return size > limit && size > size_of(earlier(before, primitive));
+    return size > limit && size > size_of(old);
 }
 
-static struct hf_error *refuse_size(const xmlNode *before, const xmlNode *primitive)
+static struct hf_error *refuse_size(void *context, const xmlNode *old, const xmlNode *primitive)
 {
-    if (!is_ipvs(primitive) || !grows_beyond(before, primitive, HF_BALANCER_BYTES_MAX))
+    if (!is_ipvs(primitive) || !grows_beyond(old, primitive, HF_BALANCER_BYTES_MAX))
         return NULL;
     return hf_error_new(HF_REFUSED, "%s: " HF_BALANCER_TOO_LARGE, hf_xml_get_or(primitive, "id", ""),
                         size_of(primitive), HF_BALANCER_BYTES_MAX);
@@ -118,9 +89,9 @@ static bool lacks_vrid(const xmlNode *primitive)
            cib_any_value(primitive->parent, CIB_PARAMETERS, "vrid") == NULL;
 }
 
-static struct hf_error *refuse_vmac(const xmlNode *before, const xmlNode *primitive)
+static struct hf_error *refuse_vmac(void *context, const xmlNode *old, const xmlNode *primitive)
 {
-    if (!lacks_vrid(primitive) || lacks_vrid(earlier(before, primitive)))
+    if (!lacks_vrid(primitive) || lacks_vrid(old))
         return NULL;
     return hf_error_new(HF_REFUSED,
                         "%s: use_vmac requires vrid, from which the MAC address is derived\n"
@@ -128,7 +99,7 @@ static struct hf_error *refuse_vmac(const xmlNode *before, const xmlNode *primit
                         hf_xml_get_or(primitive, "id", ""));
 }
 
-/* Only VIPs with these parameters are checked, because earlier versions accepted any others. */
+/* Earlier versions accepted any other VIP, so --force still does (validity.h). */
 static bool has_announce_or_port(const xmlNode *primitive)
 {
     return resource_is_own(primitive, "VIP") && *parameter(primitive, "ip") != '\0' &&
@@ -148,7 +119,7 @@ static const xmlNode *port_rival(const xmlNode *element, const xmlNode *vip)
     return found;
 }
 
-static struct hf_error *parse_vip(const xmlNode *primitive)
+struct hf_error *review_vip_parameters(const xmlNode *primitive)
 {
     HF_CLEANUP(hf_freep) struct vip_options *options = hf_calloc(1, sizeof(*options));
     HF_CLEANUP(hf_freep) char **words = hf_calloc(vip_parameter_count, sizeof(*words));
@@ -169,7 +140,7 @@ struct hf_error *review_vip(const xmlNode *resource)
 
     if (!has_announce_or_port(vip))
         return NULL;
-    error = parse_vip(vip);
+    error = review_vip_parameters(vip);
     if (error == NULL && *parameter(vip, "probe_port") != '\0')
         rival = port_rival(cib_section(vip, "resources"), vip);
     if (rival != NULL)
@@ -179,13 +150,13 @@ struct hf_error *review_vip(const xmlNode *resource)
 }
 
 /* A VIP that was invalid before does not block other changes. */
-static struct hf_error *refuse_vip(const xmlNode *before, const xmlNode *primitive)
+static struct hf_error *refuse_vip(void *context, const xmlNode *old, const xmlNode *primitive)
 {
-    HF_CLEANUP(hf_error_freep) struct hf_error *error = review_vip(primitive), *old = NULL;
+    HF_CLEANUP(hf_error_freep) struct hf_error *error = review_vip(primitive), *earlier = NULL;
 
     if (error != NULL)
-        old = review_vip(earlier(before, primitive));
-    return old == NULL ? HF_STEAL(error) : NULL;
+        earlier = review_vip(old);
+    return earlier == NULL ? HF_STEAL(error) : NULL;
 }
 
 static bool is_new_value(const char *value, const char *old)
@@ -198,11 +169,10 @@ static bool is_in_promotable(const xmlNode *primitive)
     return cib_is_promotable(primitive->parent) || cib_is_promotable(primitive->parent->parent);
 }
 
-static struct hf_error *refuse_check(const xmlNode *before, const xmlNode *primitive)
+static struct hf_error *refuse_check(void *context, const xmlNode *old, const xmlNode *primitive)
 {
     const char *own = cib_meta(primitive, "check");
     const char *tracked = resource_is_own(primitive, "VIP") ? cib_parameter(primitive, "track_check") : NULL;
-    const xmlNode *old = own != NULL || tracked != NULL ? earlier(before, primitive) : NULL;
     struct hf_error *error = NULL;
 
     if (is_new_value(tracked, cib_parameter(old, "track_check")))
@@ -217,13 +187,13 @@ static struct hf_error *refuse_check(const xmlNode *before, const xmlNode *primi
 
 struct hf_error *review_refuse(const xmlNode *before, const xmlNode *after)
 {
-    struct hf_error *error = each_primitive(before, hf_xml_child(after, "resources"), refuse_size);
+    struct hf_error *error = changed_each_primitive(before, after, refuse_size, NULL);
 
     if (error == NULL)
-        error = each_primitive(before, hf_xml_child(after, "resources"), refuse_vip);
+        error = changed_each_primitive(before, after, refuse_vip, NULL);
     if (error == NULL)
-        error = each_primitive(before, hf_xml_child(after, "resources"), refuse_check);
-    return error != NULL ? error : each_primitive(before, hf_xml_child(after, "resources"), refuse_vmac);
+        error = changed_each_primitive(before, after, refuse_check, NULL);
+    return error != NULL ? error : changed_each_primitive(before, after, refuse_vmac, NULL);
 }
 
 /* --- warnings --- */
@@ -247,27 +217,26 @@ static int count_scripts(const xmlNode *primitive)
     return count;
 }
 
-static bool has_new_script(const xmlNode *before, const xmlNode *primitive)
+static bool has_new_script(const xmlNode *old, const xmlNode *primitive)
 {
     int count = is_ipvs(primitive) ? count_scripts(primitive) : 0;
-    const xmlNode *old = count > 0 ? earlier(before, primitive) : NULL;
 
     return count > 0 && (old == NULL || count > count_scripts(old) ||
                          strcmp(parameter(old, "check"), parameter(primitive, "check")) != 0);
 }
 
-static struct hf_error *warn(const xmlNode *before, const xmlNode *primitive)
+static struct hf_error *warn(void *context, const xmlNode *old, const xmlNode *primitive)
 {
     const char *id = hf_xml_get_or(primitive, "id", "");
 
-    if (has_new_script(before, primitive))
+    if (has_new_script(old, primitive))
         fprintf(stderr,
                 "holdfast: warning: %s: 'check script' treats most exit statuses from 2 on as \"up\" with a "
                 "weight, "
                 "so a failing command such as curl leaves the server in use\n"
                 "hint: use 'check command', or add 'dynamic' after the script if the weights are intended\n",
                 id);
-    if (grows_beyond(before, primitive, RUNNER_FRAME_MAX - CALL_OVERHEAD))
+    if (grows_beyond(old, primitive, RUNNER_FRAME_MAX - CALL_OVERHEAD))
         fprintf(stderr,
                 "holdfast: warning: %s will not start: its parameters take %zu bytes, and the limit is %d\n",
                 id, size_of(primitive), RUNNER_FRAME_MAX - CALL_OVERHEAD);
@@ -423,7 +392,7 @@ void review_warn(const xmlNode *before, const xmlNode *after)
     xmlHashFree(reported.messages, NULL);
     crm_acl_rules_warn(before, after, &warnings);
     fputs(hf_buf_text(&warnings), stderr);
-    hf_error_free(each_primitive(before, hf_xml_child(after, "resources"), warn));
+    hf_error_free(changed_each_primitive(before, after, warn, NULL));
     warn_colocations(before, after);
     gated_each_warning(before, after, print_warning, NULL);
     shared_units_each_warning(before, after, print_warning, NULL);

@@ -13,6 +13,8 @@
 struct hf_error *review_refuse(const xmlNode *before, const xmlNode *after) HF_MUST_CHECK;
 /* HF_REFUSED if the resource is a VIP with announce or probe_port, or its clone, and cannot be started. */
 struct hf_error *review_vip(const xmlNode *resource) HF_MUST_CHECK;
+/* HF_REFUSED if the guard would refuse the parameters of this VIP. */
+struct hf_error *review_vip_parameters(const xmlNode *primitive) HF_MUST_CHECK;
 /* Returns a warning if the element is a colocation that names a VIP's clone without the promoted role. */
 struct hf_error *review_colocation(const xmlNode *element) HF_MUST_CHECK;
 /* Prints warnings on standard error. */

@@ -168,27 +168,52 @@ static struct hf_error *attach(struct crm_edit *edit, const char *id, const xmlN
     return error != NULL ? error : sentence_apply(edit, order, HF_ARRAY_LENGTH(order), CRM_UPDATE);
 }
 
+/* Returns the VIP's name if attach() has created the colocation for this service, or else NULL. */
+static const char *attached_vip(const struct crm_edit *edit, const xmlNode *colocation, const char *id,
+                                xmlNode **order)
+{
+    const xmlNode *vip = strcmp(hf_xml_get_or(colocation, "rsc", ""), id) != 0
+                             ? NULL
+                             : resource_find(edit, hf_xml_get_or(colocation, "with-rsc", ""));
+
+    if (vip == NULL || (!resource_is_vip(vip) && cib_parameter(vip, "ip") == NULL))
+        return NULL;
+
+    HF_CLEANUP(hf_freep) char *colocation_id = hf_asprintf("%s-with-%s", id, vip_name(vip));
+    HF_CLEANUP(hf_freep) char *order_id = hf_asprintf("%s-before-%s", vip_name(vip), id);
+
+    *order = hf_xml_is(crm_edit_find(edit, order_id), "rsc_order") ? crm_edit_find(edit, order_id) : NULL;
+    return crm_edit_find(edit, colocation_id) == colocation ? vip_name(vip) : NULL;
+}
+
 const char *unit_service_detach(struct crm_edit *edit, const char *id, const char *kept)
 {
     HF_XML_EACH (colocation, hf_xml_child(edit->configuration, "constraints"), "rsc_colocation") {
-        const xmlNode *vip = resource_find(edit, hf_xml_get_or(colocation, "with-rsc", ""));
+        xmlNode *order = NULL;
+        const char *name = attached_vip(edit, colocation, id, &order);
 
-        if (vip == NULL || (!resource_is_vip(vip) && cib_parameter(vip, "ip") == NULL))
-            continue;
-
-        const char *name = vip_name(vip);
-        HF_CLEANUP(hf_freep) char *colocation_id = hf_asprintf("%s-with-%s", id, name);
-        HF_CLEANUP(hf_freep) char *order_id = hf_asprintf("%s-before-%s", name, id);
-        xmlNode *order = crm_edit_find(edit, order_id);
-
-        if (crm_edit_find(edit, colocation_id) != colocation || (kept != NULL && strcmp(name, kept) == 0))
+        if (name == NULL || (kept != NULL && strcmp(name, kept) == 0))
             continue;
         crm_edit_remove(edit, colocation);
-        if (hf_xml_is(order, "rsc_order"))
+        if (order != NULL)
             crm_edit_remove(edit, order);
         return name;
     }
     return NULL;
+}
+
+void unit_service_objects(const struct crm_edit *edit, const char *id, char ***ids, size_t *count)
+{
+    HF_XML_EACH (colocation, hf_xml_child(edit->configuration, "constraints"), "rsc_colocation") {
+        xmlNode *order = NULL;
+
+        if (attached_vip(edit, colocation, id, &order) == NULL)
+            continue;
+        *ids = hf_realloc(*ids, *count + 2, sizeof(**ids));
+        (*ids)[(*count)++] = hf_strdup(hf_xml_get(colocation, "id"));
+        if (order != NULL)
+            (*ids)[(*count)++] = hf_strdup(hf_xml_get(order, "id"));
+    }
 }
 
 static struct hf_error *ensure_primitive(struct crm_edit *edit, const struct unit_service *service)
@@ -310,7 +335,8 @@ struct hf_error *unit_service_edit(struct crm_edit *edit, void *context)
         hf_xml_set(crm_edit_operation(edit, primitive, "stop", NULL), "timeout", service->stop_timeout);
     if (service->check != NULL)
         set_meta(edit, primitive, "check", *service->check != '\0' ? service->check : NULL);
-    unit_service_detach(edit, service->id, vip_name(vip));
+    if (!is_new)
+        unit_service_detach(edit, service->id, vip_name(vip));
     error = attach(edit, service->id, vip);
     if (error == NULL)
         set_protection(edit, primitive, service, is_new);

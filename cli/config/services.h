@@ -32,5 +32,7 @@ bool unit_service_is_gated(const xmlNode *primitive);
 char *unit_service_gate_obstacle(const xmlNode *primitive);
 /* Returns the timeout that the primitive sets for an operation, or NULL. */
 const char *unit_service_timeout(const xmlNode *primitive, const char *operation);
+/* Appends the ids of the constraints that tie the service to its VIP.  The caller frees them. */
+void unit_service_objects(const struct crm_edit *edit, const char *id, char ***ids, size_t *count);
 
 #endif

@@ -6,24 +6,39 @@
 #include "lib/xml.h"
 #include "proto/systemd/watch.h"
 
+/* Returns what follows the key in a node's answer, or NULL. */
+static const char *inspection_line(const xmlNode *node, const char *key)
+{
+    HF_CLEANUP(hf_freep) char *prefix = hf_asprintf("\n%s", key);
+    const xmlNode *answer = hf_xml_child(node, "answer");
+    const char *line = answer != NULL && answer->children != NULL
+                           ? strstr((const char *)answer->children->content, prefix)
+                           : NULL;
+
+    return line != NULL ? line + strlen(prefix) : NULL;
+}
+
 /* Returns the first node's clause for that key, or NULL. */
 static char *inspection_clause(const xmlDoc *reply, const char *key)
 {
-    HF_CLEANUP(hf_freep) char *prefix = hf_asprintf("\n%s", key);
-
     HF_XML_EACH (node, xmlDocGetRootElement(reply), "node") {
-        const xmlNode *answer = hf_xml_child(node, "answer");
-        const char *text =
-            answer != NULL && answer->children != NULL ? (const char *)answer->children->content : "";
-        const char *line = strstr(text, prefix);
+        const char *line = inspection_line(node, key);
 
-        if (line == NULL)
-            continue;
-        line += strlen(prefix);
-        return hf_asprintf("on node %s, %.*s", hf_xml_get_or(node, "name", "?"), (int)strcspn(line, "\n"),
-                           line);
+        if (line != NULL)
+            return hf_asprintf("on node %s, %.*s", hf_xml_get_or(node, "name", "?"), (int)strcspn(line, "\n"),
+                               line);
     }
     return NULL;
+}
+
+static char *inspection_nodes(const xmlDoc *reply, const char *key)
+{
+    struct hf_buf nodes = {0};
+
+    HF_XML_EACH (node, xmlDocGetRootElement(reply), "node")
+        if (inspection_line(node, key) != NULL)
+            hf_buf_printf(&nodes, "%s%s", nodes.length > 0 ? " " : "", hf_xml_get_or(node, "name", "?"));
+    return nodes.data;
 }
 
 /* If a node does not answer, the monitors still find a bypass once the unit runs there. */
@@ -39,7 +54,8 @@ struct unit_inspection unit_inspection_ask(struct session *session, const char *
     return (struct unit_inspection){.no_gate = inspection_clause(reply, UNITS_NO_GATE),
                                     .bypass = inspection_clause(reply, UNITS_BYPASS),
                                     .leftovers = inspection_clause(reply, UNITS_LEFTOVERS),
-                                    .survivors = inspection_clause(reply, UNITS_SURVIVORS)};
+                                    .survivors = inspection_clause(reply, UNITS_SURVIVORS),
+                                    .running = inspection_nodes(reply, UNITS_RUNNING)};
 }
 
 void unit_inspection_clear(struct unit_inspection *inspection)
@@ -48,4 +64,5 @@ void unit_inspection_clear(struct unit_inspection *inspection)
     free(inspection->bypass);
     free(inspection->leftovers);
     free(inspection->survivors);
+    free(inspection->running);
 }

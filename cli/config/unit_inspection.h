@@ -10,6 +10,7 @@ struct unit_inspection {
     char *bypass;    /* some of the unit's traffic would bypass the service gate */
     char *leftovers; /* a stop may leave processes behind */
     char *survivors; /* a stop leaves other units running */
+    char *running;   /* not a clause: the nodes where the unit is active, separated by spaces */
 };
 
 struct unit_inspection unit_inspection_ask(struct session *session, const char *unit);

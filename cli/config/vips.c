@@ -85,38 +85,28 @@ const xmlNode *vips_find(const xmlNode *element, const char *word)
     return NULL;
 }
 
-static struct hf_error *check_free(const xmlNode *configuration, const char *word)
+static struct hf_error *check_free(const struct addresses *taken, const char *word, const char *interface)
 {
-    const xmlNode *resources = hf_xml_child(configuration, "resources");
-    const xmlNode *owner = resources == NULL ? NULL : vips_find(resources, word);
+    const char *owner = addresses_owner(taken, word, interface);
 
     if (owner == NULL)
         return NULL;
     return hf_error_new(HF_REFUSED, "address %.*s already belongs to resource %s", (int)strcspn(word, "/"),
-                        word, hf_xml_get_or(owner, "id", "?"));
-}
-
-static bool is_taken(const xmlNode *configuration, const char *id)
-{
-    struct crm_edit edit;
-    bool taken;
-    HF_CLEANUP(hf_freep) char *clone = hf_asprintf("%s-clone", id);
-
-    crm_edit_begin(&edit, (xmlNode *)configuration);
-    taken = crm_edit_find(&edit, id) != NULL || crm_edit_find(&edit, clone) != NULL;
-    crm_edit_end(&edit);
-    return taken;
+                        word, owner);
 }
 
 static char *free_id(const xmlNode *configuration)
 {
-    char *id = hf_strdup("vip");
+    HF_CLEANUP(crm_edit_end) struct crm_edit edit = {0};
 
-    for (unsigned i = 2; is_taken(configuration, id); i++) {
-        free(id);
-        id = hf_asprintf("vip%u", i);
+    crm_edit_begin(&edit, (xmlNode *)configuration);
+    for (unsigned i = 1;; i++) {
+        HF_CLEANUP(hf_freep) char *id = i == 1 ? hf_strdup("vip") : hf_asprintf("vip%u", i);
+        HF_CLEANUP(hf_freep) char *clone = hf_asprintf("%s-clone", id);
+
+        if (crm_edit_find(&edit, id) == NULL && crm_edit_find(&edit, clone) == NULL)
+            return HF_STEAL(id);
     }
-    return id;
 }
 
 /* One address with its prefix length in the parameters that IPaddr2 has, several in one list. */
@@ -226,6 +216,15 @@ static char **with_addresses(int count, char *const *given)
 struct hf_error *vips_statements(const xmlNode *configuration, int count, char *const *given,
                                  struct crm_statements *statements)
 {
+    HF_CLEANUP(addresses_freep)
+    struct addresses *taken = addresses_new(hf_xml_child(configuration, "resources"));
+
+    return vips_statements_among(configuration, taken, count, given, statements);
+}
+
+struct hf_error *vips_statements_among(const xmlNode *configuration, const struct addresses *taken, int count,
+                                       char *const *given, struct crm_statements *statements)
+{
     HF_CLEANUP(hf_freep) char *id = NULL;
     HF_CLEANUP(free_words) char **words = with_addresses(count, given);
     struct hf_error *error = NULL;
@@ -235,7 +234,7 @@ struct hf_error *vips_statements(const xmlNode *configuration, int count, char *
     while (error == NULL && addresses < count && strchr(words[addresses], '=') == NULL) {
         error = check_address(words[addresses]);
         if (error == NULL)
-            error = check_free(configuration, words[addresses]);
+            error = check_free(taken, words[addresses], addresses_interface_in(count, given));
         addresses++;
     }
     if (error == NULL && addresses == 0)
@@ -284,7 +283,9 @@ const xmlNode *vips_find_same(const xmlNode *configuration, int count, char *con
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *empty = xmlNewDoc(BAD_CAST "1.0");
     HF_CLEANUP(hf_error_freep) struct hf_error *error = NULL;
     HF_CLEANUP(hf_freep) char *first = NULL;
+    HF_CLEANUP(addresses_freep) struct addresses *index = NULL;
     const xmlNode *wanted, *vip;
+    const char *owner;
 
     xmlDocSetRootElement(empty, xmlNewNode(NULL, BAD_CAST "configuration"));
     error = vips_statements(xmlDocGetRootElement(empty), count, words, &statements);
@@ -294,7 +295,9 @@ const xmlNode *vips_find_same(const xmlNode *configuration, int count, char *con
     hf_error_free(hosts_resource(statements.statement[0].element, true));
     first = hf_strdup(cib_own_value(wanted, CIB_PARAMETERS, "ip"));
     first[strcspn(first, " ")] = '\0';
-    vip = vips_find(hf_xml_child(configuration, "resources"), first);
+    index = addresses_new(hf_xml_child(configuration, "resources"));
+    owner = addresses_owner(index, first, cib_parameter(wanted, "nic"));
+    vip = owner != NULL ? resource_in(configuration->doc, owner) : NULL;
     if (vip == NULL || !resource_is_own(vip, "VIP") || !cib_is_promotable(vip->parent))
         return NULL;
     for (int i = 0; i < count; i++)

@@ -4,6 +4,7 @@
 
 #include <libxml/tree.h>
 
+#include "cli/config/addresses.h"
 #include "cli/crm/parse.h"
 
 /* The statements that make a VIP of words: ADDRESS[/PREFIX]... [id=NAME] [PARAMETER=VALUE]...; a primitive
@@ -13,6 +14,9 @@
  * and empty on error. */
 struct hf_error *vips_statements(const xmlNode *configuration, int count, char *const *words,
                                  struct crm_statements *statements) HF_MUST_CHECK;
+/* The same for a caller that adds many VIPs, and keeps an index of the configuration's addresses. */
+struct hf_error *vips_statements_among(const xmlNode *configuration, const struct addresses *taken, int count,
+                                       char *const *words, struct crm_statements *statements) HF_MUST_CHECK;
 
 /* The primitive of the VIP that these words have already created, or NULL.  It has exactly these addresses
  * and parameters, and the id if one is given. */

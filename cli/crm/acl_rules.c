@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "cli/crm/edit.h"
 #include "daemon/cib/acl_path.h"
 #include "lib/xml.h"
 
@@ -93,4 +94,54 @@ void crm_acl_rules_warn(const xmlNode *before, const xmlNode *after, struct hf_b
 {
     HF_XML_EACH (role, hf_xml_child(after, "acls"), "acl_role")
         warn_below(before, after, role, warnings);
+}
+
+/* --- rules that select nothing --- */
+
+/* Returns the element that the rule names as a primitive, if it is something else. */
+static const xmlNode *find_mismatch(const struct crm_edit *edit, const char *xpath, const char **rest)
+{
+    static const char prefix[] = "//primitive[@id='";
+    const char *end =
+        strncmp(xpath, prefix, strlen(prefix)) == 0 ? strchr(xpath + strlen(prefix), '\'') : NULL;
+    HF_CLEANUP(hf_freep)
+    char *id =
+        end == NULL ? NULL : hf_strndup(xpath + strlen(prefix), (size_t)(end - xpath) - strlen(prefix));
+    const xmlNode *element =
+        id == NULL || end[1] != ']' || strchr(end, '|') != NULL ? NULL : crm_edit_find(edit, id);
+
+    *rest = xpath + strlen("//primitive");
+    return element == NULL || hf_xml_is(element, "primitive") ? NULL : element;
+}
+
+static struct hf_error *check_rule(const struct crm_edit *before, const struct crm_edit *after,
+                                   const xmlNode *rule)
+{
+    const char *xpath = hf_xml_get_or(rule, "xpath", ""), *rest;
+    const char *old = hf_xml_get_or(crm_edit_find(before, hf_xml_get_or(rule, "id", "")), "xpath", "");
+    bool is_known = strcmp(old, xpath) == 0 && find_mismatch(before, old, &rest) != NULL;
+    const xmlNode *element = is_known ? NULL : find_mismatch(after, xpath, &rest);
+
+    if (element == NULL)
+        return NULL;
+    return hf_error_new(HF_REFUSED,
+                        "a rule of role %s has no effect, because %s is a %s and not a primitive\n"
+                        "hint: write xpath:\"//%s%s\"",
+                        hf_xml_get_or(rule->parent, "id", ""), hf_xml_get_or(element, "id", ""),
+                        (const char *)element->name, (const char *)element->name, rest);
+}
+
+struct hf_error *crm_acl_rules_check_effect(const xmlNode *before, const xmlNode *after)
+{
+    HF_CLEANUP(crm_edit_end) struct crm_edit old = {0}, new = {0};
+    struct hf_error *error = NULL;
+
+    if (hf_xml_child(after, "acls") == NULL)
+        return NULL;
+    crm_edit_begin(&old, (xmlNode *)before);
+    crm_edit_begin(&new, (xmlNode *)after);
+    HF_XML_EACH (role, hf_xml_child(after, "acls"), "acl_role")
+        HF_XML_EACH (rule, role, "acl_permission")
+            error = error != NULL ? error : check_rule(&old, &new, rule);
+    return error;
 }

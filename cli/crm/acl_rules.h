@@ -15,6 +15,9 @@ bool crm_acl_rules_rename(xmlNode *configuration, const char *from, const char *
  * selects fewer elements afterwards, as one with starts-with(@id, 'db') may. */
 struct hf_error *crm_acl_rules_check(const xmlNode *before, const xmlNode *after) HF_MUST_CHECK;
 
+/* HF_REFUSED if a change leaves a rule for a primitive that is a group or a clone, as meta:GROUP does. */
+struct hf_error *crm_acl_rules_check_effect(const xmlNode *before, const xmlNode *after) HF_MUST_CHECK;
+
 /* Appends a warning for each role that still names an object that the change removed. */
 void crm_acl_rules_warn(const xmlNode *before, const xmlNode *after, struct hf_buf *warnings);
 

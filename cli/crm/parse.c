@@ -404,6 +404,14 @@ const char *crm_section_of(const char *element)
     return NULL;
 }
 
+bool crm_is_statement(const char *word)
+{
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(statements_table); i++)
+        if (strcasecmp(statements_table[i].name, word) == 0)
+            return true;
+    return false;
+}
+
 struct hf_error *crm_parse_words(const struct crm_words *words, struct crm_statement *statement)
 {
     struct crm_parser parser = {.words = words, .expected_at = SIZE_MAX};

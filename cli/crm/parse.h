@@ -50,4 +50,7 @@ const char *crm_section_of(const char *element_name);
 /* The candidate nearest to word by edit distance, if near enough to be a slip, or NULL. */
 const char *crm_near_miss(const char *word, const char *const *candidate, size_t count);
 
+/* Whether a statement can begin with the word. */
+bool crm_is_statement(const char *word);
+
 #endif

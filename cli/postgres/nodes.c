@@ -93,6 +93,7 @@ struct hf_error *postgres_nodes_follow(struct session *session, const char *old_
         return error;
     /* The node has just restarted, and may not have quorum yet. */
     hf_error_free(session_settle(session, SESSION_CALL_MS));
-    return session_change(session, &(struct session_edit){.editor = nodes_edit, .context = (void *)old_conf},
-                          NULL);
+    return session_change(
+        session,
+        &(struct session_edit){.editor = nodes_edit, .is_internal = true, .context = (void *)old_conf}, NULL);
 }

@@ -121,8 +121,9 @@ static struct hf_error *switchover_move(struct postgres_view *view, char *target
     if (error == NULL)
         error = postgres_view_await(view, target, POSTGRES_PRIMARY, PROMOTION_MS);
     error = postgres_resume(&holder, error);
-    cleared = session_change(session,
-                             &(struct session_edit){.editor = switchover_clear, .context = constraint}, NULL);
+    cleared = session_change(
+        session,
+        &(struct session_edit){.editor = switchover_clear, .is_internal = true, .context = constraint}, NULL);
     interrupts_allow(&signals);
     hf_writer_free(session->writer);
     session->writer = writer;
@@ -288,10 +289,11 @@ struct hf_error *postgres_promote(struct postgres_view *view, int count, char **
     if (error == NULL)
         error = promote_check(view, node);
     if (error == NULL)
-        error = session_change(
-            session,
-            &(struct session_edit){.editor = promote_edit, .context = &(struct choice){attribute, words[0]}},
-            NULL);
+        error = session_change(session,
+                               &(struct session_edit){.editor = promote_edit,
+                                                      .is_internal = true,
+                                                      .context = &(struct choice){attribute, words[0]}},
+                               NULL);
     if (error != NULL)
         return error;
     result_forget(session);

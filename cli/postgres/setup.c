@@ -157,9 +157,11 @@ static struct hf_error *setup_database(const struct setup *setup)
     if (error == NULL && helpers_say(setup->given->data, "running", "true"))
         error = command_confirm(session, "PostgreSQL on %s must be restarted. Continue?", setup->local);
     if (error == NULL)
-        error = session_change(
-            session, &(struct session_edit){.editor = setup_forget_scores, .context = (void *)setup->id},
-            NULL);
+        error = session_change(session,
+                               &(struct session_edit){.editor = setup_forget_scores,
+                                                      .is_internal = true,
+                                                      .context = (void *)setup->id},
+                               NULL);
     if (error == NULL)
         error = setup_each_other_node(setup, setup_prepare_other);
     if (error == NULL)

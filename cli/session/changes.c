@@ -342,7 +342,7 @@ static bool sections_are_known(const xmlNode *configuration)
     return true;
 }
 
-bool changes_between(const xmlNode *before, const xmlNode *after, struct hf_buf *operations)
+static bool write_changes(const xmlNode *before, const xmlNode *after, struct hf_buf *operations, bool *loads)
 {
     static const char *const sections[] = {"crm_config", "rsc_defaults", "op_defaults",      "nodes",
                                            "resources",  "constraints",  "fencing-topology", "tags",
@@ -364,7 +364,8 @@ bool changes_between(const xmlNode *before, const xmlNode *after, struct hf_buf 
             hf_buf_puts(operations, hf_buf_text(parts[i]));
         hf_buf_free(parts[i]);
     }
-    if (diff.impossible && !crm_same(before, after, true, NULL)) {
+    *loads = diff.impossible && !crm_same(before, after, true, NULL);
+    if (*loads) {
         hf_buf_puts(operations, "<load>");
         put_element(operations, after);
         hf_buf_puts(operations, "</load>");
@@ -372,4 +373,20 @@ bool changes_between(const xmlNode *before, const xmlNode *after, struct hf_buf 
     xmlHashFree(diff.before_index, NULL);
     xmlHashFree(diff.after_index, NULL);
     return operations->length > length;
+}
+
+bool changes_between(const xmlNode *before, const xmlNode *after, struct hf_buf *operations)
+{
+    bool loads;
+
+    return write_changes(before, after, operations, &loads);
+}
+
+bool changes_are_local(const xmlNode *before, const xmlNode *after)
+{
+    HF_CLEANUP(hf_buf_free) struct hf_buf operations = {0};
+    bool loads;
+
+    write_changes(before, after, &operations, &loads);
+    return !loads;
 }

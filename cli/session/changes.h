@@ -13,5 +13,7 @@
 
 /* Appends the operations; false (and nothing appended) if the configurations are the same. */
 bool changes_between(const xmlNode *before, const xmlNode *after, struct hf_buf *operations);
+/* Whether the operations leave alone what neither configuration has, which a <load> does not. */
+bool changes_are_local(const xmlNode *before, const xmlNode *after);
 
 #endif

@@ -41,6 +41,7 @@ struct hf_error *result_replace(struct session *session, struct hf_error *error,
 void result_forget(struct session *session)
 {
     hf_buf_free(&session->result.lines);
+    hf_buf_free(&session->result.effects);
 }
 
 struct hf_error *result_save(struct session *session, const char *what, const char *path, const char *text)
@@ -77,6 +78,9 @@ void result_print(struct session *session, bool succeeded)
         hf_buf_puts(&result->lines, "Nothing changed.\n");
     if (!session->json && result->lines.length > 0)
         print_lines(&result->lines, data ? stderr : stdout);
+    if (result->effects.length > 0)
+        print_lines(&result->effects, stderr);
     hf_buf_free(&result->lines);
+    hf_buf_free(&result->effects);
     *result = (struct session_result){0};
 }

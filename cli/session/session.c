@@ -11,16 +11,14 @@
 #include <unistd.h>
 
 #include "cli/apply/operational.h"
-#include "cli/postgres/review.h"
 #include "cli/postgres/scores.h"
 #include "cli/session/changes.h"
 #include "cli/session/merge.h"
 #include "cli/session/outcome.h"
+#include "cli/session/safeguards.h"
 #include "cli/session/summary.h"
-#include "cli/config/gated.h"
-#include "cli/config/max_hold.h"
 #include "cli/config/modes.h"
-#include "cli/config/old_nodes.h"
+#include "cli/config/resources.h"
 #include "cli/config/review.h"
 #include "cli/config/secrets.h"
 #include "daemon/cib/document.h"
@@ -53,6 +51,7 @@ void session_free(struct session *session)
     cib_schema_free(session->schema);
     hf_writer_free(session->writer);
     hf_buf_free(&session->result.lines);
+    hf_buf_free(&session->result.effects);
     free(session->shadow);
     free(session->shadow_file);
     session_init(session);
@@ -406,58 +405,6 @@ static struct hf_error *change_nothing(struct session *session, const xmlDoc *ci
     return NULL;
 }
 
-static struct hf_error *review_versions(struct session *session, xmlDoc *before, xmlDoc *after)
-{
-    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;
-    struct cib_new_parameter use;
-    struct hf_error *error;
-
-    if (session->file != NULL ||
-        !old_nodes_find_new_use(configuration_of(before), configuration_of(after), &use))
-        return NULL;
-    error = session_call(session, "<query what=\"node\"/>", SESSION_CALL_MS, &reply);
-    if (error != NULL)
-        return error;
-    return old_nodes_refuse(hf_xml_child(xmlDocGetRootElement(reply), "node"), &use);
-}
-
-/* The status is fetched only if the change needs watchdogs. */
-static struct hf_error *review_change(struct session *session, xmlDoc *before, xmlDoc *after)
-{
-    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
-    HF_CLEANUP(hf_error_freep) struct hf_error *refusal = NULL;
-    struct hf_error *error = review_refuse(configuration_of(before), configuration_of(after));
-
-    if (error == NULL)
-        error = review_versions(session, before, after);
-    if (error == NULL)
-        error = postgres_review(session, configuration_of(before), configuration_of(after));
-    if (error == NULL)
-        refusal = gated_refuse_storage(configuration_of(before), configuration_of(after));
-    if (refusal != NULL)
-        error = session_fresh(session, &cib);
-    if (cib == NULL || gated_has_watchdogs(configuration_of(after), xmlDocGetRootElement(cib)))
-        return error;
-    return HF_STEAL(refusal);
-}
-
-/* The status is fetched only if the change makes the stops longer, or a resource exclusive. */
-static void warn_of_change(struct session *session, xmlDoc *before, xmlDoc *after)
-{
-    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
-    int64_t stop_ms = max_hold_longest_stop(configuration_of(after));
-    bool is_slower = session->file == NULL && stop_ms > max_hold_longest_stop(configuration_of(before));
-    const char *exclusive = modes_find_newly_exclusive(configuration_of(before), configuration_of(after));
-
-    review_warn(configuration_of(before), configuration_of(after));
-    if (is_slower || exclusive != NULL)
-        hf_error_free(session_fresh(session, &cib));
-    if (cib != NULL && is_slower)
-        max_hold_warn_of_stop(xmlDocGetRootElement(cib), stop_ms);
-    if (cib != NULL && exclusive != NULL)
-        modes_warn_of_absent_nodes(xmlDocGetRootElement(cib), exclusive);
-}
-
 /* Puts back, empty, the sets that an object lost.  Returns whether there were any. */
 static bool restore_sets(const xmlNode *before, xmlNode *after)
 {
@@ -478,9 +425,10 @@ static bool restore_sets(const xmlNode *before, xmlNode *after)
     return restored;
 }
 
-/* Commands remove a set with its last pair, but ACLs may hide further pairs.  Takes the refusal of that change, and
- * returns it unless the change succeeds with the set left in place. */
-static struct hf_error *retry_with_sets(struct session *session, xmlDoc *before, xmlDoc *after, struct hf_error *refusal)
+/* Commands remove a set with its last pair, but ACLs may hide further pairs.  Takes the refusal of that
+ * change, and returns it unless the change succeeds with the set left in place. */
+static struct hf_error *retry_with_sets(struct session *session, xmlDoc *before, xmlDoc *after,
+                                        struct hf_error *refusal)
 {
     HF_CLEANUP(hf_freep) char *change = NULL;
     struct hf_error *error;
@@ -513,39 +461,91 @@ static void keep_files_property(xmlDoc *before, xmlDoc *after)
     crm_edit_end(&edit);
 }
 
+static bool has_address(const xmlNode *element)
+{
+    HF_XML_EACH_ANY (child, element)
+        if (hf_xml_is(child, "primitive") ? cib_parameter(child, "ip") != NULL : has_address(child))
+            return true;
+    return false;
+}
+
+/* Returns the part of the CIB that concerns a resource, with its status.  An older daemon returns all of it.
+ */
+static struct hf_error *fresh_excerpt(struct session *session, const char *resource, xmlDoc **cib)
+{
+    HF_CLEANUP(hf_buf_free) struct hf_buf query = {0};
+
+    hf_buf_puts(&query, "<query what=\"cib\" about=\"");
+    hf_buf_xml(&query, resource);
+    hf_buf_puts(&query, "\"/>");
+    return query_cib(session, hf_buf_text(&query), cib);
+}
+
+/* Whether the edit works on an excerpt.  A new address is checked against all others. */
+static bool excerpt_suffices(struct session *session, const struct session_edit *edit, xmlDoc **before,
+                             xmlDoc **after)
+{
+    HF_CLEANUP(hf_error_freep) struct hf_error *error = NULL;
+
+    if (edit->about == NULL || session->file != NULL || geteuid() != 0)
+        return false;
+    error = fresh_excerpt(session, edit->about, before);
+    if (error == NULL && !has_address(hf_xml_child(configuration_of(*before), "resources")) &&
+        resource_in(*before, edit->about) != NULL) {
+        *after = hf_xml_copy_as_document(xmlDocGetRootElement(*before));
+        error = edit_copy(*after, edit);
+        if (error == NULL && changes_are_local(configuration_of(*before), configuration_of(*after)))
+            return true;
+    }
+    xmlFreeDoc(HF_STEAL(*before));
+    xmlFreeDoc(HF_STEAL(*after));
+    return false;
+}
+
 /* Reads, edits and sends once. *again: somebody was faster, and the next try may succeed. */
 static struct hf_error *change_once(struct session *session, const struct session_edit *edit, bool *changed,
                                     bool *again)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *before = NULL, *after = NULL;
     HF_CLEANUP(hf_freep) char *change = NULL;
-    struct hf_error *error = fresh_configuration(session, &before);
+    HF_CLEANUP(hf_buf_free) struct hf_buf effects = {0};
+    bool is_excerpt = excerpt_suffices(session, edit, &before, &after);
+    struct hf_error *error = is_excerpt ? NULL : fresh_configuration(session, &before);
 
     *again = false;
     if (error != NULL)
         return error;
-    after = hf_xml_copy_as_document(xmlDocGetRootElement(before));
-    error = edit_copy(after, edit);
+    if (!is_excerpt) {
+        after = hf_xml_copy_as_document(xmlDocGetRootElement(before));
+        error = edit_copy(after, edit);
+    }
     if (error == NULL && session->file == NULL) {
         keep_files_property(before, after);
         postgres_keep_scores(configuration_of(before), configuration_of(after), edit->anew || edit->restores);
     }
     if (error == NULL)
-        error = review_change(session, before, after);
+        error = safeguards_validate(session, before, after);
+    if (error == NULL && !edit->is_internal)
+        error = safeguards_predict(
+            session, &(struct safeguards_change){before, after, is_excerpt, edit->anew || edit->replaces},
+            &effects);
     if (error != NULL)
         return error;
     change = change_text(session, before, after);
     *changed = change != NULL;
     error = change != NULL ? send_change(session, change) : change_nothing(session, before);
-    if (hf_error_kind(error) == HF_REFUSED && session->file == NULL && geteuid() != 0 && edit->editor != step_editor)
+    if (hf_error_kind(error) == HF_REFUSED && session->file == NULL && geteuid() != 0 &&
+        edit->editor != step_editor)
         error = retry_with_sets(session, before, after, error);
     if (error == NULL)
-        warn_of_change(session, before, after);
+        safeguards_warn(session, before, after);
     if (error == NULL && (edit->anew || edit->restores))
         modes_warn_of_replacement(configuration_of(before), configuration_of(after), time(NULL));
     session->result.attempted = true;
     if (error == NULL && *changed && session->origin != NULL)
         summary_write(configuration_of(before), configuration_of(after), &session->result.lines);
+    if (error == NULL)
+        hf_buf_puts(&session->result.effects, hf_buf_text(&effects));
     *again = hf_error_kind(error) == HF_CONFLICT;
     return error;
 }
@@ -553,19 +553,20 @@ static struct hf_error *change_once(struct session *session, const struct sessio
 struct hf_error *session_change_exactly(struct session *session, xmlDoc *before, xmlDoc *after, bool bump)
 {
     HF_CLEANUP(hf_freep) char *change = change_text(session, before, after);
-    struct hf_error *error = review_change(session, before, after);
+    struct hf_error *error = safeguards_validate(session, before, after);
 
     if (change == NULL && bump) {
         const xmlNode *root = xmlDocGetRootElement(before);
         HF_CLEANUP(hf_freep) char *whole = hf_xml_text(configuration_of(after), false);
 
-        change = hf_asprintf("<change expect=\"%s.%s\" origin=\"new epoch\"><load>%s</load></change>",
-                             hf_xml_get_or(root, "admin_epoch", "0"), hf_xml_get_or(root, "epoch", "0"), whole);
+        change =
+            hf_asprintf("<change expect=\"%s.%s\" origin=\"new epoch\"><load>%s</load></change>",
+                        hf_xml_get_or(root, "admin_epoch", "0"), hf_xml_get_or(root, "epoch", "0"), whole);
     }
     if (error == NULL)
         error = change != NULL ? send_change(session, change) : change_nothing(session, before);
     if (error == NULL)
-        warn_of_change(session, before, after);
+        safeguards_warn(session, before, after);
     return error;
 }
 
@@ -586,10 +587,13 @@ static struct hf_error *step_editor(struct crm_edit *edit, void *context)
 }
 
 struct hf_error *session_change_step(struct session *session, const xmlNode *before, const xmlNode *after,
-                                     bool *changed)
+                                     enum session_step kind, bool *changed)
 {
     struct step step = {before, after};
-    struct session_edit edit = {.editor = step_editor, .context = &step};
+    struct session_edit edit = {.editor = step_editor,
+                                .context = &step,
+                                .replaces = kind == STEP_DESCRIBED,
+                                .is_internal = kind == STEP_UNDONE};
 
     return session_change(session, &edit, changed);
 }
@@ -648,6 +652,13 @@ static struct hf_error *change_and_wait(struct session *session, const struct se
     if (session->wait_ms >= 0 && session->file == NULL)
         hf_error_free(session_fresh(session, &before));
     error = change_newest(session, edit, changed);
+    if (hf_error_kind(error) == HF_REFUSED && session->result.attempted && edit->about != NULL) {
+        struct session_edit whole = *edit; /* a new id may be in use outside the excerpt */
+
+        whole.about = NULL;
+        hf_error_free(error);
+        error = change_newest(session, &whole, changed);
+    }
     if (error != NULL || session->wait_ms < 0 || !(*changed || (edit->is_request && !session->dry_run)))
         return error;
     error = session_settle(session, session->wait_ms);
@@ -751,14 +762,15 @@ struct hf_error *session_check_change(struct session *session, xmlDoc *before, x
     HF_CLEANUP(hf_freep) char *text = hf_xml_text(xmlDocGetRootElement(before), false);
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *request = NULL;
     struct cib_document *document = NULL;
-    struct hf_error *error = review_change(session, before, after);
+    struct hf_error *error = safeguards_validate(session, before, after);
 
     *changes = change != NULL;
     if (error != NULL || change == NULL)
         return error;
     error = hf_xml_parse(change, strlen(change), "change", &request);
     if (error == NULL)
-        error = cib_document_read(session_schema(session), text, strlen(text), "the CIB", false, NULL, &document);
+        error =
+            cib_document_read(session_schema(session), text, strlen(text), "the CIB", false, NULL, &document);
     if (error == NULL)
         error = cib_document_change(document, xmlDocGetRootElement(request));
     if (error == NULL)
@@ -777,7 +789,7 @@ struct hf_error *session_commit(struct session *session, bool *changed)
         return NULL;
     session->pending = NULL; /* this change is not to be collected */
     error = session_change_step(session, configuration_of(pending->base), configuration_of(pending->working),
-                                changed);
+                                STEP_EDITED, changed);
     session->pending = pending;
     if (error == NULL || *changed)
         session_discard(session);

@@ -28,8 +28,10 @@ struct session_pending; /* private: the shell's working copy */
 /* What the current command has changed; see result.h. */
 struct session_result {
     struct hf_buf lines;
-    bool attempted;   /* the command tried to change something */
-    bool prints_data; /* its standard output is data */
+    struct hf_buf effects;    /* sentences about what the change stops, restarts or moves */
+    bool is_confirmed;        /* the user has answered a question with yes */
+    bool attempted;           /* the command tried to change something */
+    bool prints_data;         /* its standard output is data */
     bool warned_of_unmanaged; /* it has said why a resource keeps its state */
 };
 
@@ -79,8 +81,11 @@ typedef struct hf_error *session_editor(struct crm_edit *edit, void *context);
 struct session_edit {
     session_editor *editor;
     void *context;
-    bool anew; /* the editor writes the whole configuration anew */
-    bool restores; /* it puts back an earlier configuration */
+    bool anew;         /* the editor writes the whole configuration anew */
+    bool restores;     /* it puts back an earlier configuration */
+    bool replaces;     /* it brings a whole configuration, as with anew */
+    bool is_internal;  /* it is one step of a command with its own checks, so its effect is not predicted */
+    const char *about; /* the only resource that the editor reads or changes, or NULL */
     /* --wait waits for the effect even if the request is already stored, and checks these resources. */
     bool is_request;
     char *const *ids;
@@ -91,15 +96,17 @@ struct session_edit {
     const xmlDoc *seen;
 };
 
+enum session_step { STEP_EDITED, STEP_DESCRIBED /* by files */, STEP_UNDONE };
+
 /* Makes the changes that lead from one <configuration> to another, on the newest one.  HF_CONFLICT if
  * somebody else changed the same meanwhile. */
 struct hf_error *session_change_step(struct session *session, const xmlNode *before, const xmlNode *after,
-                                     bool *changed) HF_MUST_CHECK;
+                                     enum session_step kind, bool *changed) HF_MUST_CHECK;
 /* *changed (may be NULL): whether something was changed, also if the wait for the cluster then failed. */
 struct hf_error *session_change(struct session *session, const struct session_edit *edit,
                                 bool *changed) HF_MUST_CHECK;
-/* Changes the cluster's CIB from before to after without merging: HF_CONFLICT unless before is still the current
- * version.  With bump, a new epoch starts even if no object changes. */
+/* Changes the cluster's CIB from before to after without merging: HF_CONFLICT unless before is still the
+ * current version.  With bump, a new epoch starts even if no object changes. */
 struct hf_error *session_change_exactly(struct session *session, xmlDoc *before, xmlDoc *after,
                                         bool bump) HF_MUST_CHECK;
 /* Asks the coordinator to move a VIP to a node without leaving a constraint.  A NULL node cancels that. */

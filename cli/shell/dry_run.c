@@ -3,6 +3,7 @@
 
 #include <stdbool.h>
 
+#include "cli/session/safeguards.h"
 #include "lib/xml.h"
 
 static xmlNode *configuration_of(const xmlDoc *cib)
@@ -22,6 +23,9 @@ static struct hf_error *write_edits(struct session *session, bool *changes)
         error = session_cib(session, &after);
     if (error == NULL)
         error = session_check_change(session, before, after, changes);
+    if (error == NULL)
+        error = safeguards_predict(session, &(struct safeguards_change){before, after, .has_status = true},
+                                   &session->result.effects);
     if (error == NULL)
         configure_write_differences(session->writer, configuration_of(before), configuration_of(after));
     return error;

@@ -29,6 +29,8 @@ holdfast: standard input: line 1, column 6: invalid byte 0xe9: the text must be 
 $ holdfast configure show | holdfast --force apply -
 Configuration unchanged.
 $ printf 'service app with 10.0.0.11\nhaproxy 10.0.0.11 to 10.0.1.3\nnode n1 attributes rack=1\n' >more.crm; holdfast --force apply more.crm site.crm
+holdfast: warning: more.crm: line 1: app will not use the service gate, unlike with 'configure service'
+hint: add gated=true or gated=false to each service
 Created clone vip2-clone, resource vip2 (10.0.0.11), clone haproxy2-clone, resource haproxy2, resource app, constraint vip2-with-haproxy2-clone, constraint app-with-vip2 and constraint vip2-before-app.
 Changed node n1.
 Set attribute rack=1 on node n1.
@@ -165,6 +167,8 @@ $ cmp cib.xml kept.xml
 $ cp "$tests/vip-held.xml" cib.xml; holdfast configure show --short >held.crm; holdfast --force apply --check held.crm
 The configuration matches the description, and would be unchanged.
 $ printf 'vip 10.0.0.9 id=new\nservice app with new\n' | holdfast --force apply --check held.crm - | grep -v '^+'
+holdfast: warning: standard input: line 2: app will not use the service gate, unlike with 'configure service'
+hint: add gated=true or gated=false to each service
 The configuration differs from the description:
 Expected actions:
   * Promote new on n1

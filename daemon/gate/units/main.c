@@ -78,6 +78,16 @@ static void print_clause(const char *key, char *clause)
     free(clause);
 }
 
+static char *find_activity(sd_bus *bus, const char *unit)
+{
+    HF_CLEANUP(hf_freep) char *path = systemd_unit_path(unit);
+    HF_CLEANUP(hf_freep) char *state = systemd_get_text(bus, path, SYSTEMD_UNIT, "ActiveState");
+
+    return state != NULL && (strcmp(state, "active") == 0 || strcmp(state, "reloading") == 0)
+               ? HF_STEAL(state)
+               : NULL;
+}
+
 static int describe(char *input)
 {
     HF_CLEANUP(hf_freep) char *unit = unit_name(strsep(&input, "\n"));
@@ -89,6 +99,7 @@ static int describe(char *input)
         print_clause(UNITS_NO_GATE, find_gate_obstacle());
         print_clause(UNITS_BYPASS, bypass_find(bus, unit));
     }
+    print_clause(UNITS_RUNNING, find_activity(bus, unit));
     print_clause(UNITS_LEFTOVERS, leftovers_find_processes(bus, unit));
     if (unit_is_target(unit))
         print_clause(UNITS_SURVIVORS, leftovers_find_units(bus, unit));

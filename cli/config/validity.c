@@ -1,0 +1,246 @@
+/* validity.c - see validity.h. */
+#include "cli/config/validity.h"
+
+#include <string.h>
+
+#include "cli/config/addresses.h"
+#include "cli/config/changed.h"
+#include "cli/config/resources.h"
+#include "cli/config/review.h"
+#include "cli/crm/acl_rules.h"
+#include "daemon/cib/query.h"
+#include "lib/duration.h"
+#include "proto/checkd/endpoint.h"
+#include "proto/guard/vip_parameters.h"
+
+enum { TIMEOUT_MAX_MS = 24 * 24 * 3600 * 1000 }; /* HAProxy counts milliseconds in 31 bits */
+
+/* --- HAProxy --- */
+
+static struct hf_error *check_path(const char *name, const char *value)
+{
+    if (*value == '/' && strpbrk(value, " \t\r\n\"'\\#$") == NULL)
+        return NULL;
+    return hf_error_new(HF_USAGE,
+                        "invalid path in '%s=%s'\n"
+                        "hint: begin it with /, and use no spaces, quotes, backslashes, # or $",
+                        name, value);
+}
+
+static struct hf_error *check_timeout(const char *name, const char *value)
+{
+    int64_t ms;
+
+    if (hf_duration_ms(value, HF_BARE_SECONDS, &ms) && ms >= 1 && ms <= TIMEOUT_MAX_MS)
+        return NULL;
+    return hf_error_new(HF_USAGE, "found '%s=%s', expected a duration from 1ms to 24d", name, value);
+}
+
+static struct hf_error *check_mode(const char *name, const char *value)
+{
+    if (strcmp(value, "http") == 0 || strcmp(value, "tcp") == 0)
+        return NULL;
+    return hf_error_new(HF_USAGE, "found 'mode=%s', expected mode=http or mode=tcp", value);
+}
+
+/* HAProxy also takes the path of a Unix socket, and an address with a prefix such as unix@. */
+static struct hf_error *check_endpoint(const char *word, bool is_listener)
+{
+    const char *port = strrchr(word, ':');
+    bool is_wildcard = is_listener && port != NULL && port - word == (long)strspn(word, "*:");
+    HF_CLEANUP(hf_freep) char *text = is_wildcard ? hf_asprintf("0.0.0.0%s", port) : hf_strdup(word);
+    struct endpoint at;
+    struct hf_error *error;
+
+    if (*word == '\0' || *word == '/' || strchr(word, '@') != NULL)
+        return NULL;
+    if (is_listener && port != NULL && strchr(port, '-') != NULL) /* a range of ports */
+        *strrchr(text, '-') = '\0';
+    error = endpoint_parse(text, &at);
+    if (error == NULL && is_listener && at.port == 0)
+        error = hf_error_new(HF_USAGE, "found '%s', expected ADDRESS:PORT", word);
+    return error;
+}
+
+static struct hf_error *check_endpoints(const char *name, const char *value)
+{
+    HF_CLEANUP(hf_freep) char *list = hf_strdup(value);
+    struct hf_error *error = NULL;
+
+    for (char *rest = list, *word; error == NULL && (word = strsep(&rest, " \t\n")) != NULL;)
+        error = check_endpoint(word, strcmp(name, "bind") == 0);
+    return hf_error_wrap(error, "%s", name);
+}
+
+static const struct {
+    const char *name;
+    struct hf_error *(*check)(const char *name, const char *value);
+} haproxy_rules[] = {
+    {"certificate", check_path},
+    {"check", check_path},
+    {"timeout", check_timeout},
+    {"timeout_client", check_timeout},
+    {"timeout_server", check_timeout},
+    {"timeout_connect", check_timeout},
+    {"mode", check_mode},
+    {"servers", check_endpoints},
+    {"bind", check_endpoints},
+};
+
+struct hf_error *validity_of_haproxy(const char *name, const char *value)
+{
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(haproxy_rules); i++)
+        if (strcmp(name, haproxy_rules[i].name) == 0)
+            return haproxy_rules[i].check(name, value);
+    return NULL;
+}
+
+static bool is_set(const xmlNode *primitive, const char *name)
+{
+    return changed_parameter(NULL, primitive, name) != NULL;
+}
+
+static struct hf_error *check_haproxy(const xmlNode *old, const xmlNode *proxy)
+{
+    bool has_servers = is_set(proxy, "servers");
+
+    if (has_servers && is_set(proxy, "config") && !(is_set(old, "servers") && is_set(old, "config")))
+        return hf_error_new(HF_USAGE, "both servers and config are given\n"
+                                      "hint: 'holdfast haproxy eject' replaces the servers with a file");
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(haproxy_rules); i++) {
+        const char *name = haproxy_rules[i].name, *value = changed_parameter(old, proxy, name);
+        struct hf_error *error = value != NULL ? haproxy_rules[i].check(name, value) : NULL;
+
+        if (error != NULL)
+            return error;
+    }
+    return NULL;
+}
+
+/* --- addresses --- */
+
+/* The machines are looked up when the first new address is found. */
+struct validity {
+    bool is_local;
+    struct addresses *machines, *resources;
+};
+
+static void validity_clear(struct validity *validity)
+{
+    addresses_freep(&validity->machines);
+    addresses_freep(&validity->resources);
+}
+
+static bool adds_address(const xmlNode *primitive)
+{
+    const char *type = hf_xml_get_or(resource_agent(primitive), "type", "");
+
+    return resource_is_own(primitive, "VIP") || strcmp(type, "IPaddr2") == 0 || strcmp(type, "IPaddr") == 0;
+}
+
+static bool is_stopped(const xmlNode *primitive)
+{
+    const char *role = cib_meta(primitive, "target-role");
+
+    return role != NULL && strcasecmp(role, "Stopped") == 0;
+}
+
+static bool has_new_address(const xmlNode *old, const xmlNode *primitive)
+{
+    return changed_parameter(old, primitive, "ip") != NULL ||
+           changed_parameter(old, primitive, "nic") != NULL;
+}
+
+/* The unchanged resources come first, so that the changed one is blamed for a duplicate. */
+static struct hf_error *index_unchanged(void *context, const xmlNode *old, const xmlNode *primitive)
+{
+    if (adds_address(primitive) && !is_stopped(primitive) && !has_new_address(old, primitive))
+        addresses_add(context, primitive);
+    return NULL;
+}
+
+static struct hf_error *check_addresses(struct validity *validity, const xmlNode *old,
+                                        const xmlNode *primitive)
+{
+    HF_CLEANUP(addresses_freep) struct addresses *known = addresses_new(NULL);
+    HF_CLEANUP(hf_freep) char *address = NULL;
+    const char *owner;
+
+    addresses_add(known, old);
+    if (validity->machines == NULL && validity->is_local)
+        validity->machines = addresses_of_machines();
+    owner = addresses_rival(validity->machines, primitive, known, &address);
+    if (owner != NULL)
+        return hf_error_new(HF_REFUSED,
+                            "%s is the address of %s, which would be cut off\nhint: use a free address",
+                            address, owner);
+    /* Constraints may keep two resources of other agents apart. */
+    if (resource_is_own(primitive, "VIP") && !is_stopped(primitive))
+        owner = addresses_rival(validity->resources, primitive, known, &address);
+    addresses_add(validity->resources, primitive);
+    return owner == NULL
+               ? NULL
+               : hf_error_new(HF_REFUSED, "address %s already belongs to resource %s", address, owner);
+}
+
+/* --- VIPs --- */
+
+static bool has_other_parameters(const xmlNode *old, const xmlNode *vip)
+{
+    for (size_t i = 0; i < vip_parameter_count; i++)
+        if (changed_parameter(old, vip, vip_parameters[i].name) != NULL ||
+            is_set(old, vip_parameters[i].name) != is_set(vip, vip_parameters[i].name))
+            return true;
+    return false;
+}
+
+/* Parameters that depend on rules are left to the agent. */
+static bool has_rules(const xmlNode *vip)
+{
+    HF_XML_EACH (set, vip, CIB_PARAMETERS)
+        if (hf_xml_child(set, "rule") != NULL)
+            return true;
+    return false;
+}
+
+static struct hf_error *check_vip(const xmlNode *old, const xmlNode *vip)
+{
+    HF_CLEANUP(hf_error_freep) struct hf_error *error = NULL, *earlier = NULL;
+
+    if (has_rules(vip) || !has_other_parameters(old, vip))
+        return NULL;
+    error = review_vip_parameters(vip);
+    if (error != NULL && resource_is_own(old, "VIP"))
+        earlier = review_vip_parameters(old);
+    return earlier == NULL ? HF_STEAL(error) : NULL;
+}
+
+/* --- the whole --- */
+
+static struct hf_error *check_primitive(void *context, const xmlNode *old, const xmlNode *primitive)
+{
+    HF_CLEANUP(hf_error_freep) struct hf_error *error = NULL;
+
+    if (resource_is_own(primitive, "haproxy"))
+        error = check_haproxy(old, primitive);
+    else if (resource_is_own(primitive, "VIP"))
+        error = check_vip(old, primitive);
+    if (error == NULL && adds_address(primitive) && has_new_address(old, primitive))
+        error = check_addresses(context, old, primitive);
+    return error == NULL
+               ? NULL
+               : hf_error_new(HF_REFUSED, "%s: %s", hf_xml_get_or(primitive, "id", ""), hf_error_text(error));
+}
+
+struct hf_error *validity_check(const xmlNode *before, const xmlNode *after, bool is_local)
+{
+    HF_CLEANUP(validity_clear)
+    struct validity validity = {.is_local = is_local, .resources = addresses_new(NULL)};
+    struct hf_error *error = changed_each_primitive(before, after, index_unchanged, validity.resources);
+
+    if (error == NULL)
+        error = changed_each_primitive(before, after, check_primitive, &validity);
+    if (error == NULL)
+        error = crm_acl_rules_check_effect(before, after);
+    return hf_error_wrap(error, "refused (--force overrides)");
+}

@@ -1,0 +1,288 @@
+/* effects.c - see effects.h. */
+#include "cli/session/effects.h"
+
+#include <libxml/hash.h>
+#include <string.h>
+
+#include "daemon/sched/sched.h"
+#include "daemon/sched/status.h"
+#include "lib/zone.h"
+
+enum { SENTENCES_MAX = 12, NAMES_MAX = 8 };
+
+/* What the plans say about one primitive, with all its instances. */
+struct fate {
+    bool is_promotable;
+    int serving, ending, beginning; /* instances; those of a promotable clone serve while they are promoted */
+    const char *next;               /* the node where one begins to serve */
+    size_t effects[EFFECT_MOVE + 1]; /* by kind: 1 + the index, or 0 */
+};
+
+struct forecast {
+    struct effects *effects;
+    xmlHashTable *fates;    /* by id */
+    xmlHashTable *expected; /* the changes of the present plan */
+};
+
+static void free_fate(void *fate, const xmlChar *id)
+{
+    free(fate);
+}
+
+static void forecast_clear(struct forecast *forecast)
+{
+    xmlHashFree(forecast->fates, free_fate);
+    xmlHashFree(forecast->expected, NULL);
+}
+
+static char *base_of(const char *instance)
+{
+    return hf_strndup(instance, strcspn(instance, ":"));
+}
+
+static struct fate *fate_of(struct forecast *forecast, const char *instance)
+{
+    HF_CLEANUP(hf_freep) char *id = base_of(instance);
+    struct fate *fate = xmlHashLookup(forecast->fates, (const xmlChar *)id);
+
+    if (fate == NULL) {
+        fate = hf_calloc(1, sizeof(*fate));
+        xmlHashAddEntry(forecast->fates, (const xmlChar *)id, fate);
+    }
+    return fate;
+}
+
+static void note_serving(struct forecast *forecast, const struct status_resource *resource,
+                         bool is_promotable)
+{
+    struct effects *effects = forecast->effects;
+    struct fate *fate;
+
+    for (int i = 0; i < resource->n_children; i++)
+        note_serving(forecast, &resource->children[i], is_promotable || resource->promotable);
+    if (resource->agent == NULL || resource->removed ||
+        strncmp(resource->agent, "stonith:", strlen("stonith:")) == 0)
+        return;
+    fate = fate_of(forecast, resource->id);
+    fate->is_promotable = is_promotable;
+    if (!resource->active || resource->failed || (is_promotable && resource->role != STATUS_PROMOTED) ||
+        fate->serving++ > 0)
+        return;
+    hf_grow(&effects->serving, &effects->serving_capacity, effects->serving_count + 1,
+            sizeof(*effects->serving));
+    effects->serving[effects->serving_count++] = base_of(resource->id);
+}
+
+/* --- the plans --- */
+
+static bool is_action(const struct sched_change *change, const char *what)
+{
+    return change->resource != NULL && !change->blocked && strcmp(change->what, what) == 0;
+}
+
+static bool is_serving_role(const struct fate *fate, const char *role)
+{
+    return role != NULL && strcmp(role, fate->is_promotable ? "Promoted" : "Stopped") == 0
+               ? fate->is_promotable
+               : !fate->is_promotable;
+}
+
+static void count_change(struct forecast *forecast, const struct sched_change *change)
+{
+    struct fate *fate = change->resource != NULL ? fate_of(forecast, change->resource) : NULL;
+    bool begins = is_action(change, "Start") || is_action(change, "Promote") || is_action(change, "Move");
+
+    if (is_action(change, "Stop") || is_action(change, "Demote") || is_action(change, "Move"))
+        fate->ending += is_serving_role(fate, change->role);
+    if (begins && is_serving_role(fate, change->next_role)) {
+        fate->beginning++;
+        fate->next = change->to;
+    }
+}
+
+static void add_node(struct hf_buf *list, const char *node)
+{
+    if (node != NULL)
+        hf_buf_printf(list, "%s%s", list->length > 0 ? ", " : "", node);
+}
+
+static void add_effect(struct forecast *forecast, enum effect_kind kind, const char *instance,
+                       const char *from, const char *to)
+{
+    struct effects *effects = forecast->effects;
+    struct fate *fate = fate_of(forecast, instance);
+    struct effect *effect;
+
+    if (fate->effects[kind] == 0) {
+        hf_grow(&effects->at, &effects->capacity, effects->count + 1, sizeof(*effects->at));
+        effects->at[effects->count] = (struct effect){.kind = kind, .resource = base_of(instance)};
+        fate->effects[kind] = ++effects->count;
+    }
+    effect = &effects->at[fate->effects[kind] - 1];
+    effect->is_lost =
+        kind <= EFFECT_DEMOTE && fate->serving > 0 && fate->ending >= fate->serving + fate->beginning;
+    add_node(&effect->from, from);
+    add_node(&effect->to, to);
+}
+
+static void take_change(struct forecast *forecast, const struct sched_change *change)
+{
+    const char *id = change->resource;
+
+    if (is_action(change, "Stop"))
+        add_effect(forecast, EFFECT_STOP, id, change->from, NULL);
+    else if (is_action(change, "Restart"))
+        add_effect(forecast, EFFECT_RESTART, id, change->from, NULL);
+    else if (is_action(change, "Move"))
+        add_effect(forecast, EFFECT_MOVE, id, change->from, change->to);
+    else if (is_action(change, "Demote") && fate_of(forecast, id)->next != NULL)
+        add_effect(forecast, EFFECT_MOVE, id, change->from, fate_of(forecast, id)->next);
+    else if (is_action(change, "Demote"))
+        add_effect(forecast, EFFECT_DEMOTE, id, change->from, NULL);
+}
+
+static char *key_of(const struct sched_change *change)
+{
+    HF_CLEANUP(hf_freep) char *id = base_of(change->resource != NULL ? change->resource : "");
+
+    return hf_asprintf("%s %s %s", change->what, id, change->from != NULL ? change->from : "");
+}
+
+static void take_present_plan(struct forecast *forecast, struct sched_output *plan)
+{
+    const struct status_model *model = sched_status(plan);
+    int count = 0;
+    const struct sched_change *changes = sched_changes(plan, &count);
+
+    for (int i = 0; i < model->n_resources; i++)
+        note_serving(forecast, &model->resources[i], false);
+    for (int i = 0; i < count; i++) {
+        HF_CLEANUP(hf_freep) char *key = key_of(&changes[i]);
+
+        xmlHashAddEntry(forecast->expected, (const xmlChar *)key, forecast);
+    }
+}
+
+static void take_new_plan(struct forecast *forecast, struct sched_output *plan)
+{
+    int count = 0;
+    const struct sched_change *changes = sched_changes(plan, &count);
+
+    for (int i = 0; i < count; i++)
+        count_change(forecast, &changes[i]);
+    for (int i = 0; i < count; i++) {
+        HF_CLEANUP(hf_freep) char *key = key_of(&changes[i]);
+
+        if (xmlHashLookup(forecast->expected, (const xmlChar *)key) == NULL)
+            take_change(forecast, &changes[i]);
+    }
+}
+
+/* --- the interface --- */
+
+static void plan_freep(struct sched_output **plan)
+{
+    sched_output_free(*plan);
+}
+
+struct hf_error *effects_predict(struct effects *effects, const xmlDoc *before, const xmlDoc *after,
+                                 const struct running_unit *units, size_t unit_count, int64_t now)
+{
+    const struct sched_input input = {.now = now, .utc_offset = hf_utc_offset(now)};
+    HF_CLEANUP(forecast_clear) struct forecast forecast = {effects, xmlHashCreate(0), xmlHashCreate(0)};
+    HF_CLEANUP(plan_freep) struct sched_output *present = NULL, *new = NULL;
+    struct hf_error *error = sched_run(before, &input, &present);
+
+    if (error == NULL)
+        error = sched_run(after, &input, &new);
+    if (error != NULL)
+        return error;
+    take_present_plan(&forecast, present);
+    take_new_plan(&forecast, new);
+    for (size_t i = 0; i < unit_count; i++) {
+        const char *next = fate_of(&forecast, units[i].resource)->next;
+
+        if (next == NULL || strcmp(next, units[i].node) != 0)
+            add_effect(&forecast, EFFECT_STOP, units[i].resource, units[i].node, NULL);
+    }
+    return NULL;
+}
+
+void effects_clear(struct effects *effects)
+{
+    for (size_t i = 0; i < effects->count; i++) {
+        free(effects->at[i].resource);
+        hf_buf_free(&effects->at[i].from);
+        hf_buf_free(&effects->at[i].to);
+    }
+    for (size_t i = 0; i < effects->serving_count; i++)
+        free(effects->serving[i]);
+    free(effects->at);
+    free(effects->serving);
+    *effects = (struct effects){0};
+}
+
+/* --- sentences --- */
+
+/* Effects of one kind on the same nodes share a sentence. */
+struct sentence {
+    const struct effect *named[NAMES_MAX];
+    size_t count;
+};
+
+static bool is_alike(const struct effect *one, const struct effect *other)
+{
+    return one->kind == other->kind && strcmp(hf_buf_text(&one->from), hf_buf_text(&other->from)) == 0 &&
+           strcmp(hf_buf_text(&one->to), hf_buf_text(&other->to)) == 0;
+}
+
+static void write_sentence(const struct sentence *sentence, bool is_made, struct hf_buf *text)
+{
+    static const char *const verbs[] = {[EFFECT_STOP] = "stop",
+                                        [EFFECT_DEMOTE] = "demote",
+                                        [EFFECT_RESTART] = "restart",
+                                        [EFFECT_MOVE] = "move"};
+    const struct effect *first = sentence->named[0];
+
+    hf_buf_printf(text, is_made ? "This %ss" : "This would %s", verbs[first->kind]);
+    for (size_t i = 0; i < sentence->count && i < NAMES_MAX; i++)
+        hf_buf_printf(text, "%s %s",
+                      i == 0                     ? ""
+                      : i + 1 == sentence->count ? " and"
+                                                 : ",",
+                      sentence->named[i]->resource);
+    if (sentence->count > NAMES_MAX)
+        hf_buf_printf(text, " and %zu more", sentence->count - NAMES_MAX);
+    if (first->kind == EFFECT_MOVE)
+        hf_buf_printf(text, " from %s to %s.\n", hf_buf_text(&first->from), hf_buf_text(&first->to));
+    else
+        hf_buf_printf(text, " on %s.\n", hf_buf_text(&first->from));
+}
+
+void effects_describe(const struct effects *effects, effect_filter *is_wanted, const void *context,
+                      bool is_made, struct hf_buf *text)
+{
+    struct sentence sentences[SENTENCES_MAX] = {0};
+    size_t count = 0, others = 0;
+
+    for (const struct effect *effect = effects->at; effect != NULL && effect < effects->at + effects->count;
+         effect++) {
+        size_t at = 0;
+
+        if (!is_wanted(context, effect))
+            continue;
+        while (at < count && !is_alike(sentences[at].named[0], effect))
+            at++;
+        if (at == SENTENCES_MAX) {
+            others++;
+            continue;
+        }
+        count += at == count;
+        if (sentences[at].count++ < NAMES_MAX)
+            sentences[at].named[sentences[at].count - 1] = effect;
+    }
+    for (size_t i = 0; i < count; i++)
+        write_sentence(&sentences[i], is_made, text);
+    if (others > 0)
+        hf_buf_printf(text, "This %s %zu more.\n", is_made ? "affects" : "would affect", others);
+}
