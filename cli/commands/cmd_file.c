@@ -5,6 +5,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "cli/files/edits.h"
 #include "cli/files/output.h"
 #include "cli/files/sources.h"
 #include "cli/shell/command.h"
@@ -20,6 +21,7 @@ struct request {
     size_t count;
     struct push push;
     struct manifest selection;
+    struct manifest named; /* the part of it that is not merely in a directory, or among all files */
 };
 
 static void request_clear(struct request *request)
@@ -27,6 +29,7 @@ static void request_clear(struct request *request)
     free(request->paths);
     push_clear(&request->push);
     manifest_clear(&request->selection);
+    manifest_clear(&request->named);
 }
 
 static const char **option_named(struct request *request, const char *word)
@@ -93,6 +96,7 @@ static struct hf_error *request_select(struct request *request, const char *word
     HF_CLEANUP(hf_freep) char *path = source_absolute(word);
     const struct push *push = &request->push;
 
+    manifest_add(&request->named, &(struct file_entry){.path = path});
     if (unmanaged == UNMANAGED_SEARCH)
         return source_select_any(push, &request->options, path, &request->selection);
     if ((request->options.from == NULL || manifest_find(&push->before, path, 0) != NULL) &&
@@ -129,15 +133,25 @@ static struct hf_error *request_finish(struct request *request)
     struct hf_error *error;
 
     source_include_links(&request->push, &request->selection);
-    error = push_finish(&request->push);
+    error = edits_protect(&request->push, request->options.node, &request->named);
+    if (error == NULL)
+        error = push_finish(&request->push);
     if (error != NULL)
         return error;
     files_print_result(&request->push, &request->selection);
     return session->wait_ms >= 0 ? session_settle(session, session->wait_ms) : NULL;
 }
 
+static void name_all(struct request *request)
+{
+    MANIFEST_EACH (entry, &request->push.before)
+        manifest_add(&request->named, &(struct file_entry){.path = entry->path});
+}
+
 static struct hf_error *read_and_push(struct request *request, bool remember_sources)
 {
+    if (request->options.root != NULL)
+        name_all(request);
     MANIFEST_EACH (selected, &request->selection) {
         HF_CLEANUP(hf_buf_free) struct hf_buf bytes = {0};
         struct hf_error *error =
@@ -170,6 +184,7 @@ static struct hf_error *run_push(struct session *session, int argc, char **argv)
         HF_CLEANUP(manifest_clear) struct manifest renewed = {0};
 
         source_select_renewed(&request.push, directory, &renewed);
+        name_all(&request);
         if (request.count == 0)
             manifest_clear(&request.selection);
         MANIFEST_EACH (entry, &renewed)
@@ -225,6 +240,7 @@ static struct hf_error *run_restore_version(struct session *session, int argc, c
     MANIFEST_EACH (selected, &request.selection)
         if (error == NULL)
             error = restore_version(&request.push, selected->path, request.to);
+    name_all(&request);
     return error != NULL ? error : request_finish(&request);
 }
 
