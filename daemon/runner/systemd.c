@@ -14,6 +14,7 @@
 #include <systemd/sd-bus.h>
 #include <unistd.h>
 
+#include "daemon/runner/unit_journal.h"
 #include "daemon/runner/unit_kill.h"
 #include "daemon/runner/unit_notes.h"
 #include "daemon/runner/unit_parts.h"
@@ -81,6 +82,13 @@ static int complain(int code, const char *what, const char *why)
 {
     fprintf(stderr, "ocf-exit-reason:%s: %s\n", what, why);
     return code;
+}
+
+static int complain_of_failure(sd_bus *bus, int code, const char *unit, const char *otherwise)
+{
+    HF_CLEANUP(hf_freep) char *why = unit_journal_explain(bus, unit, otherwise);
+
+    return complain(code, unit, why);
 }
 
 /* Whether a call failed because systemd or D-Bus is restarting or overloaded. */
@@ -329,6 +337,8 @@ static int monitor(sd_bus *bus, const char *unit)
 
     int code = probe(bus, unit);
 
+    if (code == RUNNER_OCF_NOT_RUNNING && has_drop_in(unit))
+        return complain_of_failure(bus, code, unit, "it has exited or was stopped");
     if (code != RUNNER_OCF_OK || has_drop_in(unit) || reload_is_held_off(unit_root()))
         return code;
     return put_drop_in(bus, unit, 0);
@@ -453,6 +463,8 @@ static int run_job(sd_bus *bus, const char *method, const char *unit, struct job
         code = bus_failure(unit, &error, number);
     if (code == 0 && strcmp(method, "StopUnit") == 0 && strcmp(job->result, "canceled") == 0)
         code = OVERRULED;
+    if (code == 0 && strcmp(method, "StartUnit") == 0 && strcmp(job->result, "failed") == 0)
+        code = complain_of_failure(bus, RUNNER_OCF_ERROR, unit, job->result);
     if (code == 0 && strcmp(job->result, "done") != 0)
         code = complain(RUNNER_OCF_ERROR, unit, job->result);
     sd_bus_error_free(&error);
@@ -473,7 +485,7 @@ static int start(sd_bus *bus, const char *unit, struct job *job)
     code = settled_state(bus, unit, &state);
     if (code != 0)
         return code;
-    return is_active(state) ? RUNNER_OCF_OK : complain(RUNNER_OCF_ERROR, unit, state);
+    return is_active(state) ? RUNNER_OCF_OK : complain_of_failure(bus, RUNNER_OCF_ERROR, unit, state);
 }
 
 /* The slice of a gated unit would otherwise stay until the next boot.  If systemd removed its cgroup only after this

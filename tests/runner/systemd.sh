@@ -23,7 +23,7 @@ with() { # STATE JOB-RESULT ACTION UNIT: runs the helper against a fake manager;
 story "a unit's state in OCF terms"
 equal "an active unit runs" "0 " "$(with active done monitor web)"
 equal "a reloading unit runs" "0 " "$(with reloading done status web.service)"
-equal "an inactive unit does not run" "7 " "$(with inactive done monitor web)"
+equal "an inactive unit does not run" "7 ocf-exit-reason:web.service: it has exited or was stopped" "$(with inactive done monitor web)"
 equal "a failed unit does not run" "7 " "$(with failed done monitor web.socket)"
 
 story "start and stop wait for the end of the job"

@@ -1,0 +1,67 @@
+/* unit_journal.c - see unit_journal.h. */
+#include "daemon/runner/unit_journal.h"
+
+#include <string.h>
+
+#include "lib/process/program.h"
+#include "lib/secret.h"
+#include "lib/utf8.h"
+
+/* A failover waits for this. */
+enum { JOURNAL_MS = 150, JOURNAL_BYTES = 256 * 1024, LINE_BYTES = 160 };
+
+static void put_ending(sd_bus *bus, const char *unit, const char *otherwise, struct hf_buf *text)
+{
+    HF_CLEANUP(hf_freep) char *path = systemd_unit_path(unit);
+    HF_CLEANUP(hf_freep) char *result = systemd_get_text(bus, path, SYSTEMD ".Service", "Result");
+    const char *how = result != NULL ? result : "";
+    int status = 0;
+
+    sd_bus_get_property_trivial(bus, SYSTEMD, path, SYSTEMD ".Service", "ExecMainStatus", NULL, 'i', &status);
+    if (strcmp(how, "exit-code") == 0 && status != 0)
+        hf_buf_printf(text, "it exited with status %d", status);
+    else if (strcmp(how, "exit-code") == 0)
+        hf_buf_puts(text, "one of its commands failed");
+    else if ((strcmp(how, "signal") == 0 || strcmp(how, "core-dump") == 0) && status != 0)
+        hf_buf_printf(text, "it was ended by signal %d", status);
+    else if (strcmp(how, "oom-kill") == 0)
+        hf_buf_puts(text, "it ran out of memory");
+    else
+        hf_buf_puts(text, otherwise);
+}
+
+static void put_last_lines(const char *unit, struct hf_buf *text)
+{
+    HF_CLEANUP(hf_freep)
+    char *program = program_find("journalctl"), *match = hf_asprintf("_SYSTEMD_UNIT=%s", unit);
+    char *argv[] = {program,
+                    (char *)"--quiet",
+                    (char *)"--output=cat",
+                    (char *)"--lines=3",
+                    (char *)"--since=-1min",
+                    match,
+                    NULL};
+    HF_CLEANUP(program_result_free) struct program_result result = {0};
+    const char *separator = "; its last messages: ";
+
+    if (program != NULL)
+        hf_error_free(program_run(&(struct hf_child_spec){.path = program, .argv = argv}, JOURNAL_MS,
+                                  JOURNAL_BYTES, &result));
+    for (char *rest = result.output.data, *line; (line = strsep(&rest, "\n")) != NULL;) {
+        HF_CLEANUP(hf_freep) char *masked = hf_secret_masked(line);
+
+        if (*line == '\0')
+            continue;
+        hf_buf_printf(text, "%s%.*s", separator, LINE_BYTES, masked);
+        separator = " | ";
+    }
+}
+
+char *unit_journal_explain(sd_bus *bus, const char *unit, const char *otherwise)
+{
+    struct hf_buf text = {0};
+
+    put_ending(bus, unit, otherwise, &text);
+    put_last_lines(unit, &text);
+    return hf_utf8_clean(hf_buf_take(&text), HF_CHARS_LINE);
+}
