@@ -269,6 +269,8 @@ static void perform(struct daemon *daemon, const struct node_effect *effect)
         break;
     case NODE_TELL:
         inquiries_perform(daemon->asked, effect);
+        if (strcmp(effect->bytes, "check") == 0 && daemon->observer != NULL)
+            observer_refresh(daemon->observer);
         break;
     case NODE_REMEMBER:
         attributes_keep(effect->bytes);

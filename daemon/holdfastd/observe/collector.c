@@ -9,12 +9,14 @@
 #include <unistd.h>
 
 #include "lib/child.h"
+#include "lib/fnv.h"
 #include "proto/facts/facts.h"
 
 /* Times are in ticks. Each run costs credit and each tick earns some, so that something that changes all the
  * time causes only one run in RUN_COST ticks. */
 enum {
-    RETRY_TICKS = 30, /* after a fault whose repair may not touch a watched file */
+    RETRY_TICKS = 30,  /* after a fault whose repair may not touch a watched file */
+    CONFIRM_TICKS = 5, /* after a new result, which a change during the run may have falsified */
     TIMEOUT_TICKS = 120,
     RUN_COST = 10,
     CREDIT_LIMIT = 30 * RUN_COST,
@@ -28,6 +30,7 @@ struct collector {
     void *context;
     struct cib_digest configuration;
     bool reconfigured; /* since the last run began */
+    uint64_t result;   /* a hash of the last facts */
     int due, age, credit, failures;
     struct hf_child child;
     struct hf_buf output;
@@ -78,6 +81,7 @@ static void collector_deliver(struct collector *collector)
 {
     HF_CLEANUP(facts_clear) struct facts facts = {0};
     HF_CLEANUP(hf_buf_free) struct hf_buf text = {0}, watches = {0};
+    uint64_t result;
 
     collector->failures = 0;
     collector->due = collector->task.refresh_ticks;
@@ -90,6 +94,10 @@ static void collector_deliver(struct collector *collector)
             kind == FACT_UNOBSERVED)
             collector->due = RETRY_TICKS;
     }
+    result = hf_fnv64_text(HF_FNV64_START, hf_buf_text(&text));
+    if (result != collector->result && collector->due > CONFIRM_TICKS)
+        collector->due = CONFIRM_TICKS;
+    collector->result = result;
     collector->done(collector->context, hf_buf_text(&text), hf_buf_text(&watches));
 }
 

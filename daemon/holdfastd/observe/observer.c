@@ -383,6 +383,13 @@ void observer_set_vips(struct observer *observer, const char *targets)
     observer->vips = hf_strdup(targets);
 }
 
+void observer_refresh(struct observer *observer)
+{
+    collector_invalidate(observer->machine.collector);
+    if (observer->proxies.collector != NULL)
+        collector_invalidate(observer->proxies.collector);
+}
+
 struct observer *observer_start(qb_loop_t *loop, const struct node *node, const struct corosync *corosync,
                                 const struct tickle_process *tickle,
                                 void (*step)(void *context, struct node_event *event), void *context)

@@ -20,6 +20,9 @@ struct observer *observer_start(qb_loop_t *loop, const struct node *node, const 
 void observer_set_nodes(struct observer *observer, const struct corosync_node *nodes, int count);
 /* Sets the VIPs to probe, in the format of vip_probe.h, or NULL for none. */
 void observer_set_vips(struct observer *observer, const char *targets);
+/* Examines the machine and its proxies again, so that the status agrees with a check that has just done so.
+ */
+void observer_refresh(struct observer *observer);
 /* Accepts NULL. */
 void observer_stop(struct observer *observer);
 
