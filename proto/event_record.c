@@ -74,7 +74,10 @@ void event_record_describe_move(struct hf_buf *out, const struct event_record *r
     hf_buf_printf(out, "moved from %s to %s", record->from, record->node);
     if (is_set(record->reason))
         hf_buf_printf(out, " (%s%s", record->reason, tenths > 0 ? "; " : ")");
-    if (tenths > 0)
+    if (tenths > 0 && record->ms < 990) /* a tenth would be too coarse */
+        hf_buf_printf(out, "%soutage at most %g s)", is_set(record->reason) ? "" : " (",
+                      (double)((record->ms + 9) / 10) / 100);
+    else if (tenths > 0)
         hf_buf_printf(out, "%soutage at most %" PRId64 ".%d s)", is_set(record->reason) ? "" : " (",
                       tenths / 10, (int)(tenths % 10));
 }

@@ -96,6 +96,43 @@ struct finding *findings_find(const struct findings *list, enum finding_code cod
     return NULL;
 }
 
+const struct finding *findings_root(const struct findings *list, const struct finding *finding)
+{
+    enum { DEPTH_MAX = 4 };
+
+    for (int depth = 0; depth < DEPTH_MAX && finding->cause != FINDING_NONE; depth++) {
+        const struct finding *cause = findings_find(list, finding->cause, finding->subject, finding->node);
+
+        cause = cause != NULL ? cause : findings_find(list, finding->cause, NULL, finding->node);
+        cause = cause != NULL ? cause : findings_find(list, finding->cause, NULL, NULL);
+        if (cause == NULL || cause->severity == SEVERITY_INFO)
+            break;
+        finding = cause;
+    }
+    return finding;
+}
+
+/* Returns the finding whose remedy stands for a root cause and all its effects. */
+static const struct finding *findings_adviser(const struct findings *list, const struct finding *root)
+{
+    bool is_absence = root->code == FINDING_NODE_OFFLINE || root->code == FINDING_NODE_UNCLEAN;
+
+    for (const struct finding *each = list->item; each < list->item + list->count; each++) {
+        if (root->remedy != NULL && (!is_absence || each->severity != SEVERITY_DOWN))
+            break;
+        if (each->remedy != NULL && findings_root(list, each) == root)
+            return each;
+    }
+    return root;
+}
+
+const char *findings_hint(const struct findings *list, const struct finding *finding)
+{
+    if (finding->remedy == NULL || findings_adviser(list, findings_root(list, finding)) != finding)
+        return NULL;
+    return finding->remedy;
+}
+
 static int compare_identity(const struct finding *a, const struct finding *b)
 {
     int order = (int)a->code - (int)b->code;

@@ -155,6 +155,9 @@ enum verdict { VERDICT_HEALTHY, VERDICT_DEGRADED, VERDICT_DOWN };
     "if the missing machines are destroyed, run 'holdfast cluster serve-alone' (split-brain if they still "  \
     "run)"
 
+/* For a node that may be off.  It joins by itself. */
+#define REMEDY_TURN_ON "turn %s on, or repair its network"
+
 /* A restart would wait for the stop of a hung corosync to time out. */
 #define REMEDY_HUNG_COROSYNC "systemctl kill -s KILL corosync; holdfast cluster start"
 
@@ -190,6 +193,11 @@ void finding_set_remedy(struct finding *finding, const char *format, ...) HF_PRI
 /* Returns the first finding with this code, or NULL. A NULL subject or node matches any. */
 struct finding *findings_find(const struct findings *list, enum finding_code code, const char *subject,
                               const char *node);
+/* Returns the problem at the end of the finding's chain of causes, which may be the finding itself. */
+const struct finding *findings_root(const struct findings *list, const struct finding *finding);
+/* Returns the remedy to show with a finding of a sorted list, or NULL.  A problem and its effects get one
+ * between them: that of the root cause, unless an outage need not wait for a node to return. */
+const char *findings_hint(const struct findings *list, const struct finding *finding);
 /* Whether an earlier finding is known to have ended.  Nothing is known without quorum, or about a node that
  * was lost since. */
 bool findings_resolve(const struct findings *list, const struct finding *earlier);

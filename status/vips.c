@@ -10,6 +10,7 @@
 #include "lib/duration.h"
 #include "proto/attributes.h"
 #include "proto/facts/facts.h"
+#include "proto/guard/track.h"
 #include "proto/vip_attribute.h"
 
 static char *word(struct hf_arena *arena, const char *line, const char *name)
@@ -81,6 +82,13 @@ static void mark_deposed(struct status_vip_node *nodes, int count)
             nodes[i].master && strcmp(nodes[i].right, "lock") == 0 && nodes[i].term < latest;
 }
 
+static const char *explain_fault(struct hf_arena *arena, const struct status_vip *vip, const char *fault)
+{
+    HF_CLEANUP(hf_freep) char *words = track_explain_fault(fault, vip->scripts, vip->checks);
+
+    return hf_arena_strdup(arena, words);
+}
+
 static void read_nodes(struct hf_arena *arena, const xmlNode *cib, const struct status_model *model,
                        const bool *guard_down, struct status_vip *vip)
 {
@@ -105,6 +113,7 @@ static void read_nodes(struct hf_arena *arena, const xmlNode *cib, const struct 
         node->ineligible =
             fitness != NULL && strncmp(fitness, HISTORY_UNFIT_NO, strlen(HISTORY_UNFIT_NO)) == 0;
         node->guard_down = guard_down[i];
+        node->fault_words = explain_fault(arena, vip, node->fault);
     }
     mark_deposed(nodes, vip->n_nodes);
     vip->owner = owner_of(vip);
@@ -145,6 +154,8 @@ static void collect(const xmlNode *parent, struct status_vips *vips)
             hf_grow(&vips->item, &vips->capacity, vips->count + 1, sizeof(*vips->item));
             vips->item[vips->count++] = (struct status_vip){.id = hf_xml_get_or(child, "id", ""),
                                                             .ip = cib_parameter(child, "ip"),
+                                                            .scripts = cib_parameter(child, "track_script"),
+                                                            .checks = cib_parameter(child, "track_check"),
                                                             .advert_ms = advert_ms(child),
                                                             .netmask = cib_parameter(child, "cidr_netmask")};
             read_announce(child, &vips->item[vips->count - 1]);

@@ -18,7 +18,8 @@ struct status_vip_node {
     const char *state; /* the VRRP state */
     const char *right; /* what decides ownership: "lock", "quorum" or "none" */
     const char *vrid, *interface, *fault;
-    const char *serves; /* a master's first few addresses, separated by commas */
+    const char *fault_words; /* the fault, with the commands of tracked entries */
+    const char *serves;      /* a master's first few addresses, separated by commas */
     bool master, has_right, contested;
     bool unfit;      /* the fault makes the node a worse owner, or none at all */
     bool ineligible; /* the node cannot be the owner */
@@ -27,10 +28,11 @@ struct status_vip_node {
 
 struct status_vip {
     const char *id;
-    const char *ip, *netmask; /* the parameters, or NULL */
-    const char *kept;         /* the addresses that it serves while changes are not applied, or NULL */
-    const char *name;         /* for messages: the first address, or else the id */
-    const char *announce;     /* the parameter, or its default */
+    const char *ip, *netmask;     /* the parameters, or NULL */
+    const char *scripts, *checks; /* track_script and track_check, or NULL */
+    const char *kept;             /* the addresses that it serves while changes are not applied, or NULL */
+    const char *name;             /* for messages: the first address, or else the id */
+    const char *announce;         /* the parameter, or its default */
     bool has_layer2, is_anycast;
     int64_t advert_ms; /* the time between VRRP adverts */
     const struct status_vip_node *nodes;

@@ -1,5 +1,7 @@
 /* cmd_main.c - the commands that stand alone: status, verify, simulate, explain, help, version. */
 #include <string.h>
+#include <sys/ioctl.h>
+#include <unistd.h>
 #include <strings.h>
 #include <time.h>
 
@@ -24,6 +26,7 @@
 #include "cli/config/rules.h"
 #include "cli/simulate/simulate.h"
 #include "cli/config/statements.h"
+#include "status/render/overview.h"
 #include "status/render/status.h"
 #include "cli/config/until.h"
 #include "cli/commands/watch.h"
@@ -44,6 +47,7 @@ static struct hf_error *status_part(const char *word, command_function **part)
         const char *word;
         command_function *part;
     } parts[] = {{"-1", NULL},
+                 {"all", NULL},
                  {"inactive", NULL},
                  {"protection", NULL},
                  {"full", run_operations},
@@ -59,11 +63,11 @@ static struct hf_error *status_part(const char *word, command_function **part)
             *part = parts[i].part;
             return NULL;
         }
-    return hf_error_new(
-        HF_USAGE,
-        "unknown argument '%s'\n"
-        "hint: use --brief, --watch, --nagios, inactive, full, detail, ops, timing, failcounts, tickets or protection",
-        word);
+    return hf_error_new(HF_USAGE,
+                        "unknown argument '%s'\n"
+                        "hint: use --brief, --watch, --nagios, all, inactive, full, detail, ops, timing, "
+                        "failcounts, tickets or protection",
+                        word);
 }
 
 static struct hf_error *write_brief(struct session *session)
@@ -84,9 +88,10 @@ static struct hf_error *write_brief(struct session *session)
 static void write_nagios(struct session *session, int argc)
 {
     HF_CLEANUP(snapshot_clear) struct snapshot snapshot = {0};
-    HF_CLEANUP(hf_error_freep) struct hf_error *error =
-        argc > 2 ? hf_error_new(HF_USAGE, "--nagios cannot be combined with other arguments")
-                 : snapshot_take_promptly(session, &snapshot);
+    HF_CLEANUP(hf_error_freep)
+    struct hf_error *error = argc > 2
+                                 ? hf_error_new(HF_USAGE, "--nagios cannot be combined with other arguments")
+                                 : snapshot_take_promptly(session, &snapshot);
 
     if (argc <= 2 && snapshot_arbiter_instead(session, &error, ARBITER_VIEW_NAGIOS))
         return;
@@ -98,10 +103,11 @@ static void write_nagios(struct session *session, int argc)
     }
 
     const struct status_report *report = snapshot.report;
-    HF_CLEANUP(hf_freep) char *nodes = hf_asprintf("nodes_online=%d;;;0;%d", report->n_online, report->model->n_nodes);
+    HF_CLEANUP(hf_freep)
+    char *nodes = hf_asprintf("nodes_online=%d;;;0;%d", report->n_online, report->model->n_nodes);
 
-    session->verdict = nagios_write(session->writer, report->cluster != NULL ? report->cluster : "the cluster",
-                                    &report->findings, nodes);
+    session->verdict = nagios_write(
+        session->writer, report->cluster != NULL ? report->cluster : "the cluster", &report->findings, nodes);
 }
 
 static void write_why(struct session *session, const struct status_report *report)
@@ -128,7 +134,8 @@ static struct hf_error *status_option(struct session *session, int argc, char **
         }
     if (strncmp(word, "--watch=", 8) == 0) {
         if (!parse_duration(word + 8, &interval_ms) || interval_ms < 100 || interval_ms > 3600000)
-            return hf_error_new(HF_USAGE, "invalid interval '%s'\nhint: --watch accepts 100ms to 1h", word + 8);
+            return hf_error_new(HF_USAGE, "invalid interval '%s'\nhint: --watch accepts 100ms to 1h",
+                                word + 8);
         watch = true;
     }
     *done = brief || watch;
@@ -141,6 +148,13 @@ static struct hf_error *status_option(struct session *session, int argc, char **
     if (!*done)
         return NULL;
     return watch ? watch_run(session, interval_ms) : write_brief(session);
+}
+
+static int terminal_rows(void)
+{
+    struct winsize size = {0};
+
+    return ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_row > 0 ? size.ws_row : 24;
 }
 
 static struct hf_error *run_status(struct session *session, int argc, char **argv)
@@ -163,6 +177,10 @@ static struct hf_error *run_status(struct session *session, int argc, char **arg
     error = snapshot_take_promptly(session, &snapshot);
     if (snapshot_arbiter_instead(session, &error, ARBITER_VIEW_FULL) || error != NULL)
         return error;
+    if (argc == 1 && !session->json && isatty(STDOUT_FILENO)) {
+        overview_write(session->writer, snapshot.report, terminal_rows(), watch_has_colour());
+        return NULL;
+    }
     status_write(session->writer, snapshot.report, names);
     write_why(session, snapshot.report);
     moves_write(session->writer, snapshot.cib);
@@ -461,8 +479,9 @@ static void write_command(struct hf_writer *writer, const struct command_area *a
                           const struct command *command, bool in_list)
 {
     const char *space = area->name[0] != '\0' ? " " : "";
-    HF_CLEANUP(hf_freep) char *example = hf_asprintf("holdfast %s%s%s%s%s", area->name, space, command->name,
-                                                     command->example[0] != '\0' ? " " : "", command->example);
+    HF_CLEANUP(hf_freep)
+    char *example = hf_asprintf("holdfast %s%s%s%s%s", area->name, space, command->name,
+                                command->example[0] != '\0' ? " " : "", command->example);
 
     hf_write_object(writer, NULL);
     hf_write_string(writer, "area", NULL, area->name);
@@ -493,17 +512,20 @@ static struct hf_error *run_help(struct session *session, int argc, char **argv)
     const struct command_area *asked = argc > 1 ? command_area_named(argv[1]) : NULL;
 
     if (argc > 2 && asked == NULL)
-        return hf_error_new(HF_USAGE, "'%s' has no subcommands\nhint: 'holdfast help' lists the commands", argv[1]);
+        return hf_error_new(HF_USAGE, "'%s' has no subcommands\nhint: 'holdfast help' lists the commands",
+                            argv[1]);
     hf_write_list(session->writer, "commands");
     if (argc == 1) {
-        hf_write_line(session->writer,
-                      "Usage: holdfast [--json] [--force] [--dry-run] [--wait[=SECONDS]] [--file CIB] COMMAND\n"
-                      "       holdfast                   (start a shell, or read commands from standard input)\n");
+        hf_write_line(
+            session->writer,
+            "Usage: holdfast [--json] [--force] [--dry-run] [--wait[=SECONDS]] [--file CIB] COMMAND\n"
+            "       holdfast                   (start a shell, or read commands from standard input)\n");
         write_area(session->writer, area[0]);
-        hf_write_line(session->writer,
-                      "\nCommands may be abbreviated. Add --help to a command to see an example.\n"
-                      "Exit codes: 0 success, 1 failed, 2 usage error, 3 refused, 4 no quorum,\n"
-                      "5 timed out or outcome unknown, 6 conflict (someone else changed the same item first).");
+        hf_write_line(
+            session->writer,
+            "\nCommands may be abbreviated. Add --help to a command to see an example.\n"
+            "Exit codes: 0 success, 1 failed, 2 usage error, 3 refused, 4 no quorum,\n"
+            "5 timed out or outcome unknown, 6 conflict (someone else changed the same item first).");
         hf_write_line(session->writer, "\nMore commands, listed by 'holdfast help AREA':");
         for (size_t i = 1; i < count; i++)
             hf_write_line(session->writer, "  %-11s %s", area[i]->name, area[i]->summary);
@@ -529,14 +551,15 @@ static struct hf_error *run_help(struct session *session, int argc, char **argv)
 }
 
 static const struct command commands[] = {
-    {"status", "[--brief|--watch[=SECONDS]|--nagios|full|inactive|ops|failcounts|tickets|protection ...]",
-     "Print the state of the cluster; --brief prints a summary, --watch keeps it up to date, and --nagios acts as a Nagios plugin", "--brief",
-     run_status, "[VALUE [VALUE [VALUE]]]", 0, COMPLETE_NOTHING},
+    {"status", "[--brief|--watch[=SECONDS]|--nagios|all|full|inactive|ops|failcounts|tickets|protection ...]",
+     "Print the state of the cluster; --brief prints a summary, --watch keeps it up to date, and --nagios "
+     "acts as a Nagios plugin",
+     "--brief", run_status, "[VALUE [VALUE [VALUE]]]", 0, COMPLETE_NOTHING},
     {"check", "",
      "List the problems of this machine and its cluster, with fixes; exit with status 1 if not ready", "",
      run_check, NULL, 0, COMPLETE_NOTHING},
-    {"drill", "[VIP]", "Make a VIP of the healthy cluster fail over, measure the outage, and move it back", "vip",
-     run_drill, NULL, COMMAND_CLUSTER | COMMAND_WHOLE, COMPLETE_RESOURCES},
+    {"drill", "[VIP]", "Make a VIP of the healthy cluster fail over, measure the outage, and move it back",
+     "vip", run_drill, NULL, COMMAND_CLUSTER | COMMAND_WHOLE, COMPLETE_RESOURCES},
     {"verify", "[FILE]", "Check a CIB for grammar errors, broken references and scheduler warnings",
      "cib.xml", run_verify, NULL, 0, COMPLETE_FILES},
     {"simulate", "[-x FILE|-L] [-S] [-t TIME] ...", "Print what the scheduler would do", "--node-fail node1",
@@ -544,8 +567,8 @@ static const struct command commands[] = {
     {"explain", "RESOURCE[@NODE]", "Explain why a resource is or is not running on a node", "web@node2",
      run_explain, NULL, 0, COMPLETE_RESOURCES},
     {"apply", "FILE... [--check] [--rollback-after TIME]",
-     "Make the configuration match the files; --check only prints what would change", "site.crm",
-     run_apply, NULL, COMMAND_WHOLE | COMMAND_DRY_RUN, COMPLETE_FILES},
+     "Make the configuration match the files; --check only prints what would change", "site.crm", run_apply,
+     NULL, COMMAND_WHOLE | COMMAND_DRY_RUN, COMPLETE_FILES},
     {"backup", "FILE [--passphrase FILE]",
      "Write the cluster's configuration, keys and settings to a file, encrypted with a passphrase",
      "shop.backup", run_backup, NULL, COMMAND_CLUSTER | COMMAND_WHOLE, COMPLETE_FILES},
@@ -557,7 +580,8 @@ static const struct command commands[] = {
      "Print the cluster's metrics for Prometheus, write them to a file, or serve them on a port",
      "--file holdfast.prom", run_metrics, "[VALUE...]", COMMAND_RAW, COMPLETE_FILES},
     {"endpoints",
-     "[--watch] SERVICE [--from URL,...] [--ca FILE] [--file FILE] [--format plain|nginx|json] [--exec COMMAND]",
+     "[--watch] SERVICE [--from URL,...] [--ca FILE] [--file FILE] [--format plain|nginx|json] [--exec "
+     "COMMAND]",
      "Print the healthy servers of a load-balanced service, or keep a file of them up to date",
      "app --format nginx", run_endpoints, "VALUE...", COMMAND_RAW | COMMAND_WHOLE, COMPLETE_NOTHING},
     {"report", "FILE",
@@ -586,8 +610,9 @@ static const struct command commands[] = {
      "node2", run_replace, NULL, COMMAND_CLUSTER, COMPLETE_NODES},
     {"rekey", "", "Replace the keys of the running cluster, and print the command to run on the arbiter", "",
      run_rekey, NULL, COMMAND_CLUSTER, COMPLETE_NOTHING},
-    {"lease", "[TIME]", "Change the lease on all nodes of the running cluster, or print it with this node's delays",
-     "2s", run_lease, NULL, COMMAND_CLUSTER | COMMAND_WHOLE, COMPLETE_NOTHING},
+    {"lease", "[TIME]",
+     "Change the lease on all nodes of the running cluster, or print it with this node's delays", "2s",
+     run_lease, NULL, COMMAND_CLUSTER | COMMAND_WHOLE, COMPLETE_NOTHING},
     {"address", "ADDRESS",
      "Change this node's cluster address; the machine needs both addresses during the change", "192.0.2.5",
      run_address, NULL, COMMAND_CLUSTER, COMPLETE_NOTHING},

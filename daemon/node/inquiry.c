@@ -3,6 +3,7 @@
  * The exchange does not use the CIB and blocks nothing.  A member that answers too late, or whose version
  * does not know the question, is listed without an answer. */
 #include "daemon/node/private.h"
+#include "proto/drill.h"
 
 enum { ANSWER_MS = 10000, WAITING_MAX = 16 };
 
@@ -46,6 +47,13 @@ static const struct answer *answer_of(const struct inquiry *inquiry, uint32_t id
     return NULL;
 }
 
+static bool is_drill(const char *question)
+{
+    static const char prefix[] = DRILL_QUESTION " ", check[] = DRILL_QUESTION " " DRILL_CHECK " ";
+
+    return strncmp(question, prefix, strlen(prefix)) == 0 && strncmp(question, check, strlen(check)) != 0;
+}
+
 static void look(struct node *node, uint32_t asker, const struct node_message *message)
 {
     struct node_effect *effect = node_effect_add(node, NODE_TELL);
@@ -54,6 +62,8 @@ static void look(struct node *node, uint32_t asker, const struct node_message *m
     effect->length = strlen(effect->bytes);
     effect->client = asker;
     effect->ticket = message->ticket;
+    if (is_drill(message->text))
+        alerts_note_drill(node);
 }
 
 /* --- the asking node --- */

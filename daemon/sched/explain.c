@@ -65,6 +65,7 @@ void sc_follow(struct run *run, const struct resource *rsc, const struct resourc
     reason->root_node = root.root_node;
     reason->remedy = root.remedy;
     reason->remedy_corrects = root.remedy_corrects;
+    reason->remedy_deletes = root.remedy_deletes;
     reason->cause = hf_arena_printf(run->arena, "%s; %s", root_words(run, other, &root), link);
 }
 

@@ -114,6 +114,12 @@ static const char *wish(int score)
                                    : "avoids";
 }
 
+static void suggest_deletion(struct run *run, struct sched_reason *reason, const char *id)
+{
+    reason->remedy = hf_arena_printf(run->arena, "holdfast configure delete %s", id);
+    reason->remedy_deletes = true;
+}
+
 /* Returns false if another reason already covers this one. */
 static bool location_words(struct run *run, struct sched_reason *reason, const struct resource *rsc)
 {
@@ -176,7 +182,7 @@ static bool location_words(struct run *run, struct sched_reason *reason, const s
     }
     reason->cause =
         hf_arena_printf(run->arena, "location constraint %s %s this node%s", id, wish(reason->score), rule);
-    reason->remedy = hf_arena_printf(run->arena, "holdfast configure delete %s", id);
+    suggest_deletion(run, reason, id);
     return true;
 }
 
@@ -245,7 +251,7 @@ static bool note_words(struct run *run, enum note_kind note, struct sched_reason
             (is_vip_or_its_clone(rsc) || is_vip_or_its_clone(sc_names_get(&run->rsc_by_id, reason->on))))
             reason->remedy = hf_arena_printf(run->arena, "holdfast explain %s", reason->on);
         else if (reason->remedy == NULL && reason->id != NULL && *reason->id != '#')
-            reason->remedy = hf_arena_printf(run->arena, "holdfast configure delete %s", reason->id);
+            suggest_deletion(run, reason, reason->id);
         follow(run, rsc, reason);
     }
     return reason->cause != NULL;

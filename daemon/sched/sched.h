@@ -130,6 +130,7 @@ struct sched_reason {
     const char *id;     /* the id of the XML element behind it, or NULL */
     const char *remedy; /* the holdfast command that changes it, or NULL */
     bool remedy_corrects; /* the remedy for a failure removes its cause, unlike a cleanup */
+    bool remedy_deletes;  /* it deletes a constraint that may be there for a good reason */
     enum sched_rank rank;
     const char *on;   /* the resource that it has to be with, or NULL */
     bool on_promoted; /* and where that is promoted */

@@ -39,5 +39,8 @@ bool track_has_next(char **rest);
 struct hf_error *track_parse_next(char **rest, struct track_entry *entry) HF_MUST_CHECK;
 /* The same for track_check.  Only holdfast-checkd can tell whether the entry's subject is a valid check. */
 struct hf_error *track_parse_check(char **rest, struct track_entry *entry) HF_MUST_CHECK;
+/* Replaces the guard's name for an entry, such as script-1, with the entry's command in the text of a VIP's
+ * fault.  scripts and checks are the VIP's parameters, or NULL.  The caller frees the result. */
+char *track_explain_fault(const char *fault, const char *scripts, const char *checks);
 
 #endif

@@ -2,6 +2,8 @@
 #include <ctype.h>
 #include <string.h>
 
+#include "lib/buf.h"
+#include "proto/phrases.h"
 #include "lib/duration.h"
 #include "proto/guard/track.h"
 
@@ -284,4 +286,56 @@ struct hf_error *track_parse_check(char **rest, struct track_entry *entry)
         error = take_number(&options[0], strsep(&text, " \t") + strlen("weight="), entry);
     entry->subject = text == NULL ? "" : text + strspn(text, " \t");
     return error == NULL && *entry->subject == '\0' ? expected("a check after the weight", "none") : error;
+}
+
+/* --- for people --- */
+
+static char *track_describe(const struct track_entry *entry)
+{
+    struct hf_buf text = {0};
+
+    if (entry->kind == TRACK_FILE || entry->kind == TRACK_PROCESS)
+        return hf_asprintf("the %s %s", entry->kind == TRACK_FILE ? "file" : "process", entry->subject);
+    if (entry->kind == TRACK_CHECK)
+        return hf_asprintf("the check '%s'", entry->subject);
+    if (entry->words[0] == NULL)
+        return hf_asprintf("the command '%s'", entry->subject);
+    hf_buf_puts(&text, "the command '");
+    for (size_t i = 0; entry->words[i] != NULL; i++)
+        hf_buf_printf(&text, "%s%s", i > 0 ? " " : "", entry->words[i]);
+    hf_buf_putc(&text, '\'');
+    return hf_buf_take(&text);
+}
+
+static char *track_find(const char *name, const char *entries, bool are_checks)
+{
+    HF_CLEANUP(hf_freep) char *copy = hf_strdup(entries != NULL ? entries : "");
+    char *rest = copy;
+
+    for (unsigned number = 1; track_has_next(&rest); number++) {
+        HF_CLEANUP(hf_freep) char *own = hf_asprintf("%s-%u", are_checks ? "check" : "script", number);
+        struct track_entry entry;
+        HF_CLEANUP(hf_error_freep)
+        struct hf_error *error = (are_checks ? track_parse_check : track_parse_next)(&rest, &entry);
+
+        if (error != NULL)
+            return NULL;
+        if (strcmp(own, name) == 0)
+            return track_describe(&entry);
+    }
+    return NULL;
+}
+
+char *track_explain_fault(const char *fault, const char *scripts, const char *checks)
+{
+    struct phrase_match match = phrase_decode(PHRASE_IN_VIP_FAULT, fault);
+    HF_CLEANUP(hf_freep) char *name = NULL, *entry = NULL;
+
+    if (match.code != PHRASE_TRACKED_DOWN)
+        return hf_strdup(fault);
+    name = hf_strndup(match.subject, match.subject_length);
+    entry = track_find(name, scripts, false);
+    entry = entry != NULL ? entry : track_find(name, checks, true);
+    return entry != NULL ? hf_asprintf("%s%s", entry, match.subject + match.subject_length)
+                         : hf_strdup(fault);
 }

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "lib/alloc.h"
+#include "proto/phrases.h"
 
 enum { FIELDS_MOST = 512 };
 
@@ -63,6 +64,37 @@ const char *haproxy_stat_state(const char *const row[STAT_COLUMNS])
         if (strncmp(status, states[i][0], strlen(states[i][0])) == 0)
             return states[i][1];
     return "down";
+}
+
+char *haproxy_stat_reason(const char *const row[STAT_COLUMNS])
+{
+    static const char *const meanings[][2] = {{"SOCKERR", "the check could not open a socket"},
+                                              {"L4TOUT", "the connection timed out"},
+                                              {"L4CON", "the connection failed"},
+                                              {"L6TOUT", "the TLS handshake timed out"},
+                                              {"L6RSP", "the TLS handshake failed"},
+                                              {"L7TOUT", "the answer did not come in time"},
+                                              {"L7RSP", "the answer was invalid"},
+                                              {"L7STS", "the answer had an error status"},
+                                              {"PROCERR", "the check's command failed"},
+                                              {"PROCTOUT", "the check's command timed out"},
+                                              {"L4OK", "it has just begun to answer"},
+                                              {"L6OK", "it has just begun to answer"},
+                                              {"L7OK", "it has just begun to answer"}};
+    const char *words = row[STAT_CHECK], *detail = row[STAT_CHECK_TEXT];
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(meanings); i++)
+        if (strcmp(row[STAT_CHECK], meanings[i][0]) == 0)
+            words = meanings[i][1];
+    return hf_asprintf("%s%s%s", words, *words != '\0' && *detail != '\0' ? ": " : "", detail);
+}
+
+/* Only the text tells an unreachable host from a closed port. */
+bool haproxy_stat_is_silent(const char *const row[STAT_COLUMNS])
+{
+    HF_CLEANUP(hf_freep) char *result = hf_asprintf("%s %s", row[STAT_CHECK], row[STAT_CHECK_TEXT]);
+
+    return phrase_decode(PHRASE_IN_CHECK_RESULT, result).code == PHRASE_SERVER_SILENT;
 }
 
 struct haproxy_stat haproxy_stat_begin(char *text)

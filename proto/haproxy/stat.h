@@ -36,6 +36,11 @@ bool haproxy_stat_next(struct haproxy_stat *stat, const char *row[STAT_COLUMNS])
 const char *haproxy_stat_state(const char *const row[STAT_COLUMNS]);
 /* Counts the frontends that have been disabled at run time, or are paused for a reload. */
 int haproxy_count_paused(const char *text);
+/* Returns the result of a failed check in words, such as "the connection was refused".  The caller frees it.
+ */
+char *haproxy_stat_reason(const char *const row[STAT_COLUMNS]);
+/* Whether the last check got no response at all.  A refusal is a response. */
+bool haproxy_stat_is_silent(const char *const row[STAT_COLUMNS]);
 /* Counts the backends in a reply whose servers have all failed two checks or are down, and those that have no
  * server whose last check has passed.  Servers that were taken out on purpose are ignored, unless no backend
  * works.  The text is split.  Returns the number of backends that work. */

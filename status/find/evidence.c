@@ -239,7 +239,7 @@ void evidence_explain(const struct findings *findings, struct finding *finding,
         finding_append(finding, ": %s", reason->cause);
     if (reason->remedy != NULL && reason->kind == SCHED_CAUSE_FAILED && !reason->remedy_corrects)
         finding_set_remedy(finding, "after fixing the cause, run '%s'", reason->remedy);
-    else if (reason->remedy != NULL)
+    else if (reason->remedy != NULL && !reason->remedy_deletes)
         finding_set_remedy(finding, "%s", reason->remedy);
     else
         finding_set_remedy(finding, "holdfast explain %s", finding->subject);

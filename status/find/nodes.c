@@ -55,8 +55,11 @@ static struct finding *find_state(const struct status_report *report, const stru
         finding_set_remedy(found, "to bring it back, run 'holdfast cluster start' on %s", node->name);
     } else if (!node->online || evidence_is_unreachable(report, node)) {
         found = add(findings, FINDING_NODE_OFFLINE, true, node, "is offline");
-        finding_set_remedy(
-            found, "check the power and network of %s, then run 'holdfast cluster start' on it", node->name);
+        finding_set_remedy(found,
+                           node->online || node->expected_up
+                               ? REMEDY_TURN_ON
+                               : "turn %s on; if it is on, run 'holdfast cluster start' there",
+                           node->name);
     } else if (node->standby_onfail) {
         found = add(findings, FINDING_NODE_STANDBY, true, node, "is in standby because an operation failed");
         finding_set_remedy(found, "after fixing the cause, run 'holdfast resource cleanup'");

@@ -203,10 +203,13 @@ static int recent_failcount(const struct status_report *report, const struct sta
 }
 
 /* A failure that the cluster has recovered from affects the verdict only while it keeps recurring. */
-static void find_past_failure(const struct status_failure *failure, int count, struct findings *findings)
+static void find_past_failure(const struct status_report *report, const struct status_failure *failure,
+                              int count, struct findings *findings)
 {
     bool is_warning = failure->rc == RUNNER_OCF_DEGRADED || failure->rc == RUNNER_OCF_DEGRADED_PROMOTED;
     bool flapping = count >= FLAPPING_FAILURES && count < FAILCOUNT_INFINITY;
+    /* A VIP warns only while it refuses its new parameters, and its next start would fail. */
+    bool is_outdated = is_warning && status_vips_find(&report->vips, failure->resource) != NULL;
     bool has_reason = failure->exit_reason != NULL && *failure->exit_reason != '\0';
     const char *reason = has_reason                     ? failure->exit_reason
                          : failure->status > 0          ? failure->status_text
@@ -214,13 +217,16 @@ static void find_past_failure(const struct status_failure *failure, int count, s
                                                         : failure->rc_text;
     struct finding *finding =
         findings_add(findings, flapping ? FINDING_RESOURCE_FLAPPING : FINDING_OPERATION_FAILED,
-                     flapping ? SEVERITY_DEGRADED : SEVERITY_INFO, failure->resource, failure->node,
-                     "%s: %s %s on %s: %.*s", failure->resource, failure->operation,
+                     flapping || is_outdated ? SEVERITY_DEGRADED : SEVERITY_INFO, failure->resource,
+                     failure->node, "%s: %s %s on %s: %.*s", failure->resource, failure->operation,
                      is_warning ? "warned" : "failed", failure->node, hf_length_before_hint(reason), reason);
 
     if (flapping)
         finding_append(finding, " (%d %sfailures)", count, is_warning ? "earlier " : "");
-    if (hf_hint_of(reason) != NULL)
+    if (is_outdated)
+        finding_set_remedy(finding, "correct the parameters with 'holdfast configure edit %s'",
+                           failure->resource);
+    else if (hf_hint_of(reason) != NULL)
         finding_set_remedy(finding, "%s, then run 'holdfast resource cleanup %s'", hf_hint_of(reason),
                            failure->resource);
     else
@@ -248,7 +254,8 @@ static void find_past_failures(const struct status_report *report, struct findin
         if (!own->known || node == NULL)
             own->list = sched_failcounts(report->plan, failure->node, &own->count);
         own->known = true;
-        find_past_failure(failure, recent_failcount(report, failure, own->list, own->count), findings);
+        find_past_failure(report, failure, recent_failcount(report, failure, own->list, own->count),
+                          findings);
     }
 }
 

@@ -101,7 +101,7 @@ static void find_on_node(const struct status_report *report, const struct status
                                       vip->is_anycast      ? "node"
                                       : node == vip->owner ? "its owner"
                                                            : "backup node",
-                                      node->node, node->fault));
+                                      node->node, node->fault_words));
     if (node->unfit && findings_find(findings, FINDING_PREPARE_FAILED, vip->id, node->node) != NULL)
         findings_find(findings, FINDING_VIP_FAULT, vip->id, node->node)->cause = FINDING_PREPARE_FAILED;
     if (findings_find(findings, FINDING_VIP_FAULT, vip->id, node->node) != NULL)

@@ -68,10 +68,20 @@ static void add_server(const struct observed *observed, const struct fact *fact)
         finding->cause = cause_on(observed, host.name);
     if (findings_find(observed->findings, FINDING_LOCK_SERVER_OVERLOADED, server, NULL) != NULL)
         finding->cause = FINDING_LOCK_SERVER_OVERLOADED;
+    if (finding->cause == FINDING_NODE_OFFLINE || finding->cause == FINDING_NODE_UNCLEAN) {
+        finding_set_remedy(finding, REMEDY_TURN_ON, host.name);
+        if (finding->cause == FINDING_NODE_OFFLINE && !refusing)
+            finding_set_remedy(findings_find(observed->findings, FINDING_NODE_OFFLINE, NULL, host.name),
+                               REMEDY_TURN_ON, host.name);
+        return;
+    }
     if (hint == NULL && !refusing)
         hint = "check the network";
     finding_set_remedy(finding, "%s%srun 'systemctl status holdfast-arbiterd' and 'holdfast check' on %s",
-                       hint != NULL ? hint : "", hint != NULL ? "; for details, " : "",
+                       hint != NULL ? hint : "",
+                       hint == NULL ? ""
+                       : refusing   ? "; for details, "
+                                    : "; if it is on, ",
                        host.name != NULL ? host.name : "that machine");
 }
 

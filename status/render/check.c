@@ -12,10 +12,11 @@ bool check_is_ready(const struct findings *findings)
     return true;
 }
 
-static void check_write_finding(struct hf_writer *writer, const struct finding *finding)
+static void check_write_finding(struct hf_writer *writer, const struct findings *findings,
+                                const struct finding *finding)
 {
     hf_write_line(writer, "  * %s", finding->message);
-    if (finding->remedy != NULL)
+    if (findings_hint(findings, finding) != NULL)
         hf_write_line(writer, "    hint: %s", finding->remedy);
     finding_write_check_json(writer, *finding);
 }
@@ -29,7 +30,7 @@ static void check_write_section(struct hf_writer *writer, const struct findings 
         if (heading != NULL)
             hf_write_line(writer, "%s", heading);
         heading = NULL;
-        check_write_finding(writer, &findings->item[i]);
+        check_write_finding(writer, findings, &findings->item[i]);
     }
 }
 

@@ -109,7 +109,7 @@ void findings_write_problems(struct hf_writer *writer, const struct findings *fi
         if (finding->severity == SEVERITY_INFO || ++problems > SECTION_FINDINGS)
             continue;
         hf_write_line(writer, "  ! %s", finding->message);
-        if (finding->remedy != NULL)
+        if (findings_hint(findings, finding) != NULL)
             hf_write_line(writer, "    hint: %s", finding->remedy);
     }
     if (problems > SECTION_FINDINGS)

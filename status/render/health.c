@@ -101,7 +101,7 @@ void health_write(struct hf_writer *writer, const struct status_report *report)
 
         hf_write_line(writer, "%-9s %s [%s]", labels[finding->severity], finding->message,
                       finding_code_name(finding->code));
-        if (finding->remedy != NULL)
+        if (findings_hint(findings, finding) != NULL)
             hf_write_line(writer, "          hint: %s", finding->remedy);
     }
     hf_write_list(writer, "checks");

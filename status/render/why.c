@@ -30,7 +30,8 @@ static void write_trouble(struct hf_writer *writer, const struct status_report *
 {
     const struct sched_reason *reason = &trouble->reason;
     HF_CLEANUP(hf_freep) char *cause = reason->cause == NULL ? NULL : why_cause(reason, locks);
-    const char *remedy = why_remedy(reason, locks);
+    HF_CLEANUP(hf_freep) char *explain = hf_asprintf("holdfast explain %s", trouble->resource);
+    const char *remedy = reason->remedy_deletes ? explain : why_remedy(reason, locks);
 
     hf_write_object(writer, NULL);
     hf_write_string(writer, "resource", NULL, trouble->resource);

@@ -36,7 +36,7 @@ Health: down
   ! c is not running: on n1, monitor failed: it went away (Not running)
     hint: after fixing the cause, run 'holdfast resource cleanup c'
   ! node n2 is offline
-    hint: check the power and network of n2, then run 'holdfast cluster start' on it
+    hint: turn n2 on; if it is on, run 'holdfast cluster start' there
   ! a cannot run on n1: an operation failed
     hint: after fixing the cause, run 'holdfast resource cleanup a'
 
@@ -98,7 +98,7 @@ $ holdfast status -1 --json | sed 's/"updated": .*,/"updated": 0,/' | head -40
       "maintenance": false,
 $ holdfast status -2
 holdfast: unknown argument '-2'
-hint: use --brief, --watch, --nagios, inactive, full, detail, ops, timing, failcounts, tickets or protection
+hint: use --brief, --watch, --nagios, all, inactive, full, detail, ops, timing, failcounts, tickets or protection
 [2]
 $ holdfast resource locate a; holdfast resource locate b; holdfast resource locate d
 n1
@@ -282,7 +282,7 @@ $ holdfast status --brief --json
       "subject": "n2",
       "node": "n2",
       "message": "node n2 is offline",
-      "remedy": "check the power and network of n2, then run 'holdfast cluster start' on it",
+      "remedy": "turn n2 on; if it is on, run 'holdfast cluster start' there",
       "caused-by": null
     },
     {

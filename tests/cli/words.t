@@ -84,7 +84,7 @@ holdfast: the CIB is always validated against pacemaker-3.9; older versions are 
 $ holdfast status full --json | grep -c '"operations"'; holdfast status html
 1
 holdfast: unknown argument 'html'
-hint: use --brief, --watch, --nagios, inactive, full, detail, ops, timing, failcounts, tickets or protection
+hint: use --brief, --watch, --nagios, all, inactive, full, detail, ops, timing, failcounts, tickets or protection
 [2]
 $ holdfast help | grep -A1 'Exit codes'
 Exit codes: 0 success, 1 failed, 2 usage error, 3 refused, 4 no quorum,

@@ -47,7 +47,7 @@ static bool server_is_silent(const json_t *server)
         return js_is(server, "state", "checking");
     if (json_object_get(server, "silent") != NULL)
         return js_flag(server, "silent");
-    /* HAProxy and the checkers of released versions give only a reason. */
+    /* Released versions give only a reason. */
     return phrase_decode(PHRASE_IN_CHECK_RESULT, js_text(server, "reason")).code == PHRASE_SERVER_SILENT;
 }
 

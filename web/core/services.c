@@ -75,12 +75,14 @@ static void stat_add_server(json_t *service, const char *const row[STAT_COLUMNS]
 {
     const char *state = haproxy_stat_state(row);
     HF_CLEANUP(hf_freep) char *name = hf_asprintf("%s/%s", row[STAT_BACKEND], row[STAT_SERVER]);
-    HF_CLEANUP(hf_freep) char *reason = hf_asprintf("%s %s", row[STAT_CHECK], row[STAT_CHECK_TEXT]);
+    HF_CLEANUP(hf_freep) char *reason = haproxy_stat_reason(row);
 
     json_t *server = service_add_server(
         service, &(struct told){name, row[STAT_ADDRESS], state, strcmp(state, "down") == 0 ? reason : "",
                                 row[STAT_WEIGHT], row[STAT_CONNECTIONS], row[STAT_RATE]});
 
+    if (strcmp(state, "down") == 0)
+        json_object_set_new(server, "silent", json_boolean(haproxy_stat_is_silent(row)));
     if (strcmp(row[STAT_BACKUP], "1") == 0)
         json_object_set_new(server, "backup", json_true());
 }

@@ -13,6 +13,8 @@ void alerts_applied(struct node *node, const struct cib_update *update);
 void alerts_results(struct node *node, const struct cib_update *update);
 /* The CIB is that of the group. */
 void alerts_in_sync(struct node *node);
+/* The next moves belong to `holdfast drill'. */
+void alerts_note_drill(struct node *node);
 /* Ends every step. It also handles NODE_REPORTED and NODE_ALERTED. */
 void alerts_settle(struct node *node, const struct node_event *event);
 int64_t alerts_deadline(const struct node *node);

@@ -10,11 +10,13 @@
 #include "daemon/sched/condition.h"
 #include "daemon/sched/history.h"
 #include "proto/attributes.h"
+#include "proto/guard/track.h"
 #include "proto/vip_attribute.h"
 
 enum {
     DESCRIBE_MS = 100,     /* the new owner's guard reports the outage separately */
     EXPLAIN_MS = 1000,     /* how long to wait for the previous owner's state */
+    DRILL_MS = 12000,      /* for one round of a drill, and the move back */
     RECENT_FAILURE_S = 60, /* an older failure is not the reason for a move */
 };
 
@@ -38,6 +40,7 @@ struct moves {
     xmlHashTable *configured;    /* the ids of the primitives */
     struct cib_digest resources; /* of the section from which those ids were read */
     int64_t replanned;           /* wall time of the last change that could move a healthy resource */
+    int64_t drill_until;
     struct move *pending;
     int64_t due;
 };
@@ -157,6 +160,11 @@ void moves_replanned(struct node *node)
     node->alerts->moves->replanned = node->wall;
 }
 
+void alerts_note_drill(struct node *node)
+{
+    node->alerts->moves->drill_until = node->now + DRILL_MS;
+}
+
 /* Returns the failure that made the resource leave the node, or NULL. */
 static char *failure_on(struct node *node, uint32_t id, const char *resource, bool ordered)
 {
@@ -166,8 +174,14 @@ static char *failure_on(struct node *node, uint32_t id, const char *resource, bo
 
     if (!ordered && !node_is_heard(node, id))
         return hf_asprintf("%s stopped responding", name);
-    if (*fault != '\0')
-        return hf_asprintf("on %s, %s", name, fault);
+    if (*fault != '\0') {
+        const xmlNode *vip = cib_document_find(cib_replica_document(node->replica), resource);
+        HF_CLEANUP(hf_freep)
+        char *words =
+            track_explain_fault(fault, cib_parameter(vip, "track_script"), cib_parameter(vip, "track_check"));
+
+        return hf_asprintf("on %s, %s", name, words);
+    }
     failed = failed_companion(node, id, resource);
     return failed == NULL ? sick_companion(node, id, resource) : hf_asprintf("%s failed on %s", failed, name);
 }
@@ -191,7 +205,10 @@ static char *explain(struct node *node, uint32_t from, const char *resource, boo
         return reason;
     reason = failure_on(node, from, resource, ordered);
     *failover = reason != NULL || !ordered;
-    return reason;
+    if (node->now >= node->alerts->moves->drill_until)
+        return reason;
+    free(reason);
+    return hf_strdup("a drill");
 }
 
 static char *describe(const struct event_record *record)
@@ -233,20 +250,33 @@ static int64_t longest_outage(const struct node *node, const struct move *move)
     return vip_number(node, move->to, move->resource, "failover");
 }
 
+/* Clients also wait for the start of a service that moves with the VIP. */
+static bool has_follower(const struct node *node, const char *resource)
+{
+    const xmlNode *vip = cib_document_find(cib_replica_document(node->replica), resource);
+
+    HF_XML_EACH (colocation, cib_section(vip, "constraints"), "rsc_colocation")
+        if (strcmp(hf_xml_get_or(colocation, "with-rsc", ""), hf_xml_get_or(vip->parent, "id", "?")) == 0)
+            return true;
+    return false;
+}
+
 static void report_vip(struct node *node, const struct move *move, uint32_t from, bool ordered)
 {
     bool failover = false;
     HF_CLEANUP(hf_freep)
     char *reason = from == 0 ? NULL : explain(node, from, move->resource, ordered, &failover);
     HF_CLEANUP(hf_freep) char *address = address_of(node, move->resource);
-    /* Clients of a sick node have waited since before the move. */
-    bool was_sick = failover && reason != NULL && node_is_heard(node, from);
+    /* Clients of a sick node have waited since before the move, and those of a planned move far less than an
+     * advert. */
+    bool is_measured =
+        !ordered && !(reason != NULL && node_is_heard(node, from)) && !has_follower(node, move->resource);
     const struct event_record record = {.kind = RECORD_MOVED,
                                         .subject = address,
                                         .node = node_name(node, move->to),
                                         .from = from == 0 ? NULL : node_name(node, from),
                                         .reason = reason,
-                                        .ms = was_sick ? 0 : longest_outage(node, move)};
+                                        .ms = is_measured ? longest_outage(node, move) : 0};
     HF_CLEANUP(hf_freep) char *text = describe(&record);
 
     node_log(node, LOG_NOTICE, "%s", text);

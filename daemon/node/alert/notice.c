@@ -100,10 +100,10 @@ static void put_problem(struct hf_buf *out, const struct notice_input *input)
 
     put_shortened(out, first->message);
     if (vip != NULL && first->code != FINDING_VIP_NOT_SERVED) {
-        hf_buf_puts(out, ", ");
+        hf_buf_puts(out, ", and ");
         put_brief(out, vip);
     } else if (input->events->urgent && first->severity != SEVERITY_DOWN) {
-        hf_buf_puts(out, ", ");
+        hf_buf_puts(out, ", and ");
         hf_field_text(out, input->events->headline);
     }
 }
@@ -112,7 +112,7 @@ static void put_event_summary(struct hf_buf *out, const struct notice_events *ev
 {
     hf_field_text(out, events->headline);
     if (events->count > 1)
-        hf_buf_printf(out, " (and %zu more)", events->count - 1);
+        hf_buf_printf(out, " (and %zu more event%s)", events->count - 1, events->count > 2 ? "s" : "");
 }
 
 const struct finding *notice_headline(struct hf_buf *out, const struct notice_input *input)
@@ -133,8 +133,8 @@ const struct finding *notice_headline(struct hf_buf *out, const struct notice_in
     } else if (input->before->count == 0 && input->events->count > 0) {
         put_event_summary(out, input->events);
     } else {
-        hf_buf_puts(out,
-                    restored ? "recovered, service is restored" : "recovered, all problems are resolved");
+        hf_buf_printf(out, "the cluster has recovered, and %s",
+                      restored ? "service is restored" : "all problems are resolved");
     }
     return verdict == VERDICT_HEALTHY ? NULL : leading_finding(input);
 }
@@ -151,7 +151,7 @@ static char *subject_of(const struct notice_input *input)
     else if (input->kind == NOTICE_EVENTS)
         put_event_summary(&out, input->events);
     else
-        hf_buf_printf(&out, "TEST: test alert from node %s", input->node);
+        hf_buf_printf(&out, "TEST: this is a test alert from node %s", input->node);
     return hf_buf_take(&out);
 }
 
@@ -170,7 +170,7 @@ static void put_findings(struct hf_buf *out, const struct notice_input *input)
         hf_buf_printf(out, "- %s%s", finding_severity_name(finding->severity),
                       health_lists(input->before, finding) ? "" : " (new)");
         put_line(out, ": ", finding->message);
-        if (finding->remedy != NULL)
+        if (findings_hint(list, finding) != NULL)
             put_line(out, "  hint: ", finding->remedy);
     }
     if (list->count > HEALTH_FINDINGS_MAX)
