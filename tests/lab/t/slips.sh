@@ -1,0 +1,118 @@
+#!/bin/bash
+# slips.sh - everyday mistakes are refused or announced, and the reports about a fault are short and true.
+# shellcheck disable=SC2317 # the functions are called by check and within
+. "$(dirname "$0")/../stories.sh"
+. "$top/tests/lab/units.sh"
+need script socat
+
+prints() { "${@:2}" 2>&1 | tee /dev/stderr | grep -E -- "$1"; } # PATTERN CMD...
+on_terminal() { on "$1" script -qec "$2" /dev/null | tr -d '\r'; } # NODE COMMAND
+answering() { echo "$1" | on_terminal n1 "$2"; } # ANSWER COMMAND
+applies() { hf n1 --wait=60 apply - <<<"$1"; } # DESCRIPTION
+is_well() { hf n1 status --nagios; }
+is_active() { on "$1" systemctl is-active "$2"; } # NODE UNIT
+has_address() { on "$1" ip -br address show dev "$2" | grep -F " $3/"; } # NODE INTERFACE ADDRESS
+contents() { on "$1" cat "$2"; } # NODE FILE
+
+story "a VIP with a service"
+units_cluster
+for node in n1 n2; do on $node systemctl start systemd-journald; done
+for unit in shop cron2; do
+    printf '[Service]\nExecStart=sh -c "test ! -e /run/broken || { echo the till is empty; exit 3; }; exec sleep 1000"\n' | put_unit $unit.service
+done
+printf '[Service]\nExecStart=sleep 1000\n' | put_unit sshd.service
+check "it is configured" hf n1 --wait=60 configure service shop with vip gated=false
+check "on n1" hf n1 --wait=60 resource move vip n1
+[ "$failed" = 0 ] || finish
+
+story "the file of another cluster"
+check "it is refused" says 'keeps none of the running resources' applies 'vip 10.77.0.120/24 id=test'
+check "so is loading it" says 'This would stop .*shop.* on n1' hf n1 configure load replace - <<<'primitive test Dummy'
+check "a terminal is asked" prints 'Continue\?' answering n "echo 'vip 10.77.0.120/24 id=test' >/root/other.crm; holdfast apply /root/other.crm"
+check "the VIP is still there" has_vip n1
+
+story "a change takes down more than it names"
+check "a terminal is asked" prints 'This would stop .*shop.* on n1' answering n "holdfast resource stop vip"
+check "the answer no changes nothing" is_active n1 shop
+check "a script is told" prints 'This stops .*shop.* on n1' hf n1 --wait=60 resource stop vip
+check "it is started again" hf n1 --wait=60 resource start vip
+
+story "a unit runs on the other node"
+on n2 systemctl start sshd cron2
+check "sshd is refused" says 'every node needs sshd' hf n1 configure service sshd with vip gated=false
+check "it still runs" is_active n2 sshd
+check "another unit is announced" prints 'This stops cron2 on n2' hf n1 --wait=60 configure service cron2 with vip gated=false
+check "the service is deleted" hf n1 --wait=60 configure delete cron2
+refute "with its constraints" prints cron2 hf n1 configure show
+
+story "values that cannot work"
+check "a node's address" says 'address of node n2' hf n1 resource param vip set ip 10.77.0.2
+check "the arbiter's" says 'address of the arbiter' hf n1 configure vip 10.77.0.200/24
+many=$(for i in $(seq 0 1024); do printf '10.78.%d.%d/32 ' $((i / 250)) $((1 + i % 250)); done)
+check "too many addresses" says 1024 hf n1 resource param vip set ip "$many"
+check "a timeout of HAProxy" says 'expected a duration' hf n1 configure primitive proxy ocf:holdfast:haproxy params timeout=soon
+check "a rule for a clone's meta attributes" says 'has no effect' hf n1 configure role helper write cib deny meta:vip-clone
+check "--force overrides" hf n1 --force resource param vip set ip "$many"
+within 40 "the VIP is then not healthy" exits 1 hf n1 cluster health
+check "it keeps its address" has_vip n1
+check "the value is corrected" hf n1 --wait=60 resource param vip set ip "$vip"
+within 40 "the finding clears by itself" is_well
+
+story "files that were edited on the other node"
+on n1 sh -c 'echo old >/etc/key.pem; echo old >/etc/app.conf'
+check "they are managed" hf n1 file add /etc/key.pem /etc/app.conf
+on n1 sh -c 'echo renewed >/etc/key.pem' && on n2 sh -c 'echo edited >/etc/app.conf'
+check "a push names what it leaves alone" prints 'key.pem was edited only on n1' hf n2 file push
+equal "each edit is kept" "renewed edited" "$(contents n1 /etc/key.pem) $(contents n1 /etc/app.conf)"
+on n2 sh -c 'echo rival >/etc/key.pem'
+check "two edits of one file are refused" says 'also edited on n1' hf n2 file push
+check "unless the file is named" prints '/var/lib/holdfast/files/replaced' hf n2 file push /etc/key.pem
+
+story "the same link-local address on two networks"
+for node in n1 n2; do
+    for i in 1 2; do
+        on $node sh -c "ip link add lan$i up type veth peer name far$i && ip link set far$i up && ip address add fd7$i::${node#n}/64 dev lan$i nodad"
+    done
+done
+check "the first" hf n1 --wait=60 configure vip fe80::1/64 nic=lan1 id=first
+check "the second" hf n1 --wait=60 configure vip fe80::1/64 nic=lan2 id=second
+check "a third is refused" says 'already belongs to resource second' hf n1 configure vip fe80::1/64 nic=lan2 id=third
+check "they go to different nodes" eval 'hf n1 --wait=60 resource move first n1 && hf n1 --wait=60 resource move second n2'
+on n1 sh -c 'ip netns add far && for i in 1 2; do ip link set far$i netns far && ip -n far link set far$i up; done'
+within 10 "n1 answers on the first network" on n1 ip netns exec far ping -c 1 -W 1 fe80::1%far1
+check "n2 has the address on the second" has_address n2 lan2 fe80::1
+on n1 ip address add fe80::1/64 dev lan2 nodad
+refute "the gate of n1 is closed there" on n1 ip netns exec far ping -c 2 -W 1 fe80::1%far2
+check "they are deleted" hf n1 --wait=60 --force configure delete first-clone first second-clone second
+
+story "a unit fails"
+on n1 sh -c 'touch /run/broken; systemctl kill shop'
+within 30 "status has its exit status and its last line" prints 'exited with status 3.*the till is empty' hf n1 status
+on n1 rm /run/broken
+check "the failure is cleared" hf n1 --wait=60 resource cleanup
+
+story "a tracked command fails"
+check "it is tracked" hf n1 --wait=60 resource param vip set track_script '/usr/bin/test ! -e /run/ill'
+on n1 touch /run/ill
+within 30 "status shows the command" prints "the command '/usr/bin/test ! -e /run/ill'" hf n1 cluster health
+on n1 rm /run/ill
+within 60 "the cluster is well again" is_well
+
+story "a drill"
+check "it runs" hf n1 drill vip
+within 10 "the timeline calls it a drill" prints 'moved from .*\(a drill' hf n1 history story
+
+story "status on a terminal"
+check "it begins with the verdict" eval "on_terminal n1 'holdfast status' | head -1 | grep 'is healthy'"
+check "it fits on a screen" test "$(on_terminal n1 'holdfast status' | wc -l)" -le 23
+check "the details come on request" prints '^Locks' on_terminal n1 'holdfast status all'
+check "a pipe gets them too" prints '^Locks' hf n1 status
+
+story "a node is off"
+check "the service may run only there" hf n1 configure location never shop -inf: n1
+lab off n2
+within 30 "the lock server's loss is noticed" prints lock-server-unreachable hf n1 cluster health
+refute "no hint is to be followed on that node" prints "hint: .*run '.* on (n2|it)" hf n1 cluster health
+refute "none deletes the constraint" prints 'configure delete' hf n1 status
+refute "the lock server has no hint of its own" eval "hf n1 cluster health | grep -A 1 lock-server-unreachable | grep hint:"
+finish
