@@ -3,7 +3,7 @@
 # shellcheck disable=SC2317 # the functions are called by check and within
 . "$(dirname "$0")/../stories.sh"
 . "$top/tests/lab/units.sh"
-need script socat
+need openssl script socat
 
 prints() { "${@:2}" 2>&1 | tee /dev/stderr | grep -E -- "$1"; } # PATTERN CMD...
 on_terminal() { on "$1" script -qec "$2" /dev/null | tr -d '\r'; } # NODE COMMAND
@@ -97,6 +97,18 @@ on n1 touch /run/ill
 within 30 "status shows the command" prints "the command '/usr/bin/test ! -e /run/ill'" hf n1 cluster health
 on n1 rm /run/ill
 within 60 "the cluster is well again" is_well
+
+story "a webhook names its certificate authority"
+on n1 sh -c 'cd /etc/ssl && for name in public private; do
+        openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=localhost -keyout $name.key -out $name.pem 2>/dev/null
+    done && cp public.pem "certs/$(openssl x509 -hash -noout -in public.pem).0"'
+on n1 sh -c 'setsid timeout 60 socat OPENSSL-LISTEN:8443,fork,reuseaddr,verify=0,cert=/etc/ssl/public.pem,key=/etc/ssl/public.key \
+    "SYSTEM:sleep 0.2; echo HTTP/1.0 200 OK; echo" >/dev/null 2>&1 &'
+check "an alert that trusts the system's authorities" hf n1 configure alert hook webhook to https://localhost:8443/
+within 10 "it is delivered" hf n1 alert test
+check "one that trusts another authority" hf n1 configure load update - <<<'alert hook webhook attributes ca_file=/etc/ssl/private.pem to https://localhost:8443/'
+check "it is not delivered" says certificate hf n1 alert test
+check "the alert is deleted" hf n1 configure delete hook
 
 story "a drill"
 check "it runs" hf n1 drill vip
