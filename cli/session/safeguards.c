@@ -209,10 +209,10 @@ static struct hf_error *judge(struct session *session, const struct intention *i
                         mistake, hf_buf_text(&text));
 }
 
-/* A user who sees only a part of the CIB would get a wrong prediction. */
+/* A user who sees only a part of the CIB would get a wrong prediction.  Changing a file stops nothing. */
 static bool can_predict(const struct session *session, const xmlDoc *cib)
 {
-    return session->origin != NULL && session->file == NULL &&
+    return session->origin != NULL && (session->file == NULL || session->dry_run) &&
            (geteuid() == 0 || !is_true(cib_property(configuration_of(cib), "enable-acl"), false));
 }
 
