@@ -390,6 +390,12 @@ static void avoid_ailing_proxies(struct run *run, struct sync_group *group)
     }
 }
 
+/* The backends without a server on the owner, as it has last reported them. */
+static int owners_empty(const struct sync_group *group)
+{
+    return group->owner == NULL ? 0 : group->nodes[group->owner->index].company.empty;
+}
+
 static void compare_company(struct run *run, struct sync_group *group)
 {
     bool is_needed = needs_company(run, group), has_followers = false;
@@ -404,9 +410,7 @@ static void compare_company(struct run *run, struct sync_group *group)
     if (!is_needed)
         return;
     for (int n = 0; n < run->nodes.n; n++)
-        group->nodes[n].lack =
-            sc_vip_lack(&group->nodes[n].company,
-                        group->owner == NULL ? 0 : group->nodes[group->owner->index].company.empty);
+        group->nodes[n].lack = sc_vip_lack(&group->nodes[n].company, owners_empty(group));
     overrule_moves(run, group);
     avoid_ailing_proxies(run, group);
 }
@@ -475,7 +479,8 @@ static void follow_group(struct run *run, const struct sync_group *group, struct
     instance->group_has_fault = candidate->faults > 0;
     if (!(instance->flags & RSC_MANAGED))
         return;
-    instance->group_is_ready = candidate->company.missing == 0 && !candidate->overruled;
+    instance->group_is_ready = candidate->company.missing == 0 && !candidate->overruled &&
+                               candidate->company.empty <= owners_empty(group);
     instance->group_is_portable = sc_vip_can_leave_alone(&candidate->company);
     instance->group_followers = candidate->company.followers;
     instance->passed_over = instance->assigned != group->chosen;

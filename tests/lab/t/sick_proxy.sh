@@ -171,6 +171,16 @@ within 30 "holdfast-tickle is replaced" is_replaced n1 holdfast-tickle "$tickle"
 within 30 "holdfast-copy has ended" exits 1 on n1 kill -0 "$copy"
 check "changes still work" hf n1 --wait=60 resource meta vip-clone set priority 1
 
+story "holdfastd dies on the owner, and the other node has no server"
+start_over
+block_servers n2
+within 10 "status reports it" status_has n1 'servers .* are down'
+on n1 pkill -KILL -x holdfastd
+sleep 18
+within 4 "n1 still serves" is_served_by n1
+unblock_servers n2
+check "the daemon is started" lab start n1
+
 story "the nodes are cut apart, and the owner then loses its servers"
 start_over
 check "the link is cut" lab cut n1 n2
