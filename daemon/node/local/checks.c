@@ -141,7 +141,8 @@ static void checks_report(struct node *node, struct check *check, bool is_failin
     text = hf_asprintf("the check of %s %s: %s\nhint: look at the service on that node, and at the check in "
                        "'holdfast configure show %s'",
                        check->resource, is_usable ? "fails" : "cannot run", check->reason, check->resource);
-    is_outage = is_usable && (!evictions_is_cloned(node, check->resource) || checks_is_proven(node, check));
+    is_outage = is_usable && (checks_is_proven(node, check) ||
+                              (!check->is_untested && !evictions_is_cloned(node, check->resource)));
     problems_take(node, is_outage ? outage : other, text);
     problems_take(node, is_outage ? other : outage, NULL);
 }

@@ -14,6 +14,7 @@ enum {
     ROAM_S = 60,
     OUTAGE_S = 10,    /* an older failure on another node says nothing about this outage */
     RELAPSE_S = 10,   /* an instance that fails so soon after its start has not recovered */
+    UNSTABLE_S = 120, /* a third failure counts like a relapse if it comes this soon after the start */
     LAST_CHANCES = 3, /* restarts on a node that has no replacement, before they are spaced out */
 };
 
@@ -175,6 +176,8 @@ void evictions_note_untried(struct node *node, const char *resource)
 static bool evictions_is_failed_start(const struct node *node, const char *resource, int64_t age_s,
                                       int64_t failures)
 {
+    if (age_s > RELAPSE_S && age_s <= UNSTABLE_S && failures >= 2)
+        return evictions_has_replacement(node, resource, node->wall - UNSTABLE_S);
     if (age_s > RELAPSE_S)
         return checks_awaits_first_pass(node, resource) &&
                evictions_has_replacement(node, resource, INT64_MAX);

@@ -70,6 +70,15 @@ on n1 pkill -KILL -x socat
 within 19 "n2 serves" is_served_by n2
 on n1 sh -c 'rm /run/systemd/system/shop.service.d/slow.conf && systemctl daemon-reload'
 
+story "it works for a while after each start"
+start_over
+for failure in 1 2 3; do
+    sleep 12
+    check "n1 serves before failure $failure" is_served_by n1
+    on n1 pkill -KILL -x socat
+done
+within 6 "n2 serves" is_served_by n2
+
 story "it hangs after a restart of holdfastd"
 start_over
 check "the daemons restart" on n1 /usr/libexec/holdfast/restart
