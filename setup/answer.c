@@ -160,14 +160,16 @@ static struct hf_error *say_node(struct question *question, const char *cluster,
 }
 
 static struct hf_error *say_arbiter(struct question *question, const struct guard_config *guard,
-                                    const char *key, bool moves, bool waits)
+                                    const char *key, const char *moves_to, bool waits)
 {
+    const char *host = *moves_to != '\0' || guard->arbiter == NULL ? moves_to : guard->arbiter;
     struct channel_word plan = {0};
 
     channel_put(&plan, "cluster", guard->cluster);
+    channel_put(&plan, "arbiter-host", host);
     channel_put(&plan, "arbiter-key", key);
     channel_put(&plan, "completes", question->completes ? "yes" : "no");
-    channel_put(&plan, "anew", moves ? "yes" : "no");
+    channel_put(&plan, "anew", *moves_to != '\0' ? "yes" : "no");
     channel_put(&plan, "waits", waits ? "yes" : "no");
     channel_put(&plan, "new", access(GUARD_ARRANGED, F_OK) == 0 ? "no" : "yes");
     return say(question, &plan);
@@ -373,7 +375,7 @@ static struct hf_error *rekey_arbiter(struct question *question, const struct gu
     HF_CLEANUP(hf_freep) char *old = files_read(guard->key), *new = rekey_make(guard->cluster);
     HF_CLEANUP(hf_freep) char *both = rekey_add(old == NULL ? "" : old, new);
     struct channel_word word = {0};
-    struct hf_error *error = say_arbiter(question, guard, both, false, true);
+    struct hf_error *error = say_arbiter(question, guard, both, "", true);
 
     if (error == NULL)
         error = hear(question, "there", THERE_S);
@@ -404,7 +406,7 @@ static struct hf_error *take_arbiter(struct question *question, const struct gua
     if (error == NULL && *host != '\0' && guard->is_arranged)
         error = majority_check(conf, guard->arbiter);
     if (error == NULL)
-        error = say_arbiter(question, guard, key, *host != '\0', *host != '\0');
+        error = say_arbiter(question, guard, key, host, *host != '\0');
     if (error == NULL)
         error = hear(question, "there", THERE_S);
     if (error == NULL && *host != '\0')

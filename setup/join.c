@@ -210,6 +210,19 @@ struct arbiter_result {
     bool unsupervised;
 };
 
+/* The nodes may reach the arbiter through NAT, so an address in another network proves nothing. */
+static struct hf_error *check_machine(const char *arbiter)
+{
+    char host[256], port[8];
+
+    if (!arbiter_address_parse(arbiter, host, port) || host[0] == '\0' || !machine_has_neighbour(host))
+        return NULL;
+    return hf_error_new(HF_REFUSED,
+                        "this token is for the arbiter %s, which is another machine\n"
+                        "hint: run the command there",
+                        host);
+}
+
 static struct hf_error *become_arbiter(const struct channel_word *plan, struct arbiter_result *result)
 {
     HF_CLEANUP(arbiter_config_free) struct arbiter_config config = {0};
@@ -219,6 +232,8 @@ static struct hf_error *become_arbiter(const struct channel_word *plan, struct a
     bool is_new;
 
     arbiter_config_here(&config);
+    if (error == NULL)
+        error = check_machine(channel_get(plan, "arbiter-host"));
     if (error == NULL)
         error = lock_server_start(&result->unsupervised);
     if (error == NULL)

@@ -135,6 +135,36 @@ char *machine_find(const char *conf, const struct plan_addresses *addresses, con
     return NULL;
 }
 
+static bool shares_network(const struct ifaddrs *own, const struct sockaddr_in *other, bool *is_own)
+{
+    const struct sockaddr_in *address = (const void *)own->ifa_addr, *mask = (const void *)own->ifa_netmask;
+
+    if (address == NULL || mask == NULL || address->sin_family != AF_INET ||
+        ((address->sin_addr.s_addr ^ other->sin_addr.s_addr) & mask->sin_addr.s_addr) != 0)
+        return false;
+    *is_own |= address->sin_addr.s_addr == other->sin_addr.s_addr || (own->ifa_flags & IFF_LOOPBACK) != 0;
+    return true;
+}
+
+bool machine_has_neighbour(const char *host)
+{
+    const struct addrinfo hints = {.ai_family = AF_INET, .ai_socktype = SOCK_DGRAM};
+    struct addrinfo *found = NULL;
+    struct ifaddrs *all = NULL;
+    bool is_near = false, is_own = false;
+
+    if (getaddrinfo(host, NULL, &hints, &found) != 0)
+        return false;
+    if (getifaddrs(&all) != 0)
+        all = NULL;
+    for (const struct addrinfo *at = found; at != NULL; at = at->ai_next)
+        for (const struct ifaddrs *own = all; own != NULL; own = own->ifa_next)
+            is_near |= shares_network(own, (const void *)at->ai_addr, &is_own);
+    freeifaddrs(all);
+    freeaddrinfo(found);
+    return is_near && !is_own;
+}
+
 /* --- programs and units --- */
 
 struct hf_error *machine_run(const char *program, ...)
