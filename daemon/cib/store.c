@@ -21,7 +21,7 @@
 
 enum {
     FILE_LIMIT = 512 << 20, /* bytes of a file that is read */
-    OLD_PAIRS = 16,         /* pairs kept before the current one at most */
+    OLD_PAIRS = 100,        /* pairs kept before the current one at most; each rejoin begins one */
     OLD_BYTES = 48 << 20,   /* of those together, unless it is one */
     NAME_SIZE = 64,
 };
@@ -721,8 +721,11 @@ static struct hf_error *no_revision(struct cib_store *store, uint64_t number)
         error = hf_error_new(HF_REFUSED, "there is no revision %" PRIu64 ": the history is empty", number);
     else
         error = hf_error_new(
-            HF_REFUSED, "there is no revision %" PRIu64 "\nhint: the revisions are %" PRIu64 " to %" PRIu64,
-            number, revisions[count - 1].number, revisions[0].number);
+            HF_REFUSED, "there is no revision %" PRIu64 "\nhint: the revisions are %" PRIu64 " to %" PRIu64 "%s",
+            number, revisions[count - 1].number, revisions[0].number,
+            number > revisions[count - 1].number && number < revisions[0].number
+                ? ", but this node was away for some; try another node"
+                : "");
     cib_revisions_free(revisions, count);
     return error;
 }
