@@ -10,6 +10,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "proto/conf/guard_conf.h"
 #include "lib/buf.h"
 #include "lib/durable.h"
 #include "lib/ini.h"
@@ -32,11 +33,14 @@ static void pair_clear(struct pair *pair)
 char *certificate_names(const struct web_config *config)
 {
     char host[HOST_NAME_MAX + 1] = "";
+    HF_CLEANUP(hf_freep) char *node = guard_config_node_name();
     struct hf_buf names = {0};
     const struct hostent *entry;
 
     gethostname(host, sizeof(host) - 1);
     hf_buf_printf(&names, "%s %s", config->names, host);
+    if (strcmp(node, host) != 0)
+        hf_buf_printf(&names, " %s", node);
     while ((entry = gethostent()) != NULL)
         if (strncasecmp(entry->h_name, host, strlen(host)) == 0 && entry->h_name[strlen(host)] == '.')
             hf_buf_printf(&names, " %s", entry->h_name);

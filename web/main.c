@@ -13,6 +13,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "proto/conf/guard_conf.h"
 #include "lib/clock.h"
 #include "lib/ini.h"
 #include "lib/error_hint.h"
@@ -88,7 +89,7 @@ static struct hf_error *server_run(const struct web_config *config, const struct
 {
     HF_CLEANUP(hf_freep) char *names = certificate_names(config), *certificate = NULL, *key = NULL;
     struct hf_error *error = server_give_up_root(config, &certificate, &key);
-    char node[HOST_NAME_MAX + 1] = "";
+    HF_CLEANUP(hf_freep) char *node = guard_config_node_name();
     qb_loop_t *loop = qb_loop_create();
     struct server server = {.site = {.loop = loop, .config = config, .node = node, .names = names}};
     struct directory *directory;
@@ -99,7 +100,6 @@ static struct hf_error *server_run(const struct web_config *config, const struct
             &server.http);
     if (error != NULL)
         return error;
-    gethostname(node, sizeof(node) - 1);
     directory = directory_new();
     server.site.endpoints = endpoints_new(loop, directory);
     server.site.views = views_new(loop, routes_present, &server.site);

@@ -152,6 +152,13 @@ static struct hf_error *refuse_dry_run(void)
     return hf_error_new(HF_USAGE, "--dry-run cannot preview this change; nothing was changed");
 }
 
+static bool only_reads(const char *request)
+{
+    static const char query[] = "<query ", unit[] = "<ask what=\"unit ";
+
+    return strncmp(request, query, strlen(query)) == 0 || strncmp(request, unit, strlen(unit)) == 0;
+}
+
 struct hf_error *session_call(struct session *session, const char *request, int64_t timeout_ms,
                               xmlDoc **reply)
 {
@@ -159,7 +166,7 @@ struct hf_error *session_call(struct session *session, const char *request, int6
     if (session->file != NULL)
         return hf_error_new(HF_USAGE, "this needs a running cluster, but --file (or CIB_file) names %s",
                             session->file);
-    if (session->dry_run && strncmp(request, "<query ", strlen("<query ")) != 0)
+    if (session->dry_run && !only_reads(request))
         return refuse_dry_run();
     if (session->control == NULL) {
         const char *name = session->socket != NULL ? session->socket : HF_CONTROL_NAME;
@@ -403,6 +410,16 @@ static struct hf_error *change_nothing(struct session *session, const xmlDoc *ci
         return error;
     hf_error_free(error);
     return NULL;
+}
+
+char *session_node_name(struct session *session)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;
+    char host[256] = "localhost";
+
+    gethostname(host, sizeof(host) - 1);
+    hf_error_free(session_call(session, "<query what=\"node\"/>", SESSION_CALL_MS, &reply));
+    return hf_strdup(hf_xml_get_or(hf_xml_child(xmlDocGetRootElement(reply), "node"), "name", host));
 }
 
 /* Puts back, empty, the sets that an object lost.  Returns whether there were any. */

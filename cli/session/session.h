@@ -96,6 +96,10 @@ struct session_edit {
     const xmlDoc *seen;
 };
 
+/* Returns this machine's name in the cluster, or its host name if the daemon does not answer.  The caller
+ * frees it. */
+char *session_node_name(struct session *session);
+
 enum session_step { STEP_EDITED, STEP_DESCRIBED /* by files */, STEP_UNDONE };
 
 /* Makes the changes that lead from one <configuration> to another, on the newest one.  HF_CONFLICT if

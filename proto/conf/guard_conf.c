@@ -360,3 +360,12 @@ struct hf_error *guard_config_take(const char *text, const char *path, const cha
     return error != NULL || config->server_count > 0 || config->quorum ? error
                                                                        : read_arranged(config, arranged);
 }
+
+char *guard_config_node_name(void)
+{
+    HF_CLEANUP(guard_config_free) struct guard_config config = {0};
+
+    guard_config_init(&config);
+    hf_error_free(guard_config_read(GUARD_CONFIG, &config));
+    return hf_strdup(config.node != NULL ? config.node : "localhost");
+}

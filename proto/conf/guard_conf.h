@@ -69,6 +69,8 @@ struct hf_error *guard_config_read(const char *path, struct guard_config *config
 /* The same for text, named source in errors. */
 struct hf_error *guard_config_parse(const char *text, const char *source,
                                     struct guard_config *config) HF_MUST_CHECK;
+/* Returns the node's name in guard.conf, or else the host name.  The caller frees it. */
+char *guard_config_node_name(void);
 /* HF_REFUSED if corosync.conf shows that the node's name belongs to another machine.  Two guards with one
  * name would displace each other at the lock servers.  path is for the message. */
 struct hf_error *guard_config_check_name(const struct guard_config *config, const char *path) HF_MUST_CHECK;
