@@ -3,7 +3,7 @@
 
 #include "lib/error_hint.h"
 
-enum { TIMED_OUT = 2, LEAST_TIMEOUT_S = 60, TIMES_LONGER = 3 };
+enum { GENERIC_ERROR = 1, TIMED_OUT = 2, LEAST_TIMEOUT_S = 60, TIMES_LONGER = 3 };
 enum { LEASED_STOP_S = 45 }; /* the default max-hold of the lock servers covers this */
 
 static const struct status_failure *last_failure(const struct run *run, const struct resource *rsc,
@@ -46,10 +46,12 @@ const char *sc_failure_text(struct run *run, const struct resource *rsc, const s
         return hf_arena_printf(run->arena, "%s failed: %s", failure->operation,
                                failure->status == TIMED_OUT ? "the operation did not complete in time"
                                                             : failure->rc_text);
-    return hf_arena_printf(
-        run->arena, "%s failed: %.*s%s%s%s", failure->operation, hf_length_before_hint(failure->exit_reason),
-        failure->exit_reason, failure->status == TIMED_OUT ? "" : " (",
-        failure->status == TIMED_OUT ? "" : failure->rc_text, failure->status == TIMED_OUT ? "" : ")");
+    if (failure->status == TIMED_OUT || failure->rc == GENERIC_ERROR) /* the code adds nothing */
+        return hf_arena_printf(run->arena, "%s failed: %.*s", failure->operation,
+                               hf_length_before_hint(failure->exit_reason), failure->exit_reason);
+    return hf_arena_printf(run->arena, "%s failed: %.*s (%s)", failure->operation,
+                           hf_length_before_hint(failure->exit_reason), failure->exit_reason,
+                           failure->rc_text);
 }
 
 bool sc_is_failing(struct run *run, const struct resource *rsc)

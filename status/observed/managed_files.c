@@ -62,6 +62,8 @@ static void add_modified(const struct observed *observed, const struct machine *
         findings_add(observed->findings, FINDING_FILE_MODIFIED, SEVERITY_DEGRADED, path, machine->name,
                      "the managed file %s is %s on %s", path, fact->field[1], machine->name);
 
+    if (facts_find(&machine->facts, FACT_PROXY_REFUSED, path, NULL) != NULL)
+        finding->cause = FINDING_PROXY_CONFIG_REFUSED;
     if (fact_is(fact, 1, "modified"))
         finding_set_remedy(finding,
                            "keep the change with 'holdfast file push %s --node %s', or discard it with "

@@ -65,7 +65,14 @@ static void write_problem(struct screen *screen, const struct finding *root)
         screen_line(screen, NULL, "    hint: ", remedy);
 }
 
-/* A permanent property of the design is left to `check'. */
+/* A permanent property of the design is left to `check', and a failure to the problem that quotes it. */
+static bool is_note(const struct findings *findings, const struct finding *finding)
+{
+    return !is_problem(finding) && !finding->fails_check && findings_root(findings, finding) == finding &&
+           (finding->code != FINDING_OPERATION_FAILED ||
+            findings_find(findings, FINDING_RESOURCE_BARRED, finding->subject, finding->node) == NULL);
+}
+
 static void write_findings(struct screen *screen)
 {
     const struct findings *findings = &screen->report->findings;
@@ -83,7 +90,7 @@ static void write_findings(struct screen *screen)
     if (problems > PROBLEMS_MAX)
         screen_more(screen, problems - PROBLEMS_MAX, "problems", "cluster health");
     for (size_t i = 0; i < findings->count; i++)
-        if (!is_problem(&findings->item[i]) && !findings->item[i].fails_check && notes++ < NOTES_MAX)
+        if (is_note(findings, &findings->item[i]) && notes++ < NOTES_MAX)
             screen_line(screen, YELLOW, "  - ", findings->item[i].message);
     if (notes > NOTES_MAX)
         screen_more(screen, notes - NOTES_MAX, "notes", "cluster health");

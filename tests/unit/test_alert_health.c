@@ -157,7 +157,7 @@ static void a_notice_has_the_cause_and_the_remedy(void **state)
 {
     struct notice *notice = notice_of("web", &degraded, &down);
 
-    assert_string_equal(notice->subject, "[web] DOWN: no quorum, and 192.0.2.10 is not served");
+    assert_string_equal(notice->subject, "[web] DOWN: there is no quorum, and 192.0.2.10 is not served");
     assert_string_equal(notice->body, "Problems:\n- down (new): no quorum\n  hint: start b\n"
                                       "- down (new): 192.0.2.10 is not served\n\n"
                                       "Resolved:\n- node b is offline\n\n"
@@ -193,7 +193,7 @@ static void a_subject_omits_why_a_vip_is_not_served(void **state)
     assert_string_equal(text, stored);
     health_observe(&health, &adopted.reported.findings, 0);
     notice = notice_of("web", &healthy, &health.current);
-    assert_string_equal(notice->subject, "[web] DOWN: no quorum, and 192.0.2.10 is not served");
+    assert_string_equal(notice->subject, "[web] DOWN: there is no quorum, and 192.0.2.10 is not served");
     notice_release(notice);
 }
 

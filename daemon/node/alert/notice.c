@@ -98,6 +98,8 @@ static void put_problem(struct hf_buf *out, const struct notice_input *input)
     const struct finding *first = leading_finding(input);
     const struct finding *vip = findings_find(input->findings, FINDING_VIP_NOT_SERVED, NULL, NULL);
 
+    if (first->code == FINDING_NO_QUORUM) /* its message is no sentence */
+        hf_buf_puts(out, "there is ");
     put_shortened(out, first->message);
     if (vip != NULL && first->code != FINDING_VIP_NOT_SERVED) {
         hf_buf_puts(out, ", and ");

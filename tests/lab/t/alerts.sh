@@ -142,7 +142,7 @@ lab off arb >/dev/null
 within 60 "the arbiter's loss is mailed" mailed day '^Subject: \[lab\] DEGRADED: .*arbiter'
 within 30 "and is in the timeline" prints 'cluster lab is DEGRADED: .*arbiter' hf "$owner" history story
 lab off "$other" >/dev/null
-within 60 "the last node mails the outage" mailed day "^Subject: \[lab\] DOWN: no quorum, $vip is not served"
+within 60 "the last node mails the outage" mailed day "^Subject: \[lab\] DOWN: there is no quorum, and $vip is not served"
 within 30 "and posts it" posted 'last | .verdict == "down" and any(.findings[]; .code == "no-quorum" and .remedy != null)'
 within 30 "the timeline has the verdict" prints 'cluster lab is DOWN: no quorum' hf "$owner" history story
 finish

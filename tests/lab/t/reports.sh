@@ -24,7 +24,7 @@ lab stop n2 && sleep 4 && lab cont n2
 within 60 "the resource runs on n1" runs_on n1
 within 60 "both nodes are members" online n1 n1 n2
 check "the cluster settles" settled n1
-check "the timeline has the move" eval 'moves | grep "from n2 to n1"'
+within 10 "the timeline has the move" eval 'moves | grep "from n2 to n1"'
 refute "and no outage for it" eval 'moves | grep outage'
 
 story "the owner is cut off"
