@@ -795,7 +795,28 @@ struct names_edit {
     char **names;
 };
 
-/* The name of a gateway stands for all its objects, and that of a service includes its constraints. */
+static void add_id(char ***ids, size_t *total, const char *id)
+{
+    for (size_t i = 0; i < *total; i++)
+        if (strcmp((*ids)[i], id) == 0)
+            return;
+    *ids = hf_realloc(*ids, *total + 1, sizeof(**ids));
+    (*ids)[(*total)++] = hf_strdup(id);
+}
+
+/* Adds a VIP's clone, and the constraints that only say where the VIP runs. */
+static void add_vip_objects(const struct crm_edit *edit, const xmlNode *vip, char ***ids, size_t *total)
+{
+    const char *clone = hf_xml_get_or(vip->parent, "id", "");
+
+    HF_XML_EACH_ANY (constraint, hf_xml_child(edit->configuration, "constraints"))
+        if (strcmp(hf_xml_get_or(constraint, "rsc", ""), clone) == 0)
+            add_id(ids, total, hf_xml_get_or(constraint, "id", ""));
+    add_id(ids, total, clone);
+}
+
+/* The name of a gateway stands for all its objects.  That of a service includes its constraints, and that of
+ * a VIP its clone. */
 static struct hf_error *delete_named(struct crm_edit *edit, char *const *names, int count)
 {
     char **ids = NULL;
@@ -803,16 +824,18 @@ static struct hf_error *delete_named(struct crm_edit *edit, char *const *names, 
     struct hf_error *error;
 
     for (int i = 0; i < count; i++) {
+        const xmlNode *element = crm_edit_find(edit, names[i]);
         size_t before = total;
 
-        if (crm_edit_find(edit, names[i]) == NULL)
+        if (element == NULL)
             gateway_objects(edit, names[i], &ids, &total);
         if (total > before)
             continue;
-        if (hf_xml_is(crm_edit_find(edit, names[i]), "primitive"))
+        if (hf_xml_is(element, "primitive"))
             unit_service_objects(edit, names[i], &ids, &total);
-        ids = hf_realloc(ids, total + 1, sizeof(*ids));
-        ids[total++] = hf_strdup(names[i]);
+        if (resource_is_own(element, "VIP") && hf_xml_is(element->parent, "clone"))
+            add_vip_objects(edit, element, &ids, &total);
+        add_id(&ids, &total, names[i]);
     }
     error = crm_edit_delete(edit, ids, total);
     for (size_t i = 0; i < total; i++)

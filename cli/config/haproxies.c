@@ -11,6 +11,7 @@
 #include "cli/config/sentence.h"
 #include "cli/config/validity.h"
 #include "cli/config/vips.h"
+#include "daemon/cib/unbound.h"
 #include "lib/buf.h"
 #include "lib/xml.h"
 
@@ -372,4 +373,58 @@ bool haproxies_exist(const xmlNode *configuration, int count, char *const *words
             return true;
     }
     return false;
+}
+
+/* --- a VIP's new address --- */
+
+struct renumbering {
+    struct crm_edit *edit;
+    const char *vip, *before, *after;
+};
+
+/* Returns the word of `after' that replaces the listener's address, or NULL.  The caller frees the result. */
+static char *new_address(const struct renumbering *change, const char *listener)
+{
+    HF_CLEANUP(hf_freep)
+    char *before = hf_strdup(change->before), *after = hf_strdup(change->after), *found = NULL;
+    char *old_rest = NULL, *new_rest = NULL;
+    char *old = strtok_r(before, " \t\n,", &old_rest), *new = strtok_r(after, " \t\n,", &new_rest);
+
+    for (; new != NULL; new = strtok_r(NULL, " \t\n,", &new_rest)) {
+        if (cib_binds_address(listener, new))
+            return NULL;
+        if (old != NULL && found == NULL && cib_binds_address(listener, old))
+            found = hf_strndup(new, strcspn(new, "/"));
+        old = old != NULL ? strtok_r(NULL, " \t\n,", &old_rest) : NULL;
+    }
+    return HF_STEAL(found);
+}
+
+static void rebind(void *context, const xmlNode *vip, const xmlNode *proxy)
+{
+    const struct renumbering *change = context;
+    HF_CLEANUP(hf_freep) char *list = hf_strdup(cib_own_value(proxy, CIB_PARAMETERS, "bind"));
+    HF_CLEANUP(hf_buf_free) struct hf_buf bind = {0};
+
+    if (list == NULL || strcmp(hf_xml_get_or(vip, "id", ""), change->vip) != 0)
+        return;
+    for (char *rest = list, *word; (word = strsep(&rest, " ")) != NULL;) {
+        HF_CLEANUP(hf_freep) char *address = new_address(change, word);
+
+        hf_buf_puts(&bind, bind.length > 0 ? " " : "");
+        if (address == NULL)
+            hf_buf_puts(&bind, word);
+        else
+            hf_buf_printf(&bind, strchr(address, ':') != NULL ? "[%s]%s" : "%s%s", address,
+                          strrchr(word, ':'));
+    }
+    crm_edit_set_attribute(change->edit, (xmlNode *)proxy, CIB_PARAMETERS, "bind", hf_buf_text(&bind));
+}
+
+void haproxies_follow_vip(struct crm_edit *edit, const char *vip, const char *addresses)
+{
+    struct renumbering change = {edit, vip, cib_parameter(crm_edit_find(edit, vip), "ip"), addresses};
+
+    if (change.before != NULL)
+        cib_each_bound_proxy(edit->configuration, rebind, &change);
 }

@@ -5,6 +5,7 @@
 #include <libxml/tree.h>
 
 #include "cli/config/addresses.h"
+#include "cli/crm/edit.h"
 #include "cli/crm/parse.h"
 
 /* What a caller that adds many proxies knows already. */
@@ -30,5 +31,9 @@ struct hf_error *haproxies_statements(const xmlNode *configuration, const struct
  * ids are set, and borrowed from the configuration. */
 bool haproxies_exist(const xmlNode *configuration, int count, char *const *words, const char **vip_id,
                      const char **proxy_id);
+
+/* Makes the proxies that listen on a VIP's addresses listen on its new ones.  Call it before the VIP is
+ * changed. */
+void haproxies_follow_vip(struct crm_edit *edit, const char *vip, const char *addresses);
 
 #endif

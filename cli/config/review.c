@@ -9,6 +9,8 @@
 #include "proto/checkd/verify.h"
 #include "proto/checkd/words.h"
 #include "cli/config/changed.h"
+#include "daemon/cib/unbound.h"
+#include "lib/duration.h"
 #include "cli/config/gated.h"
 #include "cli/config/idle_vips.h"
 #include "cli/config/modes.h"
@@ -225,10 +227,25 @@ static bool has_new_script(const xmlNode *old, const xmlNode *primitive)
                          strcmp(parameter(old, "check"), parameter(primitive, "check")) != 0);
 }
 
+/* Returns an operation whose timeout is less than a second, or NULL. */
+static const xmlNode *find_hasty_operation(const xmlNode *primitive)
+{
+    int64_t ms;
+
+    HF_XML_EACH (op, hf_xml_child(primitive, "operations"), "op")
+        if (hf_duration_ms(hf_xml_get_or(op, "timeout", ""), HF_BARE_SECONDS, &ms) && ms > 0 && ms < 1000)
+            return op;
+    return NULL;
+}
+
 static struct hf_error *warn(void *context, const xmlNode *old, const xmlNode *primitive)
 {
     const char *id = hf_xml_get_or(primitive, "id", "");
+    const xmlNode *hasty = find_hasty_operation(primitive);
 
+    if (hasty != NULL && find_hasty_operation(old) == NULL)
+        fprintf(stderr, "holdfast: warning: the %s of %s is likely to fail, because its timeout is only %s\n",
+                hf_xml_get_or(hasty, "name", ""), id, hf_xml_get(hasty, "timeout"));
     if (has_new_script(old, primitive))
         fprintf(stderr,
                 "holdfast: warning: %s: 'check script' treats most exit statuses from 2 on as \"up\" with a "
@@ -292,6 +309,15 @@ static void warn_colocations(const xmlNode *before, const xmlNode *after)
             fprintf(stderr, "holdfast: warning: %s\n", hf_error_text(warning));
     }
     xmlHashFree(known, NULL);
+}
+
+static void warn_unbound(void *context, const xmlNode *vip, const xmlNode *proxy)
+{
+    if (cib_is_unbound(vip, proxy))
+        fprintf(stderr,
+                "holdfast: warning: the clients of %s are refused, because %s listens only on %s\n"
+                "hint: put the VIP's address into the parameter bind\n",
+                hf_xml_get_or(vip, "id", ""), hf_xml_get_or(proxy, "id", ""), cib_parameter(proxy, "bind"));
 }
 
 /* --- alerts --- */
@@ -394,6 +420,7 @@ void review_warn(const xmlNode *before, const xmlNode *after)
     fputs(hf_buf_text(&warnings), stderr);
     hf_error_free(changed_each_primitive(before, after, warn, NULL));
     warn_colocations(before, after);
+    cib_each_bound_proxy(after, warn_unbound, NULL);
     gated_each_warning(before, after, print_warning, NULL);
     shared_units_each_warning(before, after, print_warning, NULL);
     idle_vips_each_warning(before, after, print_warning, NULL);

@@ -1,6 +1,7 @@
 /* validity.c - see validity.h. */
 #include "cli/config/validity.h"
 
+#include <arpa/inet.h>
 #include <string.h>
 
 #include "cli/config/addresses.h"
@@ -11,6 +12,7 @@
 #include "daemon/cib/query.h"
 #include "lib/duration.h"
 #include "proto/checkd/endpoint.h"
+#include "proto/guard/address.h"
 #include "proto/guard/vip_parameters.h"
 
 enum { TIMEOUT_MAX_MS = 24 * 24 * 3600 * 1000 }; /* HAProxy counts milliseconds in 31 bits */
@@ -203,15 +205,51 @@ static bool has_rules(const xmlNode *vip)
     return false;
 }
 
+/* Takes ADDRESS[/PREFIX].  The guard accepts both of these slips. */
+static struct hf_error *check_prefix(char *word, const char *netmask)
+{
+    enum { PREFIX_MIN = 8, PREFIX_WITHOUT_BROADCAST = 31 };
+    const char *text = strsep(&word, "/");
+    struct in_addr address;
+    uint8_t prefix;
+
+    word = word != NULL ? word : (char *)netmask;
+    if (word == NULL || inet_pton(AF_INET, text, &address) != 1 || !guard_prefix_parse(word, true, &prefix))
+        return NULL;
+    if (prefix < PREFIX_MIN)
+        return hf_error_new(HF_REFUSED, "with the prefix /%u, %s would make much of the Internet unreachable",
+                            prefix, text);
+    if (prefix < PREFIX_WITHOUT_BROADCAST && (uint32_t)(~ntohl(address.s_addr) << prefix) == 0)
+        return hf_error_new(HF_REFUSED, "%s is the broadcast address of its network", text);
+    return NULL;
+}
+
+static struct hf_error *check_prefixes(const xmlNode *vip)
+{
+    HF_CLEANUP(hf_freep) char *list = hf_strdup(cib_parameter(vip, "ip"));
+    struct hf_error *error = NULL;
+
+    for (char *rest = list, *word; error == NULL && (word = strsep(&rest, " \t\n,")) != NULL;)
+        error = check_prefix(word, cib_parameter(vip, "cidr_netmask"));
+    return error;
+}
+
+static struct hf_error *check_parameters(const xmlNode *vip)
+{
+    struct hf_error *error = review_vip_parameters(vip);
+
+    return error != NULL ? error : check_prefixes(vip);
+}
+
 static struct hf_error *check_vip(const xmlNode *old, const xmlNode *vip)
 {
     HF_CLEANUP(hf_error_freep) struct hf_error *error = NULL, *earlier = NULL;
 
     if (has_rules(vip) || !has_other_parameters(old, vip))
         return NULL;
-    error = review_vip_parameters(vip);
+    error = check_parameters(vip);
     if (error != NULL && resource_is_own(old, "VIP"))
-        earlier = review_vip_parameters(old);
+        earlier = check_parameters(old);
     return earlier == NULL ? HF_STEAL(error) : NULL;
 }
 

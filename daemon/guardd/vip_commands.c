@@ -353,7 +353,7 @@ int vip_validate(const struct vip_command *command)
         error = hf_error_new(
             HF_REFUSED,
             "nic: no network interface here has an address in the network of the first VIP address\n"
-            "hint: set nic");
+            "hint: correct the address, or set nic");
     else if (error == NULL && if_nametoindex(options.vip.interface) == 0)
         error = hf_error_new(HF_REFUSED, "nic: there is no network interface %s here", options.vip.interface);
     else if (error == NULL && if_nametoindex(vip_advert_interface(&options.vip)) == 0)

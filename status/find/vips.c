@@ -3,6 +3,8 @@
 #include <string.h>
 
 #include "proto/phrases.h"
+#include "daemon/cib/query.h"
+#include "daemon/cib/unbound.h"
 #include "status/find/finders.h"
 
 struct finding *add_vip_outage(struct findings *findings, const struct status_vip *vip,
@@ -119,6 +121,27 @@ static void find_on_node(const struct status_report *report, const struct status
                            "stop the other router, or give one of the two another VRID");
 }
 
+struct search {
+    const struct status_report *report;
+    struct findings *findings;
+};
+
+static void find_unbound(void *context, const xmlNode *primitive, const xmlNode *proxy)
+{
+    const struct search *search = context;
+    const char *id = hf_xml_get_or(proxy, "id", "");
+    const struct status_vip *vip =
+        cib_is_unbound(primitive, proxy)
+            ? status_vips_find(&search->report->vips, hf_xml_get_or(primitive, "id", ""))
+            : NULL;
+
+    if (vip != NULL && vip->owner != NULL)
+        finding_set_remedy(findings_add(search->findings, FINDING_VIP_WITHOUT_SERVICE, SEVERITY_DOWN, vip->id,
+                                        vip->owner->node, "%s does not listen on %s, but on %s", id,
+                                        vip->name, cib_parameter(proxy, "bind")),
+                           "correct the parameter bind with 'holdfast configure edit %s'", id);
+}
+
 void find_vip_problems(const struct status_report *report, struct findings *findings)
 {
     for (size_t i = 0; i < report->vips.count; i++) {
@@ -131,4 +154,5 @@ void find_vip_problems(const struct status_report *report, struct findings *find
             findings_add(findings, FINDING_VIP_ANYCAST, SEVERITY_INFO, vip->id, NULL,
                          "%s is an anycast address, so it has no single owner", vip->name);
     }
+    cib_each_bound_proxy(report->root, find_unbound, &(struct search){report, findings});
 }

@@ -3,7 +3,7 @@
 # shellcheck disable=SC2317 # the functions are called by check and within
 . "$(dirname "$0")/../stories.sh"
 . "$top/tests/lab/units.sh"
-need openssl script socat
+need haproxy openssl script socat
 
 prints() { "${@:2}" 2>&1 | tee /dev/stderr | grep -E -- "$1"; } # PATTERN CMD...
 on_terminal() { on "$1" script -qec "$2" /dev/null | tr -d '\r'; } # NODE COMMAND
@@ -14,8 +14,18 @@ is_active() { on "$1" systemctl is-active "$2"; } # NODE UNIT
 has_address() { on "$1" ip -br address show dev "$2" | grep -F " $3/"; } # NODE INTERFACE ADDRESS
 contents() { on "$1" cat "$2"; } # NODE FILE
 
+story "the arbiter's token on the wrong machine"
+check "the lab is up" lab up --nodes 2 --arbiter --systemd --token 3000
+check "setup" hf n1 setup web --arbiter arb --lease 3s
+token=$(join_token arbiter)
+check "it is refused" says 'for the arbiter arb' hf n2 join "$token"
+check "and still works on the arbiter" hf arb join "$token"
+check "the node joins" hf n2 join "$(join_token node)"
+within 60 "both nodes are members" online n1 n1 n2
+
 story "a VIP with a service"
-units_cluster
+check "fencing is off" hf n1 configure property stonith-enabled=false
+check "a VIP" hf n1 --wait=60 configure vip "$vip/24"
 for node in n1 n2; do on $node systemctl start systemd-journald; done
 for unit in shop cron2; do
     printf '[Service]\nExecStart=sh -c "test ! -e /run/broken || { echo the till is empty; exit 3; }; exec sleep 1000"\n' | put_unit $unit.service
@@ -40,6 +50,7 @@ check "it is started again" hf n1 --wait=60 resource start vip
 story "a unit runs on the other node"
 on n2 systemctl start sshd cron2
 check "sshd is refused" says 'every node needs sshd' hf n1 configure service sshd with vip gated=false
+check "also in a dry run" says 'every node needs sshd' hf n1 --dry-run configure service sshd with vip gated=false
 check "it still runs" is_active n2 sshd
 check "another unit is announced" prints 'This stops cron2 on n2' hf n1 --wait=60 configure service cron2 with vip gated=false
 check "the service is deleted" hf n1 --wait=60 configure delete cron2
@@ -48,6 +59,10 @@ refute "with its constraints" prints cron2 hf n1 configure show
 story "values that cannot work"
 check "a node's address" says 'address of node n2' hf n1 resource param vip set ip 10.77.0.2
 check "the arbiter's" says 'address of the arbiter' hf n1 configure vip 10.77.0.200/24
+check "a broadcast address" says broadcast hf n1 configure vip 10.77.0.255/24
+check "a prefix without its last digit" says 'prefix /2' hf n1 configure vip 10.77.0.14/2
+check "a timeout of 10 ms draws a warning" prints 'likely to fail' hf n1 configure primitive hasty Dummy op promote timeout=10ms
+check "that resource is deleted" hf n1 --wait=60 configure delete hasty
 many=$(for i in $(seq 0 1024); do printf '10.78.%d.%d/32 ' $((i / 250)) $((1 + i % 250)); done)
 check "too many addresses" says 1024 hf n1 resource param vip set ip "$many"
 check "a timeout of HAProxy" says 'expected a duration' hf n1 configure primitive proxy ocf:holdfast:haproxy params timeout=soon
@@ -57,6 +72,16 @@ within 40 "the VIP is then not healthy" exits 1 hf n1 cluster health
 check "it keeps its address" has_vip n1
 check "the value is corrected" hf n1 --wait=60 resource param vip set ip "$vip"
 within 40 "the finding clears by itself" is_well
+
+story "a proxy and its VIP get different addresses"
+on client sh -c 'setsid socat TCP-LISTEN:8001,fork,reuseaddr EXEC:hostname >/dev/null 2>&1 &'
+check "they are configured" hf n1 --wait=60 configure haproxy 10.77.0.110/24 to 10.77.0.250:8001 mode=tcp id=front
+check "a wrong bind draws a warning" prints 'clients of front are refused' hf n1 resource param haproxy set bind 10.77.0.19:80
+check "the verdict is down" exits 2 hf n1 status --nagios
+check "it is corrected" hf n1 --wait=60 resource param haproxy set bind 10.77.0.110:80
+check "the VIP gets another address" hf n1 --wait=60 resource param front set ip 10.77.0.111
+within 20 "the proxy follows" eval "on client socat -T1 -u TCP:10.77.0.111:80,connect-timeout=1 - | grep client"
+check "they are deleted" hf n1 --wait=60 configure delete front haproxy-clone haproxy
 
 story "files that were edited on the other node"
 on n1 sh -c 'echo old >/etc/key.pem; echo old >/etc/app.conf'
@@ -83,7 +108,7 @@ within 10 "n1 answers on the first network" on n1 ip netns exec far ping -c 1 -W
 check "n2 has the address on the second" has_address n2 lan2 fe80::1
 on n1 ip address add fe80::1/64 dev lan2 nodad
 refute "the gate of n1 is closed there" on n1 ip netns exec far ping -c 2 -W 1 fe80::1%far2
-check "they are deleted" hf n1 --wait=60 --force configure delete first-clone first second-clone second
+check "they are deleted" hf n1 --wait=60 configure delete first second
 
 story "a unit fails"
 on n1 sh -c 'touch /run/broken; systemctl kill shop'

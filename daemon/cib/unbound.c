@@ -1,0 +1,109 @@
+/* unbound.c - see unbound.h. */
+#include "daemon/cib/unbound.h"
+
+#include <arpa/inet.h>
+#include <libxml/hash.h>
+#include <string.h>
+
+#include "daemon/cib/query.h"
+
+#define SEPARATORS " \t\n,"
+
+/* An IPv4 address is mapped into IPv6. */
+static bool read_address(const char *text, size_t length, struct in6_addr *address)
+{
+    HF_CLEANUP(hf_freep)
+    char *copy = hf_asprintf("%s%.*s", memchr(text, ':', length) != NULL ? "" : "::ffff:", (int)length, text);
+
+    return inet_pton(AF_INET6, copy, address) == 1;
+}
+
+static bool read_listener(const char *word, struct in6_addr *address)
+{
+    const char *port = strrchr(word, ':');
+    size_t brackets = *word == '[' ? 2 : 0;
+
+    return port != NULL && (size_t)(port - word) >= brackets &&
+           read_address(word + brackets / 2, (size_t)(port - word) - brackets, address);
+}
+
+bool cib_binds_address(const char *listener, const char *address)
+{
+    struct in6_addr bound, wanted;
+
+    return read_listener(listener, &bound) && read_address(address, strcspn(address, "/"), &wanted) &&
+           IN6_ARE_ADDR_EQUAL(&bound, &wanted);
+}
+
+/* Clients may also arrive by a wildcard, a name, a socket, or another program on the same machine. */
+static bool is_specific(const char *listener)
+{
+    enum { IPV4_AT = 12 };
+    struct in6_addr address;
+
+    if (!read_listener(listener, &address))
+        return false;
+    if (IN6_IS_ADDR_V4MAPPED(&address))
+        return address.s6_addr[IPV4_AT] != 0 && address.s6_addr[IPV4_AT] != IN_LOOPBACKNET;
+    return !IN6_IS_ADDR_UNSPECIFIED(&address) && !IN6_IS_ADDR_LOOPBACK(&address);
+}
+
+static bool may_serve(const char *listener, const xmlNode *vip)
+{
+    HF_CLEANUP(hf_freep) char *list = hf_strdup(cib_parameter(vip, "ip"));
+
+    for (char *rest = list, *word; (word = strsep(&rest, SEPARATORS)) != NULL;)
+        if (cib_binds_address(listener, word))
+            return true;
+    return list == NULL || !is_specific(listener);
+}
+
+bool cib_is_unbound(const xmlNode *vip, const xmlNode *proxy)
+{
+    HF_CLEANUP(hf_freep) char *list = hf_strdup(cib_parameter(proxy, "bind"));
+    bool has_any = false;
+
+    for (char *rest = list, *word; (word = strsep(&rest, SEPARATORS)) != NULL;) {
+        if (*word != '\0' && may_serve(word, vip))
+            return false;
+        has_any = has_any || *word != '\0';
+    }
+    return has_any;
+}
+
+/* --- the pairs --- */
+
+static bool is_own(const xmlNode *primitive, const char *type)
+{
+    return strcmp(hf_xml_get_or(primitive, "provider", ""), "holdfast") == 0 &&
+           strcmp(hf_xml_get_or(primitive, "type", ""), type) == 0;
+}
+
+/* Indexes the primitives of this type by the ids of their clones. */
+static xmlHashTable *index_clones(const xmlNode *cib, const char *type)
+{
+    xmlHashTable *index = xmlHashCreate(0);
+
+    HF_XML_EACH (clone, cib_section(cib, "resources"), "clone")
+        if (is_own(hf_xml_child(clone, "primitive"), type))
+            xmlHashAddEntry(index, (const xmlChar *)hf_xml_get_or(clone, "id", ""),
+                            hf_xml_child(clone, "primitive"));
+    return index;
+}
+
+void cib_each_bound_proxy(const xmlNode *cib, cib_proxy_visitor *visit, void *context)
+{
+    xmlHashTable *vips = index_clones(cib, "VIP"), *proxies = index_clones(cib, "haproxy");
+
+    HF_XML_EACH (colocation, cib_section(cib, "constraints"), "rsc_colocation") {
+        const xmlNode *vip = xmlHashLookup(vips, (const xmlChar *)hf_xml_get_or(colocation, "rsc", ""));
+        const xmlNode *proxy =
+            xmlHashLookup(proxies, (const xmlChar *)hf_xml_get_or(colocation, "with-rsc", ""));
+
+        if (vip != NULL && *hf_xml_get_or(colocation, "score", "") != '-' &&
+            cib_parameter(proxy, "servers") != NULL && cib_parameter(proxy, "bind") != NULL)
+            visit(context, vip, proxy);
+    }
+    xmlHashFree(vips, NULL);
+    xmlHashFree(proxies, NULL);
+}

@@ -1,0 +1,18 @@
+/* unbound.h - finds the VIPs whose HAProxy is configured to listen only on other addresses. */
+#ifndef HF_CIB_UNBOUND_H
+#define HF_CIB_UNBOUND_H
+
+#include <libxml/tree.h>
+#include <stdbool.h>
+
+/* vip and proxy are primitives. */
+typedef void cib_proxy_visitor(void *context, const xmlNode *vip, const xmlNode *proxy);
+
+/* Visits each VIP with the HAProxy that it follows, if that has the parameter `bind'.  cib is any element. */
+void cib_each_bound_proxy(const xmlNode *cib, cib_proxy_visitor *visit, void *context);
+/* Whether `bind' plainly has none of the VIP's addresses. */
+bool cib_is_unbound(const xmlNode *vip, const xmlNode *proxy);
+/* Whether a word of `bind', HOST:PORT, has the address of a word of `ip', ADDRESS[/PREFIX]. */
+bool cib_binds_address(const char *listener, const char *address);
+
+#endif
