@@ -519,6 +519,19 @@ static bool excerpt_suffices(struct session *session, const struct session_edit 
     return false;
 }
 
+/* A change that is invalid anyway is refused for that reason, because --force would not help it. */
+static struct hf_error *predict(struct session *session, const struct safeguards_change *change,
+                                struct hf_buf *effects)
+{
+    HF_CLEANUP(hf_error_freep) struct hf_error *refusal = safeguards_predict(session, change, effects);
+    struct hf_error *invalid = NULL;
+    bool changes;
+
+    if (hf_error_kind(refusal) == HF_REFUSED && !session->interactive)
+        invalid = session_check_change(session, change->before, change->after, &changes);
+    return invalid != NULL ? invalid : HF_STEAL(refusal);
+}
+
 /* Reads, edits and sends once. *again: somebody was faster, and the next try may succeed. */
 static struct hf_error *change_once(struct session *session, const struct session_edit *edit, bool *changed,
                                     bool *again)
@@ -543,9 +556,9 @@ static struct hf_error *change_once(struct session *session, const struct sessio
     if (error == NULL)
         error = safeguards_validate(session, before, after);
     if (error == NULL && !edit->is_internal)
-        error = safeguards_predict(
-            session, &(struct safeguards_change){before, after, is_excerpt, edit->anew || edit->replaces},
-            &effects);
+        error = predict(session,
+                        &(struct safeguards_change){before, after, is_excerpt, edit->anew || edit->replaces},
+                        &effects);
     if (error != NULL)
         return error;
     change = change_text(session, before, after);
