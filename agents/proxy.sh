@@ -421,13 +421,14 @@ load_once() {
 
 # Waits until COMMAND lists a process that is not among OLD-PIDS.
 new_process_within() { # SECONDS COMMAND OLD-PIDS
-    left=$(($1 * 20))
-    while [ $left -gt 0 ]; do
+    read_clock
+    given_up_at=$((clock + $1 * 1000))
+    while [ $clock -lt $given_up_at ]; do
         for process in $($2); do
             case " $3 " in *" $process "*) ;; *) return 0 ;; esac
         done
-        left=$((left - 1))
         sleep 0.05
+        read_clock
     done
     return 1
 }
