@@ -421,7 +421,8 @@ static struct sched_reason missing_spare(struct run *run, struct resource *rsc, 
         return reason;
     reason = can_host(culprit, candidate, false) ? sc_main_reason(run, culprit, candidate->name)
                                                  : sc_own_reason(run, culprit, candidate->name);
-    reason.node = candidate->name;
+    if (reason.kind != SCHED_CAUSE_NODE_ABSENT || reason.node == NULL)
+        reason.node = candidate->name;
     reason.on = culprit != rsc ? culprit->id : NULL;
     if (reason.cause == NULL)
         reason.cause = "its constraints or its agent rule that node out";
