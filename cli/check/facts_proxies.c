@@ -11,8 +11,11 @@
 #include "cli/config/agents.h"
 #include "cli/config/resources.h"
 #include "daemon/cib/query.h"
+#include "daemon/cib/unbound.h"
+#include "lib/file.h"
 #include "lib/ini.h"
 #include "lib/secret.h"
+#include "proto/haproxy/listeners.h"
 
 enum {
     INSPECT_MS = 100 * 1000,
@@ -108,6 +111,43 @@ static void proxy_add_files(struct survey *survey, const struct strings *files, 
         survey_certificate(survey, files->item[i], primitive);
 }
 
+struct coverage {
+    const xmlNode *proxy;
+    struct hf_buf listeners;
+    int served, missed; /* of the VIPs that follow the proxy */
+};
+
+static void coverage_count(void *context, const xmlNode *vip, const xmlNode *proxy)
+{
+    struct coverage *coverage = context;
+
+    if (proxy == coverage->proxy)
+        *(cib_listeners_miss(coverage->listeners.data, vip) ? &coverage->missed : &coverage->served) += 1;
+}
+
+/* Status judges a generated configuration by the parameters. */
+static void proxy_check_listeners(struct survey *survey, const struct strings *files,
+                                  const xmlNode *primitive)
+{
+    const char *config = cib_parameter(primitive, "config");
+    struct coverage coverage = {.proxy = primitive};
+
+    if (!resource_is_own(primitive, "haproxy") || cib_parameter(primitive, "servers") != NULL)
+        return;
+    for (size_t i = 0; i < files->count; i++) {
+        HF_CLEANUP(hf_buf_free) struct hf_buf text = {0};
+
+        hf_read_file(files->item[i], OUTPUT_LIMIT, &text);
+        haproxy_listeners_add(&coverage.listeners, hf_buf_text(&text));
+    }
+    cib_each_followed_proxy(primitive, coverage_count, &coverage);
+    if (coverage.missed > 0 && coverage.served == 0)
+        SURVEY_FACT(survey, FACT_PROXY_REFUSED, config != NULL ? config : "/etc/haproxy/haproxy.cfg",
+                    "no bind line has the address of its VIP", hf_xml_get_or(primitive, "id", ""), "useless",
+                    "unbound");
+    hf_buf_free(&coverage.listeners);
+}
+
 static void proxy_add_facts(struct survey *survey, const xmlNode *primitive, const struct facts *found)
 {
     const char *id = hf_xml_get_or(primitive, "id", "");
@@ -134,6 +174,7 @@ static void proxy_add_facts(struct survey *survey, const xmlNode *primitive, con
         if (!unmounted)
             SURVEY_FACT(survey, FACT_PROXY_REFUSED, refusal->field[0], reason, id, refusal->field[3]);
     }
+    proxy_check_listeners(survey, &files, primitive);
     proxy_add_files(survey, &files, primitive);
     if (!shared)
         SURVEY_FACT(survey, FACT_FILES_LISTED, id);

@@ -7,6 +7,7 @@
 
 #include "cli/files/edits.h"
 #include "cli/files/output.h"
+#include "cli/files/slips.h"
 #include "cli/files/sources.h"
 #include "cli/shell/command.h"
 #include "lib/xml.h"
@@ -159,6 +160,7 @@ static struct hf_error *read_and_push(struct request *request, bool remember_sou
 
         if (error != NULL)
             return error;
+        slips_warn(selected->path, manifest_find(&request->push.before, selected->path, 0), &bytes);
     }
     return request_finish(request);
 }

@@ -222,8 +222,10 @@ static struct hf_error *eject(struct session *session, struct ejection *ejection
         hf_write_string(session->writer, "resource", NULL, ejection->id);
         hf_write_string(session->writer, "file", NULL, ejection->file);
     }
-    return result_replace(session, error, "Wrote %s on every online node. %s now uses that file.",
-                          ejection->file, ejection->id);
+    return result_replace(session, error,
+                          "Wrote %s on every online node. %s now uses that file.\n"
+                          "To keep it the same on all nodes, run 'holdfast file add %s'.",
+                          ejection->file, ejection->id, ejection->file);
 }
 
 struct hf_error *run_eject(struct session *session, int argc, char **argv)

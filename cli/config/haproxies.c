@@ -426,5 +426,5 @@ void haproxies_follow_vip(struct crm_edit *edit, const char *vip, const char *ad
     struct renumbering change = {edit, vip, cib_parameter(crm_edit_find(edit, vip), "ip"), addresses};
 
     if (change.before != NULL)
-        cib_each_bound_proxy(edit->configuration, rebind, &change);
+        cib_each_followed_proxy(edit->configuration, rebind, &change);
 }

@@ -420,7 +420,7 @@ void review_warn(const xmlNode *before, const xmlNode *after)
     fputs(hf_buf_text(&warnings), stderr);
     hf_error_free(changed_each_primitive(before, after, warn, NULL));
     warn_colocations(before, after);
-    cib_each_bound_proxy(after, warn_unbound, NULL);
+    cib_each_followed_proxy(after, warn_unbound, NULL);
     gated_each_warning(before, after, print_warning, NULL);
     shared_units_each_warning(before, after, print_warning, NULL);
     idle_vips_each_warning(before, after, print_warning, NULL);

@@ -58,9 +58,9 @@ static bool may_serve(const char *listener, const xmlNode *vip)
     return list == NULL || !is_specific(listener);
 }
 
-bool cib_is_unbound(const xmlNode *vip, const xmlNode *proxy)
+bool cib_listeners_miss(const char *listeners, const xmlNode *vip)
 {
-    HF_CLEANUP(hf_freep) char *list = hf_strdup(cib_parameter(proxy, "bind"));
+    HF_CLEANUP(hf_freep) char *list = hf_strdup(listeners);
     bool has_any = false;
 
     for (char *rest = list, *word; (word = strsep(&rest, SEPARATORS)) != NULL;) {
@@ -69,6 +69,11 @@ bool cib_is_unbound(const xmlNode *vip, const xmlNode *proxy)
         has_any = has_any || *word != '\0';
     }
     return has_any;
+}
+
+bool cib_is_unbound(const xmlNode *vip, const xmlNode *proxy)
+{
+    return cib_parameter(proxy, "servers") != NULL && cib_listeners_miss(cib_parameter(proxy, "bind"), vip);
 }
 
 /* --- the pairs --- */
@@ -91,7 +96,7 @@ static xmlHashTable *index_clones(const xmlNode *cib, const char *type)
     return index;
 }
 
-void cib_each_bound_proxy(const xmlNode *cib, cib_proxy_visitor *visit, void *context)
+void cib_each_followed_proxy(const xmlNode *cib, cib_proxy_visitor *visit, void *context)
 {
     xmlHashTable *vips = index_clones(cib, "VIP"), *proxies = index_clones(cib, "haproxy");
 
@@ -100,8 +105,7 @@ void cib_each_bound_proxy(const xmlNode *cib, cib_proxy_visitor *visit, void *co
         const xmlNode *proxy =
             xmlHashLookup(proxies, (const xmlChar *)hf_xml_get_or(colocation, "with-rsc", ""));
 
-        if (vip != NULL && *hf_xml_get_or(colocation, "score", "") != '-' &&
-            cib_parameter(proxy, "servers") != NULL && cib_parameter(proxy, "bind") != NULL)
+        if (vip != NULL && proxy != NULL && *hf_xml_get_or(colocation, "score", "") != '-')
             visit(context, vip, proxy);
     }
     xmlHashFree(vips, NULL);

@@ -8,9 +8,11 @@
 /* vip and proxy are primitives. */
 typedef void cib_proxy_visitor(void *context, const xmlNode *vip, const xmlNode *proxy);
 
-/* Visits each VIP with the HAProxy that it follows, if that has the parameter `bind'.  cib is any element. */
-void cib_each_bound_proxy(const xmlNode *cib, cib_proxy_visitor *visit, void *context);
-/* Whether `bind' plainly has none of the VIP's addresses. */
+/* Visits each VIP with the HAProxy that it follows.  cib is any element. */
+void cib_each_followed_proxy(const xmlNode *cib, cib_proxy_visitor *visit, void *context);
+/* Whether a list of HOST:PORT, which may be NULL, plainly has none of the VIP's addresses. */
+bool cib_listeners_miss(const char *listeners, const xmlNode *vip);
+/* The same for the parameter `bind' of a proxy whose configuration is generated. */
 bool cib_is_unbound(const xmlNode *vip, const xmlNode *proxy);
 /* Whether a word of `bind', HOST:PORT, has the address of a word of `ip', ADDRESS[/PREFIX]. */
 bool cib_binds_address(const char *listener, const char *address);

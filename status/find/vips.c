@@ -154,5 +154,5 @@ void find_vip_problems(const struct status_report *report, struct findings *find
             findings_add(findings, FINDING_VIP_ANYCAST, SEVERITY_INFO, vip->id, NULL,
                          "%s is an anycast address, so it has no single owner", vip->name);
     }
-    cib_each_bound_proxy(report->root, find_unbound, &(struct search){report, findings});
+    cib_each_followed_proxy(report->root, find_unbound, &(struct search){report, findings});
 }

@@ -1,0 +1,59 @@
+/* slips.c - see slips.h. */
+#include "cli/files/slips.h"
+
+#include <string.h>
+
+#include "cli/files/store.h"
+#include "lib/print.h"
+#include "lib/process/program.h"
+#include "proto/haproxy/listeners.h"
+
+enum { OPENSSL_MS = 5000, OPENSSL_BYTES = 4096 };
+
+/* The command does not link OpenSSL.  Without the program, only the health report notices. */
+static bool has_expired(const char *contents)
+{
+    const char *certificate = strstr(contents, "-----BEGIN CERTIFICATE-----");
+    HF_CLEANUP(hf_freep) char *program = certificate != NULL ? program_find("openssl") : NULL;
+    char *argv[] = {program, (char *)"x509", (char *)"-noout", (char *)"-checkend", (char *)"0", NULL};
+    HF_CLEANUP(program_result_free) struct program_result result = {0};
+    HF_CLEANUP(hf_error_freep) struct hf_error *error = NULL;
+
+    if (program == NULL)
+        return false;
+    error = program_run(&(struct hf_child_spec){.path = program, .argv = argv, .input = certificate},
+                        OPENSSL_MS, OPENSSL_BYTES, &result);
+    return error == NULL && result.code == 1 &&
+           result.output.length > 0; /* an unreadable one prints nothing */
+}
+
+static void warn_of_lost_listeners(const char *path, const char *before, const char *after)
+{
+    HF_CLEANUP(hf_buf_free) struct hf_buf old = {0}, new = {0};
+
+    haproxy_listeners_add(&old, before);
+    hf_buf_putc(&new, ' ');
+    haproxy_listeners_add(&new, after);
+    for (char *rest = old.data, *word; (word = strsep(&rest, " ")) != NULL;) {
+        HF_CLEANUP(hf_freep) char *padded = hf_asprintf(" %s ", word);
+
+        if (*word != '\0' && strstr(new.data, padded) == NULL)
+            hf_print_message(
+                "holdfast: warning: %s no longer has 'bind %s'\n"
+                "hint: if clients still use that, run 'holdfast file restore %s --to previous'\n",
+                path, word, path);
+    }
+}
+
+void slips_warn(const char *path, const struct file_entry *old, const struct hf_buf *contents)
+{
+    HF_CLEANUP(hf_buf_free) struct hf_buf before = {0};
+
+    if (old != NULL)
+        hf_error_free(store_get(FILES_STORE, old->digest, &before));
+    if (contents->length == 0 || strcmp(hf_buf_text(&before), hf_buf_text(contents)) == 0)
+        return;
+    if (has_expired(hf_buf_text(contents)))
+        hf_print_message("holdfast: warning: the certificate in %s has expired\n", path);
+    warn_of_lost_listeners(path, hf_buf_text(&before), hf_buf_text(contents));
+}
