@@ -804,14 +804,27 @@ static void add_id(char ***ids, size_t *total, const char *id)
     (*ids)[(*total)++] = hf_strdup(id);
 }
 
-/* Adds a VIP's clone, and the constraints that only say where the VIP runs. */
-static void add_vip_objects(const struct crm_edit *edit, const xmlNode *vip, char ***ids, size_t *total)
+static bool is_always_cloned(const xmlNode *primitive)
 {
-    const char *clone = hf_xml_get_or(vip->parent, "id", "");
+    return resource_is_own(primitive, "VIP") || resource_is_own(primitive, "haproxy") ||
+           resource_is_own(primitive, "IPVS");
+}
 
-    HF_XML_EACH_ANY (constraint, hf_xml_child(edit->configuration, "constraints"))
-        if (strcmp(hf_xml_get_or(constraint, "rsc", ""), clone) == 0)
+/* Adds a primitive's clone, the constraints that only say where it runs, and a VIP's preference for it. */
+static void add_clone_objects(const struct crm_edit *edit, const xmlNode *primitive, char ***ids,
+                              size_t *total)
+{
+    const char *clone = hf_xml_get_or(primitive->parent, "id", "");
+
+    HF_XML_EACH_ANY (constraint, hf_xml_child(edit->configuration, "constraints")) {
+        const char *dependent = hf_xml_get_or(constraint, "rsc", "");
+
+        if (strcmp(dependent, clone) == 0 ||
+            (strcmp(hf_xml_get_or(constraint, "with-rsc", ""), clone) == 0 &&
+             !resource_is_own(primitive, "VIP") &&
+             resource_is_own(hf_xml_child(crm_edit_find(edit, dependent), "primitive"), "VIP")))
             add_id(ids, total, hf_xml_get_or(constraint, "id", ""));
+    }
     add_id(ids, total, clone);
 }
 
@@ -833,8 +846,8 @@ static struct hf_error *delete_named(struct crm_edit *edit, char *const *names, 
             continue;
         if (hf_xml_is(element, "primitive"))
             unit_service_objects(edit, names[i], &ids, &total);
-        if (resource_is_own(element, "VIP") && hf_xml_is(element->parent, "clone"))
-            add_vip_objects(edit, element, &ids, &total);
+        if (is_always_cloned(element) && hf_xml_is(element->parent, "clone"))
+            add_clone_objects(edit, element, &ids, &total);
         add_id(&ids, &total, names[i]);
     }
     error = crm_edit_delete(edit, ids, total);

@@ -245,6 +245,36 @@ static struct hf_error *targets_find(struct targets *targets, const char *word, 
     return server_missing(word);
 }
 
+/* Returns the weight in HAProxy's configuration, or 0 if it is unknown. */
+static long configured_weight(const xmlNode *proxy, const char *server)
+{
+    HF_CLEANUP(hf_freep) char *answer = NULL, *others = list_edited(list_of(proxy, "weights"), server, NULL);
+    char *column[COLUMNS];
+
+    if (proxy_is_generated(proxy))
+        return 1;
+    if (strcmp(others, list_of(proxy, "weights")) == 0)
+        answer = servers_ask(proxy);
+    for (char *rest = answer, *line; (line = strsep(&rest, "\n")) != NULL;)
+        if (server_read(line, column) && strcmp(column[0], server) == 0)
+            return strtol(column[2], NULL, 10);
+    return 0;
+}
+
+/* HAProxy rounds down, and its default weight is 1. */
+static struct hf_error *check_percentage(const xmlNode *proxy, const char *server, const char *text)
+{
+    long percent = strchr(text, '%') != NULL ? strtol(text, NULL, 10) : 0;
+    long weight = percent > 0 && percent < 100 ? configured_weight(proxy, server) : 0;
+
+    if (weight == 0 || weight * percent >= 100)
+        return NULL;
+    return hf_error_new(HF_REFUSED,
+                        "%s of the weight %ld is 0, so %s would get no clients\n"
+                        "hint: raise the weights of the other servers instead",
+                        text, weight, server);
+}
+
 /* COMMAND SERVER [WEIGHT] [RESOURCE] */
 static struct hf_error *run_order(struct session *session, int argc, char **argv)
 {
@@ -263,6 +293,9 @@ static struct hf_error *run_order(struct session *session, int argc, char **argv
         error = proxies_named(cib, id, targets.proxy, &targets.count);
     if (error == NULL)
         error = targets_find(&targets, argv[1], id != NULL, session->force);
+    for (size_t i = 0; weight && !session->force && i < targets.count && error == NULL; i++)
+        if (targets.server[i] != NULL)
+            error = check_percentage(targets.proxy[i], targets.server[i], argv[2]);
     if (error != NULL)
         return error;
     session->result.attempted = !session_is_collecting(session);

@@ -49,7 +49,7 @@ static struct hf_error *check_mode(const char *name, const char *value)
 static struct hf_error *check_endpoint(const char *word, bool is_listener)
 {
     const char *port = strrchr(word, ':');
-    bool is_wildcard = is_listener && port != NULL && port - word == (long)strspn(word, "*:");
+    bool is_wildcard = is_listener && port != NULL && port - word <= (long)strspn(word, "*:");
     HF_CLEANUP(hf_freep) char *text = is_wildcard ? hf_asprintf("0.0.0.0%s", port) : hf_strdup(word);
     struct endpoint at;
     struct hf_error *error;

@@ -142,7 +142,9 @@ static const char *vip_remedy(struct run *run, const struct resource *rsc, const
 
     switch (phrase.code) {
     case PHRASE_NO_INTERFACE:
-        return hf_arena_printf(run->arena, "holdfast resource param %s set nic VALUE", rsc->xml_id);
+        return hf_arena_printf(run->arena,
+                               "holdfast resource param %s set nic VALUE # unless the address is mistyped",
+                               rsc->xml_id);
     case PHRASE_ADDRESS_IN_USE:
         return hf_arena_printf(run->arena, "holdfast resource param %s set ip VALUE", rsc->xml_id);
     case PHRASE_NO_SOURCE:

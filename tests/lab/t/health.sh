@@ -76,7 +76,7 @@ check "one is drained" hf n1 haproxy drain servers/10.77.0.22:80
 within 60 "that is no fault" reported healthy "info backend-drained"
 
 story "a generated configuration that HAProxy refuses"
-check "--wait fails" says "refuses" hf n1 --wait=120 resource param haproxy set bind '*:99999'
+check "--wait fails" says "refuses" hf n1 --force --wait=120 resource param haproxy set bind '*:99999'
 within 60 "both nodes are named" reported "degraded proxy-config-refused haproxy n1" "degraded proxy-config-refused haproxy n2"
 check "it is corrected" hf n1 --wait=120 resource param haproxy set bind '*:80'
 within 60 "the cluster is healthy again" healthy

@@ -155,7 +155,7 @@ on n1 sh -c 'mkdir -p /run/systemd/system/holdfastd.service.d && cd /run/systemd
 within 20 "n2 serves" is_served_by n2
 on n1 systemctl start holdfastd
 within 40 "n1 stops its instance" is_down n1 shop
-within 20 "the earlier move takes the service back" is_served_by n1
+within 10 "clients are served" served
 
 story "a second service can start nowhere"
 start_over

@@ -81,7 +81,17 @@ check "the verdict is down" exits 2 hf n1 status --nagios
 check "it is corrected" hf n1 --wait=60 resource param haproxy set bind 10.77.0.110:80
 check "the VIP gets another address" hf n1 --wait=60 resource param front set ip 10.77.0.111
 within 20 "the proxy follows" eval "on client socat -T1 -u TCP:10.77.0.111:80,connect-timeout=1 - | grep client"
-check "they are deleted" hf n1 --wait=60 configure delete front haproxy-clone haproxy
+check "a wildcard is accepted" hf n1 --dry-run resource param haproxy set bind '*:80'
+check "half of the weight 1 is refused" says 'would get no clients' hf n1 haproxy weight 10.77.0.250:8001 50%
+check "it gets a file" prints 'holdfast file add' hf n1 --wait=60 haproxy eject haproxy --to /etc/haproxy/shop.cfg
+check "which is managed" hf n1 file add /etc/haproxy/shop.cfg
+on n1 sed -i s/10.77.0.111/10.77.0.11/ /etc/haproxy/shop.cfg
+check "a mistyped bind line draws a warning" prints "no longer has 'bind 10.77.0.111:80'" hf n1 file push
+within 20 "the verdict is down" prints 'DOWN .*no bind line has the address' hf n1 cluster health
+on n1 sh -c 'cd /root && openssl req -new -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=www -keyout key 2>/dev/null |
+    openssl x509 -req -key key -days -1 -out /etc/old.pem 2>/dev/null'
+check "so does an expired certificate" prints 'has expired' hf n1 file add /etc/old.pem
+check "they are deleted" hf n1 --wait=60 configure delete haproxy front
 
 story "files that were edited on the other node"
 on n1 sh -c 'echo old >/etc/key.pem; echo old >/etc/app.conf'

@@ -25,7 +25,7 @@ check "it is moved to n1" hf n1 --wait=60 resource move vip n1
 story "the owner's server hangs"
 signal_dns n1 STOP
 within 6 "n2 has the VIP" has_vip n2
-within 20 "status names the check" status_has 'check-1'
+within 20 "status names the check" status_has "the check '.*', which is tracked"
 
 story "the check flaps on the owner, and the backup is worse"
 flap n2 &

@@ -133,7 +133,7 @@ within 30 "all is well" healthy
 owner=$(vip_owner) next=$(other "$owner")
 on "$owner" rm /root/up
 within 15 "it fails: the guards move the VIP" owns_vip "$next"
-within 10 "status says why" sh -c 'lab exec n1 holdfast status | grep "script-1, which is tracked, is down"'
+within 10 "status says why" sh -c 'lab exec n1 holdfast status | grep "the command .*, which is tracked, is down"'
 up "$owner"
 within 30 "it is well again" healthy
 on "$next" rm /root/up

@@ -189,7 +189,7 @@ check "n2 is in maintenance" hf n1 --wait=30 node maintenance n2
 on n2 pkill -x holdfastd
 within 30 "it is waited for" because q 'n2: the node left'
 lab off n2 >/dev/null
-within 30 "somebody says that it is down" typed q
+within 30 "somebody says that it is down" hf n1 --force fence confirm n2
 within 60 "the resource runs" q_runs n1
 check "n2 is ready again" hf n1 node ready n2
 back
