@@ -155,6 +155,14 @@ void abandoned_amend(const struct node *node, struct operation_result *result)
     operation_set(&result->reason, "the service gate is closed, and the node repeats the stop");
 }
 
+/* Such a result must not wait for the runner's history, because the runner may be what hangs. */
+bool abandoned_is_recording(const struct node *node, const char *resource)
+{
+    const struct abandoned *entry = *abandoned_find(node, resource);
+
+    return entry != NULL && entry->is_recording && executor_is_known(node);
+}
+
 void abandoned_tick(struct node *node)
 {
     if (abandoned_next_look(node) <= node->now) {

@@ -524,6 +524,7 @@ void abandoned_note_action(struct node *node, const struct operation *action);
 void abandoned_note_result(struct node *node, const struct operation_result *result);
 /* Turns the stop of an abandoned instance into a success. */
 void abandoned_amend(const struct node *node, struct operation_result *result);
+bool abandoned_is_recording(const struct node *node, const char *resource);
 void abandoned_free(struct node *node);
 
 /* --- observations.c --- */

@@ -112,6 +112,17 @@ within 10 "n2 serves" is_served_by n2
 on n1 pkill -CONT -x holdfast-runner
 within 40 "the report ends" status_lacks 'could not be stopped yet'
 
+story "it dies while the node waits for the hung runner's history"
+start_over
+on n1 pkill -STOP -x holdfast-runner
+check "a probe is ordered" hf n1 configure primitive spare ocf:heartbeat:Dummy meta target-role=Stopped
+sleep 6
+on n1 pkill -KILL -x socat
+within 15 "n2 serves" is_served_by n2
+on n1 pkill -CONT -x holdfast-runner
+within 40 "the report ends" status_lacks 'could not be stopped yet'
+check "the probed resource is deleted" hf n1 --wait=30 configure delete spare
+
 story "it fails its check everywhere, and the first node recovers"
 start_over
 for node in n1 n2; do on $node touch /run/sick; done
