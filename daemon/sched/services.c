@@ -423,6 +423,8 @@ static struct sched_reason missing_spare(struct run *run, struct resource *rsc, 
                                                  : sc_own_reason(run, culprit, candidate->name);
     if (reason.kind != SCHED_CAUSE_NODE_ABSENT || reason.node == NULL)
         reason.node = candidate->name;
+    if (reason.kind == SCHED_CAUSE_NODE_MAINTENANCE && reason.root_node != NULL)
+        reason.node = NULL; /* the cause names the node, which can be the current one */
     reason.on = culprit != rsc ? culprit->id : NULL;
     if (reason.cause == NULL)
         reason.cause = "its constraints or its agent rule that node out";
