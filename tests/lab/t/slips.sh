@@ -105,15 +105,16 @@ check "unless the file is named" prints '/var/lib/holdfast/files/replaced' hf n2
 
 story "the same link-local address on two networks"
 for node in n1 n2; do
+    on $node ip netns add far
     for i in 1 2; do
-        on $node sh -c "ip link add lan$i up type veth peer name far$i && ip link set far$i up && ip address add fd7$i::${node#n}/64 dev lan$i nodad"
+        on $node sh -c "ip link add lan$i up type veth peer name far$i netns far && ip -n far link set far$i up &&
+            ip address add fd7$i::${node#n}/64 dev lan$i nodad"
     done
 done
 check "the first" hf n1 --wait=60 configure vip fe80::1/64 nic=lan1 id=first
 check "the second" hf n1 --wait=60 configure vip fe80::1/64 nic=lan2 id=second
 check "a third is refused" says 'already belongs to resource second' hf n1 configure vip fe80::1/64 nic=lan2 id=third
 check "they go to different nodes" eval 'hf n1 --wait=60 resource move first n1 && hf n1 --wait=60 resource move second n2'
-on n1 sh -c 'ip netns add far && for i in 1 2; do ip link set far$i netns far && ip -n far link set far$i up; done'
 within 10 "n1 answers on the first network" on n1 ip netns exec far ping -c 1 -W 1 fe80::1%far1
 check "n2 has the address on the second" has_address n2 lan2 fe80::1
 on n1 ip address add fe80::1/64 dev lan2 nodad
