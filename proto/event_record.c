@@ -66,6 +66,7 @@ bool event_record_decode(char *line, struct event_record *record)
 void event_record_describe_move(struct hf_buf *out, const struct event_record *record)
 {
     int64_t tenths = record->ms / 100 + (record->ms % 100 > 0); /* rounded up, to remain an upper bound */
+    int64_t hundredths = record->ms / 10 + (record->ms % 10 > 0);
 
     if (!is_set(record->from)) {
         hf_buf_printf(out, "became active on %s", record->node);
@@ -76,7 +77,7 @@ void event_record_describe_move(struct hf_buf *out, const struct event_record *r
         hf_buf_printf(out, " (%s%s", record->reason, tenths > 0 ? "; " : ")");
     if (tenths > 0 && record->ms < 990) /* a tenth would be too coarse */
         hf_buf_printf(out, "%soutage at most %g s)", is_set(record->reason) ? "" : " (",
-                      (double)((record->ms + 9) / 10) / 100);
+                      (double)hundredths / 100);
     else if (tenths > 0)
         hf_buf_printf(out, "%soutage at most %" PRId64 ".%d s)", is_set(record->reason) ? "" : " (",
                       tenths / 10, (int)(tenths % 10));

@@ -80,7 +80,7 @@ static const xmlNode *past_find(const struct past *past, const struct short_form
     }
     id = addresses_owner(past->addresses, form->words[0], addresses_interface_in(form->count, form->words));
     vip = id != NULL ? crm_edit_find(&past->edit, id) : NULL;
-    if (!resource_is_own(vip, "VIP"))
+    if (vip == NULL || !resource_is_own(vip, "VIP"))
         return NULL;
     return series == SERIES_VIP
                ? vip

@@ -210,9 +210,12 @@ static void index_add_below(xmlHashTable *index, const xmlNode *element)
         HF_CLEANUP(hf_error_freep) struct hf_error *error = NULL;
         struct service_key key;
 
-        if (!balancer_is(child))
+        if (!balancer_is(child)) {
             index_add_below(index, child);
-        else if ((error = service_key_parse(balancer_parameter(child, "service"), &key)) == NULL)
+            continue;
+        }
+        error = service_key_parse(balancer_parameter(child, "service"), &key);
+        if (error == NULL)
             index_add(index, &key, hf_xml_get_or(child, "id", ""));
     }
 }
