@@ -62,7 +62,7 @@ XML
     typed=$(sed -n 's/^ *hint: //p' <<<"$said")
     grep -qE -- "^($remedy)$" <<<"$typed" || { fail "the remedy is not '$remedy'"; return; }
     case $typed in
-    '' | *' resource cleanup '* | *' site ticket '* | *' fence confirm '* | *' VALUE' | ssh*) ;; # these need a real cluster
+    '' | *' resource cleanup '* | *' site ticket '* | *' fence confirm '* | *' VALUE'* | ssh*) ;; # these need a real cluster
     *)
         (eval "$typed") >out 2>&1 || { fail "the remedy is refused: $(cat out)"; return; }
         settle || { fail "it cannot be simulated: $(tail -3 simulated)"; return; }
@@ -326,7 +326,7 @@ CRM
 
 # REASON: sets the exit reason of the failed operations
 said() { printf '/rc-code="1"/s|exit-reason="[^"]*"|exit-reason="%s"|' "$1"; }
-EDIT=$(said 'socat is missing; hint: install socat') trouble "the agent has a hint" a 'start failed: socat is missing \(' \
+EDIT=$(said 'socat is missing; hint: install socat') trouble "the agent has a hint" a 'start failed: socat is missing; it is retried' \
     "install socat, then run 'holdfast resource cleanup a'" -F a_start_0@n1=1 -F a_start_0@n2=1 <<<"primitive a Dummy"
 blamed() { # NAME PARAMETER=VALUE WHAT-THE-AGENT-SAYS
     EDIT=$(said "$3") trouble "$1" a "$3" "holdfast resource param a set ${2%%=*} VALUE" -F a_start_0@n1=1 -F a_start_0@n2=1 \
@@ -374,7 +374,7 @@ EDIT=$late trouble "the start of a VIP times out" vip-clone 'start failed: the o
     "make sure that holdfast-guard runs on n[12], then run 'holdfast resource cleanup vip-clone'" \
     -F vip_start_0@n1=1 -F vip_start_0@n2=1 < <(address)
 EDIT=$(unfit 'there is no network interface eth1') trouble "the interface of an address is missing" vip-clone \
-    'no network interface eth1' 'holdfast resource param vip set nic VALUE' < <(address)
+    'no network interface eth1' 'holdfast resource param vip set nic VALUE # unless the address is mistyped' < <(address)
 EDIT=$(unfit 'eth1 is down') trouble "the link of an address is down" vip-clone 'eth1 is down' 'ssh root@n1 ip link set eth1 up' < <(address)
 EDIT=$(unfit 'eth1 has no IPv4 address of its own to send adverts from') trouble "its interface has no address" vip-clone \
     'eth1 has no IPv4 address' 'ssh root@n1 ip address add VALUE dev eth1' < <(address)
