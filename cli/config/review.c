@@ -238,11 +238,35 @@ static const xmlNode *find_hasty_operation(const xmlNode *primitive)
     return NULL;
 }
 
+/* Whether TLS was switched on or off for a proxy that still has the usual port of the other protocol. */
+static bool has_outdated_port(const xmlNode *old, const xmlNode *proxy, bool is_tls)
+{
+    HF_CLEANUP(hf_freep) char *listeners = NULL;
+
+    if (old == NULL || !resource_is_own(proxy, "haproxy") || cib_parameter(proxy, "servers") == NULL ||
+        is_tls == (cib_parameter(old, "certificate") != NULL))
+        return false;
+    listeners = hf_strdup(cib_parameter(proxy, "bind"));
+    for (char *rest = listeners, *word; (word = strsep(&rest, " \t\n,")) != NULL;) {
+        const char *port = strrchr(word, ':');
+
+        if (port != NULL && strcmp(port, is_tls ? ":80" : ":443") == 0)
+            return true;
+    }
+    return false;
+}
+
 static struct hf_error *warn(void *context, const xmlNode *old, const xmlNode *primitive)
 {
     const char *id = hf_xml_get_or(primitive, "id", "");
     const xmlNode *hasty = find_hasty_operation(primitive);
+    bool is_tls = cib_parameter(primitive, "certificate") != NULL;
 
+    if (has_outdated_port(old, primitive, is_tls))
+        fprintf(stderr,
+                "holdfast: warning: %s now expects %s, so its present clients will fail\n"
+                "hint: change the port with 'holdfast resource param %s set bind ADDRESS:%d'\n",
+                id, is_tls ? "TLS on port 80" : "no TLS on port 443", id, is_tls ? 443 : 80);
     if (hasty != NULL && find_hasty_operation(old) == NULL)
         fprintf(stderr, "holdfast: warning: the %s of %s is likely to fail, because its timeout is only %s\n",
                 hf_xml_get_or(hasty, "name", ""), id, hf_xml_get(hasty, "timeout"));

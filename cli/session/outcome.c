@@ -24,6 +24,7 @@ enum {
     TOLD = 3, /* how many failed resources are named */
     LOOK_MS = 250,
     NOTICED_MS = 3000,
+    RECHECKED_MS = 6000, /* how long a guard may take to report on a VIP's new parameters */
     VERIFIED_MS = 15000, /* how long a database's nodes may take to compare their data */
 };
 
@@ -306,14 +307,32 @@ static bool expects_primary(const struct view *before, struct view *now, const c
     return find_unpromoted_database(before, now) != NULL;
 }
 
-static struct hf_error *await_primaries(struct session *session, const struct view *before, const char *named,
-                                        xmlDoc **cib, struct view *now)
+/* The fault of a VIP that has just been changed may still describe its old parameters. */
+static bool expects_guard(const struct view *before, const struct view *now)
 {
-    int64_t deadline = hf_monotonic_ms() + (session->wait_ms < VERIFIED_MS ? session->wait_ms : VERIFIED_MS);
+    for (int i = 0; i < now->count; i++)
+        if (now->troubles[i].reason.kind == SCHED_CAUSE_VIP_FAULT &&
+            same_before(before, &now->troubles[i]) != NULL &&
+            is_changed(before, now, now->troubles[i].resource))
+            return true;
+    return false;
+}
+
+static bool may_improve(const struct view *before, struct view *now, const char *named, int64_t waited_ms)
+{
+    return (waited_ms < VERIFIED_MS && expects_primary(before, now, named)) ||
+           (waited_ms < RECHECKED_MS && expects_guard(before, now));
+}
+
+static struct hf_error *await_reports(struct session *session, const struct view *before, const char *named,
+                                      xmlDoc **cib, struct view *now)
+{
+    const int64_t start = hf_monotonic_ms();
     const struct request request = now->request;
     struct hf_error *error = NULL;
 
-    while (error == NULL && expects_primary(before, now, named) && hf_monotonic_ms() < deadline) {
+    while (error == NULL && hf_monotonic_ms() - start < session->wait_ms &&
+           may_improve(before, now, named, hf_monotonic_ms() - start)) {
         view_clear(now);
         xmlFreeDoc(HF_STEAL(*cib));
         hf_sleep_ms(LOOK_MS);
@@ -459,7 +478,7 @@ static struct hf_error *check(struct session *session, const xmlDoc *before, con
         error = look(before, &then);
     now.request = request;
     if (error == NULL)
-        error = await_primaries(session, &then, named, &cib, &now);
+        error = await_reports(session, &then, named, &cib, &now);
     for (int i = 0; i < now.count; i++)
         if (counts(&then, &now, &now.troubles[i], named) && ++bad <= TOLD)
             tell(&now, &now.troubles[i], &text);

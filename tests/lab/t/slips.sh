@@ -73,6 +73,11 @@ check "it keeps its address" has_vip n1
 check "the value is corrected" hf n1 --wait=60 resource param vip set ip "$vip"
 within 40 "the finding clears by itself" is_well
 
+story "a VIP gets the address of another machine"
+check "that is reported" says 'in use by another machine' hf n1 --wait=60 configure vip 10.77.0.250/24 id=typo
+check "the correction succeeds" hf n1 --wait=60 resource param typo set ip 10.77.0.112
+check "the VIP is deleted" hf n1 --wait=60 configure delete typo
+
 story "a proxy and its VIP get different addresses"
 on client sh -c 'setsid socat TCP-LISTEN:8001,fork,reuseaddr EXEC:hostname >/dev/null 2>&1 &'
 check "they are configured" hf n1 --wait=60 configure haproxy 10.77.0.110/24 to 10.77.0.250:8001 mode=tcp id=front
@@ -82,6 +87,7 @@ check "it is corrected" hf n1 --wait=60 resource param haproxy set bind 10.77.0.
 check "the VIP gets another address" hf n1 --wait=60 resource param front set ip 10.77.0.111
 within 20 "the proxy follows" eval "on client socat -T1 -u TCP:10.77.0.111:80,connect-timeout=1 - | grep client"
 check "a wildcard is accepted" hf n1 --dry-run resource param haproxy set bind '*:80'
+check "TLS on port 80 draws a warning" prints 'expects TLS on port 80' hf n1 --dry-run resource param haproxy set certificate /etc/www.pem
 check "half of the weight 1 is refused" says 'would get no clients' hf n1 haproxy weight 10.77.0.250:8001 50%
 check "it gets a file" prints 'holdfast file add' hf n1 --wait=60 haproxy eject haproxy --to /etc/haproxy/shop.cfg
 check "which is managed" hf n1 file add /etc/haproxy/shop.cfg
