@@ -59,7 +59,8 @@ static void a_recovery_is_reported_after_all_nodes_were_off(struct report *repor
     cluster_power_off(cluster, 0);
     cluster_power_off(cluster, 1);
     cluster_elapse(cluster, REPORTED_MS);
-    expect(report, cluster_alerts(cluster, "] DOWN: no quorum") == 1, "the last node reports the outage");
+    expect(report, cluster_alerts(cluster, "] DOWN: there is no quorum") == 1,
+           "the last node reports the outage");
     cluster_power_off(cluster, 2);
     for (unsigned node = 0; node < 3; node++) {
         cluster_power_on(cluster, node);

@@ -303,7 +303,7 @@ static bool verdicts_alert_says(const char *alert, const char *text)
 /* A node that is cut off has said so once, and cannot know when the other nodes stop serving. */
 static bool verdicts_last_said_down(const struct cluster *cluster, const char *name)
 {
-    return verdicts_alert_says(verdicts_last_alert(cluster, name), "DOWN: no quorum");
+    return verdicts_alert_says(verdicts_last_alert(cluster, name), "DOWN: there is no quorum");
 }
 
 /* A partition may report an outage that an unreachable node still averts.  It has nothing to add when that

@@ -144,5 +144,5 @@ within 30 "and is in the timeline" prints 'cluster lab is DEGRADED: .*arbiter' h
 lab off "$other" >/dev/null
 within 60 "the last node mails the outage" mailed day "^Subject: \[lab\] DOWN: there is no quorum, and $vip is not served"
 within 30 "and posts it" posted 'last | .verdict == "down" and any(.findings[]; .code == "no-quorum" and .remedy != null)'
-within 30 "the timeline has the verdict" prints 'cluster lab is DOWN: no quorum' hf "$owner" history story
+within 30 "the timeline has the verdict" prints 'cluster lab is DOWN: .*no quorum' hf "$owner" history story
 finish
