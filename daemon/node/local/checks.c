@@ -17,7 +17,8 @@
 enum {
     PATIENCE_MS = 20000, /* if the start timeout is unknown */
     ROAM_LOOK_MS = 5000,
-    RESTART_MS = 75000, /* more than the wait for another node's turn */
+    PROOF_LOOK_MS = 1000, /* between looks for a node where a new check has passed */
+    RESTART_MS = 75000,   /* more than the wait for another node's turn */
     RESTART_DOUBLINGS = 4,
     DOUBT_MS = 90000,   /* an instance that follows a failed one so soon is reported until it passes */
     RECOVERY_MS = 3000, /* when a common cause ends, the checks of all nodes pass within this time */
@@ -345,6 +346,10 @@ enum condition_state checks_look(struct node *node, const char *resource, enum c
     if (checks_is_failing(check) && !checks_has_come(node, check, check->spared_until - check->since))
         return CONDITION_UNPROVEN;
     checks_report(node, check, checks_is_worth_reporting(node, check));
+    if (checks_is_failing(check) && check->is_untested && !checks_is_proven(node, check)) {
+        check->due = node->now + PROOF_LOOK_MS;
+        return CONDITION_UNKNOWN;
+    }
     if (checks_is_failing(check)) {
         checks_act(node, check);
         return CONDITION_DOWN;

@@ -115,6 +115,14 @@ within 20 "the verdict is down" exits 2 hf n1 status --nagios
 equal "nothing has moved" "$before" "$(moves)"
 check "the check is removed" hf n1 --wait=60 resource meta haproxy delete check
 
+story "a mistyped check fails everywhere, and then the proxy dies"
+start_over
+check "it is added" hf n1 --wait=60 resource meta haproxy set check "http / port 8089"
+within 20 "status reports it" status_has n1 'n2: the check of haproxy fails'
+break_proxy n1
+within 15 "n2 serves" is_served_by n2
+check "the check is removed" hf n1 resource meta haproxy delete check
+
 story "the proxies are restarted while the preferred node has no server"
 start_over
 check "the move is cleared" hf n1 --wait=60 resource clear vip
