@@ -8,7 +8,7 @@ warns() { "${@:2}" >"$scratch/out" 2>&1 && grep -E "$1" "$scratch/out"; } # PATT
 runs_on() { [ "$(hf n1 resource locate d)" = "$1" ]; }
 story_count() { hf "$1" history story | awk -v pattern="$2" '$0 ~ pattern { n++ } END { print n + 0 }'; } # NODE PATTERN
 has_regrouped() { lab log "$1" holdfastd | tac | sed '/node lease was not renewed/q' | grep 'corosync: connected'; }
-moves() { hf n1 history story | grep -E " d (moved|started)"; }
+moves() { hf n1 history story | grep -E " d (and $vip )?(moved|started)"; }
 
 check "the lab is up" lab up --nodes 2 --arbiter --lease 2000 --token 3000
 [ "$failed" = 0 ] || finish
