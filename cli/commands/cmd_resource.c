@@ -97,7 +97,6 @@ static struct hf_error *set_meta(struct session *session, char **ids, int count,
                                 .context = &wanted,
                                 .is_request = true,
                                 .ids = ids,
-                                .about = count == 1 ? ids[0] : NULL,
                                 .n_ids = strcmp(name, "target-role") == 0 ? count : 0};
 
     return session_change(session, &edit, NULL);

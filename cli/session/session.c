@@ -486,8 +486,7 @@ static bool has_address(const xmlNode *element)
     return false;
 }
 
-/* Returns the part of the CIB that concerns a resource, with its status.  An older daemon returns all of it.
- */
+/* Returns the part of the CIB that concerns a resource, with its status.  An older daemon refuses. */
 static struct hf_error *fresh_excerpt(struct session *session, const char *resource, xmlDoc **cib)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf query = {0};

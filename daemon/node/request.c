@@ -834,7 +834,7 @@ static void handle_alert_test(struct node *node, uint64_t client, const xmlNode 
 static const struct request requests[] = {
     {"alert-test", "id", false, handle_alert_test},
     {"ask", "what", false, handle_ask},
-    {"query", "what user", false, handle_query},
+    {"query", "what user about", false, handle_query},
     {"change", "expect origin", true, handle_change},
     {"cleanup", "resource node refresh stopped", false, handle_cleanup},
     {"hurry", "resource", false, handle_hurry},

@@ -73,6 +73,13 @@ check "it keeps its address" has_vip n1
 check "the value is corrected" hf n1 --wait=60 resource param vip set ip "$vip"
 within 40 "the finding clears by itself" is_well
 
+story "a parameter of a resource that has no constraints"
+for id in one two; do check "$id is configured" hf n1 --wait=60 configure primitive $id ocf:heartbeat:Dummy; done
+check "the restart is predicted" prints 'restarts one on n' hf n1 --wait=60 resource param one set state /run/one.state
+equal "the value is set" /run/one.state "$(hf n1 resource param one show state)"
+check "both are running" eval 'hf n1 resource locate one | grep ^n && hf n1 resource locate two | grep ^n'
+check "they are deleted" hf n1 --wait=60 configure delete one two
+
 story "a VIP gets the address of another machine"
 check "that is reported" says 'in use by another machine' hf n1 --wait=60 configure vip 10.77.0.250/24 id=typo
 check "the correction succeeds" hf n1 --wait=60 resource param typo set ip 10.77.0.112
