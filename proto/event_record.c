@@ -16,7 +16,7 @@ static const char *const names[] = {
     [RECORD_ORDERED] = "@ordered",     [RECORD_DONE] = "@done",         [RECORD_FAILED] = "@failed",
     [RECORD_MOVED] = "@moved",         [RECORD_VERDICT] = "@verdict",   [RECORD_ADOPTED] = "@adopted",
     [RECORD_FINDING] = "@finding",     [RECORD_RESOLVED] = "@resolved", [RECORD_REMOVED] = "@removed",
-    [RECORD_ALONE] = "@alone",
+    [RECORD_ALONE] = "@alone",         [RECORD_TAKEN] = "@taken",
 };
 
 static bool is_set(const char *text)

@@ -24,6 +24,8 @@ enum {
 
 struct entry {
     size_t chapter;
+    size_t number;   /* in the order of creation */
+    size_t position; /* entries are shown in this order; see position_after() */
     int64_t ms;
     const char *node;
     const char *subjects[SUBJECTS_SHOWN];
@@ -38,11 +40,19 @@ struct witness {
     bool quorate;
     const struct logged *no_quorum; /* when it lost quorum, unless it has regained it */
     size_t no_quorum_entry;
+    const struct logged *alone; /* when it formed a group of its own, unless it has joined since */
+    size_t alone_entry;
 };
 
 /* What one witness knows about another node. */
 struct absence {
     const struct logged *loss; /* when it lost that node, unless the node has joined since */
+};
+
+/* When a guard took a VIP whose move has not been described yet. */
+struct takeover {
+    const struct logged *line;
+    size_t chapter, next_entry;
 };
 
 /* The most recent statement about a subject. */
@@ -88,10 +98,18 @@ static const char *writer_of(const struct timeline *timeline, const struct logge
     return timeline->input->logs[line->writer].node;
 }
 
+/* Entries have odd positions at first, so an entry can be moved behind the first `count' ones. */
+static size_t position_after(size_t count)
+{
+    return 2 * count;
+}
+
 static struct entry *add_entry(struct timeline *timeline, int64_t ms, const char *node, const char *text)
 {
     hf_grow(&timeline->entries, &timeline->capacity, timeline->count + 1, sizeof(*timeline->entries));
     timeline->entries[timeline->count] = (struct entry){.chapter = timeline->chapter,
+                                                        .number = timeline->count,
+                                                        .position = position_after(timeline->count) + 1,
                                                         .ms = ms,
                                                         .node = node,
                                                         .text = in_period(timeline->input, ms) ? text : NULL};
@@ -213,8 +231,10 @@ static void describe_membership(struct timeline *timeline, const struct logged *
     const char *node = own ? writer_of(timeline, line) : line->record.node, *text, *state;
     struct witness *witness = &timeline->witnesses[line->writer];
 
-    if (joined)
+    if (joined) {
         end_absence(timeline, line);
+        witness->alone = NULL;
+    }
     if (line->record.kind == RECORD_LOST) {
         absence_of(timeline, line, node)->loss = line;
         state = text = "stopped responding";
@@ -235,10 +255,27 @@ static void describe_membership(struct timeline *timeline, const struct logged *
 static void describe_solitude(struct timeline *timeline, const struct logged *line)
 {
     const char *node = writer_of(timeline, line);
+    struct witness *witness = &timeline->witnesses[line->writer];
 
-    timeline->witnesses[line->writer].quorate = false;
-    if (is_news(timeline, "node", node, "alone", THIS_CHAPTER))
-        say(timeline, line, node, "formed a group of its own");
+    witness->quorate = false;
+    if (!is_news(timeline, "node", node, "alone", THIS_CHAPTER))
+        return;
+    say(timeline, line, node, "formed a group of its own");
+    witness->alone = line;
+    witness->alone_entry = timeline->count - 1;
+}
+
+/* A node that boots has the version of the CIB that it last stored, so only the clocks can place its record.
+ */
+static void postpone_solitudes(struct timeline *timeline, const struct logged *line)
+{
+    for (const struct witness *each = timeline->witnesses;
+         each < timeline->witnesses + timeline->input->count; each++) {
+        if (each->alone == NULL || each->alone->writer == line->writer || each->alone->ms <= line->ms)
+            continue;
+        timeline->entries[each->alone_entry].position = position_after(timeline->count);
+        timeline->entries[each->alone_entry].chapter = timeline->chapter;
+    }
 }
 
 static void describe_quorum(struct timeline *timeline, const struct logged *line)
@@ -410,15 +447,36 @@ static const char *verb_for(const char *task)
     return NULL;
 }
 
-/* Every member records a move, but they need not agree on its reason. */
+static void note_takeover(struct timeline *timeline, const struct logged *line)
+{
+    const xmlNode *vip = service_of(timeline, line->record.subject)->element;
+    HF_CLEANUP(hf_freep) char *address = vip_display_name(line->record.subject, cib_parameter(vip, "ip"));
+    struct takeover *takeover = state_of(timeline, "takeover", address, sizeof(*takeover));
+
+    *takeover = (struct takeover){line, timeline->chapter, timeline->count};
+}
+
+/* Every member records a move, but they need not agree on its reason.  They learn of a failover only when
+ * corosync has noticed the loss, so the new owner's own record has the better time. */
 static void describe_move(struct timeline *timeline, const struct logged *line,
                           const struct event_record *move)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf text = {0};
+    struct takeover *takeover = state_of(timeline, "takeover", move->subject, sizeof(*takeover));
+    const struct logged *taken = takeover->line;
+    size_t count = timeline->count;
 
+    if (taken != NULL && strcmp(writer_of(timeline, taken), move->node) == 0)
+        takeover->line = NULL;
+    if (takeover->line != NULL || takeover->chapter != timeline->chapter)
+        taken = NULL;
     event_record_describe_move(&text, move);
-    if (is_news(timeline, "owner", move->subject, move->node, THIS_CHAPTER))
-        say(timeline, line, move->subject, hf_arena_strdup(timeline->arena, hf_buf_text(&text)));
+    if (!is_news(timeline, "owner", move->subject, move->node, THIS_CHAPTER))
+        return;
+    say(timeline, taken != NULL ? taken : line, move->subject,
+        hf_arena_strdup(timeline->arena, hf_buf_text(&text)));
+    if (taken != NULL && timeline->count > count)
+        timeline->entries[count].position = position_after(takeover->next_entry);
 }
 
 static void describe_vip_result(struct timeline *timeline, const struct logged *line, const xmlNode *element)
@@ -525,6 +583,9 @@ static void describe(struct timeline *timeline, const struct logged *line)
     case RECORD_REMOVED:
         note_removal(service_of(timeline, line->record.subject));
         break;
+    case RECORD_TAKEN:
+        note_takeover(timeline, line);
+        break;
     case RECORD_MOVED:
         describe_move(timeline, line, &line->record);
         break;
@@ -563,6 +624,15 @@ static void follow_chapters(struct timeline *timeline, const struct logged *line
 }
 
 /* --- output --- */
+
+static int by_position(const void *one, const void *other)
+{
+    const struct entry *a = one, *b = other;
+
+    if (a->position != b->position)
+        return a->position < b->position ? -1 : 1;
+    return a->number < b->number ? -1 : a->number > b->number;
+}
 
 static char *text_of(const struct entry *entry)
 {
@@ -637,7 +707,10 @@ void timeline_write(struct hf_writer *writer, const struct timeline_input *input
         follow_chapters(&timeline, &records.item[i]);
         describe_changes(&timeline, records.item[i].place[PLACE_EPOCH]);
         describe(&timeline, &records.item[i]);
+        postpone_solitudes(&timeline, &records.item[i]);
     }
+    if (timeline.count > 0)
+        qsort(timeline.entries, timeline.count, sizeof(*timeline.entries), by_position);
     write_entries(writer, &timeline);
     free(records.item);
     free(timeline.entries);

@@ -187,6 +187,21 @@ static void test_a_node_that_boots_alone_joins_later(void **state)
                               "  00:00:09  a          a joined the cluster\n");
 }
 
+static void test_a_failover_and_a_boot_are_shown_when_they_happened(void **state)
+{
+    const struct node_log logs[] = {{"a", AT("@taken\tvip", 3, 2, 2000) AT(DONE("start", 0), 3, 2, 3000)
+                                              AT(LOST("b"), 3, 3, 6000) AT("@moved\tvip\t\ta\tb", 3, 4, 6100)
+                                                  AT(JOINED("b"), 3, 9, 31000)},
+                                    {"b", AT("@alone", 3, 1, 30000) AT(JOINED(""), 3, 9, 31000)}};
+    HF_CLEANUP(hf_freep) char *text = tell(logs, 2, NULL);
+
+    assert_string_equal(text, "1970-01-01 00:00:02  a: vip moved from b to a\n"
+                              "  00:00:03  a          db started on a\n"
+                              "  00:00:06  a          b stopped responding\n"
+                              "  00:00:30  b          b formed a group of its own\n"
+                              "  00:00:31  a          b joined the cluster\n");
+}
+
 static void test_a_recovery_is_timed_from_the_first_failure(void **state)
 {
     expect_last("started on a (recovered 12.0 s after the failure was detected)",
@@ -267,6 +282,7 @@ int main(void)
         cmocka_unit_test(test_the_stop_of_an_old_instance_begins_no_move),
         cmocka_unit_test(test_a_restart_after_an_unrecorded_start_is_no_move),
         cmocka_unit_test(test_a_node_that_boots_alone_joins_later),
+        cmocka_unit_test(test_a_failover_and_a_boot_are_shown_when_they_happened),
         cmocka_unit_test(test_a_recovery_is_timed_from_the_first_failure),
         cmocka_unit_test(test_a_removed_resource_has_no_previous_node),
         cmocka_unit_test(test_a_daemon_that_left_may_still_run),
