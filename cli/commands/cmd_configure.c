@@ -207,7 +207,7 @@ static struct hf_error *run_vip(struct session *session, int argc, char **argv)
 static struct hf_error *run_haproxy(struct session *session, int argc, char **argv)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
-    HF_CLEANUP(hf_freep) char *proxy = NULL;
+    HF_CLEANUP(hf_freep) char *proxy = NULL, *changes = NULL;
     struct crm_statements statements;
     struct statements_edit edit = {.session = session, .statements = &statements, .scope = STATEMENTS_CREATE};
     struct hf_error *error = session_configuration(session, &cib);
@@ -223,6 +223,12 @@ static struct hf_error *run_haproxy(struct session *session, int argc, char **ar
         hf_write_string(session->writer, "vip", NULL, old_vip);
         hf_write_string(session->writer, "clone", NULL, old_proxy);
         return end_unchanged(session);
+    }
+    if (error != NULL && (changes = haproxies_changes(configuration_of(cib), argc - 1, argv + 1)) != NULL) {
+        HF_CLEANUP(hf_error_freep) struct hf_error *refusal = error;
+
+        return hf_error_new(HF_REFUSED, "%s\nhint: to change its proxy instead, run:%s",
+                            hf_error_text(refusal), changes);
     }
     if (error != NULL)
         return error;

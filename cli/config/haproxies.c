@@ -13,6 +13,7 @@
 #include "cli/config/vips.h"
 #include "daemon/cib/unbound.h"
 #include "lib/buf.h"
+#include "lib/quote.h"
 #include "lib/xml.h"
 
 enum { PORT = 80, TLS_PORT = 443 };
@@ -346,23 +347,31 @@ static const xmlNode *find_same_vip(const xmlNode *configuration, const xmlNode 
     return vip;
 }
 
-bool haproxies_exist(const xmlNode *configuration, int count, char *const *words, const char **vip_id,
-                     const char **proxy_id)
+enum { VIP, VIP_CLONE, PROXY }; /* the first statements */
+
+/* Returns the VIP that the arguments describe, or NULL.  *wanted is what they would create in an empty
+ * cluster. */
+static const xmlNode *find_repeated(const xmlNode *configuration, int count, char *const *words,
+                                    struct crm_statements *wanted)
 {
     static const char nothing[] =
         "<configuration><crm_config/><nodes/><resources/><constraints/></configuration>";
-    enum { VIP, VIP_CLONE, PROXY }; /* the first statements */
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *empty = NULL;
-    HF_CLEANUP(crm_statements_free) struct crm_statements wanted = {0};
     HF_CLEANUP(hf_freep) char *clone = NULL;
     HF_CLEANUP(hf_error_freep)
     struct hf_error *error = hf_xml_parse(nothing, strlen(nothing), "configuration", &empty);
-    const xmlNode *vip = NULL;
 
     if (error == NULL)
-        error = haproxies_statements(xmlDocGetRootElement(empty), NULL, count, words, &wanted, &clone);
-    if (error == NULL)
-        vip = find_same_vip(configuration, wanted.statement[VIP].element, count, words);
+        error = haproxies_statements(xmlDocGetRootElement(empty), NULL, count, words, wanted, &clone);
+    return error == NULL ? find_same_vip(configuration, wanted->statement[VIP].element, count, words) : NULL;
+}
+
+bool haproxies_exist(const xmlNode *configuration, int count, char *const *words, const char **vip_id,
+                     const char **proxy_id)
+{
+    HF_CLEANUP(crm_statements_free) struct crm_statements wanted = {0};
+    const xmlNode *vip = find_repeated(configuration, count, words, &wanted);
+
     if (vip == NULL)
         return false;
     *vip_id = hf_xml_get_or(vip, "id", "");
@@ -373,6 +382,43 @@ bool haproxies_exist(const xmlNode *configuration, int count, char *const *words
             return true;
     }
     return false;
+}
+
+struct difference {
+    const xmlNode *vip, *wanted;
+    struct hf_buf commands;
+};
+
+static void list_differences(void *context, const xmlNode *vip, const xmlNode *proxy)
+{
+    struct difference *difference = context;
+
+    if (vip != difference->vip || !proxy_is_generated(proxy) || !proxy_is_generated(difference->wanted))
+        return;
+    for (const char *const *name = proxy_generated_parameters; *name != NULL; name++) {
+        const char *value = cib_own_value(difference->wanted, CIB_PARAMETERS, *name);
+
+        if (same_parameter(difference->wanted, proxy, *name))
+            continue;
+        hf_buf_printf(&difference->commands, "\n  holdfast resource param %s %s %s",
+                      hf_xml_get_or(proxy, "id", ""), value != NULL ? "set" : "delete", *name);
+        if (value != NULL) {
+            hf_buf_putc(&difference->commands, ' ');
+            hf_buf_quoted(&difference->commands, value);
+        }
+    }
+}
+
+char *haproxies_changes(const xmlNode *configuration, int count, char *const *words)
+{
+    HF_CLEANUP(crm_statements_free) struct crm_statements wanted = {0};
+    struct difference difference = {.vip = find_repeated(configuration, count, words, &wanted)};
+
+    if (difference.vip == NULL)
+        return NULL;
+    difference.wanted = wanted.statement[PROXY].element;
+    cib_each_followed_proxy(configuration, list_differences, &difference);
+    return difference.commands.length > 0 ? hf_buf_take(&difference.commands) : NULL;
 }
 
 /* --- a VIP's new address --- */

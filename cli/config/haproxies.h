@@ -32,6 +32,10 @@ struct hf_error *haproxies_statements(const xmlNode *configuration, const struct
 bool haproxies_exist(const xmlNode *configuration, int count, char *const *words, const char **vip_id,
                      const char **proxy_id);
 
+/* If the VIP exists with another generated proxy, returns the commands that would make that proxy the
+ * described one, each after a newline.  Otherwise returns NULL.  The caller frees the result. */
+char *haproxies_changes(const xmlNode *configuration, int count, char *const *words);
+
 /* Makes the proxies that listen on a VIP's addresses listen on its new ones.  Call it before the VIP is
  * changed. */
 void haproxies_follow_vip(struct crm_edit *edit, const char *vip, const char *addresses);

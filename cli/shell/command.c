@@ -108,12 +108,29 @@ const char *command_expand(const struct command_area *level, const char *word, s
     return NULL;
 }
 
+/* Returns NULL unless an area has a command of this name. */
+static struct hf_error *command_lacks_area(const char *word)
+{
+    HF_CLEANUP(hf_buf_free) struct hf_buf list = {0};
+    size_t areas;
+    const struct command_area *const *each = command_areas(&areas);
+
+    for (size_t i = 1; i < areas; i++)
+        for (size_t k = 0; k < each[i]->count; k++)
+            if (strcmp(each[i]->command[k].name, word) == 0)
+                hf_buf_printf(&list, "%s'%s %s'", list.length > 0 ? " or " : "", each[i]->name, word);
+    if (list.length == 0)
+        return NULL;
+    return hf_error_new(HF_USAGE, "'%s' is not a command; did you mean %s?", word, hf_buf_text(&list));
+}
+
 struct hf_error *command_unknown(const struct command_area *area, const char *word)
 {
     const char *candidate[128];
     size_t count = 0, areas;
     const struct command_area *const *each = command_areas(&areas);
     const char *near, *instead = foreign_word(area->name, word);
+    struct hf_error *error;
 
     if (instead == NULL)
         instead = foreign_word("", word);
@@ -122,6 +139,8 @@ struct hf_error *command_unknown(const struct command_area *area, const char *wo
                             "'%s%s%s' is not available\n"
                             "hint: %s",
                             area->name, area->name[0] != '\0' ? " " : "", word, instead);
+    if (area == &area_main && (error = command_lacks_area(word)) != NULL)
+        return error;
     for (size_t i = 0; i < area->count && count < HF_ARRAY_LENGTH(candidate); i++)
         candidate[count++] = area->command[i].name;
     for (size_t i = 1; area == &area_main && i < areas && count < HF_ARRAY_LENGTH(candidate); i++)

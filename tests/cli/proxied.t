@@ -41,6 +41,8 @@ colocation own-with-haproxy3-clone 1000: own-clone:Promoted haproxy3-clone
 colocation more-with-haproxy3-clone 1000: more-clone:Promoted haproxy3-clone
 $ holdfast configure haproxy 192.0.2.10/24 to 192.0.2.21
 holdfast: address 192.0.2.10 already belongs to resource vip
+hint: to change its proxy instead, run:
+  holdfast resource param haproxy set servers "192.0.2.21:80"
 [3]
 $ holdfast configure haproxy 192.0.2.14 to
 holdfast: 'to' needs a server, such as 192.0.2.21:80
