@@ -241,19 +241,9 @@ static const xmlNode *find_hasty_operation(const xmlNode *primitive)
 /* Whether TLS was switched on or off for a proxy that still has the usual port of the other protocol. */
 static bool has_outdated_port(const xmlNode *old, const xmlNode *proxy, bool is_tls)
 {
-    HF_CLEANUP(hf_freep) char *listeners = NULL;
-
-    if (old == NULL || !resource_is_own(proxy, "haproxy") || cib_parameter(proxy, "servers") == NULL ||
-        is_tls == (cib_parameter(old, "certificate") != NULL))
-        return false;
-    listeners = hf_strdup(cib_parameter(proxy, "bind"));
-    for (char *rest = listeners, *word; (word = strsep(&rest, " \t\n,")) != NULL;) {
-        const char *port = strrchr(word, ':');
-
-        if (port != NULL && strcmp(port, is_tls ? ":80" : ":443") == 0)
-            return true;
-    }
-    return false;
+    return old != NULL && resource_is_own(proxy, "haproxy") &&
+           is_tls != (cib_parameter(old, "certificate") != NULL) &&
+           cib_binds_port(proxy, is_tls ? "80" : "443");
 }
 
 static struct hf_error *warn(void *context, const xmlNode *old, const xmlNode *primitive)

@@ -76,6 +76,16 @@ bool cib_is_unbound(const xmlNode *vip, const xmlNode *proxy)
     return cib_parameter(proxy, "servers") != NULL && cib_listeners_miss(cib_parameter(proxy, "bind"), vip);
 }
 
+bool cib_binds_port(const xmlNode *proxy, const char *port)
+{
+    HF_CLEANUP(hf_freep) char *list = hf_strdup(cib_parameter(proxy, "bind"));
+
+    for (char *rest = list, *word; (word = strsep(&rest, SEPARATORS)) != NULL;)
+        if (strchr(word, ':') != NULL && strcmp(strrchr(word, ':') + 1, port) == 0)
+            return cib_parameter(proxy, "servers") != NULL;
+    return false;
+}
+
 /* --- the pairs --- */
 
 static bool is_own(const xmlNode *primitive, const char *type)

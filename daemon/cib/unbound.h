@@ -14,6 +14,8 @@ void cib_each_followed_proxy(const xmlNode *cib, cib_proxy_visitor *visit, void 
 bool cib_listeners_miss(const char *listeners, const xmlNode *vip);
 /* The same for the parameter `bind' of a proxy whose configuration is generated. */
 bool cib_is_unbound(const xmlNode *vip, const xmlNode *proxy);
+/* Whether a proxy with a generated configuration listens on this port, such as "80". */
+bool cib_binds_port(const xmlNode *proxy, const char *port);
 /* Whether a word of `bind', HOST:PORT, has the address of a word of `ip', ADDRESS[/PREFIX]. */
 bool cib_binds_address(const char *listener, const char *address);
 

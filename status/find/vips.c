@@ -142,6 +142,25 @@ static void find_unbound(void *context, const xmlNode *primitive, const xmlNode 
                            "correct the parameter bind with 'holdfast configure edit %s'", id);
 }
 
+/* Without a certificate, port 443 is right for a proxy that passes TLS on. */
+static void find_tls_on_plain_port(void *context, const xmlNode *primitive, const xmlNode *proxy)
+{
+    const struct search *search = context;
+    const char *id = hf_xml_get_or(proxy, "id", "");
+    const struct status_vip *vip =
+        cib_parameter(proxy, "certificate") != NULL && cib_binds_port(proxy, "80") &&
+                !cib_binds_port(proxy, "443")
+            ? status_vips_find(&search->report->vips, hf_xml_get_or(primitive, "id", ""))
+            : NULL;
+
+    if (vip != NULL && vip->owner != NULL)
+        finding_set_remedy(
+            findings_add(search->findings, FINDING_VIP_WITHOUT_SERVICE, SEVERITY_DOWN, vip->id,
+                         vip->owner->node, "browsers cannot use %s, because %s expects TLS on port 80",
+                         vip->name, id),
+            "change the port in the parameter bind to 443 with 'holdfast configure edit %s'", id);
+}
+
 void find_vip_problems(const struct status_report *report, struct findings *findings)
 {
     for (size_t i = 0; i < report->vips.count; i++) {
@@ -155,4 +174,5 @@ void find_vip_problems(const struct status_report *report, struct findings *find
                          "%s is an anycast address, so it has no single owner", vip->name);
     }
     cib_each_followed_proxy(report->root, find_unbound, &(struct search){report, findings});
+    cib_each_followed_proxy(report->root, find_tls_on_plain_port, &(struct search){report, findings});
 }

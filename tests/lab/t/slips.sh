@@ -95,6 +95,12 @@ check "the VIP gets another address" hf n1 --wait=60 resource param front set ip
 within 20 "the proxy follows" eval "on client socat -T1 -u TCP:10.77.0.111:80,connect-timeout=1 - | grep client"
 check "a wildcard is accepted" hf n1 --dry-run resource param haproxy set bind '*:80'
 check "TLS on port 80 draws a warning" prints 'expects TLS on port 80' hf n1 --dry-run resource param haproxy set certificate /etc/www.pem
+on n1 sh -c 'cd /root && openssl req -config /dev/null -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=www -days 90 \
+    -keyout /etc/www.pem -out www.crt && cat www.crt >>/etc/www.pem' 2>/dev/null
+check "the certificate is managed" hf n1 file add /etc/www.pem
+check "it is set all the same" hf n1 --wait=60 resource param haproxy set certificate /etc/www.pem
+within 20 "the verdict is down" prints 'DOWN .*expects TLS on port 80' hf n1 cluster health
+check "it is removed" hf n1 --wait=60 resource param haproxy delete certificate
 check "half of the weight 1 is refused" says 'would get no clients' hf n1 haproxy weight 10.77.0.250:8001 50%
 check "it gets a file" prints 'holdfast file add' hf n1 --wait=60 haproxy eject haproxy --to /etc/haproxy/shop.cfg
 check "which is managed" hf n1 file add /etc/haproxy/shop.cfg
