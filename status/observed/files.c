@@ -16,6 +16,11 @@ static bool copy_exists(const struct copy *copy)
     return copy->fact != NULL && !fact_is(copy->fact, DIGEST, "-");
 }
 
+static bool copy_is_refused(const struct copy *copy)
+{
+    return facts_find(&copy->machine->facts, FACT_PROXY_REFUSED, copy->fact->field[PATH], NULL) != NULL;
+}
+
 /* A released version does not report a separate digest for the part that all nodes share. */
 static bool copy_equals(const struct copy *copy, const struct copy *other)
 {
@@ -26,7 +31,8 @@ static bool copy_equals(const struct copy *copy, const struct copy *other)
     return fact_is(copy->fact, field, other->fact->field[field]);
 }
 
-/* The version that most nodes have is assumed to be correct. In a tie, the newer one is. */
+/* The version that most nodes have is assumed to be correct. In a tie, the newer one is.  A copy that its
+ * proxy refuses has no votes. */
 static const struct copy *best_copy(const struct copy *copies, size_t count)
 {
     const struct copy *best = NULL;
@@ -37,7 +43,7 @@ static const struct copy *best_copy(const struct copy *copies, size_t count)
 
         if (!copy_exists(copy))
             continue;
-        for (size_t i = 0; i < count; i++)
+        for (size_t i = 0; i < count && !copy_is_refused(copy); i++)
             votes += copy_exists(&copies[i]) && copy_equals(&copies[i], copy);
         if (best == NULL || votes > most ||
             (votes == most && fact_number(copy->fact, MODIFIED) > fact_number(best->fact, MODIFIED))) {
@@ -95,6 +101,8 @@ static void compare_copy(const struct observed *observed, const struct copy *cop
     else if (fact_is(copy->fact, METHOD, best->fact->field[METHOD]) && !copy_equals(copy, best))
         finding = findings_add(observed->findings, FINDING_FILE_DIFFERS, SEVERITY_DEGRADED, path, node,
                                "%s on %s differs from the copy on %s", path, node, source);
+    if (finding != NULL && copy_exists(copy) && copy_is_refused(copy))
+        finding->cause = FINDING_PROXY_CONFIG_REFUSED;
     if (finding != NULL)
         set_copy_remedy(finding, source, path, !fact_is(best->fact, RESOURCE, ""));
 }
