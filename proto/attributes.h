@@ -22,6 +22,8 @@
 #define NODE_INACTIVE_TROUBLE "inactive-"
 /* The same for a resource that does not pass its check, and runs on no other node. */
 #define NODE_UNSERVED_TROUBLE "unserved-"
+/* Likewise for a proxy that has exited or hangs during a maintenance. */
+#define NODE_SILENT_TROUBLE "silent-"
 /* Likewise for an HAProxy with a frontend that accepts no clients. */
 #define NODE_PAUSED_TROUBLE "paused-"
 /* The same for any other problem with a resource's check. */

@@ -23,6 +23,7 @@ static void (*const finders[])(const struct status_report *, struct findings *) 
     find_gateway_problems,
     find_resource_problems,
     find_redundancy_problems,
+    find_unattended_outages,
     find_ungated_services,
     find_losses,
     find_database_problems,

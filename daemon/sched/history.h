@@ -113,7 +113,7 @@ enum { HISTORY_CLEARED_S = 60 }; /* an older one is void, because nodes before v
 #define HISTORY_GATED HISTORY_PRIVATE "#gated-"
 /* Followed by the id of a proxy, or of a resource with a check; condition.h has the value. */
 #define HISTORY_CONDITION HISTORY_PRIVATE "#condition-"
-/* Followed by the id of a resource whose check has passed on this node.  The value is a hash of the check. */
+/* Followed by the id of a resource whose check has passed on this node; see check_proofs.c. */
 #define HISTORY_CHECK_PROVEN HISTORY_PRIVATE "#check-proven-"
 /* Followed by the id of a resource that has left this node without an attempt to restart it.  The value equals that of
  * the failure's attribute last-failure, or is up to HISTORY_UNTRIED_S less. */

@@ -14,6 +14,7 @@ void find_fencing_problems(const struct status_report *report, struct findings *
 void find_vip_problems(const struct status_report *report, struct findings *findings);
 void find_gateway_problems(const struct status_report *report, struct findings *findings);
 void find_redundancy_problems(const struct status_report *report, struct findings *findings);
+void find_unattended_outages(const struct status_report *report, struct findings *findings);
 void find_ungated_services(const struct status_report *report, struct findings *findings);
 void find_database_problems(const struct status_report *report, struct findings *findings);
 void find_losses(const struct status_report *report, struct findings *findings);

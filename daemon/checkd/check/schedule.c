@@ -235,6 +235,14 @@ void schedule_postpone(struct schedule *checks, struct check_job *job, const cha
     hf_heap_set(&checks->heap, &job->its_due, next_regular(job, now));
 }
 
+void schedule_hurry(struct schedule *checks, struct check_job *job, int64_t time)
+{
+    if (time >= job->its_planned)
+        return;
+    job->its_planned = time;
+    hf_heap_set(&checks->heap, &job->its_due, time);
+}
+
 static bool judge(struct check_job *job, enum verdict verdict, int64_t now)
 {
     if (job->verdict == verdict)

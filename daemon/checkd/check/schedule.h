@@ -70,6 +70,8 @@ int64_t schedule_deadline(const struct schedule *checks);
  * is 0 if reason is its report, and -1 if it was silent.  Returns true if the job's users see a change. */
 bool schedule_result(struct schedule *checks, struct check_job *job, const char *reason, int weight,
                      int64_t now);
+/* After a result, has the next run begin at this time at the latest. */
+void schedule_hurry(struct schedule *checks, struct check_job *job, int64_t time);
 /* Reschedules a check that could not run because of a local problem.  The server keeps its verdict. */
 void schedule_postpone(struct schedule *checks, struct check_job *job, const char *reason, int64_t now);
 

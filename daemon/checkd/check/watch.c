@@ -11,11 +11,15 @@
 #include "lib/file.h"
 #include "proto/checkd/watch.h"
 
+/* A service that is starting should not have to wait a whole interval for its first pass. */
+enum { EAGER_MS = 20000, EAGER_INTERVAL_MS = 250 };
+
 struct watched {
     const char *name;
     struct check_job *job; /* NULL if the check is invalid */
     enum check_verdict verdict;
     char *reason;
+    int64_t eager_until; /* ms; 0 after the first pass */
 };
 
 struct watch {
@@ -62,8 +66,15 @@ static void watch_on_result(void *context, struct check_job *job, enum probe_out
         schedule_postpone(watch->schedule, job, reason, hf_monotonic_ms());
     else
         schedule_result(watch->schedule, job, reason, weight, hf_monotonic_ms());
-    for (size_t i = 0; i < count; i++)
-        watch_set(watch, users[i], watch_verdict(job, outcome), reason != NULL ? reason : job->reason);
+    for (size_t i = 0; i < count; i++) {
+        struct watched *watched = users[i];
+
+        watch_set(watch, watched, watch_verdict(job, outcome), reason != NULL ? reason : job->reason);
+        if (job->verdict == VERDICT_GOOD)
+            watched->eager_until = 0;
+        if (job->verdict == VERDICT_BAD && hf_monotonic_ms() < watched->eager_until)
+            schedule_hurry(watch->schedule, job, hf_monotonic_ms() + EAGER_INTERVAL_MS);
+    }
 }
 
 static void watch_on_drop(void *context, struct check_job *job)
@@ -86,7 +97,7 @@ static void watch_add(struct watch *watch, const char *name, char *text)
     struct check *check = NULL;
     HF_CLEANUP(hf_error_freep) struct hf_error *error = local_check_parse(text, &check);
 
-    *watched = (struct watched){.name = name};
+    *watched = (struct watched){.name = name, .eager_until = hf_monotonic_ms() + EAGER_MS};
     if (error == NULL) {
         watched->job = schedule_hold(watch->schedule, check, &check->at, watched, hf_monotonic_ms());
     } else {

@@ -85,8 +85,12 @@ bool modes_is_all_unmanaged(const struct node *node)
            modes_in_maintenance(node, node->self);
 }
 
+bool modes_is_unmonitored(const struct node *node, const xmlNode *primitive)
+{
+    return modes_resource_has(node, primitive, "maintenance", true) || modes_is_all_unmanaged(node);
+}
+
 bool modes_is_unmanaged(const struct node *node, const xmlNode *primitive)
 {
-    return modes_resource_has(node, primitive, "maintenance", true) ||
-           modes_resource_has(node, primitive, "is-managed", false) || modes_is_all_unmanaged(node);
+    return modes_resource_has(node, primitive, "is-managed", false) || modes_is_unmonitored(node, primitive);
 }

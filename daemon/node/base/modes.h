@@ -11,6 +11,8 @@ bool modes_in_standby(const struct node *node, uint32_t id);
 bool modes_in_maintenance(const struct node *node, uint32_t id);
 /* Whether the cluster or this node is in maintenance. */
 bool modes_is_all_unmanaged(const struct node *node);
+/* Whether the resource, this node or the cluster is in maintenance, so that no monitor runs. */
+bool modes_is_unmonitored(const struct node *node, const xmlNode *primitive);
 /* Whether the resource is unmanaged or in maintenance on this node. */
 bool modes_is_unmanaged(const struct node *node, const xmlNode *primitive);
 

@@ -8,14 +8,18 @@
  * service may lack something that no restart provides.  It is then tried on each node once, and is left
  * running on the last one unless it hangs.  If the check has ever passed, the other nodes are tried again
  * later, or else the instance is restarted.  Each restart allows it more time, because it may be recovering.
- */
+ *
+ * The wait is shorter if the service has just left a node where it works, as for a preferred node.  That node
+ * knows how long a start takes (check_proofs.c).  The same time limits a restart of the unit by hand. */
 #include "daemon/cib/query.h"
 #include "daemon/node/local/private.h"
 #include "daemon/sched/history.h"
-#include "lib/fnv.h"
 
 enum {
     PATIENCE_MS = 20000, /* if the start timeout is unknown */
+    GRACE_MS = 3000,     /* a start is overdue after this time, plus SLOWNESS times its usual duration */
+    SLOWNESS = 3,
+    STOP_GRACE_MS = 2000, /* a restart by hand gets this in addition */
     ROAM_LOOK_MS = 5000,
     PROOF_LOOK_MS = 1000, /* between looks for a node where a new check has passed */
     RESTART_MS = 75000,   /* more than the wait for another node's turn */
@@ -36,14 +40,17 @@ struct check {
     uint64_t run;  /* tells the reports about one instance from those about the next; 0: none is running */
     int64_t since; /* ms: when that run began */
     int64_t due;   /* ms: when to look again */
+    int64_t started_at;   /* ms: when the cluster began to start an instance that has yet to pass, or 0 */
+    int64_t restarted_at; /* ms: likewise, when someone else stopped the unit */
     int64_t doubt_until;  /* ms */
     int64_t trusted_at;   /* ms: a clone that has recovered attracts no VIP until then */
     int64_t spared_until; /* ms: a clone that has failed keeps its VIP until then */
     int restarts;         /* of instances that have never passed, since the last one that has */
     enum check_verdict verdict;
     char *reason;
-    bool has_passed, has_failed; /* in this run; the failure has been recorded */
-    bool is_reported, has_news;  /* the latter: its reason has changed since */
+    bool has_passed;            /* in this run */
+    enum check_failure failure; /* it has been recorded in this run */
+    bool is_reported, has_news; /* the latter: its reason has changed since */
 };
 
 struct checks {
@@ -86,38 +93,9 @@ static struct check *checks_find(const struct node *node, const char *resource)
     return check;
 }
 
-/* --- whether a check is known to be right --- */
-
-static char *checks_hash(const struct check *check)
-{
-    return hf_asprintf("%08" PRIx32, hf_fnv32(0, check->text, strlen(check->text)));
-}
-
-static void checks_publish_proof(struct node *node, const struct check *check, bool has_passed)
-{
-    HF_CLEANUP(hf_freep) char *name = hf_asprintf(HISTORY_CHECK_PROVEN "%s", check->resource);
-    HF_CLEANUP(hf_freep) char *hash = has_passed ? checks_hash(check) : NULL;
-    struct hf_buf update = {0};
-    char id[12];
-
-    if (!executor_is_known(node))
-        return;
-    cib_status_set_attribute(&update, node_id_text(node->self, id), name, hash);
-    node_status_update(node, &update, 0);
-}
-
 static bool checks_is_proven(const struct node *node, const struct check *check)
 {
-    HF_CLEANUP(hf_freep) char *name = hf_asprintf(HISTORY_CHECK_PROVEN "%s", check->resource);
-    HF_CLEANUP(hf_freep) char *hash = checks_hash(check);
-
-    for (size_t i = 0; i < node->n_members; i++) {
-        const char *value = cib_transient(node_cib_state(node, node->members[i].id), name);
-
-        if (value != NULL && strcmp(value, hash) == 0)
-            return true;
-    }
-    return false;
+    return proofs_exist(node, check->resource, check->text);
 }
 
 /* --- problems --- */
@@ -170,6 +148,7 @@ bool checks_configure(struct node *node, const xmlNode *primitive)
     check->text = hf_strdup(text);
     check->run = 0;
     check->has_served = false;
+    check->started_at = check->restarted_at = 0;
     check->is_inherited = !checks->was_configured;
     check->is_untested = checks->was_configured && conditions_is_running(node, id);
     return true;
@@ -181,7 +160,7 @@ void checks_drop_unconfigured(struct node *node)
     for (struct check **link = &node->local->checks->list; *link != NULL;) {
         if (!(*link)->is_configured) {
             checks_report(node, *link, false);
-            checks_publish_proof(node, *link, false);
+            proofs_withdraw(node, (*link)->resource);
             checks_remove(link);
             continue;
         }
@@ -224,9 +203,13 @@ static bool checks_is_failing(const struct check *check)
 void checks_note_call(const struct node *node, const struct operation *call)
 {
     struct check *check = checks_find(node, call->resource);
+    bool is_start = strcmp(call->task, "start") == 0;
 
-    if (check != NULL && (strcmp(call->task, "start") == 0 || strcmp(call->task, "stop") == 0))
-        check->has_served = false;
+    if (check == NULL || (!is_start && strcmp(call->task, "stop") != 0))
+        return;
+    check->has_served = false;
+    check->started_at = is_start ? node->now : 0;
+    check->restarted_at = 0;
 }
 
 /* The program is restarted when the list changes, which must not erase the verdicts of the other checks. */
@@ -239,8 +222,9 @@ void checks_take(struct node *node, const struct check_report *report)
             (report->verdict == check->verdict && check->reason != NULL &&
              strcmp(report->reason, check->reason) == 0))
             continue;
-        if (report->verdict == CHECK_PASSES && !checks_is_proven(node, check))
-            checks_publish_proof(node, check, true);
+        if (report->verdict == CHECK_PASSES)
+            proofs_add(node, check->resource, check->text,
+                       check->started_at != 0 ? node->now - check->started_at : PROOF_UNTIMED);
         if (report->verdict == CHECK_PASSES && checks_is_failing(check) &&
             evictions_is_cloned(node, check->resource))
             check->trusted_at = node->now + RECOVERY_MS;
@@ -252,33 +236,82 @@ void checks_take(struct node *node, const struct check_report *report)
         check->reason = hf_strdup(report->reason);
         if (report->verdict == CHECK_PASSES) {
             check->has_passed = check->has_served = true;
-            check->has_failed = check->is_untested = false;
+            check->is_untested = false;
+            check->failure = FAILURE_NONE;
+            check->started_at = check->restarted_at = 0;
             check->restarts = 0;
         }
         conditions_stir(node);
     }
 }
 
-static bool checks_has_come(const struct node *node, struct check *check, int64_t after_ms)
+static bool checks_is_past(const struct node *node, struct check *check, int64_t time)
 {
-    int64_t time = check->since + after_ms;
-
     if (node->now < time && time < check->due)
         check->due = time;
     return node->now >= time;
 }
 
-static void checks_act(struct node *node, struct check *check)
+static bool checks_has_come(const struct node *node, struct check *check, int64_t after_ms)
+{
+    return checks_is_past(node, check, check->since + after_ms);
+}
+
+static int64_t checks_start_timeout(const struct node *node, const struct check *check)
 {
     const struct operation *start = started_with(node, check->resource);
+
     /* The record of an earlier daemon's start has no task. */
-    bool was_started =
-        start != NULL && start->task != NULL && strcmp(start->task, "start") == 0 && start->timeout_ms > 0;
-    HF_CLEANUP(hf_freep) char *reason = NULL;
+    if (start == NULL || start->task == NULL || strcmp(start->task, "start") != 0 || start->timeout_ms == 0)
+        return PATIENCE_MS;
+    return start->timeout_ms;
+}
+
+/* Whether a start has taken much longer than on a node that could take the service back. */
+static bool checks_start_is_slow(const struct node *node, struct check *check)
+{
+    int64_t ready_ms = proofs_ready_elsewhere(node, check->resource, check->text);
+    int64_t own_ms = proofs_of(node, node->self, check->resource, check->text).ready_ms;
+
+    return check->started_at != 0 && ready_ms != PROOF_UNTIMED &&
+           checks_has_come(node, check, GRACE_MS + SLOWNESS * (own_ms > ready_ms ? own_ms : ready_ms)) &&
+           evictions_may_move(node, check->resource, false);
+}
+
+static bool checks_restart_is_slow(const struct node *node, struct check *check)
+{
+    int64_t ready_ms = proofs_of(node, node->self, check->resource, check->text).ready_ms;
+    int64_t limit_ms =
+        ready_ms != PROOF_UNTIMED ? GRACE_MS + SLOWNESS * ready_ms : checks_start_timeout(node, check);
+
+    return check->restarted_at != 0 &&
+           checks_is_past(node, check, check->restarted_at + STOP_GRACE_MS + limit_ms);
+}
+
+static bool checks_record(struct node *node, struct check *check, enum check_failure failure, bool moves)
+{
+    HF_CLEANUP(hf_freep)
+    char *reason =
+        failure == FAILURE_RESTART
+            ? hf_strdup("its unit was restarted outside the cluster, and did not come back in time")
+            : hf_asprintf("its check has failed: %s", check->reason);
+
+    if (!evictions_fail_monitor(node, check->resource, reason, moves))
+        return false;
+    check->failure = failure;
+    check->doubt_until = node->now + DOUBT_MS;
+    return true;
+}
+
+static void checks_act(struct node *node, struct check *check)
+{
     bool moves, is_overdue = false;
 
-    if (check->has_failed || check->is_untested ||
-        (!check->has_passed && !checks_has_come(node, check, was_started ? start->timeout_ms : PATIENCE_MS)))
+    if (check->failure != FAILURE_NONE || check->is_untested)
+        return;
+    if (!check->has_passed && !checks_has_come(node, check, checks_start_timeout(node, check)) &&
+        !checks_start_is_slow(node, check) &&
+        !(checks_restart_is_slow(node, check) && evictions_may_move(node, check->resource, false)))
         return;
     moves = evictions_may_move(node, check->resource, check->has_passed);
     if (!moves && !check->has_passed && checks_is_proven(node, check)) {
@@ -288,14 +321,27 @@ static void checks_act(struct node *node, struct check *check)
     }
     if (!moves && !is_overdue && !check->has_passed && check->verdict != CHECK_TIMES_OUT)
         return;
-    reason = hf_asprintf("its check has failed: %s", check->reason);
-    check->has_failed = evictions_fail_monitor(node, check->resource, reason, moves);
-    if (check->has_failed && is_overdue && check->restarts < RESTART_DOUBLINGS)
+    if (!checks_record(node, check, check->verdict == CHECK_TIMES_OUT ? FAILURE_SILENCE : FAILURE_ANSWER,
+                       moves))
+        return;
+    if (is_overdue && check->restarts < RESTART_DOUBLINGS)
         check->restarts++;
-    if (check->has_failed)
-        check->doubt_until = node->now + DOUBT_MS;
-    if (check->has_failed && moves && check->has_passed)
+    if (moves && check->has_passed)
         evictions_note_untried(node, check->resource);
+}
+
+/* The unit is down although the cluster has not stopped it.  The monitor would wait for systemd for minutes.
+ */
+static enum condition_state checks_await_restart(struct node *node, struct check *check)
+{
+    if (check->has_served)
+        check->restarted_at = node->now;
+    check->has_served = false;
+    if (!checks_restart_is_slow(node, check))
+        return CONDITION_UNPROVEN;
+    if (check->failure == FAILURE_NONE && evictions_may_move(node, check->resource, false))
+        checks_record(node, check, FAILURE_RESTART, true);
+    return CONDITION_DOWN;
 }
 
 static bool checks_is_worth_reporting(const struct node *node, struct check *check)
@@ -331,7 +377,7 @@ enum condition_state checks_look(struct node *node, const char *resource, enum c
         check->verdict = check->is_inherited && published == CONDITION_UP ? CHECK_PASSES : CHECK_PENDING;
         check->has_served = check->has_served || check->verdict == CHECK_PASSES;
         check->has_passed = check->has_served;
-        check->has_failed = false;
+        check->failure = FAILURE_NONE;
     }
     check->is_inherited = false;
     if (!is_running) {
@@ -339,20 +385,22 @@ enum condition_state checks_look(struct node *node, const char *resource, enum c
             check->doubt_until = node->now + DOUBT_MS;
         check->run = 0;
         check->is_untested = false;
-        check->has_served = check->has_served && !units_is_down(node, resource);
         checks_report(node, check, false);
+        if (conditions_is_running(node, resource))
+            return checks_await_restart(node, check);
+        check->has_served = check->has_served && !units_is_down(node, resource);
         return CONDITION_UNPROVEN;
     }
     if (checks_is_failing(check) && !checks_has_come(node, check, check->spared_until - check->since))
         return CONDITION_UNPROVEN;
     checks_report(node, check, checks_is_worth_reporting(node, check));
-    if (checks_is_failing(check) && check->is_untested && !checks_is_proven(node, check)) {
-        check->due = node->now + PROOF_LOOK_MS;
-        return CONDITION_UNKNOWN;
-    }
     if (checks_is_failing(check)) {
         checks_act(node, check);
-        return CONDITION_DOWN;
+        if (checks_is_proven(node, check))
+            return CONDITION_DOWN;
+        /* A wrong check must not make this node look as bad as one where the resource has died. */
+        checks_is_past(node, check, node->now + PROOF_LOOK_MS);
+        return CONDITION_UNKNOWN;
     }
     if (!checks_has_come(node, check, check->trusted_at - check->since))
         return CONDITION_UNPROVEN;
@@ -361,11 +409,11 @@ enum condition_state checks_look(struct node *node, const char *resource, enum c
                                              : CONDITION_UNKNOWN;
 }
 
-enum check_verdict checks_failure(const struct node *node, const char *resource)
+enum check_failure checks_failure(const struct node *node, const char *resource)
 {
     const struct check *check = checks_find(node, resource);
 
-    return check != NULL && check->has_failed ? check->verdict : CHECK_PENDING;
+    return check != NULL ? check->failure : FAILURE_NONE;
 }
 
 bool checks_fails(const struct node *node, const char *resource)

@@ -6,7 +6,9 @@
  * attribute HISTORY_CONDITION, with which the scheduler takes a VIP to a node that does better.
  *
  * When all nodes lose the same servers, each notices at a different time.  A node therefore reports its doubt
- * at the first failed check, but calls a backend empty only when the others must have noticed too. */
+ * at the first failed check, but calls a backend empty only when the others must have noticed too.
+ *
+ * During a maintenance, what the node sees is reported as a problem, but moves nothing. */
 #include "daemon/cib/colocated.h"
 #include "daemon/cib/query.h"
 #include "daemon/node/base/modes.h"
@@ -35,7 +37,7 @@ struct watched {
     struct node_proxy look;     /* the last one, without its resource */
     int64_t stuck_at, empty_at; /* ms: when the look becomes conclusive */
     int64_t paused_at;          /* ms: likewise for a paused frontend */
-    bool is_pause_reported;
+    bool is_pause_reported, is_outage_reported;
     int64_t doubt_until; /* ms: the doubt about backends that were empty lasts until then */
     int64_t leave_at;    /* ms: it is down, and its VIPs should have left by then; or 0 */
     bool is_hung;        /* that has been recorded as a failure */
@@ -98,8 +100,7 @@ void conditions_stir(struct node *node)
 bool conditions_is_running(const struct node *node, const char *resource)
 {
     return history_shown_state(history_last(executor_history_of(node, resource))) == OPERATION_RUNNING &&
-           started_keeps_role(node, resource) &&
-           !modes_is_unmanaged(node, cib_document_find(cib_replica_document(node->replica), resource));
+           started_keeps_role(node, resource);
 }
 
 bool conditions_fail_vip(const struct node *node, struct colocated *sets, const char *vip)
@@ -133,6 +134,21 @@ static void conditions_report_pause(struct node *node, struct watched *watched, 
                        "hint: send 'enable frontend NAME' to HAProxy's stats socket on that node",
                        watched->resource);
     problems_take(node, name, is_paused ? text : NULL);
+}
+
+/* At other times, the monitor reports this. */
+static void conditions_report_outage(struct node *node, struct watched *watched, bool is_down)
+{
+    HF_CLEANUP(hf_freep) char *name = NULL, *text = NULL;
+
+    if (watched->is_outage_reported == is_down)
+        return;
+    watched->is_outage_reported = is_down;
+    name = hf_asprintf(NODE_SILENT_TROUBLE "%s", watched->resource);
+    text = hf_asprintf(
+        "%s has exited, or does not answer\nhint: end the maintenance, and the cluster restarts it",
+        watched->resource);
+    problems_take(node, name, is_down ? text : NULL);
 }
 
 /* --- the configuration --- */
@@ -194,8 +210,10 @@ static struct cib_digest conditions_collect_all(struct node *node)
             inheritable = cib_digest_add(inheritable, digest);
     }
     conditions->plain_count = count;
-    for (struct watched *each = old; each != NULL; each = each->next)
+    for (struct watched *each = old; each != NULL; each = each->next) {
         conditions_report_pause(node, each, false);
+        conditions_report_outage(node, each, false);
+    }
     conditions_free_list(old);
     return inheritable;
 }
@@ -390,8 +408,15 @@ static void conditions_look(struct node *node, struct watched *watched, const ch
     const char *shown = cib_document_attribute(cib_replica_document(node->replica), id, name);
     enum condition_state checked = checks_look(node, watched->resource, condition_parse(shown).state);
     struct condition now = watched->is_proxy ? conditions_of_proxy(node, watched) : (struct condition){0};
+    bool is_left_alone =
+        modes_is_unmonitored(node, cib_document_find(cib_replica_document(node->replica), watched->resource));
     bool differs;
 
+    conditions_report_outage(node, watched, is_left_alone && now.state == CONDITION_DOWN);
+    if (is_left_alone) {
+        now = (struct condition){.doubtful = watched->has_backends ? CONDITION_ALL : 0};
+        checked = checked == CONDITION_UNKNOWN ? checked : CONDITION_UNPROVEN;
+    }
     if (watched->is_proxy)
         conditions_announce(node, watched, now);
     conditions_report_pause(node, watched, conditions_count_paused(node, watched) > 0);
@@ -436,18 +461,22 @@ void conditions_settle(struct node *node)
     node_status_update(node, &update, 0);
 }
 
-/* A hung program would ignore its stop until the timeout, and clients would wait for all that time. */
+/* A hung program would ignore its stop until the timeout, and clients would wait for all that time.  A unit
+ * that someone is restarting may still be shutting down in good order. */
 void conditions_limit_stop(const struct node *node, struct operation *call)
 {
     const struct watched *watched = *conditions_find(&node->local->conditions->list, call->resource);
-    enum check_verdict failure = checks_failure(node, call->resource);
-    bool is_hung = failure == CHECK_TIMES_OUT || (watched != NULL && watched->is_hung);
+    enum check_failure failure =
+        watched != NULL && watched->is_hung ? FAILURE_SILENCE : checks_failure(node, call->resource);
     char text[12];
 
-    if ((!is_hung && failure != CHECK_FAILS) || strcmp(call->task, "stop") != 0 ||
+    if (failure == FAILURE_NONE || strcmp(call->task, "stop") != 0 ||
         operation_param(call, UNIT_KILL_PARAM) != NULL)
         return;
-    snprintf(text, sizeof(text), "%d", is_hung ? KILL_HUNG_MS : KILL_FAILING_MS);
+    snprintf(text, sizeof(text), "%d",
+             failure == FAILURE_SILENCE  ? KILL_HUNG_MS
+             : failure == FAILURE_ANSWER ? KILL_FAILING_MS
+                                         : (int)(call->timeout_ms / 4 * 3));
     operation_add_param(call, UNIT_KILL_PARAM, text);
 }
 

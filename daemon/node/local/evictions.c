@@ -82,17 +82,17 @@ static bool evictions_has_failed_on(const struct node *node, uint32_t member, co
     return false;
 }
 
-/* A node does not count if the resource has failed there for good since this time, in epoch seconds.  With 0,
- * even a failure that no restart has followed counts. */
+bool evictions_is_replacement(const struct node *node, uint32_t member, const char *resource, int64_t since)
+{
+    return member != node->self && !modes_in_standby(node, member) && !modes_in_maintenance(node, member) &&
+           !evictions_has_failed_on(node, member, resource, since);
+}
+
 static bool evictions_has_replacement(const struct node *node, const char *resource, int64_t since)
 {
-    for (size_t i = 0; i < node->n_members; i++) {
-        uint32_t member = node->members[i].id;
-
-        if (member != node->self && !modes_in_standby(node, member) && !modes_in_maintenance(node, member) &&
-            !evictions_has_failed_on(node, member, resource, since))
+    for (size_t i = 0; i < node->n_members; i++)
+        if (evictions_is_replacement(node, node->members[i].id, resource, since))
             return true;
-    }
     return false;
 }
 
@@ -231,7 +231,8 @@ bool evictions_fail_monitor(struct node *node, const char *resource, const char 
                                 .type = hf_xml_get(history, "type"),
                                 .interval_ms = (uint32_t)evictions_number(op, "interval")};
 
-    if (op == NULL)
+    if (op == NULL ||
+        modes_is_unmanaged(node, cib_document_find(cib_replica_document(node->replica), resource)))
         return false;
     if (evicts)
         evictions_evict(node, &monitor);

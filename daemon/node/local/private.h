@@ -99,6 +99,23 @@ enum vip_verdict {
 /* Whether the runner's history shows that this node's status must be published again. */
 bool audit_differs(struct node *node, const struct operation_result *entries, size_t count);
 
+/* --- check_proofs.c --- */
+
+enum { PROOF_UNTIMED = -1 };
+
+struct proof {
+    bool exists;
+    int64_t ready_ms; /* from the beginning of a start to the first pass, or PROOF_UNTIMED */
+};
+
+/* `check' is the text of the resource's check. */
+struct proof proofs_of(const struct node *node, uint32_t member, const char *resource, const char *check);
+bool proofs_exist(const struct node *node, const char *resource, const char *check);
+/* The longest time that the resource has needed on the nodes that could take it, or PROOF_UNTIMED. */
+int64_t proofs_ready_elsewhere(const struct node *node, const char *resource, const char *check);
+void proofs_add(struct node *node, const char *resource, const char *check, int64_t ready_ms);
+void proofs_withdraw(struct node *node, const char *resource);
+
 /* --- checks.c --- */
 
 struct checks *checks_new(void);
@@ -114,8 +131,11 @@ enum condition_state checks_look(struct node *node, const char *resource, enum c
 void checks_note_call(const struct node *node, const struct operation *call);
 /* Call this after checks_look(). */
 void checks_write_list(struct node *node);
-/* The verdict that has been recorded as a failure of the resource's last instance, or CHECK_PENDING. */
-enum check_verdict checks_failure(const struct node *node, const char *resource);
+
+enum check_failure { FAILURE_NONE, FAILURE_ANSWER, FAILURE_SILENCE, FAILURE_RESTART };
+
+/* What has been recorded as the failure of the resource's last instance. */
+enum check_failure checks_failure(const struct node *node, const char *resource);
 /* Whether the running instance has passed its check, and now fails it. */
 bool checks_fails(const struct node *node, const char *resource);
 /* Whether the last instance has never passed a check that is known to be right. */
@@ -131,21 +151,25 @@ void conditions_free(struct conditions *conditions);
 void conditions_stir(struct node *node);
 /* Shortens the stop of a unit or proxy that hangs, or whose check has failed. */
 void conditions_limit_stop(const struct node *node, struct operation *call);
-/* A recurring monitor has failed. */
 struct colocated;
 /* Whether a clone that is colocated with the VIP is down here, or has no working server at all. */
 bool conditions_fail_vip(const struct node *node, struct colocated *sets, const char *vip);
+/* A recurring monitor has failed. */
 void conditions_note_failure(struct node *node, const char *resource);
-/* Whether the resource is managed, and has been started here and not been told to stop. */
+/* Whether the resource has been started here, and has not been told to stop. */
 bool conditions_is_running(const struct node *node, const char *resource);
 
 /* --- evictions.c --- */
 
 bool evictions_is_cloned(const struct node *node, const char *resource);
+/* Whether that member could run the resource instead of this node.  It does not count if the resource has
+ * failed there for good since this time, in epoch seconds.  With 0, even a failure that no restart has
+ * followed counts. */
+bool evictions_is_replacement(const struct node *node, uint32_t member, const char *resource, int64_t since);
 /* Whether the resource follows a VIP, and another node could run it.  Unless may_have_failed is true, a node
  * that it has had to leave does not count. */
 bool evictions_may_move(const struct node *node, const char *resource, bool may_have_failed);
-/* Records a failure of the resource's recurring monitor.  Returns false if it has none. */
+/* Records a failure of the resource's recurring monitor.  Returns false if it has none, or is not managed. */
 bool evictions_fail_monitor(struct node *node, const char *resource, const char *reason, bool evicts);
 /* Call this before a result is published. */
 void evictions_note(struct node *node, const struct operation_result *result);

@@ -515,15 +515,18 @@ static void units_look(struct node *node, struct unit *unit)
 }
 
 /* The monitor tolerates a restart by hand or by a package upgrade, but clients are not served meanwhile.
- * Without quorum, the history does not show the stops that this node has run. */
+ * No monitor runs during a maintenance.  Without quorum, the history does not show the stops that this node
+ * has run. */
 static void units_look_for_outage(struct node *node, struct unit *unit)
 {
     int64_t grace_ms = node->now < unit->suspect_until ? 0 : OUTAGE_MS;
+    const xmlNode *primitive = cib_document_find(cib_replica_document(node->replica), unit->resource);
     bool is_missed =
         unit->is_down && !unit->is_outdated && !unit->was_stopped &&
         !started_is_ending(node, unit->resource) &&
         history_shown_state(history_last(executor_history_of(node, unit->resource))) == OPERATION_RUNNING &&
-        !modes_is_unmanaged(node, cib_document_find(cib_replica_document(node->replica), unit->resource));
+        (!modes_is_unmanaged(node, primitive) ||
+         (modes_is_unmonitored(node, primitive) && units_is_ours(node, unit)));
 
     if (!is_missed || unit->missed_since == 0)
         unit->missed_since = is_missed ? node->now : 0;
@@ -615,7 +618,8 @@ void units_changed(struct node *node, const char *resource, bool active, bool is
     conditions_stir(node);
     if (unit->active == active)
         return;
-    if (!active && units_can_look(node) && conditions_is_running(node, resource))
+    if (!active && units_can_look(node) && conditions_is_running(node, resource) &&
+        !modes_is_unmanaged(node, cib_document_find(cib_replica_document(node->replica), resource)))
         node_hurry(node, resource); /* The monitor tells a failure from a restart by hand. */
     unit->active = active;
     unit->handled = false;

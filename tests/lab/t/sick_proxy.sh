@@ -63,6 +63,22 @@ check "n2 returns" hf n1 node online n2
 within 20 "n2 serves" is_served_by n2
 [ "${1:-}" = all ] || finish
 
+story "the proxy hangs during a maintenance"
+start_over
+check "the maintenance begins" hf n1 --wait=60 resource maintenance haproxy-clone on
+signal_proxy n1 STOP
+within 10 "status names the maintenance" status_has n1 'haproxy has exited, or does not answer.*because it is in maintenance'
+check "the VIP stays" has_vip n1
+check "the maintenance ends" hf n1 resource maintenance haproxy-clone off
+within 8 "n2 serves" is_served_by n2
+
+story "the proxy hangs while it is not managed"
+start_over
+check "it is unmanaged" hf n1 --wait=60 resource unmanage haproxy-clone
+signal_proxy n1 STOP
+within 8 "n2 serves" is_served_by n2
+check "it is managed again" hf n1 resource manage haproxy-clone
+
 story "the proxy hangs"
 start_over
 signal_proxy n1 STOP

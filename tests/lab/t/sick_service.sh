@@ -15,6 +15,10 @@ start_over() {
     check "the VIP is moved to n1" hf n1 --wait=60 resource move vip n1
     within 60 "the cluster is well again" is_well
 }
+override() { # NODE [LINE...]: replaces the drop-in of shop.service
+    printf '%s\n' '[Service]' "${@:2}" | on "$1" install -D -m 644 /dev/stdin /run/systemd/system/shop.service.d/test.conf
+    on "$1" systemctl daemon-reload
+}
 slow_generator() { printf '#!/bin/sh\nsleep %s\n' "$2" | on "$1" install -D /dev/stdin /run/systemd/system-generators/slow; } # NODE SECONDS
 
 story "a service with a check"
@@ -60,15 +64,11 @@ on n2 rm /run/broken
 
 story "each new instance waits for a while without listening, and then exits"
 start_over
-on n1 sh -c 'mkdir -p /run/systemd/system/shop.service.d && cat >/run/systemd/system/shop.service.d/slow.conf && systemctl daemon-reload' <<'UNIT'
-[Service]
-ExecStart=
-ExecStart=sh -c "sleep 13; exit 1"
-UNIT
+override n1 ExecStart= 'ExecStart=sh -c "sleep 13; exit 1"'
 sleep 11 # an exit so long after the start leads to a restart in place
 on n1 pkill -KILL -x socat
 within 19 "n2 serves" is_served_by n2
-on n1 sh -c 'rm /run/systemd/system/shop.service.d/slow.conf && systemctl daemon-reload'
+override n1
 
 story "it works for a while after each start"
 start_over
@@ -91,9 +91,51 @@ start_over
 within 10 "it passes its check" eval "on n1 /usr/libexec/holdfast/compat/cibadmin -Q | grep 'shop.*value=\"up '"
 check "the maintenance begins" hf n1 --wait=60 resource maintenance shop on
 on n1 systemctl kill --signal=STOP shop
+within 10 "status names the maintenance" status_has 'the check of shop fails.*because it is in maintenance'
 check "it ends" hf n1 resource maintenance shop off
 check "the service is probed" hf n1 resource refresh
 within 10 "n2 serves" is_served_by n2
+
+story "it hangs while it is not managed"
+start_over
+check "it is unmanaged" hf n1 --wait=60 resource unmanage shop
+on n1 systemctl kill --signal=STOP shop
+within 10 "status names the cause" status_has 'the check of shop fails.*because it is not managed'
+on n1 systemctl kill --signal=CONT shop
+within 10 "the report ends" status_lacks 'the check of shop'
+check "it is managed again" hf n1 --wait=60 resource manage shop
+check "n1 still serves" is_served_by n1
+
+story "it is stopped by hand during a maintenance"
+check "the maintenance begins" hf n1 --wait=60 resource maintenance shop on
+on n1 systemctl stop shop
+within 10 "status names the maintenance" status_has 'shop is not running.*because it is in maintenance'
+on n1 systemctl start shop
+within 10 "the report ends" status_lacks 'shop is not running'
+check "the maintenance ends" hf n1 --wait=60 resource maintenance shop off
+
+story "a restart by hand hangs"
+start_over
+before=$(moves)
+on n1 systemctl restart shop
+sleep 8
+equal "an ordinary restart moves nothing" "$before" "$(moves)"
+override n1 'ExecStartPre=sleep 1000'
+on n1 systemctl restart --no-block shop
+within 12 "n2 serves" is_served_by n2
+override n1
+
+story "a preferred node that is still sick has forgotten the failure"
+start_over
+check "n1 is preferred" hf n1 configure location liked vip-clone role=Promoted 100: n1
+on n1 touch /run/sick
+within 15 "n2 serves" is_served_by n2
+within 10 "it passes its check" has_passed
+check "the failure is cleared" hf n1 resource cleanup
+within 10 "n1 tries it" on n1 systemctl is-active shop
+within 12 "n2 serves again, long before the start timeout" is_served_by n2
+on n1 rm /run/sick
+check "the preference is deleted" hf n1 configure delete liked
 
 story "it dies, and systemd does not answer"
 start_over
@@ -148,14 +190,10 @@ check "the preference is deleted" hf n1 configure delete liked
 story "it never listens after a start, and no other node is eligible"
 start_over
 check "n2 goes to standby" hf n1 --wait=60 node standby n2
-on n1 sh -c 'mkdir -p /run/systemd/system/shop.service.d && cat >/run/systemd/system/shop.service.d/stuck.conf && systemctl daemon-reload' <<'UNIT'
-[Service]
-ExecStart=
-ExecStart=sleep 1000
-UNIT
+override n1 ExecStart= 'ExecStart=sleep 1000'
 on n1 pkill -KILL -x socat
 within 20 "it is stuck" on n1 pgrep -fx 'sleep 1000'
-on n1 sh -c 'rm /run/systemd/system/shop.service.d/stuck.conf && systemctl daemon-reload'
+override n1
 within 120 "it is restarted" is_served_by n1
 check "n2 returns" hf n1 --wait=60 node online n2
 
