@@ -499,6 +499,7 @@ int sc_compare_ops(struct run *run, const xmlNode *a, const xmlNode *b);
 struct history sc_history(struct run *run, const xmlNode *entry);
 const xmlNode *sc_history_entries(const xmlNode *state);
 const struct histories *sc_histories(struct run *run, const struct node *node);
+const struct history *sc_history_named(struct run *run, const struct node *node, const char *id);
 const xmlNode *sc_history_of(struct run *run, const struct node *node, const char *id);
 
 /* --- unpack_history.c --- */

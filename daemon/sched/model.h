@@ -109,6 +109,7 @@ struct resources {
     } while (0)
 
 struct name_slot {
+    unsigned hash; /* spares a cache miss for each other name in the same chain */
     const char *name;
     void *value;
 };

@@ -262,8 +262,8 @@ const struct histories *sc_histories(struct run *run, const struct node *node)
     return &node->histories;
 }
 
-/* The <lrm_resource> with this id in a node's history, or NULL. */
-const xmlNode *sc_history_of(struct run *run, const struct node *node, const char *id)
+/* The history with this id on a node, or NULL. */
+const struct history *sc_history_named(struct run *run, const struct node *node, const char *id)
 {
     struct node *writable = (struct node *)node;
 
@@ -274,7 +274,15 @@ const xmlNode *sc_history_of(struct run *run, const struct node *node, const cha
         writable->history_known = true;
         for (int i = 0; i < all->n; i++)
             if (all->at[i].id != NULL)
-                sc_names_put(run, &writable->history, all->at[i].id, (xmlNode *)all->at[i].entry, false);
+                sc_names_put(run, &writable->history, all->at[i].id, &all->at[i], false);
     }
     return sc_names_get(&node->history, id);
+}
+
+/* The <lrm_resource> with this id in a node's history, or NULL. */
+const xmlNode *sc_history_of(struct run *run, const struct node *node, const char *id)
+{
+    const struct history *history = sc_history_named(run, node, id);
+
+    return history != NULL ? history->entry : NULL;
 }

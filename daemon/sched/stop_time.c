@@ -56,15 +56,9 @@ bool sc_may_be_running(const struct history *history, bool *promoted)
 const struct history *sc_instance_history(struct run *run, const struct node *node,
                                           const struct resource *rsc)
 {
-    const struct histories *all = sc_histories(run, node);
-    const xmlNode *entry = sc_history_of(run, node, rsc->id);
+    const struct history *history = sc_history_named(run, node, rsc->id);
 
-    if (entry == NULL)
-        entry = sc_history_of(run, node, rsc->xml_id);
-    for (int i = 0; entry != NULL && i < all->n; i++)
-        if (all->at[i].entry == entry)
-            return &all->at[i];
-    return NULL;
+    return history != NULL ? history : sc_history_named(run, node, rsc->xml_id);
 }
 
 bool sc_is_planned_on(const struct resource *rsc, const struct node *node, bool *promoted)

@@ -247,11 +247,11 @@ static uint64_t hash_text(const char *text)
     return hf_fnv64_text(1469598103934665603u, text);
 }
 
-static struct name_slot *names_slot(const struct names *names, const char *name)
+static struct name_slot *names_slot(const struct names *names, const char *name, unsigned hash)
 {
     unsigned mask = (unsigned)names->size - 1;
-    for (unsigned i = (unsigned)hash_text(name) & mask;; i = (i + 1) & mask)
-        if (names->slots[i].name == NULL || strcmp(names->slots[i].name, name) == 0)
+    for (unsigned i = hash & mask;; i = (i + 1) & mask)
+        if (names->slots[i].name == NULL || (names->slots[i].hash == hash && strcmp(names->slots[i].name, name) == 0))
             return &names->slots[i];
 }
 
@@ -259,7 +259,7 @@ void *sc_names_get(const struct names *names, const char *name)
 {
     if (names->size == 0 || name == NULL)
         return NULL;
-    return names_slot(names, name)->value;
+    return names_slot(names, name, (unsigned)hash_text(name))->value;
 }
 
 /* Keeps the value of a name that is already there unless replace. name must outlive the table. */
@@ -270,13 +270,15 @@ void sc_names_put(struct run *run, struct names *names, const char *name, void *
         bigger.slots = hf_arena_alloc(run->arena, (size_t)bigger.size * sizeof(*bigger.slots));
         for (int i = 0; i < names->size; i++)
             if (names->slots[i].name != NULL)
-                *names_slot(&bigger, names->slots[i].name) = names->slots[i];
+                *names_slot(&bigger, names->slots[i].name, names->slots[i].hash) = names->slots[i];
         bigger.n = names->n;
         *names = bigger;
     }
-    struct name_slot *slot = names_slot(names, name);
+    unsigned hash = (unsigned)hash_text(name);
+    struct name_slot *slot = names_slot(names, name, hash);
     if (slot->name == NULL) {
         names->n++;
+        slot->hash = hash;
         slot->name = name;
         slot->value = value;
     } else if (replace) {
