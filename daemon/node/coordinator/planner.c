@@ -98,7 +98,7 @@ void planner_run(struct planner *planner, struct planner_job *job, struct planne
     *result = (struct planner_result){.number = job->number};
     if (!follow(planner, job))
         result->lost = true;
-    else
+    else if (job->number != PLANNER_NO_PLAN)
         result->error = sched_run(cib_document_root(planner->document)->doc, &job->input, &result->plan);
 }
 

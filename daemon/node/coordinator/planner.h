@@ -17,6 +17,9 @@
 
 struct planner;
 
+/* A job with this number only updates the copy, and its result has no plan. */
+#define PLANNER_NO_PLAN UINT64_MAX
+
 struct planner_job {
     uint64_t number;
     struct sched_input input;

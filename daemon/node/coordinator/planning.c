@@ -11,6 +11,7 @@ enum {
     PATIENCE = 3,    /* consecutive outdated plans before one is made synchronously */
     AGENTS_MAX = 48, /* concurrent agent processes on one node */
     JOURNAL_MAX = 4 * 1024 * 1024,
+    JOURNAL_IDLE_MAX = 64 * 1024,
     RECHECK_MS = 15 * 60 * 1000, /* cluster-recheck-interval */
 };
 
@@ -180,10 +181,9 @@ static void adopt(struct node *node, struct sched_output *plan, struct hf_error 
     controller_walk(node, &start);
 }
 
-/* Asks the shell to run the scheduler on the current CIB in the background (planner.h). */
-static void order_plan(struct node *node, const struct sched_input *input)
+/* Has the shell bring the planner's copy up to date in the background (planner.h).  Returns the job. */
+static struct planner_job *order_job(struct node *node)
 {
-    struct controller *controller = node->controller;
     struct planner_job *job = hf_calloc(1, sizeof(*job));
     const struct cib_document *document = cib_replica_document(node->replica);
 
@@ -192,15 +192,34 @@ static void order_plan(struct node *node, const struct sched_input *input)
     else
         job->whole = hf_xml_copy_as_packed_document(node_cib(node));
     node->coordinator->mirrored = true;
-    controller->planning = true;
-    controller->outdated = false;
-    job->number = (uint64_t)node->coordinator->transition;
-    job->input = *input;
     job->configuration = cib_document_configuration_digest(document);
     job->status = cib_document_status_digest(document);
     job->journal = node->coordinator->journal;
     node->coordinator->journal = (struct hf_buf){0};
     node_effect_add(node, NODE_PLAN)->job = job;
+    return job;
+}
+
+static void order_plan(struct node *node, const struct sched_input *input)
+{
+    struct planner_job *job = order_job(node);
+
+    node->controller->planning = true;
+    node->controller->outdated = false;
+    job->number = (uint64_t)node->coordinator->transition;
+    job->input = *input;
+}
+
+/* The next plan may be a failover, which should not wait for the results of a large transition to be copied.
+ */
+void planning_catch_up(struct node *node)
+{
+    const struct controller *controller = node->controller;
+
+    if (controller->walk == NULL && !controller->planning && !controller->wanted &&
+        controller->last_run != 0 &&
+        (!node->coordinator->mirrored || node->coordinator->journal.length > JOURNAL_IDLE_MAX))
+        order_job(node)->number = PLANNER_NO_PLAN;
 }
 
 static bool is_any_guard_missing(const struct node *node)

@@ -424,6 +424,7 @@ void pending_ops_check(struct node *node);
 void planning_drop(struct controller *controller);
 /* Frees a plan that is no longer needed. */
 void planning_release(struct node *node);
+void planning_catch_up(struct node *node);
 /* Clears the failures that block resources and are due for a retry (recovery.h). */
 void planning_forget_failures(struct node *node);
 /* Clears only those failures that keep a service from a node which has not been tried in this outage. */
