@@ -3,7 +3,7 @@
 # shellcheck disable=SC2317 # the functions are called by check and within
 . "$(dirname "$0")/../stories.sh"
 . "$top/tests/lab/units.sh"
-need haproxy openssl script socat
+need haproxy openssl script socat strace
 
 prints() { "${@:2}" 2>&1 | tee /dev/stderr | grep -E -- "$1"; } # PATTERN CMD...
 on_terminal() { on "$1" script -qec "$2" /dev/null | tr -d '\r'; } # NODE COMMAND
@@ -77,7 +77,9 @@ story "a parameter of a resource that has no constraints"
 for id in one two; do check "$id is configured" hf n1 --wait=60 configure primitive $id ocf:heartbeat:Dummy; done
 check "the restart is predicted" prints 'restarts one on n' hf n1 --wait=60 resource param one set state /run/one.state
 equal "the value is set" /run/one.state "$(hf n1 resource param one show state)"
-check "both are running" eval 'hf n1 resource locate one | grep ^n && hf n1 resource locate two | grep ^n'
+equal "the command does not read the other resource" 0 "$(on n1 sh -c \
+    'strace -f -s 1000000 -e trace=read,recvfrom,recvmsg holdfast resource param one set state /run/1.state 2>&1' | grep -c 'id=."two')"
+within 30 "both are running" eval 'hf n1 resource locate one | grep ^n && hf n1 resource locate two | grep ^n'
 check "they are deleted" hf n1 --wait=60 configure delete one two
 
 story "a VIP gets the address of another machine"
