@@ -212,6 +212,6 @@ static const struct command commands[] = {
     {"delete", "NAME", "Delete a shadow CIB", "trial", run_delete, NULL, 0, COMPLETE_SHADOWS},
 };
 
-const struct command_area area_cib = {"cib",
-                                      "Shadow CIBs: copies of the configuration for trying out changes",
-                                      commands, HF_ARRAY_LENGTH(commands), NULL};
+const struct command_area area_cib = {
+    "cib", "Shadow CIBs: copies of the configuration for trying out changes", commands,
+    HF_ARRAY_LENGTH(commands), NULL};

@@ -163,8 +163,7 @@ static struct hf_error *run_statement_text(struct session *session, int argc, ch
 static struct hf_error *end_unchanged(struct session *session)
 {
     session->result.attempted = !session_is_collecting(session);
-    return session->result.attempted && session->wait_ms >= 0 ? session_settle(session, session->wait_ms)
-                                                              : NULL;
+    return session->result.attempted && session->wait_ms >= 0 ? session_settle(session, session->wait_ms) : NULL;
 }
 
 static struct hf_error *run_vip(struct session *session, int argc, char **argv)
@@ -634,8 +633,7 @@ static struct hf_error *run_show(struct session *session, int argc, char **argv)
         if (strcmp(argv[i], "--short") != 0)
             continue;
         if (xml || argc > 2)
-            return hf_error_new(HF_USAGE,
-                                "--short prints the whole configuration, and takes no other arguments");
+            return hf_error_new(HF_USAGE, "--short prints the whole configuration, and takes no other arguments");
         show_short(session->writer, cib);
         return NULL;
     }
@@ -671,8 +669,7 @@ static bool takes_effect_at_once(const struct session *session)
 struct hf_error *configure_load(struct session *session, const char *file, const char *source, bool replaces)
 {
     struct crm_statements statements;
-    struct statements_edit edit = {.session = session,
-                                   .statements = &statements,
+    struct statements_edit edit = {.session = session, .statements = &statements,
                                    .scope = replaces ? STATEMENTS_REPLACE : STATEMENTS_UPDATE};
     HF_CLEANUP(hf_freep) char *text = NULL;
     struct hf_error *error;
@@ -684,8 +681,7 @@ struct hf_error *configure_load(struct session *session, const char *file, const
     if (error != NULL)
         return error;
     if (edit.scope == STATEMENTS_REPLACE && statements.count > 0 && takes_effect_at_once(session))
-        error = command_confirm(
-            session, "Replace the whole configuration, including any standby, maintenance and moves?");
+        error = command_confirm(session, "Replace the whole configuration, including any standby, maintenance and moves?");
     if (error != NULL) {
         crm_statements_free(&statements);
         return error;
@@ -884,8 +880,7 @@ static struct hf_error *rename_editor(struct crm_edit *edit, void *context)
 
     if (error != NULL || wanted->session->force)
         return error;
-    return crm_acl_rules_check(hf_xml_child(xmlDocGetRootElement(before), "configuration"),
-                               edit->configuration);
+    return crm_acl_rules_check(hf_xml_child(xmlDocGetRootElement(before), "configuration"), edit->configuration);
 }
 
 static struct hf_error *change_by(struct session *session, session_editor *editor, int argc, char **argv)
@@ -909,16 +904,15 @@ static struct hf_error *confirm_deletion(struct session *session, int count, cha
         if (object != NULL && crm_is_resource(object))
             hf_buf_printf(&resources, "%s%s", resources.length > 0 ? ", " : "", ids[i]);
     }
-    return resources.length == 0 ? error
-                                 : command_confirm(session, "Deleting a resource can stop it. Delete %s?",
-                                                   hf_buf_text(&resources));
+    return resources.length == 0
+               ? error
+               : command_confirm(session, "Deleting a resource can stop it. Delete %s?", hf_buf_text(&resources));
 }
 
 static struct hf_error *run_delete(struct session *session, int argc, char **argv)
 {
-    struct hf_error *error = session->interactive && takes_effect_at_once(session)
-                                 ? confirm_deletion(session, argc - 1, argv + 1)
-                                 : NULL;
+    struct hf_error *error =
+        session->interactive && takes_effect_at_once(session) ? confirm_deletion(session, argc - 1, argv + 1) : NULL;
 
     return error != NULL ? error : change_by(session, delete_editor, argc, argv);
 }
@@ -1121,9 +1115,7 @@ static struct hf_error *run_verify_pending(struct session *session, int argc, ch
 
 static bool is_revision(const char *name)
 {
-    const char *number = strncmp(name, REVISION_GIVEN_UP, strlen(REVISION_GIVEN_UP)) == 0
-                             ? name + strlen(REVISION_GIVEN_UP)
-                             : name;
+    const char *number = strncmp(name, REVISION_GIVEN_UP, strlen(REVISION_GIVEN_UP)) == 0 ? name + strlen(REVISION_GIVEN_UP) : name;
     int64_t value;
 
     return hf_parse_int64(number, &value) && value >= 0;
@@ -1364,9 +1356,7 @@ static const struct command commands[] = {
      "Create or change an IPVS service, which distributes clients over real servers",
      "192.0.2.10:80 wlc dr to 192.0.2.21 to 192.0.2.22 check http /health", run_ipvs, "WORD...",
      COMMAND_IPVS | COMMAND_DRY_RUN, COMPLETE_NOTHING},
-    {"service",
-     "UNIT with VIP [id=NAME] [start-timeout=TIME] [stop-timeout=TIME] [check=CHECK] [gated=BOOLEAN] "
-     "[requires=quorum]",
+    {"service", "UNIT with VIP [id=NAME] [start-timeout=TIME] [stop-timeout=TIME] [check=CHECK] [gated=BOOLEAN] [requires=quorum]",
      "Run a systemd service or timer on the node that has a VIP", "myapp with vip", run_service,
      "UNIT with VIP [OPTION...]", COMMAND_WHOLE | COMMAND_DRY_RUN, COMPLETE_RESOURCES},
     {"gateway",
@@ -1375,8 +1365,7 @@ static const struct command commands[] = {
      "Create or change a gateway whose connections survive a failover: two VIPs and conntrackd",
      "inside=192.0.2.30/24 outside=203.0.113.30/24 nodes=node1,node2", run_gateway, "SETTING...",
      COMMAND_WHOLE | COMMAND_DRY_RUN, COMPLETE_GATEWAY},
-    {"postgres",
-     "ADDRESS[/PREFIX] [pgdata=DIR] [strict=true] [PARAMETER=VALUE...] [gated=false] [nic=NAME] [id=NAME]",
+    {"postgres", "ADDRESS[/PREFIX] [pgdata=DIR] [strict=true] [PARAMETER=VALUE...] [gated=false] [nic=NAME] [id=NAME]",
      "Adopt or create this node's PostgreSQL database, and give it a standby and a VIP",
      "192.0.2.40/24 pgdata=/var/lib/postgresql/15/main id=orders", run_postgres, "ADDRESS [SETTING...]",
      COMMAND_WHOLE | COMMAND_DRY_RUN, COMPLETE_NOTHING},
@@ -1428,8 +1417,7 @@ static const struct command commands[] = {
     STATEMENT("xml", "ELEMENT", "Define an object in XML", "'<tag id=\"shop\"><obj_ref id=\"web\"/></tag>'"),
     {"statement", "TEXT", "Run a statement that is given as a single argument", "'group shop db web'",
      run_statement_text, NULL, COMMAND_DRY_RUN, COMPLETE_NOTHING},
-    {"show",
-     "[xml] [ID|PATTERN|type:TYPE|tag:ID|related:WORD|changed|obscure:PATTERN ... [and|or] ...] | --short",
+    {"show", "[xml] [ID|PATTERN|type:TYPE|tag:ID|related:WORD|changed|obscure:PATTERN ... [and|or] ...] | --short",
      "Print the configuration or selected objects", "type:primitive", run_show, "[ID...] [--short]", 0,
      COMPLETE_OBJECTS},
     {"edit", "[ID...]", "Edit the configuration or selected objects in an editor", "web", run_edit, NULL,

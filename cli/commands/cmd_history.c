@@ -40,11 +40,10 @@ static struct hf_error *take_period(int *argc, char **argv, struct events *event
             continue;
         }
         if (!log_time_parse(argv[i] + 6, now, hf_utc_offset(now), since ? &events->since : &events->until))
-            return hf_error_new(
-                HF_USAGE,
-                "invalid time in '%s'\n"
-                "hint: use an age (10m, 2h, 1d), 16:40, 2026-11-20, '2026-11-20 16:40' or @SECONDS",
-                argv[i]);
+            return hf_error_new(HF_USAGE,
+                                "invalid time in '%s'\n"
+                                "hint: use an age (10m, 2h, 1d), 16:40, 2026-11-20, '2026-11-20 16:40' or @SECONDS",
+                                argv[i]);
     }
     *argc = kept;
     argv[kept] = NULL;
@@ -190,8 +189,8 @@ static struct hf_error *run_log(struct session *session, int argc, char **argv)
         if (strchr(argv[i], '=') == NULL && strcmp(argv[i], here) != 0)
             return hf_error_new(
                 HF_REFUSED,
-                "only the log of this node (%s) can be read here\nhint: run 'holdfast history log' on %s",
-                here, argv[i]);
+                "only the log of this node (%s) can be read here\nhint: run 'holdfast history log' on %s", here,
+                argv[i]);
     return write_events(session, argc, argv, is_log, NULL);
 }
 
@@ -359,16 +358,18 @@ static struct hf_error *run_transition(struct session *session, int argc, char *
         argc--;
     }
     if (error == NULL && argc > 1 && (!hf_parse_int64(argv[1], &wanted) || wanted < 0 || wanted > INT32_MAX))
-        error = hf_error_new(
-            HF_USAGE, "'%s' is not a transition number\nhint: run 'holdfast history transitions'", argv[1]);
+        error = hf_error_new(HF_USAGE,
+                             "'%s' is not a transition number\nhint: run 'holdfast history transitions'",
+                             argv[1]);
     if (error == NULL)
         error = gather(session, &events, &cib, &where);
     find_transition(&events, (int)wanted, &from, &to);
     if (error == NULL && from == events.count)
-        error = hf_error_new(HF_REFUSED,
-                             "this node's log (%s) does not contain that transition\n"
-                             "hint: run the command on the node that was the coordinator at the time",
-                             where != NULL ? where : "none found");
+        error = hf_error_new(
+            HF_REFUSED,
+            "this node's log (%s) does not contain that transition\n"
+            "hint: run the command on the node that was the coordinator at the time",
+            where != NULL ? where : "none found");
     hf_write_list(session->writer, "events");
     for (size_t i = from; i <= to && i < events.count && error == NULL; i++)
         write_event(session->writer, &events.event[i]);
@@ -407,8 +408,7 @@ static void tell_all(struct session *session, struct timeline_input *input, cons
     input->logs = logs;
     timeline_write(session->writer, input);
     if (silent.length > 0)
-        hf_write_line(session->writer,
-                      "\nThe events of these nodes are missing because they did not answer:%s",
+        hf_write_line(session->writer, "\nThe events of these nodes are missing because they did not answer:%s",
                       hf_buf_text(&silent));
 }
 
@@ -466,5 +466,5 @@ static const struct command commands[] = {
      COMPLETE_NOTHING},
 };
 
-const struct command_area area_history = {"history", "Past events and configuration changes", commands,
-                                          HF_ARRAY_LENGTH(commands), "revisions"};
+const struct command_area area_history = {
+    "history", "Past events and configuration changes", commands, HF_ARRAY_LENGTH(commands), "revisions"};

@@ -103,11 +103,10 @@ static void write_nagios(struct session *session, int argc)
     }
 
     const struct status_report *report = snapshot.report;
-    HF_CLEANUP(hf_freep)
-    char *nodes = hf_asprintf("nodes_online=%d;;;0;%d", report->n_online, report->model->n_nodes);
+    HF_CLEANUP(hf_freep) char *nodes = hf_asprintf("nodes_online=%d;;;0;%d", report->n_online, report->model->n_nodes);
 
-    session->verdict = nagios_write(
-        session->writer, report->cluster != NULL ? report->cluster : "the cluster", &report->findings, nodes);
+    session->verdict = nagios_write(session->writer, report->cluster != NULL ? report->cluster : "the cluster",
+                                    &report->findings, nodes);
 }
 
 static void write_why(struct session *session, const struct status_report *report)
@@ -134,8 +133,7 @@ static struct hf_error *status_option(struct session *session, int argc, char **
         }
     if (strncmp(word, "--watch=", 8) == 0) {
         if (!parse_duration(word + 8, &interval_ms) || interval_ms < 100 || interval_ms > 3600000)
-            return hf_error_new(HF_USAGE, "invalid interval '%s'\nhint: --watch accepts 100ms to 1h",
-                                word + 8);
+            return hf_error_new(HF_USAGE, "invalid interval '%s'\nhint: --watch accepts 100ms to 1h", word + 8);
         watch = true;
     }
     *done = brief || watch;
@@ -479,9 +477,8 @@ static void write_command(struct hf_writer *writer, const struct command_area *a
                           const struct command *command, bool in_list)
 {
     const char *space = area->name[0] != '\0' ? " " : "";
-    HF_CLEANUP(hf_freep)
-    char *example = hf_asprintf("holdfast %s%s%s%s%s", area->name, space, command->name,
-                                command->example[0] != '\0' ? " " : "", command->example);
+    HF_CLEANUP(hf_freep) char *example = hf_asprintf("holdfast %s%s%s%s%s", area->name, space, command->name,
+                                                     command->example[0] != '\0' ? " " : "", command->example);
 
     hf_write_object(writer, NULL);
     hf_write_string(writer, "area", NULL, area->name);
@@ -512,20 +509,17 @@ static struct hf_error *run_help(struct session *session, int argc, char **argv)
     const struct command_area *asked = argc > 1 ? command_area_named(argv[1]) : NULL;
 
     if (argc > 2 && asked == NULL)
-        return hf_error_new(HF_USAGE, "'%s' has no subcommands\nhint: 'holdfast help' lists the commands",
-                            argv[1]);
+        return hf_error_new(HF_USAGE, "'%s' has no subcommands\nhint: 'holdfast help' lists the commands", argv[1]);
     hf_write_list(session->writer, "commands");
     if (argc == 1) {
-        hf_write_line(
-            session->writer,
-            "Usage: holdfast [--json] [--force] [--dry-run] [--wait[=SECONDS]] [--file CIB] COMMAND\n"
-            "       holdfast                   (start a shell, or read commands from standard input)\n");
+        hf_write_line(session->writer,
+                      "Usage: holdfast [--json] [--force] [--dry-run] [--wait[=SECONDS]] [--file CIB] COMMAND\n"
+                      "       holdfast                   (start a shell, or read commands from standard input)\n");
         write_area(session->writer, area[0]);
-        hf_write_line(
-            session->writer,
-            "\nCommands may be abbreviated. Add --help to a command to see an example.\n"
-            "Exit codes: 0 success, 1 failed, 2 usage error, 3 refused, 4 no quorum,\n"
-            "5 timed out or outcome unknown, 6 conflict (someone else changed the same item first).");
+        hf_write_line(session->writer,
+                      "\nCommands may be abbreviated. Add --help to a command to see an example.\n"
+                      "Exit codes: 0 success, 1 failed, 2 usage error, 3 refused, 4 no quorum,\n"
+                      "5 timed out or outcome unknown, 6 conflict (someone else changed the same item first).");
         hf_write_line(session->writer, "\nMore commands, listed by 'holdfast help AREA':");
         for (size_t i = 1; i < count; i++)
             hf_write_line(session->writer, "  %-11s %s", area[i]->name, area[i]->summary);
@@ -558,8 +552,8 @@ static const struct command commands[] = {
     {"check", "",
      "List the problems of this machine and its cluster, with fixes; exit with status 1 if not ready", "",
      run_check, NULL, 0, COMPLETE_NOTHING},
-    {"drill", "[VIP]", "Make a VIP of the healthy cluster fail over, measure the outage, and move it back",
-     "vip", run_drill, NULL, COMMAND_CLUSTER | COMMAND_WHOLE, COMPLETE_RESOURCES},
+    {"drill", "[VIP]", "Make a VIP of the healthy cluster fail over, measure the outage, and move it back", "vip",
+     run_drill, NULL, COMMAND_CLUSTER | COMMAND_WHOLE, COMPLETE_RESOURCES},
     {"verify", "[FILE]", "Check a CIB for grammar errors, broken references and scheduler warnings",
      "cib.xml", run_verify, NULL, 0, COMPLETE_FILES},
     {"simulate", "[-x FILE|-L] [-S] [-t TIME] ...", "Print what the scheduler would do", "--node-fail node1",
@@ -567,8 +561,8 @@ static const struct command commands[] = {
     {"explain", "RESOURCE[@NODE]", "Explain why a resource is or is not running on a node", "web@node2",
      run_explain, NULL, 0, COMPLETE_RESOURCES},
     {"apply", "FILE... [--check] [--rollback-after TIME]",
-     "Make the configuration match the files; --check only prints what would change", "site.crm", run_apply,
-     NULL, COMMAND_WHOLE | COMMAND_DRY_RUN, COMPLETE_FILES},
+     "Make the configuration match the files; --check only prints what would change", "site.crm",
+     run_apply, NULL, COMMAND_WHOLE | COMMAND_DRY_RUN, COMPLETE_FILES},
     {"backup", "FILE [--passphrase FILE]",
      "Write the cluster's configuration, keys and settings to a file, encrypted with a passphrase",
      "shop.backup", run_backup, NULL, COMMAND_CLUSTER | COMMAND_WHOLE, COMPLETE_FILES},
@@ -580,8 +574,7 @@ static const struct command commands[] = {
      "Print the cluster's metrics for Prometheus, write them to a file, or serve them on a port",
      "--file holdfast.prom", run_metrics, "[VALUE...]", COMMAND_RAW, COMPLETE_FILES},
     {"endpoints",
-     "[--watch] SERVICE [--from URL,...] [--ca FILE] [--file FILE] [--format plain|nginx|json] [--exec "
-     "COMMAND]",
+     "[--watch] SERVICE [--from URL,...] [--ca FILE] [--file FILE] [--format plain|nginx|json] [--exec COMMAND]",
      "Print the healthy servers of a load-balanced service, or keep a file of them up to date",
      "app --format nginx", run_endpoints, "VALUE...", COMMAND_RAW | COMMAND_WHOLE, COMPLETE_NOTHING},
     {"report", "FILE",
@@ -610,9 +603,8 @@ static const struct command commands[] = {
      "node2", run_replace, NULL, COMMAND_CLUSTER, COMPLETE_NODES},
     {"rekey", "", "Replace the keys of the running cluster, and print the command to run on the arbiter", "",
      run_rekey, NULL, COMMAND_CLUSTER, COMPLETE_NOTHING},
-    {"lease", "[TIME]",
-     "Change the lease on all nodes of the running cluster, or print it with this node's delays", "2s",
-     run_lease, NULL, COMMAND_CLUSTER | COMMAND_WHOLE, COMPLETE_NOTHING},
+    {"lease", "[TIME]", "Change the lease on all nodes of the running cluster, or print it with this node's delays",
+     "2s", run_lease, NULL, COMMAND_CLUSTER | COMMAND_WHOLE, COMPLETE_NOTHING},
     {"address", "ADDRESS",
      "Change this node's cluster address; the machine needs both addresses during the change", "192.0.2.5",
      run_address, NULL, COMMAND_CLUSTER, COMPLETE_NOTHING},

@@ -80,8 +80,7 @@ static struct hf_error *set_mode_until(struct session *session, int argc, char *
     bool lifetime_alone = argc == 2 && (strcmp(argv[1], "reboot") == 0 || strcmp(argv[1], "forever") == 0);
     HF_CLEANUP(hf_freep) char *node = node_argument(session, lifetime_alone ? 1 : argc, argv, 1);
     const char *lifetime = lifetime_alone ? argv[1] : argc > 2 ? argv[2] : "forever";
-    struct hf_error *error =
-        strcmp(name, "standby") == 0 ? outage_confirm(session, ABSENCE_RESOURCES, &node, 1) : NULL;
+    struct hf_error *error = strcmp(name, "standby") == 0 ? outage_confirm(session, ABSENCE_RESOURCES, &node, 1) : NULL;
 
     if (error != NULL)
         return error;
@@ -361,20 +360,17 @@ static struct hf_error *run_delete(struct session *session, int argc, char **arg
     const xmlNode *state = cib != NULL ? cib_node_state(xmlDocGetRootElement(cib), argv[1]) : NULL;
 
     if (error == NULL && cib_transient(state, HISTORY_LEFT_ALONE) != NULL)
-        error =
-            hf_error_new(HF_REFUSED,
-                         "node '%s' has no holdfastd, but may still be running resources\n"
-                         "hint: start holdfastd there, or power it off and run 'holdfast fence confirm %s'",
-                         argv[1], argv[1]);
+        error = hf_error_new(HF_REFUSED,
+                             "node '%s' has no holdfastd, but may still be running resources\n"
+                             "hint: start holdfastd there, or power it off and run 'holdfast fence confirm %s'",
+                             argv[1], argv[1]);
     else if (error == NULL && strcmp(hf_xml_get_or(state, "in_ccm", ""), "true") == 0)
-        error =
-            hf_error_new(HF_REFUSED,
-                         "node '%s' is still a cluster member\n"
-                         "hint: run 'holdfast leave' on that node, or 'holdfast leave %s' here if it is lost",
-                         argv[1], argv[1]);
+        error = hf_error_new(HF_REFUSED,
+                             "node '%s' is still a cluster member\n"
+                             "hint: run 'holdfast leave' on that node, or 'holdfast leave %s' here if it is lost",
+                             argv[1], argv[1]);
     if (error == NULL && cib != NULL)
-        error =
-            command_confirm(session, "Delete node %s and its attributes from the configuration?", argv[1]);
+        error = command_confirm(session, "Delete node %s and its attributes from the configuration?", argv[1]);
     return error != NULL ? error : session_change(session, &edit, NULL);
 }
 
@@ -413,5 +409,5 @@ static const struct command commands[] = {
      "node2", run_delete, NULL, COMMAND_DRY_RUN, COMPLETE_NODES},
 };
 
-const struct command_area area_node = {"node", "Standby, maintenance mode and attributes of nodes", commands,
-                                       HF_ARRAY_LENGTH(commands), NULL};
+const struct command_area area_node = {
+    "node", "Standby, maintenance mode and attributes of nodes", commands, HF_ARRAY_LENGTH(commands), NULL};

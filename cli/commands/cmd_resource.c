@@ -29,8 +29,7 @@ struct meta_edit {
 };
 
 /* A member's own value, or that of its template, would take precedence over its container's. */
-static void override_members(struct crm_edit *edit, const xmlNode *container, const char *name,
-                             const char *value)
+static void override_members(struct crm_edit *edit, const xmlNode *container, const char *name, const char *value)
 {
     HF_XML_EACH_ANY (member, container) {
         const char *own = cib_value(member, CIB_META, name, NULL);
@@ -93,11 +92,9 @@ static struct hf_error *set_meta(struct session *session, char **ids, int count,
                                  const char *value)
 {
     struct meta_edit wanted = {.ids = ids, .count = count, .name = name, .value = value};
-    struct session_edit edit = {.editor = meta_editor,
-                                .context = &wanted,
-                                .is_request = true,
-                                .ids = ids,
-                                .n_ids = strcmp(name, "target-role") == 0 ? count : 0};
+    struct session_edit edit = {
+        .editor = meta_editor, .context = &wanted, .is_request = true, .ids = ids,
+        .n_ids = strcmp(name, "target-role") == 0 ? count : 0};
 
     return session_change(session, &edit, NULL);
 }
@@ -242,8 +239,7 @@ static struct hf_error *restart_one(struct session *session, char **argv)
         return error;
     }
     back = set_own_role(session, argv + 1, before, NULL);
-    if (hf_error_kind(back) == HF_FAILED || hf_error_kind(back) == HF_TIMED_OUT ||
-        hf_error_kind(back) == HF_NO_QUORUM)
+    if (hf_error_kind(back) == HF_FAILED || hf_error_kind(back) == HF_TIMED_OUT || hf_error_kind(back) == HF_NO_QUORUM)
         safety_net_use(net); /* holdfastd may have been restarting, or cut off for a moment */
     else
         safety_net_remove(net);
@@ -257,13 +253,11 @@ static struct hf_error *restart_one(struct session *session, char **argv)
     }
     if (error == NULL)
         return hf_error_wrap(back, "'%s' was stopped, but %s", argv[1],
-                             hf_error_kind(back) == HF_TIMED_OUT ? "its start is not confirmed"
-                                                                 : "did not start again");
+                             hf_error_kind(back) == HF_TIMED_OUT ? "its start is not confirmed" : "did not start again");
     hf_error_free(back);
     return hf_error_wrap(error, "'%s' %s", argv[1],
-                         hf_error_kind(error) == HF_TIMED_OUT
-                             ? "was not seen to stop, so it may not have been restarted"
-                             : "did not stop, so the restart was cancelled");
+                         hf_error_kind(error) == HF_TIMED_OUT ? "was not seen to stop, so it may not have been restarted"
+                                                              : "did not stop, so the restart was cancelled");
 }
 
 /* A misspelled name must be found before the first resource is restarted. */
@@ -399,8 +393,8 @@ static struct hf_error *find_address(struct session *session, const xmlNode *res
 
     if (resource == NULL)
         return NULL; /* what is wrong with it is said by who changes it */
-    error = hosts_value(hf_xml_get_or(resource, "provider", ""), hf_xml_get_or(resource, "type", ""), argv[3],
-                        argv[4], address);
+    error = hosts_value(hf_xml_get_or(resource, "provider", ""), hf_xml_get_or(resource, "type", ""), argv[3], argv[4],
+                        address);
     if (error == NULL || !session->force)
         return error;
     hf_error_free(error);

@@ -442,10 +442,9 @@ static bool restore_sets(const xmlNode *before, xmlNode *after)
     return restored;
 }
 
-/* Commands remove a set with its last pair, but ACLs may hide further pairs.  Takes the refusal of that
- * change, and returns it unless the change succeeds with the set left in place. */
-static struct hf_error *retry_with_sets(struct session *session, xmlDoc *before, xmlDoc *after,
-                                        struct hf_error *refusal)
+/* Commands remove a set with its last pair, but ACLs may hide further pairs.  Takes the refusal of that change, and
+ * returns it unless the change succeeds with the set left in place. */
+static struct hf_error *retry_with_sets(struct session *session, xmlDoc *before, xmlDoc *after, struct hf_error *refusal)
 {
     HF_CLEANUP(hf_freep) char *change = NULL;
     struct hf_error *error;
@@ -563,8 +562,7 @@ static struct hf_error *change_once(struct session *session, const struct sessio
     change = change_text(session, before, after);
     *changed = change != NULL;
     error = change != NULL ? send_change(session, change) : change_nothing(session, before);
-    if (hf_error_kind(error) == HF_REFUSED && session->file == NULL && geteuid() != 0 &&
-        edit->editor != step_editor)
+    if (hf_error_kind(error) == HF_REFUSED && session->file == NULL && geteuid() != 0 && edit->editor != step_editor)
         error = retry_with_sets(session, before, after, error);
     if (error == NULL)
         safeguards_warn(session, before, after);
@@ -588,9 +586,8 @@ struct hf_error *session_change_exactly(struct session *session, xmlDoc *before,
         const xmlNode *root = xmlDocGetRootElement(before);
         HF_CLEANUP(hf_freep) char *whole = hf_xml_text(configuration_of(after), false);
 
-        change =
-            hf_asprintf("<change expect=\"%s.%s\" origin=\"new epoch\"><load>%s</load></change>",
-                        hf_xml_get_or(root, "admin_epoch", "0"), hf_xml_get_or(root, "epoch", "0"), whole);
+        change = hf_asprintf("<change expect=\"%s.%s\" origin=\"new epoch\"><load>%s</load></change>",
+                             hf_xml_get_or(root, "admin_epoch", "0"), hf_xml_get_or(root, "epoch", "0"), whole);
     }
     if (error == NULL)
         error = change != NULL ? send_change(session, change) : change_nothing(session, before);
@@ -798,8 +795,7 @@ struct hf_error *session_check_change(struct session *session, xmlDoc *before, x
         return error;
     error = hf_xml_parse(change, strlen(change), "change", &request);
     if (error == NULL)
-        error =
-            cib_document_read(session_schema(session), text, strlen(text), "the CIB", false, NULL, &document);
+        error = cib_document_read(session_schema(session), text, strlen(text), "the CIB", false, NULL, &document);
     if (error == NULL)
         error = cib_document_change(document, xmlDocGetRootElement(request));
     if (error == NULL)

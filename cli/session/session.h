@@ -109,8 +109,8 @@ struct hf_error *session_change_step(struct session *session, const xmlNode *bef
 /* *changed (may be NULL): whether something was changed, also if the wait for the cluster then failed. */
 struct hf_error *session_change(struct session *session, const struct session_edit *edit,
                                 bool *changed) HF_MUST_CHECK;
-/* Changes the cluster's CIB from before to after without merging: HF_CONFLICT unless before is still the
- * current version.  With bump, a new epoch starts even if no object changes. */
+/* Changes the cluster's CIB from before to after without merging: HF_CONFLICT unless before is still the current
+ * version.  With bump, a new epoch starts even if no object changes. */
 struct hf_error *session_change_exactly(struct session *session, xmlDoc *before, xmlDoc *after,
                                         bool bump) HF_MUST_CHECK;
 /* Asks the coordinator to move a VIP to a node without leaving a constraint.  A NULL node cancels that. */

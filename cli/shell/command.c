@@ -20,10 +20,11 @@
 const struct command_area *const *command_areas(size_t *count)
 {
     static const struct command_area *const areas[] = {
-        &area_main, &area_configure,   &area_resource, &area_node,    &area_cluster, &area_fence,
-        &area_ra,   &area_arbiter,     &area_lock_key, &area_cib,     &area_history, &area_corosync,
-        &area_site, &area_maintenance, &area_ipvs,     &area_haproxy, &area_web,     &area_alert,
-        &area_file, &area_watchdog,    &area_postgres};
+        &area_main,    &area_configure, &area_resource, &area_node,       &area_cluster,
+        &area_fence,   &area_ra,        &area_arbiter,  &area_lock_key,   &area_cib,
+        &area_history, &area_corosync,  &area_site,     &area_maintenance,
+        &area_ipvs,    &area_haproxy,   &area_web,      &area_alert,      &area_file,
+        &area_watchdog, &area_postgres};
 
     *count = HF_ARRAY_LENGTH(areas);
     return areas;
@@ -262,13 +263,12 @@ static struct hf_error *check_arguments(const struct session *session, const str
     HF_CLEANUP(hf_freep)
     char *name = hf_asprintf("%s%s%s", area->name, area->name[0] != '\0' ? " " : "", command->name);
     HF_CLEANUP(hf_error_freep)
-    struct hf_error *wrong = syntax_check(command->syntax != NULL ? command->syntax : command->arguments,
-                                          argc - 1, argv + 1, literal);
+    struct hf_error *wrong =
+        syntax_check(command->syntax != NULL ? command->syntax : command->arguments, argc - 1, argv + 1, literal);
 
     if (wrong != NULL)
-        return hf_error_new(HF_USAGE, "wrong usage of '%s': %s\nhint: usage: %s%s%s", name,
-                            hf_error_text(wrong), name, command->arguments[0] != '\0' ? " " : "",
-                            command->arguments);
+        return hf_error_new(HF_USAGE, "wrong usage of '%s': %s\nhint: usage: %s%s%s", name, hf_error_text(wrong),
+                            name, command->arguments[0] != '\0' ? " " : "", command->arguments);
     if (session->dry_run && (command->flags & COMMAND_DRY_RUN) == 0)
         return hf_error_new(HF_USAGE, "'%s' does not support --dry-run, and was not run", name);
     if ((command->flags & COMMAND_CLUSTER) != 0 && session->file != NULL)
@@ -307,8 +307,7 @@ static struct hf_error *run_command(struct session *session, const struct comman
     hf_buf_printf(&origin, "%s%s", area->name, area->name[0] != '\0' ? " " : "");
     hf_secret_put_words(&origin, argc, argv);
     session->origin = hf_buf_text(&origin);
-    error =
-        session->dry_run ? dry_run_command(session, command, argc, argv) : command->run(session, argc, argv);
+    error = session->dry_run ? dry_run_command(session, command, argc, argv) : command->run(session, argc, argv);
     session->origin = NULL;
     hf_buf_free(&origin);
     return error;

@@ -12,15 +12,14 @@
 #include "cli/session/question.h"
 
 enum command_flags {
-    COMMAND_CLUSTER = 1 << 0, /* needs holdfastd: refused with --file */
-    COMMAND_RAW = 1 << 1,     /* takes every argument as it is, also ones like --json */
-    COMMAND_HELPS = 1 << 2,   /* answers --help behind arguments itself */
-    COMMAND_WHOLE =
-        1 << 3, /* not abbreviated: what it begins with meant another command before there was this one */
-    COMMAND_WEB = 1 << 4,     /* refused in a build with --disable-web */
-    COMMAND_IPVS = 1 << 5,    /* refused in a build with --disable-ipvs */
-    COMMAND_ALIAS = 1 << 6,   /* an older name of another command, which `help AREA` does not list */
-    COMMAND_DRY_RUN = 1 << 7, /* changes the configuration, and accepts --dry-run (dry_run.h) */
+    COMMAND_CLUSTER = 1 << 0,  /* needs holdfastd: refused with --file */
+    COMMAND_RAW = 1 << 1,      /* takes every argument as it is, also ones like --json */
+    COMMAND_HELPS = 1 << 2,    /* answers --help behind arguments itself */
+    COMMAND_WHOLE = 1 << 3,    /* not abbreviated: what it begins with meant another command before there was this one */
+    COMMAND_WEB = 1 << 4,      /* refused in a build with --disable-web */
+    COMMAND_IPVS = 1 << 5,     /* refused in a build with --disable-ipvs */
+    COMMAND_ALIAS = 1 << 6,    /* an older name of another command, which `help AREA` does not list */
+    COMMAND_DRY_RUN = 1 << 7,  /* changes the configuration, and accepts --dry-run (dry_run.h) */
 };
 
 /* What an argument can be completed to. */
@@ -92,30 +91,29 @@ struct hf_error *command_unknown(const struct command_area *area, const char *wo
 
 /* Parts of `resource` that have a file of their own, cmd_inspect.c. */
 command_function run_constraints, run_operations, run_scores, run_trace;
-command_function run_move, run_ban, run_unmove; /* cmd_move.c */
-command_function run_cleanup, run_failcount;    /* cmd_cleanup.c */
+command_function run_move, run_ban, run_unmove;        /* cmd_move.c */
+command_function run_cleanup, run_failcount;          /* cmd_cleanup.c */
 /* Takes "force" off the end of a command's words, where older shells have it: session->force then. */
 int command_force(struct session *session, int argc, char **argv);
 /* Parts of `configure` that have a file of their own, cmd_objects.c. */
 command_function run_set_value, run_filter, run_validate_all, run_ptest, run_schema, run_upgrade;
-command_function run_report;         /* cmd_report.c */
-command_function run_apply;          /* cmd_apply.c */
-command_function run_service;        /* `configure service', cmd_service.c */
-command_function run_gateway;        /* `configure gateway', cmd_gateway.c */
-command_function run_postgres;       /* `configure postgres', cmd_postgres.c */
-command_function run_check;          /* cmd_check.c */
+command_function run_report;     /* cmd_report.c */
+command_function run_apply;      /* cmd_apply.c */
+command_function run_service;    /* `configure service', cmd_service.c */
+command_function run_gateway;    /* `configure gateway', cmd_gateway.c */
+command_function run_postgres;   /* `configure postgres', cmd_postgres.c */
+command_function run_check;      /* cmd_check.c */
 command_function run_import_foreign; /* cmd_import.c */
 command_function run_export;         /* cmd_export.c */
 command_function run_tools;          /* cmd_tools.c */
-command_function run_setup, run_join, run_leave, run_replace, run_move_arbiter, run_address,
-    run_rekey;                              /* cmd_setup.c */
-command_function run_endpoints;             /* cmd_web.c */
-command_function run_metrics;               /* cmd_metrics.c */
-command_function run_backup, run_restore;   /* cmd_backup.c */
+command_function run_setup, run_join, run_leave, run_replace, run_move_arbiter, run_address, run_rekey; /* cmd_setup.c */
+command_function run_endpoints;  /* cmd_web.c */
+command_function run_metrics;    /* cmd_metrics.c */
+command_function run_backup, run_restore; /* cmd_backup.c */
 command_function run_load_files, run_eject; /* `resource reload' and `haproxy eject', cmd_proxy_files.c */
-command_function run_realserver;            /* cmd_realserver.c */
-command_function run_ipvs;                  /* `configure ipvs', cmd_ipvs.c */
-command_function run_ipvs_save;             /* ipvs_save.c */
+command_function run_realserver; /* cmd_realserver.c */
+command_function run_ipvs;   /* `configure ipvs', cmd_ipvs.c */
+command_function run_ipvs_save; /* ipvs_save.c */
 /* What somebody should know of a CIB that is valid: options and constraints without effect, the scheduler's
  * doubts. */
 struct hf_error *write_warnings(struct hf_writer *writer, const xmlDoc *cib) HF_MUST_CHECK;

@@ -7,15 +7,16 @@
 #include "lib/alloc.h"
 
 #define SETUP "use 'holdfast setup' and 'holdfast join' to set up nodes"
-#define ELSEWHERE "Holdfast does not run commands on other nodes; use ssh or your configuration management"
+#define ELSEWHERE                                                                                            \
+    "Holdfast does not run commands on other nodes; use ssh or your configuration management"
 #define STATUS_EDIT                                                                                          \
-    "the status cannot be edited; to try out events, use 'simulate' with --node-fail, "                      \
+    "the status cannot be edited; to try out events, use 'simulate' with --node-fail, "        \
     "--node-standby, --op-fail, -u, -d, -q, -g TICKET"
 #define TEMPLATES                                                                                            \
-    "write the statements to a file and run 'configure load update "                                         \
+    "write the statements to a file and run 'configure load update "  \
     "FILE', or 'configure vip' for an address; rsc_template defines what several primitives share"
 #define SCHEDULER_INPUT                                                                                      \
-    "the scheduler's inputs are not kept; use 'history transition N' for past actions, 'configure diff"      \
+    "the scheduler's inputs are not kept; use 'history transition N' for past actions, 'configure diff" \
     " REVISION' for changes, or 'simulate'"
 #define PERIOD "add since=TIME and until=TIME to a history command"
 #define WATCHDOG "run 'holdfast watchdog on'; for fencing by a shared disk, see doc/fencing.md"
@@ -40,8 +41,7 @@ static const struct {
      "set each operation's timeout; 'ra info AGENT' prints the recommended values"},
     {"configure", "graph", "'simulate -D FILE' writes the transition for Graphviz"},
     {"configure", "rsctest",
-     "check parameters with 'ra validate AGENT NAME=VALUE...', or preview a change with 'simulate --change "
-     "FILE'"},
+     "check parameters with 'ra validate AGENT NAME=VALUE...', or preview a change with 'simulate --change FILE'"},
     {"configure", "template", TEMPLATES},
     {"configure", "commit",
      "outside the shell, each command is committed at once; 'configure <FILE' applies a file as one change"},
@@ -62,7 +62,8 @@ static const struct {
      "run 'corosync set totem.cluster_name NAME' on each node, then restart the cluster"},
     {"cluster", "geo_init", "grant tickets with 'site ticket', either manually or from booth"},
     {"cluster", "geo_join", "grant tickets with 'site ticket', either manually or from booth"},
-    {"cluster", "geo_init_arbitrator", "grant tickets with 'site ticket', either manually or from booth"},
+    {"cluster", "geo_init_arbitrator",
+     "grant tickets with 'site ticket', either manually or from booth"},
     {"cluster", "crash_test", "use 'fence test' to test fencing"},
     {"cluster", "run", ELSEWHERE},
     {"cluster", "copy", ELSEWHERE},

@@ -53,7 +53,7 @@ struct gate {
     } programs[COPIES][PROGRAMS];
     bool pinned;
     bool lacks_resources; /* it was not loaded, for want of memory or descriptors */
-    bool tcx;             /* the kernel has it */
+    bool tcx; /* the kernel has it */
     atomic_bool keeps_covering;
     pthread_mutex_t *lock; /* for the attachments of interfaces, and the members below */
     int *named;            /* the interfaces that gate_attach() was called for */

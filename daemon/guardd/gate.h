@@ -19,6 +19,7 @@
 #include "proto/guard/gate_map.h"
 #include "lib/error.h"
 
+
 struct gate;
 
 enum gate_mode { GATE_KERNEL, GATE_USER_SPACE };
@@ -36,8 +37,7 @@ enum gate_mode gate_mode(const struct gate *gate);
 const char *gate_reason(const struct gate *gate);
 /* Whether it is GATE_USER_SPACE for want of memory or descriptors, so that gate_open() may succeed later. */
 bool gate_lacks_resources(const struct gate *gate);
-/* Whether a temporary shortage keeps this process from the gate of an earlier guard, which would stay closed.
- */
+/* Whether a temporary shortage keeps this process from the gate of an earlier guard, which would stay closed. */
 bool gate_is_out_of_reach(const struct gate *gate);
 
 /* By what its programs are on interfaces: "tcx" where the kernel has it (6.6), else "clsact"; "" if it is
@@ -79,8 +79,7 @@ bool gate_look(const struct gate *gate, const struct gate_address *vip, struct g
 /* The VIPs of the kernel's map, the caller's to free; also those that an earlier guard armed. */
 size_t gate_list(const struct gate *gate, struct gate_address **vips);
 
-/* From now on, packets are forwarded to and from the interface only while the gate of forwarding->vip is
- * open. */
+/* From now on, packets are forwarded to and from the interface only while the gate of forwarding->vip is open. */
 struct hf_error *gate_forwarding_set(struct gate *gate, int ifindex,
                                      const struct gate_forwarding *forwarding) HF_MUST_CHECK;
 /* Returns false if the interface's forwarding is not gated. */

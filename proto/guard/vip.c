@@ -16,8 +16,7 @@ bool guard_name_ok(const char *name)
     size_t length = 0;
 
     /* strspn() would build a table for each name.  In ASCII, - . / and : surround the digits. */
-    for (char c; ((c = name[length]) >= 'a' && c <= 'z') || (c >= '@' && c <= 'Z') ||
-                 (c >= '-' && c <= ':') || c == '_';)
+    for (char c; ((c = name[length]) >= 'a' && c <= 'z') || (c >= '@' && c <= 'Z') || (c >= '-' && c <= ':') || c == '_';)
         length++;
     return length > 0 && length <= GUARD_NAME_MAX && name[length] == '\0';
 }

@@ -51,10 +51,10 @@ static void write_node_text(struct hf_writer *writer, const struct status_vip_no
 
 static void write_anycast_node(struct hf_writer *writer, const struct status_vip_node *node)
 {
-    const char *state = !node->online      ? "offline"
+    const char *state = !node->online     ? "offline"
                         : node->guard_down ? "unknown, because the guard is down"
-                        : node->master     ? node->unfit ? "serving without a session" : "announcing"
-                                           : "withdrawn";
+                        : node->master    ? node->unfit ? "serving without a session" : "announcing"
+                                          : "withdrawn";
 
     hf_write_line(writer, "    * %s: %s%s%s", node->node, state, node->fault[0] != '\0' ? ", FAULT: " : "",
                   node->fault_words);
@@ -93,8 +93,7 @@ static void write_ownership(struct hf_writer *writer, const struct status_vip *v
                       (double)overlap_ms / 1000);
 }
 
-static void write_vip(struct hf_writer *writer, const struct status_report *report,
-                      const struct status_vip *vip)
+static void write_vip(struct hf_writer *writer, const struct status_report *report, const struct status_vip *vip)
 {
     const struct status_node *holder = evidence_unmonitored_owner(report, vip);
     HF_CLEANUP(hf_buf_free) struct hf_buf owners = {0};
@@ -115,9 +114,7 @@ static void write_vip(struct hf_writer *writer, const struct status_report *repo
     hf_write_string(writer, "owner", NULL, owners.length > 0 ? hf_buf_text(&owners) : NULL);
     hf_write_line(writer, "  * %s (%s%s%s): %s", vip->id, shown == NULL ? "no address" : shown,
                   with_netmask ? "/" : "", with_netmask ? vip->netmask : "",
-                  owners.length > 0 ? hf_buf_text(&owners)
-                  : scope != NULL   ? scope
-                                    : "nowhere");
+                  owners.length > 0 ? hf_buf_text(&owners) : scope != NULL ? scope : "nowhere");
     write_ownership(writer, vip);
     hf_write_list(writer, "nodes");
     for (int i = 0; i < vip->n_nodes; i++) {

@@ -93,9 +93,8 @@ static bool has_something_running(const struct status_resource *resources, int c
     for (int i = 0; i < count; i++) {
         const struct status_resource *one = &resources[i];
 
-        if (one->n_children > 0
-                ? has_something_running(one->children, one->n_children)
-                : one->active && one->role != STATUS_UNPROMOTED && (one->managed || one->blocked))
+        if (one->n_children > 0 ? has_something_running(one->children, one->n_children)
+                                : one->active && one->role != STATUS_UNPROMOTED && (one->managed || one->blocked))
             return true;
     }
     return false;
@@ -174,8 +173,7 @@ void controller_run(struct node *node)
     if (controller->wanted && !controller->planning && controller->walk == NULL && !members_awaited(node) &&
         next_run(controller) <= node->now)
         planning_run(node);
-    if ((recovery_deadline(controller->recovery) != INT64_MAX ||
-         recovery_any_recovered(controller->recovery)) &&
+    if ((recovery_deadline(controller->recovery) != INT64_MAX || recovery_any_recovered(controller->recovery)) &&
         controller_idle(node)) {
         recovery_idle(controller->recovery, node->now);
         planning_forget_failures(node);
@@ -203,9 +201,9 @@ int64_t controller_deadline(const struct node *node)
     if (controller->walk != NULL) {
         deadline = transition_deadline(controller->walk);
         if (controller->stale_since != 0)
-            deadline =
-                controller_earliest(controller_earliest(deadline, patient_until(controller), node->now),
-                                    controller->stale_since + UNKNOWN_MS, node->now);
+            deadline = controller_earliest(
+                controller_earliest(deadline, patient_until(controller), node->now),
+                controller->stale_since + UNKNOWN_MS, node->now);
     } else if (controller->wanted && !controller->planning && !members_awaited(node))
         deadline = next_run(controller);
     for (size_t i = 0; i < node->coordinator->absences.n_away; i++)

@@ -64,7 +64,7 @@ struct vip {
     int rank;
     unsigned flags;     /* enum vip_priority_flag */
     int64_t release_at; /* ms: it should have been demoted by then; 0: no demotion is under way */
-    bool abstains;      /* it is deleted and not owned, so the guard has priority 0 instead */
+    bool abstains; /* it is deleted and not owned, so the guard has priority 0 instead */
     int track_weight;
     uint64_t contested; /* the guard's counter */
     int64_t contested_until;
@@ -90,14 +90,14 @@ struct vips {
     bool attached;
     bool silent;
     int64_t resumes_until; /* ms: a guard that has just started may not have its locks again before then */
-    int64_t wait_until;    /* ms: until then the guard is waited for; 0: it is not waited for any more */
-    bool look;             /* something changed: guard and history have to be compared */
-    int64_t look_at;       /* ms: but not before, where there are many */
-    struct vip *list;      /* sorted */
+    int64_t wait_until; /* ms: until then the guard is waited for; 0: it is not waited for any more */
+    bool look;          /* something changed: guard and history have to be compared */
+    int64_t look_at;    /* ms: but not before, where there are many */
+    struct vip *list;   /* sorted */
     size_t n, capacity;
     struct doubt *doubts;
     size_t n_doubts, doubts_capacity;
-    char *attributes;        /* of this node, as they were last; NULL: not known yet */
+    char *attributes; /* of this node, as they were last; NULL: not known yet */
     struct cib_digest state; /* of its node_state: what changes in those of others needs no look */
 };
 
@@ -360,8 +360,8 @@ bool vip_is_promoted_somewhere(const struct node *node, const char *resource)
     return false;
 }
 
-/* A member that has won the lock first, or has rejoined with it, keeps the VIP.  A promotion here would wait
- * for its timeout, and hold up the plans that involve the VIP. */
+/* A member that has won the lock first, or has rejoined with it, keeps the VIP.  A promotion here would wait for
+ * its timeout, and hold up the plans that involve the VIP. */
 static void end_futile_promotion(struct node *node, struct vip *vip, const xmlNode *op)
 {
     if (!vip->taken || strcmp(hf_xml_get_or(op, "operation", ""), "promote") != 0 ||
@@ -423,9 +423,9 @@ static char *line_of(const struct vip_state *state, const struct node_event *eve
 {
     struct hf_buf line = {0};
 
-    hf_buf_printf(&line, "state=%s right=%s%s vrid=%u priority=%u term=%" PRIu64,
-                  vip_state_name(state->state), vip_right_name(state->right),
-                  state->has_right ? "" : "-missing", state->vrid, state->priority, state->token);
+    hf_buf_printf(&line, "state=%s right=%s%s vrid=%u priority=%u term=%" PRIu64, vip_state_name(state->state),
+                  vip_right_name(state->right), state->has_right ? "" : "-missing", state->vrid, state->priority,
+                  state->token);
     if (state->right == VRRP_RIGHT_QUORUM && event->vips.notice_ms > 0)
         hf_buf_printf(&line, " overlap=%" PRIu32, event->vips.notice_ms);
     if (state->right == VRRP_RIGHT_LOCK)
@@ -463,8 +463,8 @@ static void order_priority(struct node *node, const struct vip *vip)
     effect->ticket = vip->flags;
 }
 
-/* A node may leave in maintenance without stopping a deleted VIP.  Its guard must not take the address over
- * when the owner releases it, because a new VIP may have that address under another lock. */
+/* A node may leave in maintenance without stopping a deleted VIP.  Its guard must not take the address over when the owner
+ * releases it, because a new VIP may have that address under another lock. */
 static void abstain_if_deleted(struct node *node, struct vip *vip)
 {
     bool abstains = vip->there && !vip->promoted &&
@@ -573,8 +573,7 @@ void vip_guard_news(struct node *node, const struct node_event *event)
 
     /* A guard that is back within its lease has lost nothing. */
     if (event->vips.expected && !vips->expected)
-        vips->wait_until =
-            node->now + (event->vips.lease_ms > GUARD_LIMIT_MS ? event->vips.lease_ms : GUARD_LIMIT_MS);
+        vips->wait_until = node->now + (event->vips.lease_ms > GUARD_LIMIT_MS ? event->vips.lease_ms : GUARD_LIMIT_MS);
     vips->expected = event->vips.expected;
     vips->attached = event->vips.attached;
     vips->silent = event->vips.silent;
@@ -652,15 +651,13 @@ void vip_leave(struct node *node, const char *resource)
     }
 }
 
-/* The agent only passes the order on, so a runner that hangs or cannot start processes must not keep the VIP
- * here. */
+/* The agent only passes the order on, so a runner that hangs or cannot start processes must not keep the VIP here. */
 static void release_if_overdue(struct node *node, struct vip *vip)
 {
     if (vip->release_at == 0 || vip->release_at > node->now)
         return;
     vip->release_at = 0;
-    node_log(node, LOG_NOTICE, "%s should have left this node by now; asking the guard directly",
-             vip->resource);
+    node_log(node, LOG_NOTICE, "%s should have left this node by now; asking the guard directly", vip->resource);
     vip->flags |= VIP_RELEASE;
     order_priority(node, vip);
     vip->flags &= ~(unsigned)VIP_RELEASE;
@@ -695,9 +692,9 @@ static int role_of(int32_t rc)
 uint64_t vip_term(const struct node *node, const struct operation_result *result)
 {
     const struct operation *op = &result->op;
-    bool promoted = strcmp(op->task, "promote") == 0 ? result->rc == RUNNER_OCF_OK
-                                                     : strcmp(op->task, "monitor") == 0 &&
-                                                           op->interval_ms == 0 && role_of(result->rc) == 1;
+    bool promoted = strcmp(op->task, "promote") == 0
+                        ? result->rc == RUNNER_OCF_OK
+                        : strcmp(op->task, "monitor") == 0 && op->interval_ms == 0 && role_of(result->rc) == 1;
     struct vip *vip = promoted && result->status == RUNNER_DONE ? find(node, op->resource) : NULL;
 
     return vip == NULL ? 0 : term_of(node, vip);
@@ -738,13 +735,12 @@ static void drop_doubts(struct node *node, const struct operation_result *newer)
     vips->n_doubts = kept;
 }
 
-/* A new guard is a backup for a moment, until it has its lock again.  If the coordinator saw that, it would
- * promote the VIP, and restart what is ordered after the promotion. */
+/* A new guard is a backup for a moment, until it has its lock again.  If the coordinator saw that, it would promote the VIP,
+ * and restart what is ordered after the promotion. */
 void vip_amend_probe(const struct node *node, struct operation_result *result)
 {
-    if (result->op.interval_ms == 0 && strcmp(result->op.task, "monitor") == 0 &&
-        result->status == RUNNER_DONE && result->rc == RUNNER_OCF_OK &&
-        vip_is_promoted(node, result->op.resource))
+    if (result->op.interval_ms == 0 && strcmp(result->op.task, "monitor") == 0 && result->status == RUNNER_DONE &&
+        result->rc == RUNNER_OCF_OK && vip_is_promoted(node, result->op.resource))
         result->rc = RUNNER_OCF_RUNNING_PROMOTED;
 }
 
@@ -921,8 +917,8 @@ void vip_priority(struct node *node, const struct node_message *message)
 
 bool vip_is_own_attribute(const char *name)
 {
-    static const char *const prefixes[] = {NODE_VIP_ATTRIBUTE, NODE_TROUBLE_ATTRIBUTE, HISTORY_UNFIT,
-                                           HISTORY_PLACED,     HISTORY_READY,          FACTS_ATTRIBUTE};
+    static const char *const prefixes[] = {NODE_VIP_ATTRIBUTE, NODE_TROUBLE_ATTRIBUTE, HISTORY_UNFIT, HISTORY_PLACED,
+                                           HISTORY_READY, FACTS_ATTRIBUTE};
 
     for (size_t i = 0; i < HF_ARRAY_LENGTH(prefixes); i++)
         if (strncmp(name, prefixes[i], strlen(prefixes[i])) == 0)
@@ -961,8 +957,7 @@ static bool may_track_attributes(const struct node *node, const struct vip *vip)
     const struct operation *start = started_with(node, vip->resource);
 
     return node->local->vips->n <= RUNNER_BACKSTOPS_FEW || start == NULL ||
-           operation_param(start, "track_attribute") != NULL ||
-           operation_param(start, "track_script") != NULL;
+           operation_param(start, "track_attribute") != NULL || operation_param(start, "track_script") != NULL;
 }
 
 /* The agents look at once, and not at their next monitor's time. */
