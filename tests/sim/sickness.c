@@ -224,6 +224,25 @@ static void any_sickness_after_any_history(struct report *report)
     }
 }
 
+/* The second refresh arrives at any moment of the first, such as just before the result of the new monitor.
+ */
+static void a_refresh_never_ends_the_monitoring(struct report *report)
+{
+    struct site site = site_new(report, false, 2);
+
+    cluster_slow(site.cluster, (unsigned)site.owner, "neighbour", "monitor", 100);
+    for (int64_t delay_ms = 140; delay_ms < 300; delay_ms++) {
+        expect_done(report, site.cluster, N1, "<cleanup refresh='true'/>");
+        cluster_elapse(site.cluster, delay_ms);
+        expect_done(report, site.cluster, N1, "<cleanup refresh='true'/>");
+        site_elapse(&site, LIMIT_MS);
+        cluster_break(site.cluster, (unsigned)site.owner, "neighbour");
+        site_elapse(&site, 2L * LIMIT_MS);
+        expect(report, cluster_where(site.cluster, "neighbour") == site.owner, "a failure is noticed");
+    }
+    site_end(&site);
+}
+
 static void a_sick_backup_moves_nothing(struct report *report)
 {
     for (enum illness illness = HANGS; illness < ILLNESSES; illness++) {
@@ -344,6 +363,7 @@ static void the_vip_leaves_a_proxy_that_no_daemon_watches(struct report *report)
 
 static const struct story stories[] = {
     STORY(any_sickness_after_any_history),
+    STORY(a_refresh_never_ends_the_monitoring),
     STORY(a_sick_backup_moves_nothing),
     STORY(a_preferred_proxy_that_keeps_failing_does_not_call_the_vip_back),
     STORY(a_recent_relapse_does_not_keep_a_service_down),

@@ -471,6 +471,10 @@ static void take_result(struct node *node, struct operation_result *result)
         cancelled(node, result);
         return;
     }
+    if (forgotten_has_cancelled(node, &result->op)) {
+        end_unrecorded(node, result, result->op.target_rc, RUNNER_DONE);
+        return;
+    }
     if (is_futile_cancel(result) || started_result(node, result)) {
         if (result->sequence != 0)
             node_effect_add(node, NODE_ACK)->ticket = result->sequence;
@@ -562,6 +566,7 @@ void executor_attached(struct node *node)
     node->local->executor.published = false;
     end_listing(&node->local->executor);
     metadata_forget_questions(node);
+    forgotten_clear(&node->local->executor); /* the orders may have been lost with the connection */
     executor_ask_history(node);
 }
 
@@ -895,7 +900,7 @@ void executor_forget(struct node *node, const char *resource)
     struct hf_buf update = {0};
     char id[12];
 
-    node_effect_add(node, NODE_FORGET)->resource = hf_strdup(resource);
+    forgotten_order(node, resource);
     cib_status_remove_history(&update, node_id_text(node->self, id), resource, NULL);
     if (started_with(node, resource) != NULL)
         forgotten_publish(node, &update);
@@ -1066,6 +1071,7 @@ void executor_free(struct node *node)
     free(executor->kept);
     hf_buf_free(&executor->overtaken);
     xmlHashFree(executor->gate_marks, NULL);
+    forgotten_clear(executor);
     batching_clear(&executor->batching);
     results_free(executor->late, executor->n_late);
     end_listing(executor);

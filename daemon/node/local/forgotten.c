@@ -7,6 +7,34 @@
 #include "daemon/node/local/private.h"
 #include "daemon/sched/history.h"
 
+static void forgotten_free_entry(void *last_call, const xmlChar *resource)
+{
+    free(last_call);
+}
+
+void forgotten_order(struct node *node, const char *resource)
+{
+    struct executor *executor = &node->local->executor;
+
+    if (executor->forgotten == NULL)
+        executor->forgotten = xmlHashCreate(0);
+    xmlHashUpdateEntry(executor->forgotten, BAD_CAST resource,
+                       hf_memdup(&executor->calls, sizeof(executor->calls)), forgotten_free_entry);
+    node_effect_add(node, NODE_FORGET)->resource = hf_strdup(resource);
+}
+
+bool forgotten_has_cancelled(const struct node *node, const struct operation *op)
+{
+    const uint64_t *last_call = xmlHashLookup(node->local->executor.forgotten, BAD_CAST op->resource);
+
+    return last_call != NULL && op->interval_ms > 0 && op->call_id != 0 && op->call_id <= *last_call;
+}
+
+void forgotten_clear(struct executor *executor)
+{
+    xmlHashFree(HF_STEAL(executor->forgotten), forgotten_free_entry);
+}
+
 static void forgotten_announce_search(struct node *node, bool is_searching, struct hf_buf *update)
 {
     char id[12];
@@ -108,7 +136,7 @@ void forgotten_drop_doubtful(struct node *node, const struct operation_result *e
 
         if (forgotten_is_doubtful(node, entry) && xmlHashLookup(kept, BAD_CAST resource) == NULL &&
             xmlHashAddEntry(omitted, BAD_CAST resource, omitted) == 0)
-            node_effect_add(node, NODE_FORGET)->resource = hf_strdup(resource);
+            forgotten_order(node, resource);
     }
     xmlHashFree(kept, NULL);
 }

@@ -134,7 +134,7 @@ void metadata_result(struct node *node, const struct operation_result *result)
                  "%s:%s:%s returned no valid meta-data; any parameter change will cause a restart",
                  result->op.class, result->op.provider, result->op.type);
     agent->known = true;
-    node_effect_add(node, NODE_FORGET)->resource = hf_strdup(result->op.resource);
+    forgotten_order(node, result->op.resource);
     if (result->sequence != 0)
         node_effect_add(node, NODE_ACK)->ticket = result->sequence;
     run_reloads(node, agent);

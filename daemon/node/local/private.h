@@ -29,6 +29,8 @@ struct executor {
     char *kept;               /* this node's last <transient_attributes> as a member, or NULL */
     struct hf_buf overtaken;  /* status changes that the state under way will undo */
     xmlHashTable *gate_marks; /* the resources that have HISTORY_GATED; NULL before the first state */
+    xmlHashTable
+        *forgotten; /* by resource: the last call id when the runner was told to forget it; or NULL */
 };
 
 /* The schedule for comparing the runner's history with this node's part of the CIB. */
@@ -441,6 +443,12 @@ void cleanup_note_result(struct node *node, const struct operation_result *resul
 
 /* --- forgotten.c --- */
 
+/* Has the runner forget a resource, which also ends its recurring operations. */
+void forgotten_order(struct node *node, const char *resource);
+/* Whether that has ended the operation.  Its result may have been on its way, and would show a monitor that
+ * no longer runs. */
+bool forgotten_has_cancelled(const struct node *node, const struct operation *op);
+void forgotten_clear(struct executor *executor);
 /* Call for each update that removes history. */
 void forgotten_publish(struct node *node, struct hf_buf *update);
 /* If this node returns from an absence, forgets the resources that are simply stopped according to the
