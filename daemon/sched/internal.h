@@ -635,6 +635,7 @@ bool sc_vip_moved(struct run *run, const struct resource *rsc, const struct node
 struct vip_company {
     int missing;
     const struct resource *first; /* of those that are missing, or NULL */
+    bool lacks_follower;          /* one of them is a service that is barred from the node */
     bool lacks_proxy;             /* one of them is a cloned proxy */
     bool is_coming;               /* one of them is a proxy that the cluster is starting there */
     bool strands;                 /* an unmanaged service would have to stay on another node */

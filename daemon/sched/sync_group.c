@@ -390,6 +390,15 @@ static void avoid_ailing_proxies(struct run *run, struct sync_group *group)
     }
 }
 
+/* The stickiness of the other services can outweigh the score of one that is barred. */
+static void avoid_barred_followers(struct run *run, struct sync_group *group)
+{
+    int least = least_lack(run, group, false);
+
+    for (int n = 0; n < run->nodes.n; n++)
+        group->nodes[n].overruled |= group->nodes[n].company.lacks_follower && group->nodes[n].lack > least;
+}
+
 /* The backends without a server on the owner, as it has last reported them. */
 static int owners_empty(const struct sync_group *group)
 {
@@ -398,21 +407,21 @@ static int owners_empty(const struct sync_group *group)
 
 static void compare_company(struct run *run, struct sync_group *group)
 {
-    bool is_needed = needs_company(run, group), has_followers = false;
+    bool is_needed = needs_company(run, group);
 
-    /* Followers alone change no placement here, but the guards are told about them. */
     for (int m = 0; run->input->probes_first && m < group->members.n; m++)
-        has_followers = has_followers || sc_with_this(run, group->members.at[m]).n > 0;
-    for (int n = 0; (is_needed || has_followers) && n < run->nodes.n; n++)
+        is_needed = is_needed || sc_with_this(run, group->members.at[m]).n > 0;
+    if (!is_needed)
+        return;
+    for (int n = 0; n < run->nodes.n; n++)
         for (int m = 0; can_own(run, group, n) && m < group->members.n; m++)
             sc_vip_company(run, group->members.at[m], run->nodes.at[n], group->nodes[n].owns,
                            &group->nodes[n].company);
-    if (!is_needed)
-        return;
     for (int n = 0; n < run->nodes.n; n++)
         group->nodes[n].lack = sc_vip_lack(&group->nodes[n].company, owners_empty(group));
     overrule_moves(run, group);
     avoid_ailing_proxies(run, group);
+    avoid_barred_followers(run, group);
 }
 
 static void choose_node(struct run *run, struct sync_group *group)

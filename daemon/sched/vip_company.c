@@ -62,8 +62,10 @@ static void company_add_service(struct search *search, struct resource *rsc)
     for (int i = 0; rsc->kind == KIND_GROUP && i < rsc->children.n; i++)
         company_add_service(search, rsc->children.at[i]);
     if (rsc->kind != KIND_GROUP && (rsc->flags & RSC_MANAGED) &&
-        (placement == NULL || placement->score <= -SC_INFINITY))
+        (placement == NULL || placement->score <= -SC_INFINITY)) {
         company_lacks(search, rsc);
+        search->company->lacks_follower = true;
+    }
     if (rsc->kind == KIND_PRIMITIVE && !(rsc->flags & RSC_MANAGED) && rsc->active.n > 0 &&
         !sc_nodes_have(&rsc->active, search->node))
         search->company->strands = true;
