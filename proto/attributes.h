@@ -17,13 +17,11 @@
 #define NODE_STRAY_TROUBLE "stray-"
 /* The same for a unit that someone starts again each time the node has stopped it. */
 #define NODE_RETURNING_TROUBLE "returning-"
-/* The name of the problem of a unit that the cluster has started, but that is not active; the resource id
- * follows. */
+/* The name of the problem of a unit or proxy that the cluster has started, but that is not active; the
+ * resource id follows. */
 #define NODE_INACTIVE_TROUBLE "inactive-"
 /* The same for a resource that does not pass its check, and runs on no other node. */
 #define NODE_UNSERVED_TROUBLE "unserved-"
-/* Likewise for a proxy that has exited or hangs during a maintenance. */
-#define NODE_SILENT_TROUBLE "silent-"
 /* Likewise for an HAProxy with a frontend that accepts no clients. */
 #define NODE_PAUSED_TROUBLE "paused-"
 /* The same for any other problem with a resource's check. */

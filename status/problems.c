@@ -25,8 +25,7 @@ static struct status_problem classify(const xmlNode *state, const struct cib_pai
         {NODE_LARGE_PACKETS_TROUBLE, FINDING_LARGE_PACKETS_LOST},
         {"lock-servers", FINDING_LOCK_SERVERS_NOT_READY},
     };
-    static const char *const outages[] = {NODE_INACTIVE_TROUBLE, NODE_UNSERVED_TROUBLE, NODE_SILENT_TROUBLE,
-                                          NODE_PAUSED_TROUBLE};
+    static const char *const outages[] = {NODE_INACTIVE_TROUBLE, NODE_UNSERVED_TROUBLE, NODE_PAUSED_TROUBLE};
     struct status_problem problem = {FINDING_NODE_PROBLEM,
                                      pair->suffix,
                                      hf_xml_get_or(state, "uname", "?"),

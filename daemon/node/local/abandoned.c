@@ -70,6 +70,12 @@ static void abandoned_add(struct node *node, const struct operation *stop, bool 
     node->local->abandoned = entry;
 }
 
+static bool abandoned_lacks_runner(const struct node *node)
+{
+    return !executor_is_attached(node) || observations_runner_hangs(node);
+}
+
+/* A working service gets its time to stop, unless nothing can stop it. */
 void abandoned_note_action(struct node *node, const struct operation *action)
 {
     struct abandoned **link = abandoned_find(node, action->resource);
@@ -79,7 +85,8 @@ void abandoned_note_action(struct node *node, const struct operation *action)
         abandoned_end(node, link);
     if (is_stop &&
         (was_given_up || (abandoned_may_be(node, action->resource) &&
-                          !history_shows_serving(executor_history_of(node, action->resource), false))))
+                          (abandoned_lacks_runner(node) ||
+                           !history_shows_serving(executor_history_of(node, action->resource), false)))))
         abandoned_add(node, action, true);
 }
 
@@ -109,7 +116,7 @@ static int64_t abandoned_next_look(const struct node *node)
 {
     int64_t first = node->local->deferred.runner_lost_at + NO_RUNNER_MS;
 
-    if ((executor_is_attached(node) && !observations_runner_hangs(node)) || !executor_is_known(node) ||
+    if (!abandoned_lacks_runner(node) || !executor_is_known(node) ||
         xmlHashSize(node->local->executor.gate_marks) <= 0)
         return INT64_MAX;
     return first > node->local->abandoned_look_at ? first : node->local->abandoned_look_at;
@@ -118,10 +125,9 @@ static int64_t abandoned_next_look(const struct node *node)
 static void abandoned_give_up(struct node *node, struct abandoned *entry)
 {
     HF_CLEANUP(hf_freep)
-    char *text =
-        hf_asprintf("%s has failed and could not be stopped yet; its service gate is closed, so that it "
-                    "can run on another node\nhint: look at the service and at systemd on that node",
-                    entry->stop->resource);
+    char *text = hf_asprintf("%s could not be stopped yet; its service gate is closed, so that it "
+                             "can run on another node\nhint: look at the service and at systemd on that node",
+                             entry->stop->resource);
 
     entry->is_given_up = true;
     abandoned_report(node, entry->stop->resource, text);

@@ -207,7 +207,7 @@ void checks_note_call(const struct node *node, const struct operation *call)
 
     if (check == NULL || (!is_start && strcmp(call->task, "stop") != 0))
         return;
-    check->has_served = false;
+    check->has_served = check->has_served && !is_start; /* a stop may be lost with the runner */
     check->started_at = is_start ? node->now : 0;
     check->restarted_at = 0;
 }
@@ -388,7 +388,9 @@ enum condition_state checks_look(struct node *node, const char *resource, enum c
         checks_report(node, check, false);
         if (conditions_is_running(node, resource))
             return checks_await_restart(node, check);
-        check->has_served = check->has_served && !units_is_down(node, resource);
+        check->has_served =
+            check->has_served && !units_is_down(node, resource) &&
+            history_shown_state(history_last(executor_history_of(node, resource))) != OPERATION_STOPPED;
         return CONDITION_UNPROVEN;
     }
     if (checks_is_failing(check) && !checks_has_come(node, check, check->spared_until - check->since))

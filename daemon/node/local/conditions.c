@@ -136,7 +136,7 @@ static void conditions_report_pause(struct node *node, struct watched *watched, 
     problems_take(node, name, is_paused ? text : NULL);
 }
 
-/* At other times, the monitor reports this. */
+/* No monitor reports this during a maintenance, or without the agent runner. */
 static void conditions_report_outage(struct node *node, struct watched *watched, bool is_down)
 {
     HF_CLEANUP(hf_freep) char *name = NULL, *text = NULL;
@@ -144,10 +144,10 @@ static void conditions_report_outage(struct node *node, struct watched *watched,
     if (watched->is_outage_reported == is_down)
         return;
     watched->is_outage_reported = is_down;
-    name = hf_asprintf(NODE_SILENT_TROUBLE "%s", watched->resource);
-    text = hf_asprintf(
-        "%s has exited, or does not answer\nhint: end the maintenance, and the cluster restarts it",
-        watched->resource);
+    name = hf_asprintf(NODE_INACTIVE_TROUBLE "%s", watched->resource);
+    text = hf_asprintf("%s has exited, or does not answer\nhint: the cluster restarts it when %s",
+                       watched->resource,
+                       executor_is_attached(node) ? "the maintenance has ended" : "holdfast-runner is back");
     problems_take(node, name, is_down ? text : NULL);
 }
 
@@ -412,7 +412,8 @@ static void conditions_look(struct node *node, struct watched *watched, const ch
         modes_is_unmonitored(node, cib_document_find(cib_replica_document(node->replica), watched->resource));
     bool differs;
 
-    conditions_report_outage(node, watched, is_left_alone && now.state == CONDITION_DOWN);
+    conditions_report_outage(node, watched,
+                             (is_left_alone || !executor_is_attached(node)) && now.state == CONDITION_DOWN);
     if (is_left_alone) {
         now = (struct condition){.doubtful = watched->has_backends ? CONDITION_ALL : 0};
         checked = checked == CONDITION_UNKNOWN ? checked : CONDITION_UNPROVEN;

@@ -3,7 +3,7 @@
 # shellcheck disable=SC2317 # the functions are called by check and within
 . "$(dirname "$0")/../stories.sh"
 . "$top/tests/lab/units.sh"
-need socat curl
+need socat curl haproxy
 
 is_served_by() { [ "$(served)" = "$1" ]; } # NODE
 has_passed() { on n1 /usr/libexec/holdfast/compat/cibadmin -Q | grep 'condition-shop" value="up'; }
@@ -154,6 +154,16 @@ within 10 "n2 serves" is_served_by n2
 on n1 pkill -CONT -x holdfast-runner
 within 40 "the report ends" status_lacks 'could not be stopped yet'
 
+story "it hangs while its stop is lost with the runner"
+start_over
+on n1 pkill -STOP -x holdfast-runner
+check "a stop is ordered" hf n1 resource stop shop
+sleep 1
+on n1 systemctl kill --signal=STOP shop
+check "and taken back" hf n1 resource start shop
+on n1 pkill -KILL -x holdfast-runner
+within 12 "a node serves" served
+
 story "it dies while the node waits for the hung runner's history"
 start_over
 on n1 pkill -STOP -x holdfast-runner
@@ -218,6 +228,28 @@ check "the healthy service is served" served
 on n1 rm /mnt/broken
 within 90 "the second service recovers by itself" status_has 'worker.*Started'
 check "it is stopped" hf n1 --wait=60 resource stop worker
+
+story "it cannot start, and another service prefers to stay"
+start_over
+check "the second service is started" hf n1 --wait=60 resource start worker
+check "it is sticky" hf n1 --wait=60 configure rsc_defaults resource-stickiness=5000
+check "the VIP's move is forgotten" hf n1 --wait=60 resource clear vip
+on n1 sh -c 'touch /run/broken; pkill -KILL -x socat'
+within 15 "n2 serves" is_served_by n2
+on n1 rm /run/broken
+check "the second service is stopped" hf n1 --wait=60 resource stop worker
+
+story "it works, but the runner stays away and the VIP's proxy has died"
+start_over
+check "a proxy" hf n1 --wait=60 configure primitive proxy ocf:holdfast:haproxy params servers=127.0.0.1:80 bind="$vip:81" op monitor interval=5s
+check "on all nodes" hf n1 --wait=60 configure clone proxies proxy
+check "which the VIP follows" hf n1 --wait=60 configure colocation proxied 1000: vip-clone:Promoted proxies
+on n1 sh -c 'systemctl mask --runtime holdfast-runner && pkill -KILL -x holdfast-runner; pkill -KILL -x haproxy'
+within 15 "n2 serves" is_served_by n2
+within 10 "status reports the proxy" status_has 'proxy has exited'
+on n1 sh -c 'systemctl unmask --runtime holdfast-runner && systemctl start holdfast-runner holdfastd'
+within 40 "n1 stops its instance" is_down n1 shop
+check "the proxy is deleted" hf n1 --wait=60 configure delete proxy
 
 story "slow reloads count against no timeout"
 start_over
