@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "cli/check/facts.h"
+#include "cli/check/stray_listeners.h"
 #include "cli/config/agents.h"
 #include "cli/config/resources.h"
 #include "daemon/cib/query.h"
@@ -129,8 +130,10 @@ static void coverage_count(void *context, const xmlNode *vip, const xmlNode *pro
 static void proxy_check_listeners(struct survey *survey, const struct strings *files,
                                   const xmlNode *primitive)
 {
-    const char *config = cib_parameter(primitive, "config");
+    const char *config = cib_parameter(primitive, "config"), *id = hf_xml_get_or(primitive, "id", "");
+    const char *path = config != NULL ? config : "/etc/haproxy/haproxy.cfg";
     struct coverage coverage = {.proxy = primitive};
+    HF_CLEANUP(hf_freep) char *stray = NULL, *reason = NULL;
 
     if (!resource_is_own(primitive, "haproxy") || cib_parameter(primitive, "servers") != NULL)
         return;
@@ -141,10 +144,14 @@ static void proxy_check_listeners(struct survey *survey, const struct strings *f
         haproxy_listeners_add(&coverage.listeners, hf_buf_text(&text));
     }
     cib_each_followed_proxy(primitive, coverage_count, &coverage);
-    if (coverage.missed > 0 && coverage.served == 0)
-        SURVEY_FACT(survey, FACT_PROXY_REFUSED, config != NULL ? config : "/etc/haproxy/haproxy.cfg",
-                    "no bind line has the address of its VIP", hf_xml_get_or(primitive, "id", ""), "useless",
-                    "unbound");
+    if (coverage.missed > 0 && coverage.served == 0) {
+        SURVEY_FACT(survey, FACT_PROXY_REFUSED, path, "no bind line has the address of its VIP", id,
+                    "useless", "unbound");
+    } else if (coverage.served > 0 &&
+               (stray = stray_listener_find(hf_buf_text(&coverage.listeners), primitive)) != NULL) {
+        reason = hf_asprintf("it binds %s, but neither a VIP nor this node has that address", stray);
+        SURVEY_FACT(survey, FACT_PROXY_REFUSED, path, reason, id, "useless", "stray");
+    }
     hf_buf_free(&coverage.listeners);
 }
 

@@ -15,6 +15,7 @@
 #include <termios.h>
 #include <unistd.h>
 
+#include "cli/session/overwrite.h"
 #include "cli/session/result.h"
 #include "cli/shell/command.h"
 #include "cli/history/machine.h"
@@ -278,7 +279,9 @@ struct hf_error *run_backup(struct session *session, int argc, char **argv)
     if (geteuid() != 0)
         return hf_error_new(HF_REFUSED, "this command must be run as root");
     target = absolute(argv[1]);
-    error = read_passphrase(file, true, &passphrase);
+    error = overwrite_check(session, argv[1], "holdfast-backup ", "a backup");
+    if (error == NULL)
+        error = read_passphrase(file, true, &passphrase);
     if (error == NULL && session->file == NULL)
         error = check_is_current(session, target);
     if (error == NULL)

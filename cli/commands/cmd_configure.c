@@ -203,6 +203,19 @@ static struct hf_error *run_vip(struct session *session, int argc, char **argv)
     return error;
 }
 
+struct proxy_words {
+    int count;
+    char **words;
+};
+
+static struct hf_error *proxy_options_editor(struct crm_edit *edit, void *context)
+{
+    const struct proxy_words *given = context;
+
+    haproxies_set_options(edit, given->count, given->words);
+    return NULL;
+}
+
 static struct hf_error *run_haproxy(struct session *session, int argc, char **argv)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
@@ -222,6 +235,12 @@ static struct hf_error *run_haproxy(struct session *session, int argc, char **ar
         hf_write_string(session->writer, "vip", NULL, old_vip);
         hf_write_string(session->writer, "clone", NULL, old_proxy);
         return end_unchanged(session);
+    }
+    if (error != NULL && haproxies_add_options(configuration_of(cib), argc - 1, argv + 1)) {
+        struct session_edit options = {.editor = proxy_options_editor, .context = &(struct proxy_words){argc - 1, argv + 1}};
+
+        hf_error_free(error);
+        return session_change(session, &options, NULL);
     }
     if (error != NULL && (changes = haproxies_changes(configuration_of(cib), argc - 1, argv + 1)) != NULL) {
         HF_CLEANUP(hf_error_freep) struct hf_error *refusal = error;

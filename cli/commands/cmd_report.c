@@ -6,6 +6,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "cli/session/overwrite.h"
 #include "cli/shell/command.h"
 #include "cli/history/machine.h"
 #include "lib/error_hint.h"
@@ -138,8 +139,10 @@ struct hf_error *run_report(struct session *session, int argc, char **argv)
     char *removal[] = {(char *)"rm", (char *)"-rf", parent, NULL};
     struct secrets secrets = {0};
     HF_CLEANUP(hf_buf_free) struct hf_buf away = {0};
-    struct hf_error *error;
+    struct hf_error *error = overwrite_check(session, argv[1], "\x1f\x8b", "a compressed archive");
 
+    if (error != NULL)
+        return error;
     if (mkdtemp(parent) == NULL)
         return hf_error_errno(errno, "cannot create a directory in /tmp");
     folder = hf_asprintf("%s/report", parent);

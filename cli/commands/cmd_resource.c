@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "cli/commands/safety_net.h"
+#include "cli/commands/restart_check.h"
 #include "cli/commands/unmanaged.h"
 #include "cli/config/agents.h"
 #include "cli/session/snapshot.h"
@@ -229,6 +230,8 @@ static struct hf_error *restart_one(struct session *session, char **argv)
     crm_edit_end(&look);
     if (error == NULL)
         error = unmanaged_check_restart(session, argv[1]);
+    if (error == NULL)
+        error = restart_check(session, argv[1]);
     if (error != NULL)
         return error;
     session->wait_ms = wait_ms;

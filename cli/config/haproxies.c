@@ -384,41 +384,100 @@ bool haproxies_exist(const xmlNode *configuration, int count, char *const *words
     return false;
 }
 
-struct difference {
-    const xmlNode *vip, *wanted;
-    struct hf_buf commands;
+struct repetition {
+    struct crm_statements wanted;
+    const xmlNode *vip, *proxy; /* the present ones */
 };
 
-static void list_differences(void *context, const xmlNode *vip, const xmlNode *proxy)
+static void repetition_clear(struct repetition *repetition)
 {
-    struct difference *difference = context;
+    crm_statements_free(&repetition->wanted);
+}
 
-    if (vip != difference->vip || !proxy_is_generated(proxy) || !proxy_is_generated(difference->wanted))
-        return;
-    for (const char *const *name = proxy_generated_parameters; *name != NULL; name++) {
-        const char *value = cib_own_value(difference->wanted, CIB_PARAMETERS, *name);
+static void note_proxy(void *context, const xmlNode *vip, const xmlNode *proxy)
+{
+    struct repetition *repetition = context;
 
-        if (same_parameter(difference->wanted, proxy, *name))
-            continue;
-        hf_buf_printf(&difference->commands, "\n  holdfast resource param %s %s %s",
-                      hf_xml_get_or(proxy, "id", ""), value != NULL ? "set" : "delete", *name);
-        if (value != NULL) {
-            hf_buf_putc(&difference->commands, ' ');
-            hf_buf_quoted(&difference->commands, value);
-        }
-    }
+    if (vip == repetition->vip && proxy_is_generated(proxy))
+        repetition->proxy = proxy;
+}
+
+/* Returns the described proxy if the VIP exists with a generated one, or else NULL. */
+static const xmlNode *repetition_find(struct repetition *repetition, const xmlNode *configuration, int count,
+                                      char *const *words)
+{
+    repetition->vip = find_repeated(configuration, count, words, &repetition->wanted);
+    if (repetition->vip != NULL)
+        cib_each_followed_proxy(configuration, note_proxy, repetition);
+    return repetition->proxy != NULL && proxy_is_generated(repetition->wanted.statement[PROXY].element)
+               ? repetition->wanted.statement[PROXY].element
+               : NULL;
+}
+
+/* Other servers may be meant for another site.  An omitted option may come from an outdated command. */
+static bool only_adds_options(const xmlNode *wanted, const xmlNode *proxy)
+{
+    static const char *const protocol[] = {"certificate", "mode"};
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(protocol); i++)
+        if (cib_parameter(proxy, protocol[i]) != NULL &&
+            cib_own_value(wanted, CIB_PARAMETERS, protocol[i]) == NULL)
+            return false;
+    return same_parameter(wanted, proxy, "servers");
+}
+
+static bool changes_parameter(const xmlNode *wanted, const xmlNode *proxy, const char *name)
+{
+    return cib_own_value(wanted, CIB_PARAMETERS, name) != NULL && !same_parameter(wanted, proxy, name);
+}
+
+bool haproxies_add_options(const xmlNode *configuration, int count, char *const *words)
+{
+    HF_CLEANUP(repetition_clear) struct repetition repetition = {0};
+    const xmlNode *wanted = repetition_find(&repetition, configuration, count, words);
+    bool has_option = false;
+
+    for (size_t i = 0; wanted != NULL && i < HF_ARRAY_LENGTH(settings); i++)
+        has_option = has_option || changes_parameter(wanted, repetition.proxy, settings[i]);
+    return has_option && only_adds_options(wanted, repetition.proxy);
+}
+
+/* The present port stays, unless the command names one or turns TLS on. */
+static bool keeps_port(const xmlNode *wanted, const xmlNode *proxy, int count, char *const *words)
+{
+    for (int i = 0; i < count; i++)
+        if (strncmp(words[i], "port=", strlen("port=")) == 0)
+            return false;
+    return cib_parameter(proxy, "certificate") != NULL || !changes_parameter(wanted, proxy, "certificate");
+}
+
+void haproxies_set_options(struct crm_edit *edit, int count, char *const *words)
+{
+    HF_CLEANUP(repetition_clear) struct repetition repetition = {0};
+    const xmlNode *wanted = repetition_find(&repetition, edit->configuration, count, words);
+    bool keeps_bind = wanted != NULL && keeps_port(wanted, repetition.proxy, count, words);
+
+    for (const char *const *name = proxy_generated_parameters; wanted != NULL && *name != NULL; name++)
+        if (changes_parameter(wanted, repetition.proxy, *name) && !(keeps_bind && strcmp(*name, "bind") == 0))
+            crm_edit_set_attribute(edit, (xmlNode *)repetition.proxy, CIB_PARAMETERS, *name,
+                                   cib_own_value(wanted, CIB_PARAMETERS, *name));
 }
 
 char *haproxies_changes(const xmlNode *configuration, int count, char *const *words)
 {
-    HF_CLEANUP(crm_statements_free) struct crm_statements wanted = {0};
-    struct difference difference = {.vip = find_repeated(configuration, count, words, &wanted)};
+    HF_CLEANUP(repetition_clear) struct repetition repetition = {0};
+    const xmlNode *wanted = repetition_find(&repetition, configuration, count, words);
+    struct hf_buf commands = {0};
 
-    if (difference.vip == NULL)
-        return NULL;
-    difference.wanted = wanted.statement[PROXY].element;
-    cib_each_followed_proxy(configuration, list_differences, &difference);
-    return difference.commands.length > 0 ? hf_buf_take(&difference.commands) : NULL;
+    for (const char *const *name = proxy_generated_parameters; wanted != NULL && *name != NULL; name++) {
+        if (!changes_parameter(wanted, repetition.proxy, *name) ||
+            (strcmp(*name, "bind") == 0 && keeps_port(wanted, repetition.proxy, count, words)))
+            continue;
+        hf_buf_printf(&commands, "\n  holdfast resource param %s set %s ",
+                      hf_xml_get_or(repetition.proxy, "id", ""), *name);
+        hf_buf_quoted(&commands, cib_own_value(wanted, CIB_PARAMETERS, *name));
+    }
+    return commands.data;
 }
 
 /* --- a VIP's new address --- */

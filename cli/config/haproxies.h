@@ -32,6 +32,10 @@ struct hf_error *haproxies_statements(const xmlNode *configuration, const struct
 bool haproxies_exist(const xmlNode *configuration, int count, char *const *words, const char **vip_id,
                      const char **proxy_id);
 
+/* Whether the arguments describe a VIP and a generated proxy that exist, but have other options. */
+bool haproxies_add_options(const xmlNode *configuration, int count, char *const *words);
+/* Gives that proxy the options.  It keeps those that the arguments omit. */
+void haproxies_set_options(struct crm_edit *edit, int count, char *const *words);
 /* If the VIP exists with another generated proxy, returns the commands that would make that proxy the
  * described one, each after a newline.  Otherwise returns NULL.  The caller frees the result. */
 char *haproxies_changes(const xmlNode *configuration, int count, char *const *words);

@@ -16,6 +16,7 @@
 #include "cli/config/modes.h"
 #include "cli/config/resources.h"
 #include "cli/config/shared_units.h"
+#include "cli/config/lost_addresses.h"
 #include "cli/crm/acl_rules.h"
 #include "cli/crm/edit.h"
 #include "proto/runner/protocol.h"
@@ -257,6 +258,10 @@ static struct hf_error *warn(void *context, const xmlNode *old, const xmlNode *p
                 "holdfast: warning: %s now expects %s, so its present clients will fail\n"
                 "hint: change the port with 'holdfast resource param %s set bind ADDRESS:%d'\n",
                 id, is_tls ? "TLS on port 80" : "no TLS on port 443", id, is_tls ? 443 : 80);
+    else if (old != NULL && resource_is_own(primitive, "haproxy") && cib_binds_port(old, "80") && is_tls &&
+             !cib_binds_port(primitive, "80") && cib_parameter(primitive, "servers") != NULL)
+        fprintf(stderr, "holdfast: warning: %s no longer listens on port 80, so its clients must use HTTPS\n",
+                id);
     if (hasty != NULL && find_hasty_operation(old) == NULL)
         fprintf(stderr, "holdfast: warning: the %s of %s is likely to fail, because its timeout is only %s\n",
                 hf_xml_get_or(hasty, "name", ""), id, hf_xml_get(hasty, "timeout"));
@@ -438,6 +443,7 @@ void review_warn(const xmlNode *before, const xmlNode *after)
     gated_each_warning(before, after, print_warning, NULL);
     shared_units_each_warning(before, after, print_warning, NULL);
     idle_vips_each_warning(before, after, print_warning, NULL);
+    lost_addresses_each_warning(before, after, print_warning, NULL);
     modes_warn_of_deletions(before, after);
     HF_XML_EACH (alert, hf_xml_child(after, "alerts"), "alert")
         review_alert(before, alert);

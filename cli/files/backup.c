@@ -2,6 +2,7 @@
 #include "cli/files/backup.h"
 
 #include "cli/files/locks.h"
+#include "cli/files/edits.h"
 #include "cli/files/output.h"
 #include "cli/files/store.h"
 #include "lib/print.h"
@@ -80,7 +81,9 @@ struct hf_error *files_backup_push(struct session *session, const char *backup)
         return error;
     MANIFEST_EACH (entry, &manifest)
         push_set(&push, entry);
-    error = push_finish(&push);
+    error = edits_protect(&push, "", &manifest); /* this node's edits count too */
+    if (error == NULL)
+        error = push_finish(&push);
     if (error == NULL)
         files_print_result(&push, &manifest);
     return error;

@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "cli/config/changed.h"
+#include "cli/config/dead_servers.h"
 #include "cli/config/gated.h"
 #include "cli/config/max_hold.h"
 #include "cli/config/modes.h"
@@ -18,6 +19,7 @@
 #include "cli/session/mistakes.h"
 #include "cli/session/question.h"
 #include "daemon/cib/query.h"
+#include "lib/print.h"
 #include "lib/xml_copy.h"
 
 enum { UNITS_ASKED_MAX = 32 }; /* each takes a request to all nodes */
@@ -216,6 +218,18 @@ static bool can_predict(const struct session *session, const xmlDoc *cib)
            (geteuid() == 0 || !is_true(cib_property(configuration_of(cib), "enable-acl"), false));
 }
 
+/* A script may be about to start the servers, so it is not refused. */
+static struct hf_error *judge_servers(struct session *session, const struct safeguards_change *change)
+{
+    HF_CLEANUP(hf_freep)
+    char *outage = dead_servers_find(configuration_of(change->before), configuration_of(change->after));
+
+    if (outage == NULL)
+        return NULL;
+    hf_print_message("holdfast: warning: %s\n", outage);
+    return session->result.is_confirmed ? NULL : command_confirm(session, "Continue?");
+}
+
 struct hf_error *safeguards_predict(struct session *session, const struct safeguards_change *change,
                                     struct hf_buf *sentences)
 {
@@ -223,6 +237,8 @@ struct hf_error *safeguards_predict(struct session *session, const struct safegu
     HF_CLEANUP(intention_end) struct intention intention = {0};
     struct hf_error *error = can_predict(session, change->before) ? predict(session, change, &effects) : NULL;
 
+    if (error == NULL && session->file == NULL && effects.serving_count > 0)
+        error = judge_servers(session, change);
     if (error != NULL || effects.count + effects.serving_count == 0)
         return error;
     intention_begin(&intention, session->origin, configuration_of(change->before),

@@ -32,6 +32,7 @@
 #include "lib/xml.h"
 #include "lib/xml_copy.h"
 #include "proto/files.h"
+#include "setup/machine.h"
 
 struct session_pending {
     xmlDoc *base;    /* the CIB the edits were made on; NULL: not yet read */
@@ -172,6 +173,11 @@ struct hf_error *session_call(struct session *session, const char *request, int6
         const char *name = session->socket != NULL ? session->socket : HF_CONTROL_NAME;
         struct hf_error *error = hf_control_connect_to(name, &session->control);
 
+        if (error != NULL && machine_is_arbiter()) {
+            hf_error_free(error);
+            return hf_error_new(HF_FAILED, "holdfastd is not running on this machine, because it is an arbiter\n"
+                                           "hint: run the command on one of the nodes");
+        }
         if (error != NULL)
             return error;
     }

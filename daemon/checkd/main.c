@@ -407,16 +407,17 @@ static struct hf_error *run_save(void)
 }
 
 /* For holdfastd and the watchers of VIPs, which write a list of local checks to standard input. */
-static struct hf_error *run_local(bool only_verifies)
+static struct hf_error *run_local(const char *command)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf list = {0};
     struct hf_error *error = hf_text_read(STDIN_FILENO, INPUT_MOST, "standard input", &list);
 
     if (error != NULL || list.length == 0)
         return error;
-    if (only_verifies)
+    if (strcmp(command, CHECK_VERIFY_COMMAND) == 0)
         return watch_verify(list.data);
-    watch_checks(list.data);
+    watch_checks(list.data,
+                 strcmp(command, CHECK_ANY_COMMAND) == 0 ? WATCH_UNTIL_DECIDED : WATCH_UNTIL_READER_GOES);
     return NULL;
 }
 
@@ -465,8 +466,9 @@ static int run(int argc, char **argv)
         return hf_program_fail(NAME, ipvs_check_state(argv[optind + 1]));
     if (strcmp(command, "report") == 0) /* internal; see cluster.h */
         return hf_program_fail(NAME, cluster_report());
-    if (strcmp(command, CHECK_WATCH_COMMAND) == 0 || strcmp(command, CHECK_VERIFY_COMMAND) == 0)
-        return hf_program_fail(NAME, run_local(strcmp(command, CHECK_VERIFY_COMMAND) == 0));
+    if (strcmp(command, CHECK_WATCH_COMMAND) == 0 || strcmp(command, CHECK_VERIFY_COMMAND) == 0 ||
+        strcmp(command, CHECK_ANY_COMMAND) == 0)
+        return hf_program_fail(NAME, run_local(command));
     if (strcmp(command, SANDBOX_COMMAND) == 0)
         return hf_program_fail(SANDBOX_NAME, sandbox_main());
     if (strcmp(command, "status") == 0)

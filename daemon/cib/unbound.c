@@ -35,8 +35,7 @@ bool cib_binds_address(const char *listener, const char *address)
            IN6_ARE_ADDR_EQUAL(&bound, &wanted);
 }
 
-/* Clients may also arrive by a wildcard, a name, a socket, or another program on the same machine. */
-static bool is_specific(const char *listener)
+bool cib_listener_is_specific(const char *listener)
 {
     enum { IPV4_AT = 12 };
     struct in6_addr address;
@@ -55,7 +54,7 @@ static bool may_serve(const char *listener, const xmlNode *vip)
     for (char *rest = list, *word; (word = strsep(&rest, SEPARATORS)) != NULL;)
         if (cib_binds_address(listener, word))
             return true;
-    return list == NULL || !is_specific(listener);
+    return list == NULL || !cib_listener_is_specific(listener);
 }
 
 bool cib_listeners_miss(const char *listeners, const xmlNode *vip)

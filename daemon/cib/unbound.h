@@ -16,6 +16,9 @@ bool cib_listeners_miss(const char *listeners, const xmlNode *vip);
 bool cib_is_unbound(const xmlNode *vip, const xmlNode *proxy);
 /* Whether a proxy with a generated configuration listens on this port, such as "80". */
 bool cib_binds_port(const xmlNode *proxy, const char *port);
+/* Whether HOST:PORT names one address.  Clients may also arrive by a wildcard, a name, a socket, or another
+ * program on the same machine. */
+bool cib_listener_is_specific(const char *listener);
 /* Whether a word of `bind', HOST:PORT, has the address of a word of `ip', ADDRESS[/PREFIX]. */
 bool cib_binds_address(const char *listener, const char *address);
 

@@ -50,3 +50,27 @@ struct hf_error *check_verify_tracked(const char *entries)
     }
     return error;
 }
+
+enum check_verdict check_try_any(const char *list, char **reason)
+{
+    char *argv[] = {(char *)check_watch_program(), (char *)CHECK_ANY_COMMAND, NULL};
+    HF_CLEANUP(program_result_free) struct program_result result = {0};
+    HF_CLEANUP(hf_error_freep)
+    struct hf_error *error =
+        program_run(&(struct hf_child_spec){.path = argv[0], .argv = argv, .input = list}, LIMIT_MS,
+                    LIMIT_BYTES, &result);
+    struct check_report report, failure = {0};
+    bool is_conclusive = error == NULL && result.code == 0;
+
+    for (char *rest = result.output.data, *line;
+         (line = strsep(&rest, "\n")) != NULL && check_report_parse(line, &report);) {
+        if (report.verdict == CHECK_PASSES)
+            return CHECK_PASSES;
+        is_conclusive = is_conclusive && (report.verdict == CHECK_FAILS || report.verdict == CHECK_TIMES_OUT);
+        failure = failure.name != NULL ? failure : report;
+    }
+    if (!is_conclusive || failure.name == NULL)
+        return CHECK_UNUSABLE;
+    *reason = hf_asprintf("%s: %s", failure.name, failure.reason);
+    return CHECK_FAILS;
+}

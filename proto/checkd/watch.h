@@ -14,6 +14,8 @@
 #define CHECK_WATCH_COMMAND "watch"
 /* This command has the same input, and only fails with the reason if a check is invalid. */
 #define CHECK_VERIFY_COMMAND "verify"
+/* This one prints the verdicts once, as soon as one check has passed or all have a result. */
+#define CHECK_ANY_COMMAND "any"
 
 enum { CHECK_REPEAT_MS = 3000, CHECK_HUNG_MS = 8000 /* without a line */ };
 

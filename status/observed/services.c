@@ -192,8 +192,9 @@ static void find_refused(const struct observed *observed, const struct machine *
             observed->findings, FINDING_PROXY_CONFIG_REFUSED,
             observed->cib != NULL ? SEVERITY_DEGRADED : SEVERITY_INFO, *resource != '\0' ? resource : file,
             machine->name, "%s on %s %s: %s", *resource != '\0' ? resource : "the proxy", machine->name,
-            fact_is(fact, 3, "useless") ? "would serve no clients with its configuration"
-                                        : "refuses its configuration and would fail at its next start",
+            fact_is(fact, 4, "stray")     ? "serves no clients on one of its ports"
+            : fact_is(fact, 3, "useless") ? "would serve no clients with its configuration"
+                                          : "refuses its configuration and would fail at its next start",
             fact->field[1]);
         if (fact_is(fact, 4, "unbound") && observed->report != NULL &&
             observed_has_its_address(observed->report, resource, machine->name))

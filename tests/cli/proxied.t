@@ -81,3 +81,12 @@ $ holdfast --json --force configure haproxy 192.0.2.16 to 192.0.2.21
   "vip": "vip2",
   "clone": "haproxy4-clone"
 }
+$ holdfast --force configure haproxy 192.0.2.40 to 192.0.2.21 check=/up id=again >/dev/null; holdfast configure haproxy 192.0.2.40 to 192.0.2.21 certificate=/etc/www.pem
+holdfast: warning: haproxy5 no longer listens on port 80, so its clients must use HTTPS
+Set parameter bind=192.0.2.40:443 on resource haproxy5.
+Set parameter certificate=/etc/www.pem on resource haproxy5.
+$ holdfast configure haproxy 192.0.2.40 to 192.0.2.21 check=/other
+holdfast: address 192.0.2.40 already belongs to resource again
+hint: to change its proxy instead, run:
+  holdfast resource param haproxy5 set check "/other"
+[3]

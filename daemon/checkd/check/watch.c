@@ -128,7 +128,34 @@ static void watch_turn(struct watch *watch)
     prober_run_due(watch->prober, watch->schedule, hf_monotonic_ms());
 }
 
-void watch_checks(char *list)
+static bool watch_is_decided(const struct watch *watch)
+{
+    bool is_pending = false;
+
+    for (const struct watched *each = watch->at; each < watch->at + watch->count; each++) {
+        if (each->verdict == CHECK_PASSES)
+            return true;
+        is_pending = is_pending || each->verdict == CHECK_PENDING;
+    }
+    return !is_pending;
+}
+
+static void watch_until_decided(struct watch *watch)
+{
+    while (!watch_is_decided(watch)) {
+        watch->report_at = hf_monotonic_ms() + CHECK_REPEAT_MS;
+        watch_turn(watch);
+    }
+    watch_report(watch);
+}
+
+static void watch_for_reader(struct watch *watch)
+{
+    while (watch->count > 0 && (hf_monotonic_ms() < watch->report_at || watch_report(watch)))
+        watch_turn(watch);
+}
+
+void watch_checks(char *list, enum watch_end end)
 {
     struct watch watch = {0};
     const char *name;
@@ -141,8 +168,10 @@ void watch_checks(char *list)
     watch.schedule = schedule_new(watch_on_drop, watch.prober);
     for (char *text; (text = watch_next_line(&list, &name)) != NULL;)
         watch_add(&watch, name, text);
-    while (watch.count > 0 && (hf_monotonic_ms() < watch.report_at || watch_report(&watch)))
-        watch_turn(&watch);
+    if (end == WATCH_UNTIL_DECIDED)
+        watch_until_decided(&watch);
+    else
+        watch_for_reader(&watch);
     for (struct watched *each = watch.at; each < watch.at + watch.count; each++) {
         if (each->job != NULL)
             schedule_release(watch.schedule, each->job, each);

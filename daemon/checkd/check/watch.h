@@ -4,8 +4,10 @@
 
 #include "lib/error.h"
 
-/* Prints the verdicts of the checks in the list until the reader has gone.  The list is split in place. */
-void watch_checks(char *list);
+enum watch_end { WATCH_UNTIL_READER_GOES, WATCH_UNTIL_DECIDED };
+
+/* Prints the verdicts of the checks in the list.  The list is split in place. */
+void watch_checks(char *list, enum watch_end end);
 /* Fails if a check in the list is invalid. */
 struct hf_error *watch_verify(char *list) HF_MUST_CHECK;
 

@@ -95,6 +95,9 @@ check "the verdict is down" exits 2 hf n1 status --nagios
 check "it is corrected" hf n1 --wait=60 resource param haproxy set bind 10.77.0.110:80
 check "the VIP gets another address" hf n1 --wait=60 resource param front set ip 10.77.0.111
 within 20 "the proxy follows" eval "on client socat -T1 -u TCP:10.77.0.111:80,connect-timeout=1 - | grep client"
+check "a server that refuses draws a warning" prints 'will have no working server.*8009' hf n1 --dry-run resource param haproxy set servers 10.77.0.250:8009
+check "so does a check that fails" prints 'will have no working server' hf n1 --dry-run resource param haproxy set check /nope
+equal "one working server is enough" 0 "$(hf n1 --dry-run resource param haproxy set servers '10.77.0.250:8009 10.77.0.250:8001' 2>&1 | grep -c warning)"
 check "a wildcard is accepted" hf n1 --dry-run resource param haproxy set bind '*:80'
 check "TLS on port 80 draws a warning" prints 'expects TLS on port 80' hf n1 --dry-run resource param haproxy set certificate /etc/www.pem
 on n1 sh -c 'cd /root && openssl req -config /dev/null -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=www -days 90 \
@@ -106,6 +109,10 @@ check "it is removed" hf n1 --wait=60 resource param haproxy delete certificate
 check "half of the weight 1 is refused" says 'would get no clients' hf n1 haproxy weight 10.77.0.250:8001 50%
 check "it gets a file" prints 'holdfast file add' hf n1 --wait=60 haproxy eject haproxy --to /etc/haproxy/shop.cfg
 check "which is managed" hf n1 file add /etc/haproxy/shop.cfg
+check "a new address would miss its bind line" prints 'listens on 10.77.0.111, which no VIP has' hf n1 --dry-run resource param front set ip 10.77.0.112
+on n1 sed -i '/bind 10.77.0.111:80/a bind 10.77.0.12:8443' /etc/haproxy/shop.cfg
+check "a second port gets a mistyped address" hf n1 file push
+within 20 "it is reported" prints 'it binds 10.77.0.12:8443' hf n1 cluster health
 on n1 sed -i s/10.77.0.111/10.77.0.11/ /etc/haproxy/shop.cfg
 check "a mistyped bind line draws a warning" prints "no longer has 'bind 10.77.0.111:80'" hf n1 file push
 within 20 "the verdict is down" prints 'DOWN .*no bind line has the address' hf n1 cluster health
@@ -113,6 +120,23 @@ on n1 sh -c 'cd /root && openssl req -config /dev/null -new -newkey ec -pkeyopt 
     openssl x509 -req -in csr -key key -days -1 -out /etc/old.pem' 2>/dev/null
 check "so does an expired certificate" prints 'has expired' hf n1 file add /etc/old.pem
 check "they are deleted" hf n1 --wait=60 configure delete haproxy front
+
+story "a restart after a mistake in the unit"
+printf '[Service]\nExecStart=/bin/sleep 1000\n' | put_unit typo.service
+check "it is configured" hf n1 --wait=60 configure primitive typo systemd:typo
+printf '[Service]\nExecStart=/bin/slep 1000\n' | put_unit typo.service
+for node in n1 n2; do on $node systemctl daemon-reload; done
+check "the restart is refused" says 'might not start again.*slep' hf n1 resource restart typo
+check "it still runs" hf n1 resource locate typo
+check "it is deleted" hf n1 --wait=60 configure delete typo
+
+story "the wrong file, or the wrong machine"
+on n1 sh -c 'echo secret >/root/phrase'
+check "a backup does not replace another file" says 'is not a backup' hf n1 backup /root/phrase --passphrase /root/phrase
+check "nor does a report" says 'is not a compressed archive' hf n1 report /root/phrase
+equal "the file is intact" secret "$(on n1 cat /root/phrase)"
+for round in first second; do check "the $round backup is written" hf n1 backup /root/backup --passphrase /root/phrase; done
+check "the arbiter refers to the nodes" says 'run the command on one of the nodes' hf arb node standby n1
 
 story "files that were edited on the other node"
 on n1 sh -c 'echo old >/etc/key.pem; echo old >/etc/app.conf'
