@@ -139,6 +139,23 @@ static struct hf_error *hear_any(struct channel *channel)
     return error;
 }
 
+static struct hf_error *check_not_arbiter(const struct channel_word *plan)
+{
+    HF_CLEANUP(guard_config_free) struct guard_config guard = {0};
+    HF_CLEANUP(hf_error_freep) struct hf_error *unreadable = NULL;
+    char host[256], port[8];
+
+    guard_config_init(&guard);
+    unreadable = guard_config_parse(channel_get(plan, "guard-conf"), GUARD_CONF, &guard);
+    if (unreadable != NULL || guard.arbiter == NULL || !arbiter_address_parse(guard.arbiter, host, port) ||
+        !machine_is_host(host))
+        return NULL;
+    return hf_error_new(HF_REFUSED,
+                        "this token is for a node, but this machine is the arbiter %s\n"
+                        "hint: use the token that begins with arbiter@ here",
+                        host);
+}
+
 static struct hf_error *become_node(struct channel *channel, const struct channel_word *plan,
                                     join_adapter *adapt, char **note)
 {
@@ -152,6 +169,8 @@ static struct hf_error *become_node(struct channel *channel, const struct channe
 
     if (error == NULL && strstr(named, "..") != NULL)
         error = hf_error_new(HF_REFUSED, "the cluster's key file '%s' is not under " JOIN_KEYS, named);
+    if (error == NULL)
+        error = check_not_arbiter(plan);
     if (error == NULL)
         error = check_key_file(plan, key_file);
     if (error != NULL)

@@ -146,12 +146,12 @@ static bool shares_network(const struct ifaddrs *own, const struct sockaddr_in *
     return true;
 }
 
-bool machine_has_neighbour(const char *host)
+static bool is_on_own_network(const char *host, bool *is_own)
 {
     const struct addrinfo hints = {.ai_family = AF_INET, .ai_socktype = SOCK_DGRAM};
     struct addrinfo *found = NULL;
     struct ifaddrs *all = NULL;
-    bool is_near = false, is_own = false;
+    bool is_near = false;
 
     if (getaddrinfo(host, NULL, &hints, &found) != 0)
         return false;
@@ -159,10 +159,24 @@ bool machine_has_neighbour(const char *host)
         all = NULL;
     for (const struct addrinfo *at = found; at != NULL; at = at->ai_next)
         for (const struct ifaddrs *own = all; own != NULL; own = own->ifa_next)
-            is_near |= shares_network(own, (const void *)at->ai_addr, &is_own);
+            is_near |= shares_network(own, (const void *)at->ai_addr, is_own);
     freeifaddrs(all);
     freeaddrinfo(found);
-    return is_near && !is_own;
+    return is_near;
+}
+
+bool machine_has_neighbour(const char *host)
+{
+    bool is_own = false;
+
+    return is_on_own_network(host, &is_own) && !is_own;
+}
+
+bool machine_is_host(const char *host)
+{
+    bool is_own = false;
+
+    return is_on_own_network(host, &is_own) && is_own;
 }
 
 /* --- programs and units --- */

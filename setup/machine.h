@@ -17,6 +17,8 @@ struct hf_error *machine_name(char name[FRAME_NAME_MAX + 1]) HF_MUST_CHECK;
 void machine_addresses(struct plan_addresses *addresses);
 /* Whether the host is another machine in one of this machine's networks. */
 bool machine_has_neighbour(const char *host);
+/* Whether the name or IPv4 address is one of this machine's. */
+bool machine_is_host(const char *host);
 /* Runs a program from the standard directories. The arguments end with NULL. */
 struct hf_error *machine_run(const char *program, ...) __attribute__((sentinel)) HF_MUST_CHECK;
 /* Whether systemd runs this machine. */

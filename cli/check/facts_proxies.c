@@ -11,6 +11,7 @@
 #include "cli/check/stray_listeners.h"
 #include "cli/config/agents.h"
 #include "cli/config/resources.h"
+#include "cli/files/locks.h"
 #include "daemon/cib/query.h"
 #include "daemon/cib/unbound.h"
 #include "lib/file.h"
@@ -155,13 +156,22 @@ static void proxy_check_listeners(struct survey *survey, const struct strings *f
     hf_buf_free(&coverage.listeners);
 }
 
-static void proxy_add_facts(struct survey *survey, const xmlNode *primitive, const struct facts *found)
+/* A push tries its files in place, and takes back those that a proxy refuses. */
+static bool is_in_trial(void)
+{
+    return access(FILES_PHASE, F_OK) == 0;
+}
+
+static void proxy_add_facts(struct survey *survey, const xmlNode *primitive, const struct facts *found,
+                            bool was_in_trial)
 {
     const char *id = hf_xml_get_or(primitive, "id", "");
     HF_CLEANUP(strings_clear) struct strings files = {0};
     bool shared = false, unmounted = false;
 
     survey_watch(survey, COROSYNC_KEY);
+    if (was_in_trial)
+        survey_watch(survey, FILES_PHASE);
     FACTS_EACH (watch, found, FACT_WATCH)
         survey_watch(survey, watch->field[0]);
     FACTS_EACH (file, found, FACT_FILE) {
@@ -178,7 +188,7 @@ static void proxy_add_facts(struct survey *survey, const xmlNode *primitive, con
     FACTS_EACH (refusal, found, FACT_PROXY_REFUSED) {
         HF_CLEANUP(hf_freep) char *reason = hf_secret_masked(refusal->field[1]);
 
-        if (!unmounted)
+        if (!unmounted && !was_in_trial)
             SURVEY_FACT(survey, FACT_PROXY_REFUSED, refusal->field[0], reason, id, refusal->field[3]);
     }
     proxy_check_listeners(survey, &files, primitive);
@@ -228,6 +238,7 @@ static void look_at_proxy(struct survey *survey, const xmlNode *primitive)
     HF_CLEANUP(hf_error_freep) struct hf_error *error = NULL;
     HF_CLEANUP(facts_clear) struct facts found = {0};
     HF_CLEANUP(hf_freep) char *text = NULL;
+    bool began_in_trial = is_in_trial();
 
     if (agent == NULL)
         return;
@@ -244,7 +255,7 @@ static void look_at_proxy(struct survey *survey, const xmlNode *primitive)
         return;
     }
     facts_parse(&found, result.output.data);
-    proxy_add_facts(survey, primitive, &found);
+    proxy_add_facts(survey, primitive, &found, began_in_trial || is_in_trial());
 }
 
 void survey_proxies(struct survey *survey)

@@ -11,6 +11,8 @@
 #include "cli/files/manifest.h"
 
 #define FILES_RUN HF_RUNDIR "/files"
+/* Holds the phase of a push. While it exists, the monitors in agents/proxy.sh do not load changed files. */
+#define FILES_PHASE FILES_RUN "/changing"
 
 /* A command that shows no sign of life for this long counts as dead. */
 enum { FILES_SILENCE_S = 90 };

@@ -18,9 +18,6 @@
 #include "lib/durable.h"
 #include "lib/file.h"
 
-/* Holds the phase. While it exists, the monitors in agents/proxy.sh do not load changed files. */
-#define PHASE_FILE FILES_RUN "/changing"
-
 /* A trial without a phase was interrupted by a reboot. */
 enum phase { PHASE_NONE, PHASE_WRITTEN = 'w', PHASE_LOADING = 'l', PHASE_READY = 'r' };
 
@@ -51,7 +48,7 @@ static struct hf_error *worker_load(struct worker *worker)
     char *rest = journal.data;
 
     worker->installed = store_current(FILES_STORE, &worker->manifest);
-    if (hf_read_file(PHASE_FILE, 1, &phase) == 0)
+    if (hf_read_file(FILES_PHASE, 1, &phase) == 0)
         worker->phase = (enum phase)hf_buf_text(&phase)[0];
     if (number != 0)
         return number == ENOENT ? NULL : hf_error_errno(number, "cannot read " FILES_JOURNAL);
@@ -62,10 +59,10 @@ static struct hf_error *worker_load(struct worker *worker)
 static struct hf_error *set_phase(struct worker *worker, enum phase phase)
 {
     char letter = (char)phase;
-    int number = hf_replace_file(PHASE_FILE, &letter, 1, 0600, (gid_t)-1);
+    int number = hf_replace_file(FILES_PHASE, &letter, 1, 0600, (gid_t)-1);
 
     worker->phase = phase;
-    return number == 0 ? NULL : hf_error_errno(number, "cannot write " PHASE_FILE);
+    return number == 0 ? NULL : hf_error_errno(number, "cannot write " FILES_PHASE);
 }
 
 /* --- attributes --- */
@@ -177,7 +174,7 @@ static struct hf_error *trial_begin(struct worker *worker, const struct stamp *s
 static struct hf_error *trial_end(struct worker *worker)
 {
     worker->trial = (struct stamp){0};
-    unlink(PHASE_FILE);
+    unlink(FILES_PHASE);
     return disk_remove(FILES_JOURNAL);
 }
 
@@ -251,7 +248,7 @@ static struct hf_error *step_reload(struct worker *worker, const struct stamp *s
 
 /* --- sync --- */
 
-/* A member that missed the question may be the one that pushes. The time of PHASE_FILE is the push's last
+/* A member that missed the question may be the one that pushes. The time of FILES_PHASE is the push's last
  * sign of life. */
 static bool push_may_be_running(const struct worker *worker)
 {
@@ -260,12 +257,12 @@ static bool push_may_be_running(const struct worker *worker)
 
     PEERS_EACH (peer, &worker->peers) {
         if (stamp_equal(&peer->pushed, &worker->trial)) {
-            utimensat(AT_FDCWD, PHASE_FILE, NULL, 0);
+            utimensat(AT_FDCWD, FILES_PHASE, NULL, 0);
             return true;
         }
         unanswered |= peer->online && !peer->answered;
     }
-    return unanswered && stat(PHASE_FILE, &status) == 0 && time(NULL) - status.st_mtime <= FILES_SILENCE_S;
+    return unanswered && stat(FILES_PHASE, &status) == 0 && time(NULL) - status.st_mtime <= FILES_SILENCE_S;
 }
 
 /* Ends the trial unless its push is still running. The CIB is read last, because a push commits before it
@@ -351,7 +348,7 @@ static struct hf_error *step_sync(struct worker *worker, const struct stamp *ove
         worker->cause = "a push could not be completed or rolled back (see the log of holdfastd)";
     if (error == NULL && worker->trial.serial == 0) {
         error = follow_cib(worker);
-        unlink(PHASE_FILE);
+        unlink(FILES_PHASE);
     }
     /* If an attribute cannot be set, holdfastd runs this step again. */
     if (worker->trial.serial == 0)

@@ -116,7 +116,7 @@ bool haproxy_stat_next(struct haproxy_stat *stat, const char *row[STAT_COLUMNS])
             row[column] = stat->places[column] < count ? fields[stat->places[column]] : "";
         row[STAT_CHECK] += strspn(row[STAT_CHECK], "* "); /* '*' marks a check in progress */
         if (strcmp(row[STAT_SERVER], "FRONTEND") == 0)
-            stat->paused += strcmp(row[STAT_STATUS], "PAUSED") == 0;
+            stat->paused += strcmp(row[STAT_STATUS], "PAUSED") == 0 || strcmp(row[STAT_STATUS], "STOP") == 0;
         else if (*row[STAT_SERVER] != '\0' && *row[STAT_BACKEND] != '\0')
             return true;
     }
@@ -125,7 +125,9 @@ bool haproxy_stat_next(struct haproxy_stat *stat, const char *row[STAT_COLUMNS])
 
 int haproxy_count_paused(const char *text)
 {
-    HF_CLEANUP(hf_freep) char *copy = strstr(text, "PAUSED") != NULL ? hf_strdup(text) : hf_strdup("");
+    HF_CLEANUP(hf_freep)
+    char *copy =
+        strstr(text, "PAUSED") != NULL || strstr(text, "STOP") != NULL ? hf_strdup(text) : hf_strdup("");
     struct haproxy_stat reader = haproxy_stat_begin(copy);
     const char *row[STAT_COLUMNS];
 

@@ -34,7 +34,7 @@ struct haproxy_stat haproxy_stat_begin(char *text);
 bool haproxy_stat_next(struct haproxy_stat *stat, const char *row[STAT_COLUMNS]);
 /* Returns the state in holdfast-checkd's terms: "up", "down", "checking", "draining" or "maintenance". */
 const char *haproxy_stat_state(const char *const row[STAT_COLUMNS]);
-/* Counts the frontends that have been disabled at run time, or are paused for a reload. */
+/* Counts the frontends that have been disabled or shut down at run time, or are paused for a reload. */
 int haproxy_count_paused(const char *text);
 /* Returns the result of a failed check in words, such as "the connection was refused".  The caller frees it.
  */

@@ -131,8 +131,9 @@ static void conditions_report_pause(struct node *node, struct watched *watched, 
     watched->is_pause_reported = is_paused;
     name = hf_asprintf(NODE_PAUSED_TROUBLE "%s", watched->resource);
     text = hf_asprintf("a frontend of %s is disabled, and refuses its clients\n"
-                       "hint: send 'enable frontend NAME' to HAProxy's stats socket on that node",
-                       watched->resource);
+                       "hint: send 'enable frontend NAME' to HAProxy's stats socket on that node, or restart "
+                       "%s if the frontend was shut down",
+                       watched->resource, watched->resource);
     problems_take(node, name, is_paused ? text : NULL);
 }
 

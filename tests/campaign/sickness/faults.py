@@ -23,7 +23,8 @@ Before=network.target
 
 def with_unit(machines, machine, text):
     add_unit(machines, machine, "campaign-fault", text)
-    return lambda: machines.must_run(machine, "sh", "-c", "systemctl disable --now campaign-fault && "
+    return lambda: machines.must_run(machine, "sh", "-c", "for _ in $(seq 120); do [ -S /run/systemd/private ] || sleep 0.5; done; "
+                                     "systemctl disable --now campaign-fault && "
                                      "rm /etc/systemd/system/campaign-fault.service && systemctl daemon-reload")
 
 

@@ -14,6 +14,7 @@ RECOVERS = "the cluster recovers after the cure"
 QUIET_S = 3  # A phase ends when clients have been served for this long.
 HOPELESS_S = 12  # It also ends when no node has been able to serve for this long.
 RECOVERY_S = 90
+UNSEEN = ("killed", "slow", "no-memory", "packet-loss")
 
 
 class Campaign:
@@ -116,8 +117,8 @@ class Campaign:
         cures = [faults.inject(self.machines, machine, case, self.workload) for machine in victims]
         if case.when == "boot":
             self.reboot(victims)
-        # A probe cannot see a process that is back at once, or the loss of a few packets.
-        may_move = case.when == "boot" or (case.where in ("owner", "all") and case.how in ("killed", "slow", "packet-loss"))
+        # A probe cannot see a process that is back at once, a limit that ends a process, or the loss of a few packets.
+        may_move = case.when == "boot" or (case.where in ("owner", "all") and case.how in UNSEEN)
         self.judge_phase(str(case), begin, matrix.target(case, False), may_move)
         if case.what not in ("service", "servers"):
             begin = now()

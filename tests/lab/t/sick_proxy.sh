@@ -103,6 +103,14 @@ within 10 "n2 serves" is_served_by n2
 check "status names the cause" eval "hf n1 status | grep 'a frontend of haproxy is disabled'"
 on n1 sh -c 'echo "enable frontend clients" | socat - /run/resource-agents/holdfast-haproxy-haproxy/stats.sock'
 
+story "that frontend is shut down"
+start_over
+on n1 sh -c 'printf "frontend stats # misspelt\n  bind :8405 # misspelt\n" >>/etc/haproxy/shop.cfg'
+within 40 "the page is there" listens n1 :8405
+on n1 sh -c 'echo "shutdown frontend clients" | socat - /run/resource-agents/holdfast-haproxy-haproxy/stats.sock'
+within 10 "n2 serves" is_served_by n2
+check "the proxies are restarted" hf n1 resource restart haproxy-clone
+
 story "a reload pauses the proxy, because a new port is in use"
 start_over
 on n1 sh -c 'setsid socat TCP-LISTEN:8404 - >/dev/null 2>&1 </dev/null &'

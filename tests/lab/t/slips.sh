@@ -19,8 +19,10 @@ check "the lab is up" lab up --nodes 2 --arbiter --systemd --token 3000
 check "setup" hf n1 setup web --arbiter arb --lease 3s
 token=$(join_token arbiter)
 check "it is refused" says 'for the arbiter arb' hf n2 join "$token"
-check "and still works on the arbiter" hf arb join "$token"
-check "the node joins" hf n2 join "$(join_token node)"
+node_token=$(join_token node)
+check "so is the node's token on the arbiter" says 'this machine is the arbiter' hf arb join "$node_token"
+check "the arbiter joins" hf arb join "$token"
+check "the node joins" hf n2 join "$node_token"
 within 60 "both nodes are members" online n1 n1 n2
 
 story "a VIP with a service"
@@ -109,6 +111,11 @@ check "it is removed" hf n1 --wait=60 resource param haproxy delete certificate
 check "half of the weight 1 is refused" says 'would get no clients' hf n1 haproxy weight 10.77.0.250:8001 50%
 check "it gets a file" prints 'holdfast file add' hf n1 --wait=60 haproxy eject haproxy --to /etc/haproxy/shop.cfg
 check "which is managed" hf n1 file add /etc/haproxy/shop.cfg
+on n1 sh -c 'printf w >/run/holdfast/files/changing && echo "  misspelt keyword" >>/etc/haproxy/shop.cfg'
+equal "a file that a push is trying is not reported" 0 "$(hf n1 check | grep -c 'refuses its configuration')"
+on n1 rm -f /run/holdfast/files/changing
+within 20 "one that stays is" prints 'refuses its configuration' hf n1 cluster health
+check "it is restored" hf n1 file restore /etc/haproxy/shop.cfg
 check "a new address would miss its bind line" prints 'listens on 10.77.0.111, which no VIP has' hf n1 --dry-run resource param front set ip 10.77.0.112
 on n1 sed -i '/bind 10.77.0.111:80/a bind 10.77.0.12:8443' /etc/haproxy/shop.cfg
 check "a second port gets a mistyped address" hf n1 file push
