@@ -7,19 +7,30 @@
 #include "proto/facts/facts.h"
 #include "proto/facts/guard.h"
 
-/* This fact is published at once.  The fact about the stopped daemon is withheld for longer than a lease. */
-bool sched_lacks_guard(const xmlNode *state)
+/* mark is a word of the fact, with which nearly every plan can skip the parser. */
+static bool has_guard_fact(const xmlNode *state, const char *mark, enum fact_kind kind, const char *key)
 {
     const char *text = cib_transient(state, facts_attribute(FACTS_GUARD));
     struct facts facts = {0};
-    bool lacks;
+    bool has;
 
-    if (text == NULL || strstr(text, FACT_GATE_NO_GUARD) == NULL) /* nearly every plan can skip the parser */
+    if (text == NULL || strstr(text, mark) == NULL)
         return false;
     facts_parse(&facts, text);
-    lacks = facts_find(&facts, FACT_SERVICE_GATE, FACT_GATE_NO_GUARD, NULL) != NULL;
+    has = facts_find(&facts, kind, key, NULL) != NULL;
     facts_clear(&facts);
-    return lacks;
+    return has;
+}
+
+/* This fact is published at once.  The fact about the stopped daemon is withheld for longer than a lease. */
+bool sched_lacks_guard(const xmlNode *state)
+{
+    return has_guard_fact(state, FACT_GATE_NO_GUARD, FACT_SERVICE_GATE, FACT_GATE_NO_GUARD);
+}
+
+bool sched_lacks_lock_servers(const xmlNode *state)
+{
+    return has_guard_fact(state, FACT_MINORITY_KEYWORD, FACT_LOCK_MINORITY, "servers");
 }
 
 /* VIPs and fence devices may inherit the attribute from the resource defaults. */

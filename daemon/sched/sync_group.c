@@ -21,6 +21,7 @@ struct candidate {
     int faults;     /* of all members; a member that runs only on other nodes counts as one */
     int order;      /* breaks ties: the position among the instances of the first member */
     bool unfit;     /* the guard cannot serve a member at all */
+    bool lockless;  /* it could not get the lock */
     bool banned;    /* a member must not be promoted here */
     bool starting;  /* a member has not finished starting */
     bool promoted;  /* the history of a member says so, rightly or not */
@@ -217,6 +218,7 @@ static void collect_candidates(struct run *run, struct sync_group *group)
 
         candidate->faults += running - candidate->instances;
         candidate->owns = node == group->owner;
+        candidate->lockless = !(candidate->owns && group->term > 0) && sched_lacks_lock_servers(node->state);
         for (int i = 0; i < group->ties.n; i++) {
             const struct colocation *tie = group->ties.at[i];
 
@@ -254,6 +256,8 @@ static int compare_candidates(const struct candidate *a, const struct candidate 
         return is_eligible(a) ? -1 : 1;
     if (a->unfit != b->unfit)
         return a->unfit ? 1 : -1;
+    if (a->lockless != b->lockless)
+        return a->lockless ? 1 : -1;
     if (a->faults != b->faults)
         return a->faults < b->faults ? -1 : 1;
     if (a->overruled != b->overruled)
@@ -353,7 +357,7 @@ static int least_lack(struct run *run, const struct sync_group *group, bool may_
     for (int n = 0; n < run->nodes.n; n++) {
         const struct candidate *candidate = &group->nodes[n];
 
-        if (can_own(run, group, n) && !run->nodes.at[n]->maintenance &&
+        if (can_own(run, group, n) && !run->nodes.at[n]->maintenance && !candidate->lockless &&
             (may_strand || !candidate->company.strands) && candidate->lack < least)
             least = candidate->lack;
     }
@@ -467,6 +471,8 @@ static void explain(struct run *run, const struct sync_group *group, const struc
         sc_note(run, instance, node, -SC_INFINITY,
                 is_moved_to(candidate) ? SC_NOTE_MOVE_IGNORED : SC_NOTE_PROXY_DOWN,
                 culprit(group, candidate)->xml_id);
+    if (candidate->lockless && node != group->chosen)
+        sc_note(run, instance, node, -SC_INFINITY, SC_NOTE_NO_LOCKS, NULL);
     if (candidate->delayed)
         sc_note(run, instance, node, -1, SC_NOTE_PREEMPT_DELAY, NULL);
     if (candidate->doubted)

@@ -33,6 +33,7 @@ enum fact_source {
 
 /* The last column is the number of leading fields that identify a fact which must persist before it is
  * published (debounce.h). Facts with 0 are published at once. */
+#define FACT_MINORITY_KEYWORD "lock-minority"
 #define FACT_KINDS(X)                                                                                        \
     X(AGENT_MISSING, "agent-missing", 1)                                                                     \
     X(ALERT, "alert", 0)                                                                                     \
@@ -65,6 +66,7 @@ enum fact_source {
     X(LINK_DOWN, "link-down", 2)                                                                             \
     X(LOCK_DISK, "lock-disk", 1)                                                                             \
     X(LOCK_HOST, "lock-host", 0)                                                                             \
+    X(LOCK_MINORITY, FACT_MINORITY_KEYWORD, 1)                                                               \
     X(LOCK_OVERLOAD, "lock-overload", 1)                                                                     \
     X(LOCK_PATH, "lock-path", 2)                                                                             \
     X(LOCK_SERVER, "lock-server", 1)                                                                         \

@@ -7,10 +7,14 @@
 
 void facts_of_lock_servers(const struct guard_status *status, struct hf_buf *text)
 {
+    size_t usable = 0;
+
     for (size_t i = 0; i < status->server_count; i++) {
         const struct guard_server *server = &status->servers[i];
 
-        if (!server->up || server->reason[0] != '\0')
+        if (server->up && server->reason[0] == '\0')
+            usable++;
+        else
             FACT_WRITE(text, FACT_LOCK_SERVER, server->name,
                        server->reason[0] != '\0' ? server->reason : "no response",
                        server->up ? "refusing" : "unreachable");
@@ -19,6 +23,8 @@ void facts_of_lock_servers(const struct guard_status *status, struct hf_buf *tex
         if (status->link_faults[i] == LOCK_FAULT_DISK)
             FACT_WRITE(text, FACT_LOCK_DISK, server->name);
     }
+    if (status->server_count > 0 && 2 * usable <= status->server_count)
+        FACT_WRITE(text, FACT_LOCK_MINORITY, "servers");
 }
 
 int64_t facts_short_hold_ms(const struct guard_status *status)

@@ -13,7 +13,8 @@ struct guard_status;
 #define FACT_GATE_NO_BPF "no-kernel-gate"
 #define FACT_GATE_NO_CGROUP "no-cgroup2"
 
-/* Appends a fact for each lock server that is unreachable or grants no locks. */
+/* Appends a fact for each lock server that is unreachable or grants no locks, and one if the rest are no
+ * majority. */
 void facts_of_lock_servers(const struct guard_status *status, struct hf_buf *text);
 /* The hold time that the lock servers grant, if it is too short for the node lease; otherwise -1. */
 int64_t facts_short_hold_ms(const struct guard_status *status);

@@ -222,10 +222,10 @@ void planning_catch_up(struct node *node)
         order_job(node)->number = PLANNER_NO_PLAN;
 }
 
-static bool is_any_guard_missing(const struct node *node)
+static bool is_any_guard_powerless(const struct node *node)
 {
     HF_XML_EACH (state, cib_document_status(cib_replica_document(node->replica)), "node_state")
-        if (sched_lacks_guard(state))
+        if (sched_lacks_guard(state) || sched_lacks_lock_servers(state))
             return true;
     return false;
 }
@@ -250,7 +250,7 @@ void planning_run(struct node *node)
     struct hf_error *error;
 
     lost_tell(node, &input);
-    controller->awaits_guard = is_any_guard_missing(node);
+    controller->awaits_guard = is_any_guard_powerless(node);
     controller->wanted = false;
     controller->rescore_by = 0;
     controller->last_run = node->now;

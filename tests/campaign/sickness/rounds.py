@@ -14,7 +14,7 @@ RECOVERS = "the cluster recovers after the cure"
 QUIET_S = 3  # A phase ends when clients have been served for this long.
 HOPELESS_S = 12  # It also ends when no node has been able to serve for this long.
 RECOVERY_S = 90
-UNSEEN = ("killed", "slow", "no-memory", "packet-loss")
+UNSEEN = ("killed", "looping", "slow", "no-memory", "packet-loss")
 
 
 class Campaign:

@@ -63,6 +63,18 @@ check "n2 returns" hf n1 node online n2
 within 20 "n2 serves" is_served_by n2
 [ "${1:-}" = all ] || finish
 
+story "the proxy dies once, and the other node cannot get the lock"
+start_over
+lab cut n2 arb
+on n2 nft 'add table inet locks; add chain inet locks out { type filter hook output priority 0; }
+    add rule inet locks out ip daddr 10.77.0.1 tcp dport 7433 drop'
+within 30 "the cause is known" eval "hf n1 explain vip-clone@n2 | grep 'majority of the lock servers'"
+signal_proxy n1 KILL
+sleep 1
+within 10 "n1 serves again" is_served_by n1
+on n2 nft delete table inet locks
+lab heal
+
 story "the proxy hangs during a maintenance"
 start_over
 check "the maintenance begins" hf n1 --wait=60 resource maintenance haproxy-clone on
