@@ -158,9 +158,11 @@ static struct hf_error *read_and_push(struct request *request, bool remember_sou
         struct hf_error *error =
             source_read(&request->push, &request->options, selected, remember_sources, &bytes);
 
+        if (error == NULL &&
+            slips_warn(selected->path, manifest_find(&request->push.before, selected->path, 0), &bytes))
+            error = command_confirm(request->push.session, "Push %s all the same?", selected->path);
         if (error != NULL)
             return error;
-        slips_warn(selected->path, manifest_find(&request->push.before, selected->path, 0), &bytes);
     }
     return request_finish(request);
 }

@@ -15,7 +15,7 @@ enum { PROXIES_MAX = 4 }; /* limits the time that a large change takes */
 
 struct search {
     int tried;
-    char *found;
+    struct hf_buf found;
 };
 
 static bool add_server(struct hf_buf *list, const char *server, const char *path)
@@ -51,14 +51,14 @@ static struct hf_error *look_at(void *context, const xmlNode *old, const xmlNode
     struct search *search = context;
     HF_CLEANUP(hf_freep) char *reason = NULL, *old_reason = NULL;
 
-    if (old == NULL || search->found != NULL || !resource_is_own(proxy, "haproxy") ||
+    if (old == NULL || !resource_is_own(proxy, "haproxy") ||
         (changed_parameter(old, proxy, "servers") == NULL &&
          changed_parameter(old, proxy, "check") == NULL) ||
         search->tried++ >= PROXIES_MAX)
         return NULL;
     if (try_servers(proxy, &reason) == CHECK_FAILS && try_servers(old, &old_reason) == CHECK_PASSES)
-        search->found = hf_asprintf("%s will have no working server, so its clients will get errors (%s)",
-                                    hf_xml_get_or(proxy, "id", ""), reason);
+        hf_buf_printf(&search->found, "%s%s will have no working server, so its clients will get errors (%s)",
+                      search->found.length > 0 ? "; " : "", hf_xml_get_or(proxy, "id", ""), reason);
     return NULL;
 }
 
@@ -67,5 +67,5 @@ char *dead_servers_find(const xmlNode *before, const xmlNode *after)
     struct search search = {0};
 
     hf_error_free(changed_each_primitive(before, after, look_at, &search));
-    return search.found;
+    return search.found.data;
 }

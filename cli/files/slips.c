@@ -27,9 +27,10 @@ static bool has_expired(const char *contents)
            result.output.length > 0; /* an unreadable one prints nothing */
 }
 
-static void warn_of_lost_listeners(const char *path, const char *before, const char *after)
+static bool warn_of_lost_listeners(const char *path, const char *before, const char *after)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf old = {0}, new = {0};
+    bool has_warned = false;
 
     haproxy_listeners_add(&old, before);
     hf_buf_putc(&new, ' ');
@@ -37,23 +38,27 @@ static void warn_of_lost_listeners(const char *path, const char *before, const c
     for (char *rest = old.data, *word; (word = strsep(&rest, " ")) != NULL;) {
         HF_CLEANUP(hf_freep) char *padded = hf_asprintf(" %s ", word);
 
-        if (*word != '\0' && strstr(new.data, padded) == NULL)
-            hf_print_message(
-                "holdfast: warning: %s no longer has 'bind %s'\n"
-                "hint: if clients still use that, run 'holdfast file restore %s --to previous'\n",
-                path, word, path);
+        if (*word == '\0' || strstr(new.data, padded) != NULL)
+            continue;
+        has_warned = true;
+        hf_print_message("holdfast: warning: %s no longer has 'bind %s'\n"
+                         "hint: if clients still use that, run 'holdfast file restore %s --to previous'\n",
+                         path, word, path);
     }
+    return has_warned;
 }
 
-void slips_warn(const char *path, const struct file_entry *old, const struct hf_buf *contents)
+bool slips_warn(const char *path, const struct file_entry *old, const struct hf_buf *contents)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf before = {0};
+    bool is_expired;
 
     if (old != NULL)
         hf_error_free(store_get(FILES_STORE, old->digest, &before));
     if (contents->length == 0 || strcmp(hf_buf_text(&before), hf_buf_text(contents)) == 0)
-        return;
-    if (has_expired(hf_buf_text(contents)))
+        return false;
+    is_expired = has_expired(hf_buf_text(contents));
+    if (is_expired)
         hf_print_message("holdfast: warning: the certificate in %s has expired\n", path);
-    warn_of_lost_listeners(path, hf_buf_text(&before), hf_buf_text(contents));
+    return warn_of_lost_listeners(path, hf_buf_text(&before), hf_buf_text(contents)) || is_expired;
 }

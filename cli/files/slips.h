@@ -5,7 +5,7 @@
 #include "cli/files/manifest.h"
 #include "lib/buf.h"
 
-/* old is the file's current version, or NULL. */
-void slips_warn(const char *path, const struct file_entry *old, const struct hf_buf *contents);
+/* old is the file's current version, or NULL.  Returns whether it has warned. */
+bool slips_warn(const char *path, const struct file_entry *old, const struct hf_buf *contents);
 
 #endif

@@ -3,6 +3,8 @@
 
 #include "daemon/cib/query.h"
 #include "daemon/cib/shared_storage.h"
+#include "daemon/sched/condition.h"
+#include "daemon/sched/history.h"
 #include "lib/error_hint.h"
 #include "proto/facts/facts.h"
 #include "proto/runner/protocol.h"
@@ -36,7 +38,7 @@ static void explain_unverified(const struct status_report *report, const struct 
     const char *objection = monitor_objection(report->model, resource);
 
     if (objection != NULL) {
-        finding_append(finding, "its monitor reports: %.*s", hf_length_before_hint(objection), objection);
+        finding_append(finding, "its monitor objects: %.*s", hf_length_before_hint(objection), objection);
         if (hf_hint_of(objection) != NULL)
             finding_set_remedy(finding, "%s", hf_hint_of(objection));
         else
@@ -75,6 +77,16 @@ static void explain(const struct status_report *report, const struct status_reso
     }
 }
 
+/* A service that has not passed its check yet may not have opened its sockets either. */
+static bool is_warming_up(const struct status_report *report, const struct status_resource *resource)
+{
+    HF_CLEANUP(hf_freep) char *name = hf_asprintf(HISTORY_CONDITION "%s", resource->id);
+    const char *condition = cib_transient(cib_node_state(report->root, resource->node), name);
+
+    return resource->gate == STATUS_GATE_UNVERIFIED && condition != NULL &&
+           condition_parse(condition).state != CONDITION_UP;
+}
+
 static bool is_ungated(const struct status_report *report, const struct status_resource *resource)
 {
     const struct status_node *node;
@@ -84,7 +96,8 @@ static bool is_ungated(const struct status_report *report, const struct status_r
         return false;
     /* A failed or unreachable instance has findings of its own. */
     node = status_report_node(report, resource->node);
-    return node != NULL && node->online && !resource->failed && resource->pending == NULL;
+    return node != NULL && node->online && !resource->failed && resource->pending == NULL &&
+           !is_warming_up(report, resource);
 }
 
 static void find_in(const struct status_report *report, const struct status_resource *resources, int count,

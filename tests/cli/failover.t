@@ -119,7 +119,7 @@ $ sed -i 's/service-gate&#9;yes//' cib.xml; ungated
       "remedy": "upgrade n1, then run 'holdfast resource restart new'",
 $ cp usual.xml cib.xml; sed -i "s|<lrm_rsc_op id='new_start_0'|$(op new monitor 6 5000 190 "exit-reason='it left the cgroup; hint: do not use su'" 0)&|" cib.xml; ungated
       "severity": "degraded",
-      "message": "new on n1 has gated=true, but its monitor reports: it left the cgroup",
+      "message": "new on n1 has gated=true, but its monitor objects: it left the cgroup",
       "remedy": "do not use su",
 $ cp usual.xml cib.xml; holdfast resource meta db set gated true >/dev/null 2>&1; ungated
       "severity": "degraded",

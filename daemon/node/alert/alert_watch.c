@@ -174,7 +174,8 @@ static void look_at_operation(struct node *node, const char *node_id, const char
     if (node_key_parse(hf_xml_get_or(op, "transition-key", ""), &key))
         event.target_rc = key.target_rc;
     moves_operation(node, node_id, &event);
-    if (node->alerts->wants_health && event.interval_ms > 0 && alert_event_is_bad(&event))
+    if (node->alerts->wants_health && event.interval_ms > 0 && alert_event_is_bad(&event) &&
+        event.rc != RUNNER_OCF_DEGRADED && event.rc != RUNNER_OCF_DEGRADED_PROMOTED)
         note_failure(node, &event);
     /* A probe that found what was expected is no event. */
     if (event.interval_ms == 0 && strcmp(event.task, "monitor") == 0 && event.status == 0 &&
