@@ -39,7 +39,7 @@ static const struct wording {
     {SC_NOTE_NO_TABLE, SCHED_RANK_SCORE, SCHED_CAUSE_OTHER,
      "the node has not yet received the gateway's connection table", NULL},
     {SC_NOTE_NO_LOCKS, SCHED_RANK_RULE, SCHED_CAUSE_OTHER,
-     "the node cannot use a majority of the lock servers", NULL},
+     "the node's guard is not running, or cannot use a majority of the lock servers", NULL},
     {SC_NOTE_SYNC_BANNED, SCHED_RANK_RULE, SCHED_CAUSE_OTHER,
      "another VIP of its sync group cannot be promoted on this node", NULL},
     {SC_NOTE_SYNC_FAULT, SCHED_RANK_RULE, SCHED_CAUSE_OTHER,

@@ -15,23 +15,24 @@ enum { FAULT_REPORT_S = 3 }; /* a guard's report of a fault arrives within this 
 
 /* What one node offers to a group. */
 struct candidate {
-    int instances;  /* members that are assigned to the node */
-    int scored;     /* those of them that have a promotion score */
-    int64_t score;  /* the sum of their scores */
-    int faults;     /* of all members; a member that runs only on other nodes counts as one */
-    int order;      /* breaks ties: the position among the instances of the first member */
-    bool unfit;     /* the guard cannot serve a member at all */
-    bool lockless;  /* it could not get the lock */
-    bool banned;    /* a member must not be promoted here */
-    bool starting;  /* a member has not finished starting */
-    bool promoted;  /* the history of a member says so, rightly or not */
-    bool promoting; /* a member's promotion is waiting for the lock */
-    bool delayed;   /* a member's preempt_delay has not passed */
-    bool doubted;   /* it has the better score, but may be as sick as the owner */
-    bool requested; /* `resource move` has left a constraint for this node */
-    bool owns;      /* the group is promoted here now */
-    bool no_table;  /* the group is a gateway, and the node lacks its connection table */
-    bool overruled; /* more of the group's services can run on another node, whatever moves and scores say */
+    int instances;   /* members that are assigned to the node */
+    int scored;      /* those of them that have a promotion score */
+    int64_t score;   /* the sum of their scores */
+    int faults;      /* of all members; a member that runs only on other nodes counts as one */
+    int order;       /* breaks ties: the position among the instances of the first member */
+    bool unfit;      /* the guard cannot serve a member at all */
+    bool lockless;   /* it could not get the lock */
+    bool banned;     /* a member must not be promoted here */
+    bool starting;   /* a member has not finished starting */
+    bool promoted;   /* the history of a member says so, rightly or not */
+    int64_t lost_at; /* when the guard has given up a member by itself, if that was a moment ago; or 0 */
+    bool promoting;  /* a member's promotion is waiting for the lock */
+    bool delayed;    /* a member's preempt_delay has not passed */
+    bool doubted;    /* it has the better score, but may be as sick as the owner */
+    bool requested;  /* `resource move` has left a constraint for this node */
+    bool owns;       /* the group is promoted here now */
+    bool no_table;   /* the group is a gateway, and the node lacks its connection table */
+    bool overruled;  /* more of the group's services can run on another node, whatever moves and scores say */
     const struct resource *ailing; /* a proxy that has failed here or is still starting, or NULL */
     struct vip_placed placed;
     struct vip_company company;
@@ -158,6 +159,16 @@ static int compare_placed(struct vip_placed a, struct vip_placed b)
     return a.number == b.number ? 0 : a.number > b.number ? -1 : 1;
 }
 
+static int64_t recent_loss(struct run *run, const struct resource *instance, const struct node *node)
+{
+    const struct past_op *last = sc_last_change(sc_instance_history(run, node, instance));
+    int64_t time = last != NULL && last->task == TASK_DEMOTE && sc_get(last->xml, HISTORY_MOVED) != NULL
+                       ? sc_xml_long(last->xml, "last-rc-change", 0)
+                       : 0;
+
+    return time > run->now - FAULT_REPORT_S && time < run->now + FAULT_REPORT_S ? time : 0;
+}
+
 static void add_instance(struct run *run, struct candidate *candidate, struct resource *instance, int order)
 {
     const struct node *node = instance->assigned;
@@ -175,6 +186,8 @@ static void add_instance(struct run *run, struct candidate *candidate, struct re
     candidate->unfit |= instance->fitness == VIP_UNFIT;
     candidate->starting |= silent || !sc_nodes_have(&instance->active, node);
     candidate->promoted |= instance->superseded || instance->orig_role == ROLE_PROMOTED;
+    if (candidate->lost_at == 0)
+        candidate->lost_at = recent_loss(run, instance, node);
     candidate->promoting |= instance->under_way == TASK_PROMOTE;
     candidate->delayed |= sc_vip_is_delayed(run, instance, node);
     candidate->requested |= has_move_constraint(instance->parent, node);
@@ -218,7 +231,8 @@ static void collect_candidates(struct run *run, struct sync_group *group)
 
         candidate->faults += running - candidate->instances;
         candidate->owns = node == group->owner;
-        candidate->lockless = !(candidate->owns && group->term > 0) && sched_lacks_lock_servers(node->state);
+        candidate->lockless = !(candidate->owns && group->term > 0) &&
+                              (sched_lacks_lock_servers(node->state) || sched_lacks_guard(node->state));
         for (int i = 0; i < group->ties.n; i++) {
             const struct colocation *tie = group->ties.at[i];
 
@@ -307,6 +321,13 @@ static void hold_back(struct run *run, struct sync_group *group)
                              candidate->score > owner->score;
         if (candidate->delayed || candidate->doubted || (waits && candidate->score > owner->score))
             candidate->score = owner->score;
+        if (candidate->lost_at != 0 && !candidate->owns && candidate->placed.time < candidate->lost_at &&
+            candidate->faults == owner->faults && compare_candidates(candidate, owner) < 0) {
+            /* Its lock may have expired, and the report that it cannot get another is still on its way. */
+            sc_recheck(run, candidate->lost_at + FAULT_REPORT_S);
+            candidate->placed = owner->placed;
+            candidate->score = owner->score;
+        }
         if (candidate->promoted && !candidate->owns && compare_candidates(candidate, owner) < 0) {
             /* This node has just lost the group, and its report of the cause is still on its way.  Or it has
              * lost the race for the lock.  Its guard may then be hung, so only a faulty owner gives way. */

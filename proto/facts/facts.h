@@ -66,7 +66,7 @@ enum fact_source {
     X(LINK_DOWN, "link-down", 2)                                                                             \
     X(LOCK_DISK, "lock-disk", 1)                                                                             \
     X(LOCK_HOST, "lock-host", 0)                                                                             \
-    X(LOCK_MINORITY, FACT_MINORITY_KEYWORD, 1)                                                               \
+    X(LOCK_MINORITY, FACT_MINORITY_KEYWORD, 0)                                                               \
     X(LOCK_OVERLOAD, "lock-overload", 1)                                                                     \
     X(LOCK_PATH, "lock-path", 2)                                                                             \
     X(LOCK_SERVER, "lock-server", 1)                                                                         \

@@ -75,6 +75,26 @@ within 10 "n1 serves again" is_served_by n1
 on n2 nft delete table inet locks
 lab heal
 
+story "the preferred owner loses the lock servers"
+start_over
+before=$(moves)
+on n1 nft 'add table inet locks; add chain inet locks out { type filter hook output priority 0; }
+    add rule inet locks out oifname != lo tcp dport 7433 drop'
+within 10 "n2 serves" is_served_by n2
+sleep 6
+check "and still does" is_served_by n2
+equal "the VIP has moved once" $((before + 1)) "$(moves)"
+on n1 nft delete table inet locks
+
+story "the proxy dies once, and the other node has no guard"
+start_over
+on n2 pkill -STOP -x holdfast-guard
+within 30 "the cause is known" eval "hf n1 explain vip-clone@n2 | grep guard"
+signal_proxy n1 KILL
+sleep 1
+within 10 "n1 serves again" is_served_by n1
+on n2 pkill -CONT -x holdfast-guard
+
 story "the proxy hangs during a maintenance"
 start_over
 check "the maintenance begins" hf n1 --wait=60 resource maintenance haproxy-clone on
