@@ -595,6 +595,7 @@ struct resource {
     enum vip_fitness fitness; /* to be promoted where it is assigned */
     bool superseded;          /* its history still says promoted, but another node has a newer term */
     bool unscored;            /* its agent has set no promotion score there */
+    bool leaves_sick_node; /* a VIP: its node has reported that a proxy or service is down */
     bool group_has_fault, group_is_ready, group_is_portable; /* see struct sched_promotion */
     int group_followers;
     bool passed_over;         /* its sync group is promoted on another node, or nowhere */

@@ -5,8 +5,8 @@
  * has started (HISTORY_STARTED_HERE), and such actions wait for their probes.  A probe that finds its
  * resource running aborts the plan.
  *
- * A probe may hang, so the recovery of a failed resource, a requested stop and a move after a VIP wait only
- * for the resources that would have to stop first. */
+ * A probe may hang, so the recovery of a failed resource, a requested stop, the move of a VIP off a sick node
+ * and a move after a VIP wait only for the resources that would have to stop first. */
 #include "daemon/sched/model.h"
 
 static bool provisional_awaits(const struct action *action)
@@ -49,7 +49,7 @@ static bool provisional_has_lost_vip(const struct resource *rsc, const struct no
 static bool provisional_is_certain(const struct run *run, const struct action *departure)
 {
     return (departure->rsc->flags & (RSC_FAILED | RSC_REMOVED)) || sc_is_disabled(departure->rsc) ||
-           !sc_available(run, departure->node, NULL, false) ||
+           departure->rsc->leaves_sick_node || !sc_available(run, departure->node, NULL, false) ||
            provisional_has_lost_vip(departure->rsc, departure->node);
 }
 

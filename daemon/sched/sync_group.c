@@ -512,6 +512,9 @@ static void follow_group(struct run *run, const struct sync_group *group, struct
     const struct candidate *candidate = &group->nodes[instance->assigned->index];
 
     explain(run, group, instance);
+    instance->leaves_sick_node =
+        candidate->overruled &&
+        (candidate->company.lacks_follower || candidate->company.sick != NULL || candidate->ailing != NULL);
     instance->group_has_fault = candidate->faults > 0;
     if (!(instance->flags & RSC_MANAGED))
         return;

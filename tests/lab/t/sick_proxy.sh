@@ -95,6 +95,22 @@ sleep 1
 within 10 "n1 serves again" is_served_by n1
 on n2 pkill -CONT -x holdfast-guard
 
+story "the owner loses its servers while the probe of another clone hangs"
+start_over
+for node in n1 n2; do
+    on $node sh -c 'sed "2i while [ -e /run/hold ]; do sleep 0.2; done" /usr/lib/ocf/resource.d/heartbeat/Dummy |
+        install -D /dev/stdin /usr/lib/ocf/resource.d/lab/Slow'
+done
+check "that resource" hf n1 --wait=60 configure primitive slow ocf:lab:Slow op monitor interval=60s timeout=60s
+check "runs on all nodes" hf n1 --wait=60 configure clone slows slow
+on n2 touch /run/hold
+check "it is probed" hf n1 resource refresh slows
+block_servers n1
+within 12 "n2 serves" is_served_by n2
+on n2 rm /run/hold
+unblock_servers n1
+check "it is deleted" hf n1 --wait=60 configure delete slows slow
+
 story "the proxy hangs during a maintenance"
 start_over
 check "the maintenance begins" hf n1 --wait=60 resource maintenance haproxy-clone on
