@@ -29,7 +29,7 @@ enum record_type {
     RECORD_RESOLVED,  /* subject and node as for a finding */
     RECORD_REMOVED,   /* subject: a resource has left the configuration */
     RECORD_ALONE,     /* the writer has formed a group without another node */
-    RECORD_TAKEN,     /* subject: the writer's guard has taken a VIP; RECORD_MOVED can follow much later */
+    RECORD_TAKEN, /* subject as for RECORD_MOVED, which can follow much later: the writer's guard has it */
 };
 
 /* An encoded RECORD_LOG. */

@@ -231,10 +231,11 @@ static void describe_membership(struct timeline *timeline, const struct logged *
     const char *node = own ? writer_of(timeline, line) : line->record.node, *text, *state;
     struct witness *witness = &timeline->witnesses[line->writer];
 
-    if (joined) {
+    if (joined)
         end_absence(timeline, line);
+    if (joined && witness->alone != NULL &&
+        (own || line->place[PLACE_GENERATION] > witness->alone->place[PLACE_GENERATION]))
         witness->alone = NULL;
-    }
     if (line->record.kind == RECORD_LOST) {
         absence_of(timeline, line, node)->loss = line;
         state = text = "stopped responding";
@@ -449,9 +450,7 @@ static const char *verb_for(const char *task)
 
 static void note_takeover(struct timeline *timeline, const struct logged *line)
 {
-    const xmlNode *vip = service_of(timeline, line->record.subject)->element;
-    HF_CLEANUP(hf_freep) char *address = vip_display_name(line->record.subject, cib_parameter(vip, "ip"));
-    struct takeover *takeover = state_of(timeline, "takeover", address, sizeof(*takeover));
+    struct takeover *takeover = state_of(timeline, "takeover", line->record.subject, sizeof(*takeover));
 
     *takeover = (struct takeover){line, timeline->chapter, timeline->count};
 }

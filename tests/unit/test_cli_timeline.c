@@ -189,13 +189,14 @@ static void test_a_node_that_boots_alone_joins_later(void **state)
 
 static void test_a_failover_and_a_boot_are_shown_when_they_happened(void **state)
 {
-    const struct node_log logs[] = {{"a", AT("@taken\tvip", 3, 2, 2000) AT(DONE("start", 0), 3, 2, 3000)
-                                              AT(LOST("b"), 3, 3, 6000) AT("@moved\tvip\t\ta\tb", 3, 4, 6100)
-                                                  AT(JOINED("b"), 3, 9, 31000)},
-                                    {"b", AT("@alone", 3, 1, 30000) AT(JOINED(""), 3, 9, 31000)}};
+    const struct node_log logs[] = {
+        {"a", AT(JOINED(""), 3, 0, 1000) AT("@taken\tvip", 3, 2, 2000) AT(DONE("start", 0), 3, 2, 3000) AT(
+                  LOST("b"), 3, 3, 6000) AT("@moved\tvip\t\ta\tb", 3, 4, 6100) AT(JOINED("b"), 3, 9, 31000)},
+        {"b", AT("@alone", 3, 1, 30000) AT(JOINED("a"), 3, 1, 30900) AT(JOINED(""), 3, 9, 31000)}};
     HF_CLEANUP(hf_freep) char *text = tell(logs, 2, NULL);
 
-    assert_string_equal(text, "1970-01-01 00:00:02  a: vip moved from b to a\n"
+    assert_string_equal(text, "1970-01-01 00:00:01  a: a joined the cluster\n"
+                              "  00:00:02  a          vip moved from b to a\n"
                               "  00:00:03  a          db started on a\n"
                               "  00:00:06  a          b stopped responding\n"
                               "  00:00:30  b          b formed a group of its own\n"

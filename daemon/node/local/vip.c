@@ -34,6 +34,7 @@
 #include "proto/runner/protocol.h"
 #include "daemon/node/local/private.h"
 #include "daemon/sched/history.h"
+#include "proto/vip_attribute.h"
 
 enum {
     SETTLE_MS = 200,       /* the guard's news and an agent's result differ by no more */
@@ -543,8 +544,10 @@ static void take_state(struct node *node, const struct vip_state *state, const s
         (vip->promoted && !master))
         restart_delay(node, vip);
     if (was_there && master && !vip->promoted) {
+        HF_CLEANUP(hf_freep) char *address = vip_display_name(vip->resource, parameter_of(node, vip, "ip"));
+
         node_log(node, LOG_INFO, "%s: the guard of this node has taken the address", vip->resource);
-        node_record(node, (struct event_record){.kind = RECORD_TAKEN, .subject = vip->resource});
+        node_record(node, (struct event_record){.kind = RECORD_TAKEN, .subject = address});
     }
     vip->track_weight = state->track_weight;
     vip->promotions = state->became_master;
