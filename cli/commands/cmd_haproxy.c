@@ -11,6 +11,7 @@
 #include "cli/config/proxies.h"
 #include "cli/config/resources.h"
 #include "daemon/cib/query.h"
+#include "lib/print.h"
 #include "lib/xml.h"
 
 enum { COLUMNS = 6 };
@@ -275,12 +276,45 @@ static struct hf_error *check_percentage(const xmlNode *proxy, const char *serve
                         text, weight, server);
 }
 
+/* HAProxy may not have received the latest order yet. */
+static bool takes_clients(const xmlNode *proxy, char *const column[COLUMNS])
+{
+    HF_CLEANUP(hf_freep) char *others = list_edited(list_of(proxy, "drained"), column[0], NULL);
+
+    return (strncmp(column[1], "UP", strlen("UP")) == 0 || strcmp(column[1], "no check") == 0) &&
+           strcmp(column[2], "0") != 0 && strcmp(others, list_of(proxy, "drained")) == 0;
+}
+
+static struct hf_error *confirm_last_server(struct session *session, const xmlNode *proxy, const char *server)
+{
+    HF_CLEANUP(hf_freep) char *answer = session->file == NULL ? servers_ask(proxy) : NULL;
+    size_t backend = strcspn(server, "/") + 1;
+    bool is_used = false;
+    char *column[COLUMNS];
+
+    for (char *rest = answer, *line; (line = strsep(&rest, "\n")) != NULL;) {
+        if (!server_read(line, column) || strncmp(column[0], server, backend) != 0 ||
+            !takes_clients(proxy, column))
+            continue;
+        if (strcmp(column[0], server) != 0)
+            return NULL;
+        is_used = true;
+    }
+    if (!is_used)
+        return NULL;
+    hf_print_message(
+        "holdfast: warning: %s is the last working server of its backend, so new clients will get errors\n",
+        server);
+    return command_confirm(session, "Continue?");
+}
+
 /* COMMAND SERVER [WEIGHT] [RESOURCE] */
 static struct hf_error *run_order(struct session *session, int argc, char **argv)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
     HF_CLEANUP(targets_clear) struct targets targets = {0};
     bool weight = strcmp(argv[0], "weight") == 0;
+    bool withdraws = weight ? strtol(argv[2], NULL, 10) == 0 : strcmp(argv[0], "drain") == 0;
     const char *id = argc > (weight ? 3 : 2) ? argv[argc - 1] : NULL;
     struct hf_error *error = NULL;
 
@@ -296,6 +330,9 @@ static struct hf_error *run_order(struct session *session, int argc, char **argv
     for (size_t i = 0; weight && !session->force && i < targets.count && error == NULL; i++)
         if (targets.server[i] != NULL)
             error = check_percentage(targets.proxy[i], targets.server[i], argv[2]);
+    for (size_t i = 0; withdraws && i < targets.count && error == NULL; i++)
+        if (targets.server[i] != NULL)
+            error = confirm_last_server(session, targets.proxy[i], targets.server[i]);
     if (error != NULL)
         return error;
     session->result.attempted = !session_is_collecting(session);

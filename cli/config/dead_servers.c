@@ -1,6 +1,7 @@
 /* dead_servers.c - see dead_servers.h. */
 #include "cli/config/dead_servers.h"
 
+#include <libxml/hash.h>
 #include <string.h>
 
 #include "cli/config/changed.h"
@@ -11,7 +12,12 @@
 #include "proto/checkd/verify.h"
 #include "proto/checkd/watch.h"
 
-enum { PROXIES_MAX = 4 }; /* limits the time that a large change takes */
+enum { BACKENDS_MAX = 4 }; /* limits the time that a large change takes */
+
+struct backend {
+    const char *servers; /* a list of ADDRESS:PORT, or NULL */
+    const char *path;    /* of its HTTP check, or NULL */
+};
 
 struct search {
     int tried;
@@ -35,30 +41,42 @@ static bool add_server(struct hf_buf *list, const char *server, const char *path
 }
 
 /* A server that cannot be tried from here, such as a Unix socket, gives CHECK_UNUSABLE. */
-static enum check_verdict try_servers(const xmlNode *proxy, char **reason)
+static enum check_verdict try_servers(const struct backend *backend, char **reason)
 {
-    HF_CLEANUP(hf_freep) char *servers = hf_strdup(cib_parameter(proxy, "servers"));
+    HF_CLEANUP(hf_freep) char *servers = hf_strdup(backend->servers);
     HF_CLEANUP(hf_buf_free) struct hf_buf list = {0};
 
     for (char *rest = servers, *word; (word = strsep(&rest, " \t\n")) != NULL;)
-        if (*word != '\0' && !add_server(&list, word, changed_parameter(NULL, proxy, "check")))
+        if (*word != '\0' && !add_server(&list, word, backend->path))
             return CHECK_UNUSABLE;
     return list.length > 0 ? check_try_any(list.data, reason) : CHECK_UNUSABLE;
 }
 
-static struct hf_error *look_at(void *context, const xmlNode *old, const xmlNode *proxy)
+static void compare(struct search *search, const char *name, const struct backend *old,
+                    const struct backend *new)
 {
-    struct search *search = context;
     HF_CLEANUP(hf_freep) char *reason = NULL, *old_reason = NULL;
 
-    if (old == NULL || !resource_is_own(proxy, "haproxy") ||
-        (changed_parameter(old, proxy, "servers") == NULL &&
-         changed_parameter(old, proxy, "check") == NULL) ||
-        search->tried++ >= PROXIES_MAX)
-        return NULL;
-    if (try_servers(proxy, &reason) == CHECK_FAILS && try_servers(old, &old_reason) == CHECK_PASSES)
+    if (search->tried++ < BACKENDS_MAX && try_servers(new, &reason) == CHECK_FAILS &&
+        try_servers(old, &old_reason) == CHECK_PASSES)
         hf_buf_printf(&search->found, "%s%s will have no working server, so its clients will get errors (%s)",
-                      search->found.length > 0 ? "; " : "", hf_xml_get_or(proxy, "id", ""), reason);
+                      search->found.length > 0 ? "; " : "", name, reason);
+}
+
+static struct backend backend_of(const xmlNode *proxy)
+{
+    return (struct backend){cib_parameter(proxy, "servers"), changed_parameter(NULL, proxy, "check")};
+}
+
+static struct hf_error *look_at(void *context, const xmlNode *old, const xmlNode *proxy)
+{
+    if (old != NULL && resource_is_own(proxy, "haproxy") &&
+        (changed_parameter(old, proxy, "servers") != NULL ||
+         changed_parameter(old, proxy, "check") != NULL)) {
+        const struct backend before = backend_of(old), after = backend_of(proxy);
+
+        compare(context, hf_xml_get_or(proxy, "id", ""), &before, &after);
+    }
     return NULL;
 }
 
@@ -68,4 +86,60 @@ char *dead_servers_find(const xmlNode *before, const xmlNode *after)
 
     hf_error_free(changed_each_primitive(before, after, look_at, &search));
     return search.found.data;
+}
+
+/* --- a configuration file --- */
+
+static void free_servers(void *servers, const xmlChar *name)
+{
+    hf_buf_free(servers);
+    free(servers);
+}
+
+/* Returns a struct hf_buf with the addresses of the servers for the name of each backend. */
+static xmlHashTable *read_backends(const char *configuration)
+{
+    HF_CLEANUP(hf_freep) char *copy = hf_strdup(configuration);
+    xmlHashTable *backends = xmlHashCreate(0);
+    struct hf_buf *servers = NULL;
+
+    for (char *lines = copy, *line; (line = strsep(&lines, "\n")) != NULL;) {
+        char *rest = NULL, *keyword = strtok_r(line, " \t\r", &rest), *name = strtok_r(NULL, " \t\r", &rest);
+        const char *address = strtok_r(NULL, " \t\r", &rest);
+
+        if (name != NULL && (strcmp(keyword, "backend") == 0 || strcmp(keyword, "listen") == 0)) {
+            servers = hf_calloc(1, sizeof(*servers));
+            xmlHashUpdateEntry(backends, (const xmlChar *)name, servers, free_servers);
+        } else if (servers != NULL && address != NULL && strcmp(keyword, "server") == 0) {
+            hf_buf_printf(servers, "%s ", address);
+        }
+    }
+    return backends;
+}
+
+struct file_search {
+    struct search search;
+    xmlHashTable *old;
+};
+
+static void look_at_backend(void *servers, void *context, const xmlChar *name)
+{
+    struct file_search *file = context;
+    const struct hf_buf *old = xmlHashLookup(file->old, name);
+    HF_CLEANUP(hf_freep) char *title = hf_asprintf("the backend %s", (const char *)name);
+
+    if (old != NULL && strcmp(hf_buf_text(old), hf_buf_text(servers)) != 0)
+        compare(&file->search, title, &(struct backend){.servers = hf_buf_text(old)},
+                &(struct backend){.servers = hf_buf_text(servers)});
+}
+
+char *dead_servers_find_in_file(const char *before, const char *after)
+{
+    struct file_search file = {.old = read_backends(before)};
+    xmlHashTable *new = read_backends(after);
+
+    xmlHashScan(new, look_at_backend, &file);
+    xmlHashFree(new, free_servers);
+    xmlHashFree(file.old, free_servers);
+    return file.search.found.data;
 }

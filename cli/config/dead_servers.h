@@ -8,5 +8,8 @@
 /* Runs the checks of generated proxies whose servers or check have changed, from this machine.  That can take
  * a few seconds.  Returns a sentence without its full stop, or NULL.  The caller frees the result. */
 char *dead_servers_find(const xmlNode *before, const xmlNode *after);
+/* The same for two versions of a file.  It only connects to the servers, and finds nothing in other kinds of
+ * files. */
+char *dead_servers_find_in_file(const char *before, const char *after);
 
 #endif

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "cli/config/dead_servers.h"
 #include "cli/files/store.h"
 #include "lib/print.h"
 #include "lib/process/program.h"
@@ -51,6 +52,7 @@ static bool warn_of_lost_listeners(const char *path, const char *before, const c
 bool slips_warn(const char *path, const struct file_entry *old, const struct hf_buf *contents)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf before = {0};
+    HF_CLEANUP(hf_freep) char *outage = NULL;
     bool is_expired;
 
     if (old != NULL)
@@ -60,5 +62,9 @@ bool slips_warn(const char *path, const struct file_entry *old, const struct hf_
     is_expired = has_expired(hf_buf_text(contents));
     if (is_expired)
         hf_print_message("holdfast: warning: the certificate in %s has expired\n", path);
-    return warn_of_lost_listeners(path, hf_buf_text(&before), hf_buf_text(contents)) || is_expired;
+    outage = dead_servers_find_in_file(hf_buf_text(&before), hf_buf_text(contents));
+    if (outage != NULL)
+        hf_print_message("holdfast: warning: %s: %s\n", path, outage);
+    return warn_of_lost_listeners(path, hf_buf_text(&before), hf_buf_text(contents)) || is_expired ||
+           outage != NULL;
 }

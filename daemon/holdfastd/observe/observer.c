@@ -163,6 +163,16 @@ static bool has_proxy(const xmlNode *element)
     return false;
 }
 
+/* The survey of the proxies compares their bind lines with the VIPs. */
+static bool has_address(const xmlNode *element)
+{
+    HF_XML_EACH_ANY (child, element)
+        if (hf_xml_is(child, "primitive") ? cib_parameter(child, "ip") != NULL
+                                          : cib_is_resource(child) && has_address(child))
+            return true;
+    return false;
+}
+
 /* Constraints and node attributes are left out, so that a move or a standby starts no process. */
 static void observer_read_configuration(struct observer *observer, const xmlNode *cib)
 {
@@ -173,10 +183,11 @@ static void observer_read_configuration(struct observer *observer, const xmlNode
     digest_add(&machine->configuration, cib_section(cib, "alerts"));
     proxies->configuration = cib_document_element_digest(cib_section(cib, "rsc_defaults"));
     HF_XML_EACH_ANY (resource, cib_section(cib, "resources")) {
-        if (!has_proxy(resource))
-            continue;
-        digest_add(&proxies->configuration, resource);
-        any = true;
+        bool is_proxy = has_proxy(resource);
+
+        if (is_proxy || has_address(resource))
+            digest_add(&proxies->configuration, resource);
+        any = any || is_proxy;
     }
     proxy_watch_configure(observer->proxy_watch, any);
     if (!any) {

@@ -100,6 +100,7 @@ within 20 "the proxy follows" eval "on client socat -T1 -u TCP:10.77.0.111:80,co
 check "a server that refuses draws a warning" prints 'will have no working server.*8009' hf n1 --dry-run resource param haproxy set servers 10.77.0.250:8009
 check "so does a check that fails" prints 'will have no working server' hf n1 --dry-run resource param haproxy set check /nope
 equal "one working server is enough" 0 "$(hf n1 --dry-run resource param haproxy set servers '10.77.0.250:8009 10.77.0.250:8001' 2>&1 | grep -c warning)"
+check "an address in another network draws a warning" prints 'no interface in the network' hf n1 --dry-run resource param front set ip 10.77.1.111/24
 check "a wildcard is accepted" hf n1 --dry-run resource param haproxy set bind '*:80'
 check "TLS on port 80 draws a warning" prints 'expects TLS on port 80' hf n1 --dry-run resource param haproxy set certificate /etc/www.pem
 on n1 sh -c 'cd /root && openssl req -config /dev/null -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=www -days 90 \
@@ -108,6 +109,7 @@ check "the certificate is managed" hf n1 file add /etc/www.pem
 check "it is set all the same" hf n1 --wait=60 resource param haproxy set certificate /etc/www.pem
 within 20 "the verdict is down" prints 'DOWN .*expects TLS on port 80' hf n1 cluster health
 check "it is removed" hf n1 --wait=60 resource param haproxy delete certificate
+within 10 "draining the last server draws a warning" prints 'is the last working server' hf n1 --dry-run haproxy drain 10.77.0.250:8001
 check "half of the weight 1 is refused" says 'would get no clients' hf n1 haproxy weight 10.77.0.250:8001 50%
 check "it gets a file" prints 'holdfast file add' hf n1 --wait=60 haproxy eject haproxy --to /etc/haproxy/shop.cfg
 check "which is managed" hf n1 file add /etc/haproxy/shop.cfg
@@ -116,7 +118,13 @@ equal "a file that a push is trying is not reported" 0 "$(hf n1 check | grep -c 
 on n1 rm -f /run/holdfast/files/changing
 within 20 "one that stays is" prints 'refuses its configuration' hf n1 cluster health
 check "it is restored" hf n1 file restore /etc/haproxy/shop.cfg
+on n1 sh -c 'sed s/:8001/:8009/g /etc/haproxy/shop.cfg >/root/typo.cfg'
+check "a file with mistyped servers draws a warning" prints 'backend servers will have no working server' \
+    hf n1 --dry-run file push /etc/haproxy/shop.cfg --from /root/typo.cfg
 check "a new address would miss its bind line" prints 'listens on 10.77.0.111, which no VIP has' hf n1 --dry-run resource param front set ip 10.77.0.112
+check "it gets that address" hf n1 --wait=60 resource param front set ip 10.77.0.112
+within 15 "the verdict is down without a check" exits 2 hf n1 status --nagios
+check "and its old one again" hf n1 --wait=60 resource param front set ip 10.77.0.111
 on n1 sed -i '/bind 10.77.0.111:80/a bind 10.77.0.12:8443' /etc/haproxy/shop.cfg
 check "a second port gets a mistyped address" hf n1 file push
 within 20 "it is reported" prints 'it binds 10.77.0.12:8443' hf n1 cluster health
