@@ -735,6 +735,7 @@ void sc_apply_orderings(struct run *run)
             if (is_invalid(run->actions.at[i], input))
                 input->flags = AR_NONE;
     sc_release_vips(run);
+    sc_order_proxy_stops(run);
     sc_order_pending_gains(run);
     sc_order_delayed_moves(run);
     sc_order_provisional(run);

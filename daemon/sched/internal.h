@@ -322,6 +322,9 @@ bool sc_is_any_node_searching(const struct run *run);
 /* Makes the action wait for the stops, except for those that already wait for it. */
 void sc_order_unless_later(struct run *run, const struct actions *stops, struct action *then);
 
+/* --- proxy_stops.c --- */
+void sc_order_proxy_stops(struct run *run);
+
 /* --- services.c --- */
 
 void sc_record_eligible(struct run *run, const struct resources *list);
@@ -660,6 +663,8 @@ bool sc_vip_can_leave_alone(const struct vip_company *company);
 /* Corrects is_portable in run->promotions.  Call it when all resources have their nodes. */
 void sc_vip_compare_locks(struct run *run);
 /* Whether the VIP follows a clone, which can run on a node before the VIP does. */
+/* Whether a VIP's colocation makes it follow a proxy that runs on several nodes. */
+bool sc_is_with_cloned_proxy(const struct colocation *with);
 bool sc_vip_has_cloned_proxy(struct run *run, struct resource *clone);
 /* Orders nodes by how badly they would serve.  A doubt counts up to the number of backends that are `empty' on the node
  * to compare with, so it cancels an advantage and nothing else. */

@@ -144,6 +144,11 @@ static bool company_is_cloned(const struct colocation *with)
     return with->primary_role != ROLE_PROMOTED && sc_top(with->primary)->kind == KIND_CLONE;
 }
 
+bool sc_is_with_cloned_proxy(const struct colocation *with)
+{
+    return company_is_proxy(with) && company_is_cloned(with);
+}
+
 /* The owner keeps the VIP during a probe or a planned restart of a proxy that has not failed there. */
 static void company_add_proxies(struct search *search, struct resource *clone)
 {
@@ -172,7 +177,7 @@ bool sc_vip_has_cloned_proxy(struct run *run, struct resource *clone)
     struct colocations list = sc_this_with(run, clone);
 
     for (int i = 0; i < list.n; i++)
-        if (company_is_proxy(list.at[i]) && company_is_cloned(list.at[i]))
+        if (sc_is_with_cloned_proxy(list.at[i]))
             return true;
     return false;
 }
@@ -188,7 +193,7 @@ const struct resource *sc_vip_ailing_proxy(struct run *run, struct resource *clo
         struct search search = {.run = run, .node = node, .company = &company};
         bool has_failed;
 
-        if (!company_is_proxy(with) || !company_is_cloned(with))
+        if (!sc_is_with_cloned_proxy(with))
             continue;
         has_failed = sc_last_failure(run, with->primary, node) != NULL;
         if ((has_failed || starting) && !company_is_there(&search, with->primary, false, true) &&
