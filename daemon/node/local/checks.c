@@ -11,6 +11,7 @@
  *
  * The wait is shorter if the service has just left a node where it works, as for a preferred node.  That node
  * knows how long a start takes (check_proofs.c).  The same time limits a restart of the unit by hand. */
+#include "daemon/cib/colocated.h"
 #include "daemon/cib/query.h"
 #include "daemon/node/local/private.h"
 #include "daemon/sched/history.h"
@@ -24,10 +25,11 @@ enum {
     PROOF_LOOK_MS = 1000, /* between looks for a node where a new check has passed */
     RESTART_MS = 75000,   /* more than the wait for another node's turn */
     RESTART_DOUBLINGS = 4,
-    DOUBT_MS = 90000,   /* an instance that follows a failed one so soon is reported until it passes */
-    RECOVERY_MS = 3000, /* when a common cause ends, the checks of all nodes pass within this time */
-    SHARED_MS = 1200,   /* when a common cause begins, they all fail within this time */
-    REPORT_MS = 3000,   /* a new instance that fails its check for this long is reported */
+    DOUBT_MS = 90000,    /* an instance that follows a failed one so soon is reported until it passes */
+    RECOVERY_MS = 3000,  /* when a common cause ends, the checks of all nodes pass within this time */
+    SHARED_MS = 1200,    /* when a common cause begins, they all fail within this time */
+    HOPELESS_MS = 30000, /* less than the time between two offers of quorum */
+    REPORT_MS = 3000,    /* a new instance that fails its check for this long is reported */
 };
 
 struct check {
@@ -40,12 +42,13 @@ struct check {
     uint64_t run;  /* tells the reports about one instance from those about the next; 0: none is running */
     int64_t since; /* ms: when that run began */
     int64_t due;   /* ms: when to look again */
-    int64_t started_at;   /* ms: when the cluster began to start an instance that has yet to pass, or 0 */
-    int64_t restarted_at; /* ms: likewise, when someone else stopped the unit */
-    int64_t doubt_until;  /* ms */
-    int64_t trusted_at;   /* ms: a clone that has recovered attracts no VIP until then */
-    int64_t spared_until; /* ms: a clone that has failed keeps its VIP until then */
-    int restarts;         /* of instances that have never passed, since the last one that has */
+    int64_t started_at;    /* ms: when the cluster began to start an instance that has yet to pass, or 0 */
+    int64_t restarted_at;  /* ms: likewise, when someone else stopped the unit */
+    int64_t failing_since; /* ms: no instance has passed since it failed then, or 0 */
+    int64_t doubt_until;   /* ms */
+    int64_t trusted_at;    /* ms: a clone that has recovered attracts no VIP until then */
+    int64_t spared_until;  /* ms: a clone that has failed keeps its VIP until then */
+    int restarts;          /* of instances that have never passed, since the last one that has */
     enum check_verdict verdict;
     char *reason;
     bool has_passed;            /* in this run */
@@ -148,7 +151,7 @@ bool checks_configure(struct node *node, const xmlNode *primitive)
     check->text = hf_strdup(text);
     check->run = 0;
     check->has_served = false;
-    check->started_at = check->restarted_at = 0;
+    check->started_at = check->restarted_at = check->failing_since = 0;
     check->is_inherited = !checks->was_configured;
     check->is_untested = checks->was_configured && conditions_is_running(node, id);
     return true;
@@ -238,8 +241,10 @@ void checks_take(struct node *node, const struct check_report *report)
             check->has_passed = check->has_served = true;
             check->is_untested = false;
             check->failure = FAILURE_NONE;
-            check->started_at = check->restarted_at = 0;
+            check->started_at = check->restarted_at = check->failing_since = 0;
             check->restarts = 0;
+        } else if (check->has_passed && check->failing_since == 0) {
+            check->failing_since = node->now;
         }
         conditions_stir(node);
     }
@@ -423,6 +428,32 @@ bool checks_fails(const struct node *node, const char *resource)
     const struct check *check = checks_find(node, resource);
 
     return check != NULL && check->run != 0 && check->has_passed && checks_is_failing(check);
+}
+
+/* An offer of quorum restarts the service even if the other node is dead.  That must happen only once for
+ * each failure, or a long recovery would never end. */
+static bool checks_is_hopeless(const struct node *node, const struct check *check)
+{
+    int64_t overdue_ms = node->now - check->failing_since - checks_start_timeout(node, check);
+
+    return check->run != 0 && check->failing_since != 0 && overdue_ms >= 0 && overdue_ms < HOPELESS_MS;
+}
+
+size_t checks_count_hopeless(const struct node *node)
+{
+    size_t count = 0;
+
+    for (const struct check *check = node->local->checks->list; check != NULL; check = check->next)
+        count += checks_is_hopeless(node, check) && !evictions_is_cloned(node, check->resource);
+    return count;
+}
+
+bool checks_fail_vip(const struct node *node, struct colocated *sets, const char *vip)
+{
+    for (const struct check *check = node->local->checks->list; check != NULL; check = check->next)
+        if (checks_is_hopeless(node, check) && colocated_with(sets, check->resource, vip))
+            return true;
+    return false;
 }
 
 bool checks_awaits_first_pass(const struct node *node, const char *resource)

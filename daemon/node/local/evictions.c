@@ -140,11 +140,12 @@ bool evictions_leave_nothing(const struct node *node)
     HF_CLEANUP(colocated_freep) struct colocated *sets = NULL;
     size_t at = 0;
 
-    if (leases_any_active(node, false))
+    if (leases_count_active(node, false) > checks_count_hopeless(node))
         return false;
     for (const char *vip; (vip = vip_next_owned(node, &at)) != NULL;) {
         sets = sets != NULL ? sets : colocated_new(node_cib(node));
-        if (!evictions_has_hit(node, sets, vip) && !conditions_fail_vip(node, sets, vip))
+        if (!evictions_has_hit(node, sets, vip) && !conditions_fail_vip(node, sets, vip) &&
+            !checks_fail_vip(node, sets, vip))
             return false;
     }
     return sets != NULL;

@@ -913,9 +913,9 @@ bool leases_are_surveyed(const struct node *node)
     return node->local->leases->surveyed;
 }
 
-bool leases_any_active(const struct node *node, bool with_clones)
+size_t leases_count_active(const struct node *node, bool with_clones)
 {
-    return (with_clones ? node->local->leases->n_ungated : node->local->leases->n_bound) > 0;
+    return with_clones ? node->local->leases->n_ungated : node->local->leases->n_bound;
 }
 
 bool leases_any_waiting(const struct node *node)

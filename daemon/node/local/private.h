@@ -120,6 +120,7 @@ void proofs_withdraw(struct node *node, const char *resource);
 
 /* --- checks.c --- */
 
+struct colocated;
 struct checks *checks_new(void);
 void checks_free(struct checks *checks);
 /* After a change of the configuration, call the first for each primitive, and then the second.  The first
@@ -142,6 +143,11 @@ enum check_failure checks_failure(const struct node *node, const char *resource)
 bool checks_fails(const struct node *node, const char *resource);
 /* Whether the last instance has never passed a check that is known to be right. */
 bool checks_awaits_first_pass(const struct node *node, const char *resource);
+/* Counts the services that have stopped passing their checks, and that a restart has not helped.  Clones are
+ * left out. */
+size_t checks_count_hopeless(const struct node *node);
+/* Whether such a service or clone is colocated with the VIP. */
+bool checks_fail_vip(const struct node *node, struct colocated *sets, const char *vip);
 /* When checks_look() is due. */
 int64_t checks_deadline(const struct node *node);
 
@@ -153,7 +159,6 @@ void conditions_free(struct conditions *conditions);
 void conditions_stir(struct node *node);
 /* Shortens the stop of a unit or proxy that hangs, or whose check has failed. */
 void conditions_limit_stop(const struct node *node, struct operation *call);
-struct colocated;
 /* Whether a clone that is colocated with the VIP is down here, or has no working server at all. */
 bool conditions_fail_vip(const struct node *node, struct colocated *sets, const char *vip);
 /* A recurring monitor has failed. */
@@ -279,9 +284,9 @@ bool leases_is_serving(const struct node *node, const char *resource);
 bool leases_is_unobserved(const struct node *node, const char *resource);
 /* Whether the runner's history has been seen, so that the functions below can answer. */
 bool leases_are_surveyed(const struct node *node);
-/* Whether a resource other than a VIP or a fence device may be active.  Clones that may run on all nodes
- * count only if with_clones is true. */
-bool leases_any_active(const struct node *node, bool with_clones);
+/* Counts the resources other than VIPs and fence devices that may be active.  Clones that may run on all
+ * nodes count only if with_clones is true. */
+size_t leases_count_active(const struct node *node, bool with_clones);
 /* Ends the starts and promotions that wait for their locks, without counting a failure. */
 void leases_refuse_waiting(struct node *node);
 /* Stops or demotes the resource that this operation has started, without an order from the coordinator. */

@@ -91,7 +91,7 @@ static bool watchdog_is_needed(const struct node *node)
 {
     if (own_lease_governs(node))
         return own_lease_runs_exclusive(node) || leases_any_overdue(node);
-    return leases_any_active(node, node_fencing_enabled(node)) ||
+    return leases_count_active(node, node_fencing_enabled(node)) > 0 ||
            (node->local->watchdog->is_inherited && started_any_such(node, watchdog_covers));
 }
 

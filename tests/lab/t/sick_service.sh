@@ -207,6 +207,17 @@ override n1
 within 120 "it is restarted" is_served_by n1
 check "n2 returns" hf n1 --wait=60 node online n2
 
+story "it fails its check on the node that has quorum in a partition"
+start_over
+lab cut n1 n2
+within 30 "n1 has lost n2" status_has 'node n2'
+check "n1 still serves" is_served_by n1
+on n1 touch /run/sick
+within 90 "n2 serves" is_served_by n2
+on n1 rm /run/sick
+lab heal
+within 60 "both nodes are members" online n1 n1 n2
+
 story "holdfastd stays away"
 start_over
 on n1 sh -c 'mkdir -p /run/systemd/system/holdfastd.service.d && cd /run/systemd/system/holdfastd.service.d &&
@@ -244,6 +255,15 @@ start_over
 check "a proxy" hf n1 --wait=60 configure primitive proxy ocf:holdfast:haproxy params servers=127.0.0.1:80 bind="$vip:81" op monitor interval=5s
 check "on all nodes" hf n1 --wait=60 configure clone proxies proxy
 check "which the VIP follows" hf n1 --wait=60 configure colocation proxied 1000: vip-clone:Promoted proxies
+override n1 'ExecStop=sleep 4'
+check "first, its node goes to standby" hf n1 node standby n1
+within 10 "the service is stopping" unit_is n1 shop deactivating
+sleep 2
+check "the proxy stays as long as the VIP does" on client socat -u /dev/null "TCP:$vip:81,connect-timeout=1"
+within 20 "n2 serves" is_served_by n2
+override n1
+check "n1 returns" hf n1 --wait=60 node online n1
+start_over
 on n1 sh -c 'systemctl mask --runtime holdfast-runner && pkill -KILL -x holdfast-runner; pkill -KILL -x haproxy'
 within 15 "n2 serves" is_served_by n2
 within 10 "status reports the proxy" status_has 'proxy has exited'
