@@ -35,8 +35,9 @@ static size_t stat_split(char *line, const char *fields[FIELDS_MOST])
 
 static void stat_find_columns(char *head, size_t places[STAT_COLUMNS])
 {
-    static const char *const names[STAT_COLUMNS] = {"# pxname", "svname", "status",       "weight",   "scur",
-                                                    "rate",     "addr",   "check_status", "last_chk", "bck"};
+    static const char *const names[STAT_COLUMNS] = {"# pxname", "svname", "status", "weight",
+                                                    "scur",     "rate",   "addr",   "check_status",
+                                                    "last_chk", "bck",    "slim"};
     const char *fields[FIELDS_MOST];
     size_t count = stat_split(head, fields);
 
@@ -116,7 +117,8 @@ bool haproxy_stat_next(struct haproxy_stat *stat, const char *row[STAT_COLUMNS])
             row[column] = stat->places[column] < count ? fields[stat->places[column]] : "";
         row[STAT_CHECK] += strspn(row[STAT_CHECK], "* "); /* '*' marks a check in progress */
         if (strcmp(row[STAT_SERVER], "FRONTEND") == 0)
-            stat->paused += strcmp(row[STAT_STATUS], "PAUSED") == 0 || strcmp(row[STAT_STATUS], "STOP") == 0;
+            stat->paused += strcmp(row[STAT_STATUS], "PAUSED") == 0 ||
+                            strcmp(row[STAT_STATUS], "STOP") == 0 || strcmp(row[STAT_LIMIT], "0") == 0;
         else if (*row[STAT_SERVER] != '\0' && *row[STAT_BACKEND] != '\0')
             return true;
     }
@@ -125,9 +127,7 @@ bool haproxy_stat_next(struct haproxy_stat *stat, const char *row[STAT_COLUMNS])
 
 int haproxy_count_paused(const char *text)
 {
-    HF_CLEANUP(hf_freep)
-    char *copy =
-        strstr(text, "PAUSED") != NULL || strstr(text, "STOP") != NULL ? hf_strdup(text) : hf_strdup("");
+    HF_CLEANUP(hf_freep) char *copy = hf_strdup(text);
     struct haproxy_stat reader = haproxy_stat_begin(copy);
     const char *row[STAT_COLUMNS];
 

@@ -19,6 +19,7 @@ enum stat_column {
     STAT_CHECK,
     STAT_CHECK_TEXT,
     STAT_BACKUP,
+    STAT_LIMIT,
     STAT_COLUMNS
 };
 
@@ -34,7 +35,7 @@ struct haproxy_stat haproxy_stat_begin(char *text);
 bool haproxy_stat_next(struct haproxy_stat *stat, const char *row[STAT_COLUMNS]);
 /* Returns the state in holdfast-checkd's terms: "up", "down", "checking", "draining" or "maintenance". */
 const char *haproxy_stat_state(const char *const row[STAT_COLUMNS]);
-/* Counts the frontends that have been disabled or shut down at run time, or are paused for a reload. */
+/* Counts the frontends that are disabled, shut down, limited to no connections, or paused for a reload. */
 int haproxy_count_paused(const char *text);
 /* Returns the result of a failed check in words, such as "the connection was refused".  The caller frees it.
  */

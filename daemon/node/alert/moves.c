@@ -136,6 +136,15 @@ static char *failed_companion(struct node *node, uint32_t id, const char *resour
     return NULL;
 }
 
+static const char *sickness_of(const xmlNode *state, const char *proxy, struct condition condition)
+{
+    HF_CLEANUP(hf_freep) char *pause = hf_asprintf(NODE_TROUBLE_ATTRIBUTE NODE_PAUSED_TROUBLE "%s", proxy);
+
+    if (condition.state == CONDITION_DOWN)
+        return "failed";
+    return cib_transient(state, pause) != NULL ? "had a disabled frontend" : "had no working server";
+}
+
 /* Returns what the node has reported about a proxy that the resource follows, or NULL. */
 static char *sick_companion(struct node *node, uint32_t id, const char *resource)
 {
@@ -149,8 +158,7 @@ static char *sick_companion(struct node *node, uint32_t id, const char *resource
         sets = sets != NULL ? sets : colocated_new(node_cib(node));
         if (colocated_with(sets, pair.suffix, resource))
             return hf_asprintf("%s %s on %s", pair.suffix,
-                               condition.state == CONDITION_DOWN ? "failed" : "had no working server",
-                               node_name(node, id));
+                               sickness_of(state_of(node, id), pair.suffix, condition), node_name(node, id));
     }
     return NULL;
 }

@@ -132,7 +132,7 @@ static void conditions_report_pause(struct node *node, struct watched *watched, 
     name = hf_asprintf(NODE_PAUSED_TROUBLE "%s", watched->resource);
     text = hf_asprintf("a frontend of %s is disabled, and refuses its clients\n"
                        "hint: send 'enable frontend NAME' to HAProxy's stats socket on that node, or restart "
-                       "%s if the frontend was shut down",
+                       "%s if the frontend was shut down or has a maxconn of 0",
                        watched->resource, watched->resource);
     problems_take(node, name, is_paused ? text : NULL);
 }
@@ -390,7 +390,7 @@ static void conditions_announce(struct node *node, struct watched *watched, stru
     const char *reason = watched->look.state == PROXY_CLOSED ? "it has stopped listening for clients"
                                                              : "HAProxy does not answer on its stats socket";
 
-    if (now.empty > watched->condition.empty)
+    if (now.empty > watched->condition.empty && now.empty <= watched->look.failed)
         node_log(node, LOG_WARNING, "%s: %d of its backends have no working server", watched->resource,
                  now.empty);
     watched->is_hung = watched->is_hung && now.state != CONDITION_UP;

@@ -9,6 +9,7 @@ is_served_by() { has_vip "$1" && served; } # NODE
 is_well() { hf n1 status --nagios; }
 status_has() { hf "$1" status --brief | grep -E -- "$2"; } # NODE PATTERN
 moves() { hf n1 history story | grep -c 'moved from'; }
+last_move_is_recorded() { ! hf n1 history story | grep 'moved from' | tail -1 | grep 'to n2'; }
 signal_proxy() { on "$1" pkill "-$2" -f "$serving_haproxy"; } # NODE SIGNAL
 break_proxy() { on "$1" sh -c 'echo "  misspelt keyword" >>/etc/haproxy/shop.cfg' && signal_proxy "$1" KILL; }
 block_servers() { on "$1" nft 'add table inet path; add chain inet path out { type filter hook output priority 0; }
@@ -23,6 +24,7 @@ start_over() {
     hf n1 --wait=60 resource cleanup >/dev/null
     within 60 "the cluster is well again" is_well
     check "the VIP is moved to n1" hf n1 --wait=60 resource move vip n1
+    within 10 "the timeline has that" last_move_is_recorded
 }
 
 story "HAProxy, with stickiness, a preference and an earlier move"
@@ -157,6 +159,13 @@ on n1 sh -c 'printf "frontend stats # misspelt\n  bind :8405 # misspelt\n" >>/et
 within 40 "the page is there" listens n1 :8405
 on n1 sh -c 'echo "shutdown frontend clients" | socat - /run/resource-agents/holdfast-haproxy-haproxy/stats.sock'
 within 10 "n2 serves" is_served_by n2
+check "the proxies are restarted" hf n1 resource restart haproxy-clone
+
+story "the owner's frontend is limited to no connections"
+start_over
+on n1 sh -c 'echo "set maxconn frontend clients 0" | socat - /run/resource-agents/holdfast-haproxy-haproxy/stats.sock'
+within 10 "n2 serves" is_served_by n2
+within 10 "the timeline names the cause" eval "hf n1 history story | grep '(haproxy had a disabled frontend on n1)'"
 check "the proxies are restarted" hf n1 resource restart haproxy-clone
 
 story "a reload pauses the proxy, because a new port is in use"
