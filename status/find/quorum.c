@@ -150,6 +150,14 @@ static void blame_local_corosync(const struct status_report *report, struct find
         return;
     finding_append(quorum, " (%s)", corosync->message);
     finding_set_remedy(quorum, "%s", corosync->remedy);
+    for (struct finding *each = findings->item; each < quorum; each++) {
+        if (each->code != FINDING_NODE_OFFLINE || strcmp(each->subject, self) == 0)
+            continue;
+        free(each->message);
+        each->message = hf_asprintf("the state of node %s is unknown", each->subject);
+        each->cause = FINDING_DAEMON_NOT_RUNNING;
+        finding_set_remedy(each, "%s", corosync->remedy);
+    }
 }
 
 /* The CIB still has the last quorum that the members agreed on. */

@@ -111,4 +111,5 @@ story "a node that has given up the lock knows nothing about the VIP"
 node=$(holder)
 check "corosync hangs" signal_corosync STOP "$node"
 within 30 "it speaks only for itself" says_any "$node" "$vip is not served by this node"
+refute "it does not blame the other node" says_any "$node" 'node n. is offline'
 finish
