@@ -11,12 +11,14 @@
 #include "lib/clock.h"
 #include "proto/checkd/client.h"
 #include "cli/config/balancers.h"
+#include "cli/session/question.h"
 #include "cli/session/result.h"
 #include "cli/shell/command.h"
 #include "cli/config/hosts.h"
 #include "cli/config/resources.h"
 #include "daemon/sched/history.h"
 #include "lib/balancer.h"
+#include "lib/print.h"
 #include "lib/xml.h"
 
 enum { POLL_MS = 500, WATCH_MS = 1000, AGREED = 2 };
@@ -175,6 +177,47 @@ static struct hf_error *order_editor(struct crm_edit *edit, void *context)
                         all ? "no service" : order->service, all ? "the" : "no", order->name);
 }
 
+/* service is a <service> of the daemon's status. */
+static bool is_last_server(const xmlNode *service, const struct endpoint *server)
+{
+    bool is_used = false;
+
+    HF_XML_EACH (each, service, "server") {
+        struct endpoint at;
+        HF_CLEANUP(hf_error_freep)
+        struct hf_error *error = endpoint_parse(hf_xml_get_or(each, "at", ""), &at);
+
+        if (error != NULL || strcmp(hf_xml_get_or(each, "state", ""), "up") != 0 ||
+            strcmp(hf_xml_get_or(each, "weight", ""), "0") == 0)
+            continue;
+        if (!same_server(&at, server))
+            return false;
+        is_used = true;
+    }
+    return is_used;
+}
+
+/* A node that does not run the service cannot tell which servers work. */
+static struct hf_error *confirm_last_server(struct session *session, const struct order_edit *order)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *status = NULL, *cib = NULL;
+    HF_CLEANUP(hf_error_freep) struct hf_error *error = ipvs_ask_status(&status);
+    bool has_warned = false;
+
+    if (error != NULL || (error = session_cib(session, &cib)) != NULL)
+        return NULL;
+    HF_XML_EACH (service, xmlDocGetRootElement(status), "service") {
+        const char *id = hf_xml_get_or(service, "resource", "");
+        const xmlNode *resource = is_last_server(service, &order->server) ? resource_in(cib, id) : NULL;
+
+        if (resource == NULL || !is_meant(order, resource))
+            continue;
+        hf_print_message("holdfast: warning: %s is the last working server of %s\n", order->name, id);
+        has_warned = true;
+    }
+    return has_warned ? command_confirm(session, "Continue?") : NULL;
+}
+
 /* Removes "--for 2h" or "--for=2h" from the arguments. */
 static struct hf_error *take_for(int *argc, char **argv, int64_t *ms)
 {
@@ -282,6 +325,8 @@ static struct hf_error *run_order(struct session *session, int argc, char **argv
     } else {
         order.item = hf_strdup(order.name);
     }
+    if (error == NULL && !ready && session->file == NULL)
+        error = confirm_last_server(session, &order);
     if (error == NULL)
         error = session_change(session, &edit, NULL);
     error = result_replace(session, error, "Server %s %s.", order.name,

@@ -155,10 +155,15 @@ static void print_repair(struct hf_writer *writer, const xmlNode *repair)
     hf_write_line(writer, "repaired at %s: %s", text, hf_xml_get_or(repair, "what", ""));
 }
 
+struct hf_error *ipvs_ask_status(xmlDoc **reply)
+{
+    return ask("<status/>", reply);
+}
+
 struct hf_error *ipvs_write_status(struct hf_writer *writer)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;
-    struct hf_error *error = ask("<status/>", &reply);
+    struct hf_error *error = ipvs_ask_status(&reply);
 
     if (error != NULL)
         return error;

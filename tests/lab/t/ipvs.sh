@@ -57,6 +57,7 @@ story "orders hold on all nodes, and through a failure"
 check "a server is drained, until nobody is left" hf "$other" --wait=60 ipvs drain $vip:80 $one --for 1h
 check "here" state "$owner" $one draining
 check "and there" state "$other" $one draining
+check "draining the other one draws a warning" eval "hf n1 --dry-run ipvs drain all $two 2>&1 | grep 'is the last working server'"
 hf n1 --force resource param ipvs set scheduler nonsense >/dev/null
 within 30 "a bad change is refused, and status says what" sh -c "lab exec n1 holdfast status | grep -q \"unknown keyword 'nonsense'\""
 check "the service goes on" state "$owner" $two up
