@@ -6,6 +6,7 @@
 
 #include "cli/config/addresses.h"
 #include "cli/config/changed.h"
+#include "cli/config/neighbours.h"
 #include "cli/config/resources.h"
 #include "cli/config/review.h"
 #include "cli/crm/acl_rules.h"
@@ -16,6 +17,7 @@
 #include "proto/guard/vip_parameters.h"
 
 enum { TIMEOUT_MAX_MS = 24 * 24 * 3600 * 1000 }; /* HAProxy counts milliseconds in 31 bits */
+enum { PROBES_MAX = 8 };                         /* limits the time that a large change takes */
 
 /* --- HAProxy --- */
 
@@ -125,12 +127,16 @@ static struct hf_error *check_haproxy(const xmlNode *old, const xmlNode *proxy)
 struct validity {
     bool is_local;
     struct addresses *machines, *resources;
+    const xmlNode *before;
+    struct addresses *earlier; /* those of `before' */
+    int probes;
 };
 
 static void validity_clear(struct validity *validity)
 {
     addresses_freep(&validity->machines);
     addresses_freep(&validity->resources);
+    addresses_freep(&validity->earlier);
 }
 
 static bool adds_address(const xmlNode *primitive)
@@ -161,6 +167,29 @@ static struct hf_error *index_unchanged(void *context, const xmlNode *old, const
     return NULL;
 }
 
+/* The guard probes before a VIP starts, but a running one takes a new address at once. */
+static struct hf_error *check_neighbours(struct validity *validity, const xmlNode *vip)
+{
+    HF_CLEANUP(hf_freep) char *list = hf_strdup(cib_parameter(vip, "ip"));
+
+    if (validity->earlier == NULL)
+        validity->earlier = addresses_new(hf_xml_child(validity->before, "resources"));
+    for (char *rest = list, *word; (word = strsep(&rest, " \t\n,")) != NULL;) {
+        const char *text = strsep(&word, "/");
+        struct gate_address address;
+        HF_CLEANUP(hf_error_freep) struct hf_error *error = guard_address_parse(text, &address);
+        uint8_t mac[6];
+
+        if (error == NULL && addresses_owner(validity->earlier, text, NULL) == NULL &&
+            validity->probes++ < PROBES_MAX && neighbour_answers(&address, mac))
+            return hf_error_new(HF_REFUSED,
+                                "another machine (%02x:%02x:%02x:%02x:%02x:%02x) has the address %s\n"
+                                "hint: use a free address",
+                                mac[0], mac[1], mac[2], mac[3], mac[4], mac[5], text);
+    }
+    return NULL;
+}
+
 static struct hf_error *check_addresses(struct validity *validity, const xmlNode *old,
                                         const xmlNode *primitive)
 {
@@ -180,9 +209,12 @@ static struct hf_error *check_addresses(struct validity *validity, const xmlNode
     if (resource_is_own(primitive, "VIP") && !is_stopped(primitive))
         owner = addresses_rival(validity->resources, primitive, known, &address);
     addresses_add(validity->resources, primitive);
-    return owner == NULL
-               ? NULL
-               : hf_error_new(HF_REFUSED, "address %s already belongs to resource %s", address, owner);
+    if (owner != NULL)
+        return hf_error_new(HF_REFUSED, "address %s already belongs to resource %s", address, owner);
+    return validity->is_local && resource_is_own(old, "VIP") && !is_stopped(old) &&
+                   !is_set(primitive, "announce")
+               ? check_neighbours(validity, primitive)
+               : NULL;
 }
 
 /* --- VIPs --- */
@@ -273,7 +305,7 @@ static struct hf_error *check_primitive(void *context, const xmlNode *old, const
 struct hf_error *validity_check(const xmlNode *before, const xmlNode *after, bool is_local)
 {
     HF_CLEANUP(validity_clear)
-    struct validity validity = {.is_local = is_local, .resources = addresses_new(NULL)};
+    struct validity validity = {.is_local = is_local, .resources = addresses_new(NULL), .before = before};
     struct hf_error *error = changed_each_primitive(before, after, index_unchanged, validity.resources);
 
     if (error == NULL)

@@ -8,8 +8,8 @@
 
 #include "daemon/guardd/blocking_calls.h"
 #include "daemon/guardd/network.h"
+#include "proto/guard/probe_frames.h"
 
-enum { PROBE_ANSWER_MAX = 128 /* bytes of a frame that matter */ };
 enum { PROBE_IGNORE_OUTGOING = 23 }; /* PACKET_IGNORE_OUTGOING, which the C library's headers may not have */
 
 struct probe;
@@ -30,9 +30,5 @@ void probe_ask(struct probe *probe, const struct network_interface *interface,
 
 /* Returns a packet socket that sends probes and receives claims in front of the gate, or -1. */
 int probe_open_socket(int ifindex);
-/* Builds a probe as an Ethernet frame of at most PROBE_ANSWER_MAX bytes, and returns its length. */
-size_t probe_question(const struct gate_address *address, const uint8_t mac[6], uint8_t *frame);
-/* Whether a frame claims an address.  If so, sets the address and the sender's MAC address. */
-bool probe_claim(const uint8_t *frame, size_t length, struct gate_address *address, uint8_t mac[6]);
 
 #endif

@@ -8,7 +8,7 @@
 #include <cmocka.h>
 
 #include "proto/guard/address.h"
-#include "daemon/guardd/probe.h"
+#include "proto/guard/probe_frames.h"
 
 static const uint8_t own[6] = {2, 0, 0, 0, 0, 1}, other[6] = {2, 0, 0, 0, 0, 0xfa};
 
