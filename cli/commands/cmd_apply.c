@@ -7,6 +7,7 @@
 #include "cli/apply/prediction.h"
 #include "cli/apply/rollback.h"
 #include "cli/postgres/setup.h"
+#include "cli/session/outages.h"
 #include "cli/session/result.h"
 #include "cli/shell/command.h"
 #include "lib/print.h"
@@ -88,6 +89,7 @@ static struct hf_error *check(struct session *session, const struct request *req
         hf_write_line(session->writer, "The configuration matches the description, and would be unchanged.");
         return NULL;
     }
+    outages_warn(configuration_of(before), configuration_of(after), session->file == NULL);
     session->verdict = request->check ? EXIT_DIFFERS : 0;
     return result_add(session, NULL, "The configuration differs from the description:");
 }

@@ -705,6 +705,7 @@ struct hf_error *configure_load(struct session *session, const char *file, const
         crm_statements_free(&statements);
         return error;
     }
+    session->result.is_confirmed = false; /* the question did not say what would stop */
     edit.foreign = statements_are_xml(text, length);
     if (statements.count > 0)
         error = statements_change(&edit, NULL);
@@ -1345,6 +1346,7 @@ static struct hf_error *run_rollback(struct session *session, int argc, char **a
         error = command_confirm(session, "Replace the whole configuration with revision %s?", argv[1]);
     if (error != NULL)
         return error;
+    session->result.is_confirmed = false; /* the question did not say what would stop */
     wanted.configuration = configuration_of(revision);
     error = session_change(session, &edit, &changed);
     if (error == NULL && !changed)

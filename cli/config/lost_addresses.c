@@ -41,7 +41,7 @@ static void look_at_balancer(struct comparison *comparison, const xmlNode *primi
 
     if (error != NULL || key.mark != 0 || !is_lost(comparison, key.at, address))
         return;
-    message = hf_asprintf("no client can reach %s any more, because no VIP has its address %s\n"
+    message = hf_asprintf("no client will reach %s, because no VIP will have its address %s\n"
                           "hint: change the parameter service with 'holdfast configure edit %s'",
                           id, address, id);
     comparison->visit(comparison->context, message);
@@ -72,7 +72,7 @@ static void look_at_proxy(struct comparison *comparison, const xmlNode *primitiv
     for (char *rest = text.data, *line; message == NULL && (line = strsep(&rest, "\n")) != NULL;)
         if (read_listener(line, &at) && is_lost(comparison, at, address))
             message =
-                hf_asprintf("clients will be refused, because %s listens on %s, which no VIP has any more\n"
+                hf_asprintf("clients will be refused, because %s listens on %s, which no VIP will have\n"
                             "hint: change that address in %s on all nodes",
                             hf_xml_get_or(primitive, "id", ""), address, path);
     if (message != NULL)

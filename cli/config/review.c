@@ -16,7 +16,6 @@
 #include "cli/config/modes.h"
 #include "cli/config/resources.h"
 #include "cli/config/shared_units.h"
-#include "cli/config/lost_addresses.h"
 #include "cli/crm/acl_rules.h"
 #include "cli/crm/edit.h"
 #include "proto/runner/protocol.h"
@@ -443,7 +442,6 @@ void review_warn(const xmlNode *before, const xmlNode *after)
     gated_each_warning(before, after, print_warning, NULL);
     shared_units_each_warning(before, after, print_warning, NULL);
     idle_vips_each_warning(before, after, print_warning, NULL);
-    lost_addresses_each_warning(before, after, print_warning, NULL);
     modes_warn_of_deletions(before, after);
     HF_XML_EACH (alert, hf_xml_child(after, "alerts"), "alert")
         review_alert(before, alert);

@@ -296,7 +296,7 @@ static struct hf_error *check_place(const struct crm_statement *statement, const
         return hf_error_new(
             HF_REFUSED,
             "%s already exists\n"
-            "hint: to replace it, use 'holdfast configure edit' or 'holdfast configure load update'",
+            "hint: to change it, use 'holdfast configure set', 'edit' or 'load update'",
             name);
     if (crm_object_of((xmlNode *)old) != old || strcmp(hf_xml_get_or(old, "id", ""), "") == 0 ||
         crm_section_of((const char *)old->name) == NULL ||

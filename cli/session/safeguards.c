@@ -6,7 +6,6 @@
 #include <unistd.h>
 
 #include "cli/config/changed.h"
-#include "cli/config/dead_servers.h"
 #include "cli/config/gated.h"
 #include "cli/config/max_hold.h"
 #include "cli/config/modes.h"
@@ -17,11 +16,10 @@
 #include "cli/config/validity.h"
 #include "cli/postgres/review.h"
 #include "cli/session/mistakes.h"
+#include "cli/session/outages.h"
 #include "cli/session/question.h"
 #include "daemon/cib/query.h"
-#include "lib/print.h"
 #include "lib/xml_copy.h"
-#include "setup/machine.h"
 
 enum { UNITS_ASKED_MAX = 32 }; /* each takes a request to all nodes */
 
@@ -219,43 +217,6 @@ static bool can_predict(const struct session *session, const xmlDoc *cib)
            (geteuid() == 0 || !is_true(cib_property(configuration_of(cib), "enable-acl"), false));
 }
 
-static bool is_on_own_network(const char *addresses)
-{
-    HF_CLEANUP(hf_freep) char *first = hf_strndup(addresses, strcspn(addresses, "/ ,"));
-
-    return machine_has_neighbour(first) || machine_is_host(first);
-}
-
-/* Without nic, the guard looks for an interface in the address's network. */
-static struct hf_error *find_foreign_address(void *found, const xmlNode *old, const xmlNode *vip)
-{
-    const char *new = changed_parameter(old, vip, "ip"), *was = cib_parameter(old, "ip");
-
-    if (*(char **)found == NULL && new != NULL && was != NULL &&resource_is_own(vip, "VIP") &&
-        cib_parameter(vip, "nic") == NULL &&cib_parameter(vip, "announce") == NULL &&strchr(new, ':') ==
-            NULL &&strchr(was, ':') == NULL &&is_on_own_network(was) &&
-        !is_on_own_network(new))
-        *(char **)found =
-            hf_asprintf("%s will not be served, because this node has no interface in the network of %s",
-                        hf_xml_get_or(vip, "id", ""), new);
-    return NULL;
-}
-
-/* A script may be about to start the servers or to add the network, so it is not refused. */
-static struct hf_error *judge_outage(struct session *session, const struct safeguards_change *change)
-{
-    HF_CLEANUP(hf_freep)
-    char *outage = dead_servers_find(configuration_of(change->before), configuration_of(change->after));
-
-    if (outage == NULL)
-        hf_error_free(changed_each_primitive(configuration_of(change->before),
-                                             configuration_of(change->after), find_foreign_address, &outage));
-    if (outage == NULL)
-        return NULL;
-    hf_print_message("holdfast: warning: %s\n", outage);
-    return session->result.is_confirmed ? NULL : command_confirm(session, "Continue?");
-}
-
 struct hf_error *safeguards_predict(struct session *session, const struct safeguards_change *change,
                                     struct hf_buf *sentences)
 {
@@ -263,8 +224,11 @@ struct hf_error *safeguards_predict(struct session *session, const struct safegu
     HF_CLEANUP(intention_end) struct intention intention = {0};
     struct hf_error *error = can_predict(session, change->before) ? predict(session, change, &effects) : NULL;
 
-    if (error == NULL && session->file == NULL && effects.serving_count > 0)
-        error = judge_outage(session, change);
+    if (error == NULL &&
+        outages_warn(configuration_of(change->before), configuration_of(change->after),
+                     session->file == NULL && effects.serving_count > 0) &&
+        effects.serving_count > 0 && !session->result.is_confirmed)
+        error = command_confirm(session, "Continue?");
     if (error != NULL || effects.count + effects.serving_count == 0)
         return error;
     intention_begin(&intention, session->origin, configuration_of(change->before),

@@ -174,6 +174,7 @@ Expected actions:
   * Promote new on n1
   * Start new on n2
   * Start app on n1
+A new VIP and its services may start on another node, if that one is ready first.
 $ echo 'location away proxies -inf: n1' | holdfast --force apply --check held.crm -
 The configuration differs from the description:
 +location away proxies -inf: n1

@@ -55,7 +55,7 @@ holdfast: 'nobody' does not exist
 [3]
 $ holdfast configure primitive web Dummy
 holdfast: primitive web already exists
-hint: to replace it, use 'holdfast configure edit' or 'holdfast configure load update'
+hint: to change it, use 'holdfast configure set', 'edit' or 'load update'
 [3]
 $ holdfast configure primitve x Dummy
 holdfast: 'primitve' is not a command of configure; did you mean 'primitive'?
@@ -136,7 +136,7 @@ node 1: m1 \
 	utilization cpu=4
 $ holdfast configure node m1; holdfast configure node 7: m1 attributes rack=b
 holdfast: node m1 already exists
-hint: to replace it, use 'holdfast configure edit' or 'holdfast configure load update'
+hint: to change it, use 'holdfast configure set', 'edit' or 'load update'
 holdfast: node m1 has the id '1', which cannot be changed
 [3]
 $ holdfast configure node m1:remote attributes rack=b

@@ -110,7 +110,7 @@ $ holdfast import pair.conf --id a --apply
 #     hint: set it with --id
 #
 holdfast: line 1: primitive VI_1 already exists
-hint: to replace it, use 'holdfast configure edit' or 'holdfast configure load update'
+hint: to change it, use 'holdfast configure set', 'edit' or 'load update'
 [3]
 $ printf 'virtual_server 192.0.2.10 80 {\n lb_kind DR\n real_server 10.0.0.1 8080 {\n TCP_CHECK { nb_get_retry 3\n connect_timeout 3 } }\n real_server 10.0.0.2 80 { HTTP_GET { url { path / } } } }\n' | holdfast import -
 # --apply loads this into the cluster. Or edit it and run 'holdfast configure load update FILE'.

@@ -181,6 +181,6 @@ holdfast-checkd: parameter options: 'quorum-up' lacks a value or a closing quote
 holdfast-checkd: parameter check: 'drained' belongs in the parameter drained
 [2]
 $ holdfast --force configure vip 10.9.0.1/24 id=moved >/dev/null 2>&1; holdfast --force configure ipvs 10.9.0.1:80 to 10.9.0.2 id=left >/dev/null 2>&1; holdfast --force resource param moved set ip 10.9.0.3
-holdfast: warning: no client can reach left any more, because no VIP has its address 10.9.0.1
+holdfast: warning: no client will reach left, because no VIP will have its address 10.9.0.1
 hint: change the parameter service with 'holdfast configure edit left'
 Set parameter ip=10.9.0.3 on resource moved.

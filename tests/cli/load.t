@@ -88,7 +88,7 @@ group pair p1 p2
 $ printf 'configure\nprimitive q1 Dummy\ncommit\nprimitive q2 Dummy\nprimitive q2 Dummy\n' | holdfast
 Created resource q1.
 holdfast: primitive q2 already exists
-hint: to replace it, use 'holdfast configure edit' or 'holdfast configure load update'
+hint: to change it, use 'holdfast configure set', 'edit' or 'load update'
 holdfast: stopped at line 5; the pending changes were discarded
 [3]
 $ holdfast configure show q1 q2
@@ -181,7 +181,7 @@ role joe-rules \
 	deny $id=joe-rules-read xpath:/cib/status
 acl_target joe joe-rules
 holdfast: acl_role joe-rules already exists
-hint: to replace it, use 'holdfast configure edit' or 'holdfast configure load update'
+hint: to change it, use 'holdfast configure set', 'edit' or 'load update'
 holdfast: line 1, column 9: found the end of the statement, expected one of role:ROLE, read, write, deny
 holdfast: line 1, column 10: found 'rol:x', expected one of role:ROLE, read, write, deny; did you mean 'role:ROLE'?
 [2]
@@ -206,7 +206,7 @@ $ holdfast configure show tw1 2>&1; holdfast configure primitive tw3 Dummy; hold
 holdfast: 'tw1' does not exist
 Created resource tw3.
 holdfast: primitive tw3 already exists
-hint: to replace it, use 'holdfast configure edit' or 'holdfast configure load update'
+hint: to change it, use 'holdfast configure set', 'edit' or 'load update'
 [3]
 $ holdfast configure filter true; EDITOR='truncate -s 0' holdfast configure edit; holdfast configure show tw3
 holdfast: the filter's output: the text has no statements

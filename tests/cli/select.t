@@ -100,7 +100,7 @@ symmetric-cluster
 maintenance-mode
 $ printf 'tag t web db\n' | holdfast configure; holdfast resource stop t; holdfast configure show type:primitive | grep -c target-role=Stopped
 holdfast: tag t already exists
-hint: to replace it, use 'holdfast configure edit' or 'holdfast configure load update'
+hint: to change it, use 'holdfast configure set', 'edit' or 'load update'
 holdfast: stopped at line 1; later lines were not run
 Requested the stop of resource web (target-role=Stopped).
 Requested the stop of resource db (target-role=Stopped).

@@ -99,7 +99,7 @@ hint: give the address by itself, as in 'configure vip 192.0.2.10/24'
 [2]
 $ holdfast --force configure vip 10.0.0.3 id=vip
 holdfast: line 1: primitive vip already exists
-hint: to replace it, use 'holdfast configure edit' or 'holdfast configure load update'
+hint: to change it, use 'holdfast configure set', 'edit' or 'load update'
 [3]
 $ holdfast configure vip
 holdfast: wrong usage of 'configure vip': an argument is missing

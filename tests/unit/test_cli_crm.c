@@ -434,8 +434,8 @@ static void refusals(void **state)
     static const struct {
         const char *text, *error;
     } table[] = {
-        {"primitive a Dummy", "line 1: primitive a already exists\nhint: to replace it, use 'holdfast "
-                              "configure edit' or 'holdfast configure load update'"},
+        {"primitive a Dummy", "line 1: primitive a already exists\nhint: to change it, use 'holdfast "
+                              "configure set', 'edit' or 'load update'"},
         {"\ngroup h nobody", "line 2: group h: resource 'nobody' does not exist"},
         {"group h c c", "line 1: group h: 'c' is listed twice"},
         {"group h g", "line 1: group h: 'g' is a group, not a primitive"},

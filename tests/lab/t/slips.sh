@@ -101,6 +101,8 @@ check "a server that refuses draws a warning" prints 'will have no working serve
 check "so does a check that fails" prints 'will have no working server' hf n1 --dry-run resource param haproxy set check /nope
 equal "one working server is enough" 0 "$(hf n1 --dry-run resource param haproxy set servers '10.77.0.250:8009 10.77.0.250:8001' 2>&1 | grep -c warning)"
 check "an address in another network draws a warning" prints 'no interface in the network' hf n1 --dry-run resource param front set ip 10.77.1.111/24
+check "another machine's address is refused" says 'another machine .* has the address' hf n1 resource param front set ip 10.77.0.250
+check "deleting only the clone draws a warning" prints 'front will remain' hf n1 --dry-run configure delete front-clone
 check "a wildcard is accepted" hf n1 --dry-run resource param haproxy set bind '*:80'
 check "TLS on port 80 draws a warning" prints 'expects TLS on port 80' hf n1 --dry-run resource param haproxy set certificate /etc/www.pem
 on n1 sh -c 'cd /root && openssl req -config /dev/null -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=www -days 90 \
@@ -121,7 +123,7 @@ check "it is restored" hf n1 file restore /etc/haproxy/shop.cfg
 on n1 sh -c 'sed s/:8001/:8009/g /etc/haproxy/shop.cfg >/root/typo.cfg'
 check "a file with mistyped servers draws a warning" prints 'backend servers will have no working server' \
     hf n1 --dry-run file push /etc/haproxy/shop.cfg --from /root/typo.cfg
-check "a new address would miss its bind line" prints 'listens on 10.77.0.111, which no VIP has' hf n1 --dry-run resource param front set ip 10.77.0.112
+check "a new address would miss its bind line" prints 'listens on 10.77.0.111, which no VIP will have' hf n1 --dry-run resource param front set ip 10.77.0.112
 check "it gets that address" hf n1 --wait=60 resource param front set ip 10.77.0.112
 within 15 "the verdict is down without a check" exits 2 hf n1 status --nagios
 check "and its old one again" hf n1 --wait=60 resource param front set ip 10.77.0.111
