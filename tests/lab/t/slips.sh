@@ -102,7 +102,7 @@ check "so does a check that fails" prints 'will have no working server' hf n1 --
 equal "one working server is enough" 0 "$(hf n1 --dry-run resource param haproxy set servers '10.77.0.250:8009 10.77.0.250:8001' 2>&1 | grep -c warning)"
 check "an address in another network draws a warning" prints 'no interface in the network' hf n1 --dry-run resource param front set ip 10.77.1.111/24
 check "another machine's address is refused" says 'another machine .* has the address' hf n1 resource param front set ip 10.77.0.250
-check "deleting only the clone draws a warning" prints 'front will remain' hf n1 --dry-run configure delete front-clone
+check "deleting only the clone draws a warning" prints 'front will remain' hf n1 --dry-run --force configure delete front-clone
 check "a wildcard is accepted" hf n1 --dry-run resource param haproxy set bind '*:80'
 check "TLS on port 80 draws a warning" prints 'expects TLS on port 80' hf n1 --dry-run resource param haproxy set certificate /etc/www.pem
 on n1 sh -c 'cd /root && openssl req -config /dev/null -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=www -days 90 \
