@@ -44,6 +44,14 @@ struct track_verdict track_verdict(const struct track_entry *entry, const struct
                                   .amount = amount > TRACK_WEIGHT_MAX ? TRACK_WEIGHT_MAX : (int32_t)amount};
 }
 
+struct track_verdict track_tell(struct track_news *news, struct track_verdict verdict, bool is_owner,
+                                int64_t now_ms)
+{
+    if (verdict.up == is_owner || now_ms >= news->shared_ms)
+        news->told = verdict;
+    return news->told;
+}
+
 bool track_matches_command_line(const struct track_entry *entry, const char *line, size_t length)
 {
     const char *word = entry->subject;

@@ -18,10 +18,21 @@ struct track_verdict {
     int32_t amount; /* added to the priority */
 };
 
+/* A change that the guard may not have been told yet. */
+struct track_news {
+    struct track_verdict told;
+    int64_t shared_ms; /* by this time, the other nodes have noticed it too, if they are affected */
+};
+
 /* Takes one result into account.  Returns the time at which a delay ends, or 0 if none is running. */
 int64_t track_take_result(const struct track_entry *entry, struct track_state *state, bool good,
                           int64_t now_ms);
 struct track_verdict track_verdict(const struct track_entry *entry, const struct track_state *state);
+/* Returns what the guard is to be told now.  A change that speaks for moving the VIP, which is a failure on
+ * the owner or a recovery elsewhere, waits until the other nodes can have seen it too.  A cause that affects
+ * all nodes then moves nothing. */
+struct track_verdict track_tell(struct track_news *news, struct track_verdict verdict, bool is_owner,
+                                int64_t now_ms);
 /* Whether a command line (length bytes, each word ended by NUL) is that of the tracked process. */
 bool track_matches_command_line(const struct track_entry *entry, const char *line, size_t length);
 

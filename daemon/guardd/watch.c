@@ -32,6 +32,8 @@ struct item {
     struct track_entry entry;
     char name[24]; /* by which the guard knows it */
     struct track_state state;
+    struct track_news news;
+    uint32_t lag_ms;       /* of a check's last report */
     int64_t next_ms;       /* of the next run */
     struct hf_child child; /* the running command; for a process, only the pidfd of one that matches */
     int64_t signal_ms;     /* when the running command gets a signal */
@@ -76,6 +78,7 @@ static void take_result(struct watcher *watcher, struct item *item, bool good, i
         item->next_ms = earlier(item->next_ms, due);
     if (!first && before.up == after.up && before.amount == after.amount)
         return;
+    item->news.shared_ms = watcher->now + item->lag_ms;
     watcher->tell_ms = watcher->now;
     subject = item->entry.kind == TRACK_COMMAND ? item->entry.words[0] : item->entry.subject;
     /* The rest of a check may contain a password. */
@@ -90,11 +93,14 @@ static bool tell_guard(struct watcher *watcher)
     const struct watch_order *order = watcher->order;
     struct guard_agent *agent = NULL;
     struct hf_error *error = guard_agent_open(order->socket, order->id, GUARD_MS, &agent);
-    bool gone = error == NULL && guard_agent_vip(agent, order->id) == NULL;
+    const struct vip_state *vip = error == NULL ? guard_agent_vip(agent, order->id) : NULL;
+    bool gone = error == NULL && vip == NULL, is_owner = vip != NULL && vip->state == VRRP_MASTER;
+    int64_t again_ms = watcher->now + REPEAT_MS;
 
     for (size_t i = 0; i < watcher->count && error == NULL && !gone; i++) {
-        const struct item *item = &watcher->items[i];
-        struct track_verdict verdict = track_verdict(&item->entry, &item->state);
+        struct item *item = &watcher->items[i];
+        struct track_verdict verdict =
+            track_tell(&item->news, track_verdict(&item->entry, &item->state), is_owner, watcher->now);
         struct guard_frame frame = {.type = GUARD_VIP_TRACK};
 
         guard_copy(frame.vip_order.id, sizeof(frame.vip_order.id), order->id);
@@ -103,10 +109,12 @@ static bool tell_guard(struct watcher *watcher)
         frame.vip_order.amount = verdict.amount;
         if (item->state.known || watcher->tells_unknown)
             error = guard_agent_post(agent, &frame);
+        if (item->news.shared_ms > watcher->now)
+            again_ms = earlier(again_ms, item->news.shared_ms);
     }
     if (error == NULL)
         error = guard_agent_post(agent, NULL);
-    watcher->tell_ms = watcher->now + (error == NULL ? REPEAT_MS : GUARD_MS);
+    watcher->tell_ms = error == NULL ? again_ms : watcher->now + GUARD_MS;
     hf_error_free(error);
     guard_agent_close(agent);
     return !gone;
@@ -194,6 +202,7 @@ static void follow_check(struct watcher *watcher, struct item *item, bool ended)
     discard_output(&item->child.errors);
     if (tracked_check_read(&item->child.output, text, sizeof(text), &report)) {
         item->signal_ms = watcher->now + CHECK_HUNG_MS;
+        item->lag_ms = report.lag_ms;
         guard_copy(item->result, sizeof(item->result),
                    report.verdict == CHECK_PASSES ? "it passes" : report.reason);
         if (report.verdict != CHECK_PENDING && (report.verdict != CHECK_UNUSABLE || !item->state.known))
@@ -298,6 +307,7 @@ static void read_entries(struct watcher *watcher, char *rest, bool are_checks)
         snprintf(item->name, sizeof(item->name), "%s-%u", are_checks ? "check" : "script", number);
         item->entry.starts_failed = item->entry.starts_failed && watcher->order->starting;
         item->child = (struct hf_child){.pid = -1, .pidfd = -1, .output = -1, .errors = -1};
+        item->news.told.up = true;
         watcher->count++;
         error = tracked_prepare_file(&item->entry, watcher->order->starting);
         if (error != NULL)

@@ -1,6 +1,7 @@
 /* watch.c - see watch.h. */
 #include "proto/checkd/watch.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "lib/alloc.h"
@@ -25,14 +26,15 @@ void check_watch_add(struct hf_buf *list, const char *name, const char *check)
 
 void check_report_print(struct hf_buf *out, const struct check_report *report)
 {
-    hf_buf_printf(out, "%s %s ", verdict_words[report->verdict], report->name);
+    hf_buf_printf(out, "%s %u %s ", verdict_words[report->verdict], report->lag_ms, report->name);
     finish_line(out, report->reason != NULL ? report->reason : "");
 }
 
 bool check_report_parse(char *line, struct check_report *report)
 {
-    const char *word = strsep(&line, " ");
+    const char *word = strsep(&line, " "), *lag = strsep(&line, " ");
 
+    report->lag_ms = lag != NULL ? (uint32_t)strtoul(lag, NULL, 10) : 0;
     report->name = strsep(&line, " ");
     report->reason = line;
     for (size_t i = 0; line != NULL && i < HF_ARRAY_LENGTH(verdict_words); i++) {

@@ -2,12 +2,13 @@
  *
  * The program runs checks of the local machine: those of a VIP's track_check, and those in the meta attribute
  * `check' of a resource.  Its standard input has a line "NAME CHECK" for each.  It prints a line "VERDICT
- * NAME REASON" whenever a verdict changes, and repeats all of them periodically to show that it is alive.  It
- * exits when its reader does. */
+ * LAG NAME REASON" whenever a verdict changes, and repeats all of them periodically to show that it is alive.
+ * It exits when its reader does. */
 #ifndef HF_PROTO_CHECKD_WATCH_H
 #define HF_PROTO_CHECKD_WATCH_H
 
 #include <stdbool.h>
+#include <stdint.h>
 
 #include "lib/buf.h"
 
@@ -30,6 +31,7 @@ enum check_verdict {
 struct check_report {
     enum check_verdict verdict;
     const char *name, *reason;
+    uint32_t lag_ms; /* how much later another node can reach this verdict for the same cause */
 };
 
 /* Appends a line of the program's input.  The name has no blanks. */

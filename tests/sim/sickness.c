@@ -71,7 +71,7 @@ static void site_report_check(struct site *site, unsigned node)
     struct machine *machine = &site->cluster->machines[node];
     const char *list = node_checks(daemon_node(machine)).list;
     HF_CLEANUP(hf_freep) char *name = list == NULL ? NULL : hf_strndup(list, strcspn(list, " "));
-    struct check_report report = {CHECK_PASSES, name, "no answer"};
+    struct check_report report = {.verdict = CHECK_PASSES, .name = name, .reason = "no answer"};
 
     if (!site_runs(site, node) || site->check_fails[node])
         report.verdict = CHECK_FAILS;

@@ -105,6 +105,24 @@ static void results_become_a_state(void **state)
     expect("process=x down_delay=2 up_delay=1", "+--+---++", "++++++--+");
 }
 
+static void a_reason_to_move_waits_for_the_other_nodes(void **state)
+{
+    static const struct {
+        bool is_owner, up;
+        int64_t now_ms;
+        bool is_told;
+    } cases[] = {{true, false, 1199, false}, {true, false, 1200, true}, {true, true, 0, true},
+                 {false, true, 1199, false}, {false, true, 1200, true}, {false, false, 0, true}};
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(cases); i++) {
+        struct track_news news = {.told.up = !cases[i].up, .shared_ms = 1200};
+        struct track_verdict verdict = {.up = cases[i].up};
+
+        verdict = track_tell(&news, verdict, cases[i].is_owner, cases[i].now_ms);
+        assert_int_equal(verdict.up == cases[i].up, cases[i].is_told);
+    }
+}
+
 static void a_file_has_its_number_times_the_weight(void **state)
 {
     static const struct {
@@ -153,6 +171,7 @@ int main(void)
         cmocka_unit_test(quotes_keep_text_as_text),
         cmocka_unit_test(mistakes_are_named),
         cmocka_unit_test(results_become_a_state),
+        cmocka_unit_test(a_reason_to_move_waits_for_the_other_nodes),
         cmocka_unit_test(a_file_has_its_number_times_the_weight),
         cmocka_unit_test(command_lines_are_compared_by_word),
     };

@@ -59,12 +59,13 @@ static void a_reason_cannot_forge_a_report(void **state)
     HF_CLEANUP(hf_buf_free) struct hf_buf line = {0};
     struct check_report report;
 
-    check_report_print(&line, &(struct check_report){CHECK_FAILS, "7", "first\nsecond"});
+    check_report_print(&line, &(struct check_report){CHECK_FAILS, "7", "first\nsecond", 1200});
     assert_ptr_equal(strchr(line.data, '\n'), line.data + line.length - 1);
     line.data[line.length - 1] = '\0';
     assert_true(check_report_parse(line.data, &report));
     assert_int_equal(report.verdict, CHECK_FAILS);
     assert_string_equal(report.name, "7");
+    assert_int_equal(report.lag_ms, 1200);
 }
 
 static void backends_without_a_server_are_counted(void **state)

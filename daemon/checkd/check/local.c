@@ -70,3 +70,10 @@ struct hf_error *local_check_parse(char *text, struct check **check)
     error = take_options(*check, &words);
     return error != NULL ? error : complete(*check);
 }
+
+bool local_check_is_loopback(const struct check *check)
+{
+    return check->at.family == AF_INET
+               ? check->at.address[0] == IN_LOOPBACKNET
+               : memcmp(check->at.address, &in6addr_loopback, sizeof(in6addr_loopback)) == 0;
+}

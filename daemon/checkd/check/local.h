@@ -7,5 +7,6 @@
 /* Unless the text says otherwise, the check runs every second, and asks the protocol's usual port on
  * 127.0.0.1. The text is split in place.  The caller releases *check, even after an error. */
 struct hf_error *local_check_parse(char *text, struct check **check) HF_MUST_CHECK;
+bool local_check_is_loopback(const struct check *check);
 
 #endif

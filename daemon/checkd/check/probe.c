@@ -169,7 +169,7 @@ static void hand_over(struct prober *prober, struct probe *probe)
 /* Takes ownership of why. */
 static void go_on(struct prober *prober, struct probe *probe, enum check_socket_result result, char *why)
 {
-    if (result == CHECK_SOCKET_BAD || result == WIRE_UNREACHABLE || result == CHECK_SOCKET_IMPOSSIBLE)
+    if (check_socket_has_failed(result))
         tell(prober, probe, probe_outcome_of(result), why, -1);
     else if (result != CHECK_SOCKET_DONE)
         watch(prober, probe, probe->sock.fd, EPOLLOUT);

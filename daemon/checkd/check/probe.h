@@ -15,6 +15,7 @@ struct prober;
 enum probe_outcome {
     PROBE_GOOD,
     PROBE_BAD,
+    PROBE_REFUSED,    /* bad, because nothing listens on the port */
     PROBE_SILENT,     /* bad, without any response: a timeout, or no route to the server */
     PROBE_IMPOSSIBLE, /* a local problem, such as a lack of descriptors, memory or ports */
 };
@@ -23,6 +24,7 @@ enum probe_outcome {
 static inline enum probe_outcome probe_outcome_of(enum check_socket_result failure)
 {
     return failure == CHECK_SOCKET_IMPOSSIBLE ? PROBE_IMPOSSIBLE
+           : failure == CHECK_SOCKET_REFUSED  ? PROBE_REFUSED
            : failure == WIRE_UNREACHABLE      ? PROBE_SILENT
                                               : PROBE_BAD;
 }

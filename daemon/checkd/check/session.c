@@ -81,7 +81,7 @@ static void session_free(struct session *session)
 
 static void session_end(struct session *session, enum probe_outcome outcome, const char *reason)
 {
-    if ((outcome == PROBE_BAD || outcome == PROBE_SILENT) && session->dialogue.optional)
+    if (outcome != PROBE_IMPOSSIBLE && session->dialogue.optional)
         outcome = PROBE_GOOD;
     session_reply(session->all, session->request.id, outcome, reason,
                   session->check->kind == CHECK_AGENT && session->dialogue.judged);
@@ -124,7 +124,7 @@ static bool session_proceed(struct session *session, enum check_socket_result re
 {
     if (result == CHECK_SOCKET_DONE)
         return true;
-    if (result == CHECK_SOCKET_BAD || result == WIRE_UNREACHABLE || result == CHECK_SOCKET_IMPOSSIBLE)
+    if (check_socket_has_failed(result))
         session_end(session, probe_outcome_of(result), *why);
     else
         session_wait(session, result == CHECK_SOCKET_WAITS_TO_READ ? EPOLLIN : EPOLLIN | EPOLLOUT);

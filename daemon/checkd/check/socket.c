@@ -32,6 +32,8 @@ static socklen_t address_of(const struct endpoint *at, struct sockaddr_storage *
 
 static enum check_socket_result remote_failure(int error)
 {
+    if (error == ECONNREFUSED)
+        return CHECK_SOCKET_REFUSED;
     return error == ENETUNREACH || error == EHOSTUNREACH ? WIRE_UNREACHABLE : CHECK_SOCKET_BAD;
 }
 

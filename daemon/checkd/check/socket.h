@@ -18,9 +18,15 @@ enum check_socket_result {
     CHECK_SOCKET_WAITS_TO_READ,
     CHECK_SOCKET_WAITS_TO_WRITE,
     CHECK_SOCKET_BAD,        /* the server's fault */
+    CHECK_SOCKET_REFUSED,    /* nothing listens on the port */
     WIRE_UNREACHABLE,        /* there is no route to the server */
     CHECK_SOCKET_IMPOSSIBLE, /* this machine's fault */
 };
+
+static inline bool check_socket_has_failed(enum check_socket_result result)
+{
+    return result >= CHECK_SOCKET_BAD;
+}
 
 /* Why something failed; the caller frees. */
 typedef char *wire_reason;

@@ -13,12 +13,14 @@
 
 /* A service that is starting should not have to wait a whole interval for its first pass. */
 enum { EAGER_MS = 20000, EAGER_INTERVAL_MS = 250 };
+enum { LAG_MARGIN_MS = 200 };
 
 struct watched {
     const char *name;
     struct check_job *job; /* NULL if the check is invalid */
     enum check_verdict verdict;
     char *reason;
+    uint32_t lag_ms;
     int64_t eager_until; /* ms; 0 after the first pass */
 };
 
@@ -55,6 +57,14 @@ static enum check_verdict watch_verdict(const struct check_job *job, enum probe_
                                                                                       : CHECK_FAILS;
 }
 
+/* A closed port on this machine says nothing about the others.  Any other result can have a common cause,
+ * which another node notices with its next check. */
+static uint32_t watch_lag(const struct check *check, enum probe_outcome outcome)
+{
+    return outcome == PROBE_REFUSED && local_check_is_loopback(check) ? 0
+                                                                      : check->interval_ms + LAG_MARGIN_MS;
+}
+
 static void watch_on_result(void *context, struct check_job *job, enum probe_outcome outcome,
                             const char *reason, int weight)
 {
@@ -70,6 +80,7 @@ static void watch_on_result(void *context, struct check_job *job, enum probe_out
         struct watched *watched = users[i];
 
         watch_set(watch, watched, watch_verdict(job, outcome), reason != NULL ? reason : job->reason);
+        watched->lag_ms = watch_lag(job->check, outcome);
         if (job->verdict == VERDICT_GOOD)
             watched->eager_until = 0;
         if (job->verdict == VERDICT_BAD && hf_monotonic_ms() < watched->eager_until)
@@ -114,7 +125,8 @@ static bool watch_report(struct watch *watch)
     HF_CLEANUP(hf_buf_free) struct hf_buf lines = {0};
 
     for (const struct watched *each = watch->at; each < watch->at + watch->count; each++)
-        check_report_print(&lines, &(struct check_report){each->verdict, each->name, each->reason});
+        check_report_print(&lines,
+                           &(struct check_report){each->verdict, each->name, each->reason, each->lag_ms});
     watch->report_at = hf_monotonic_ms() + CHECK_REPEAT_MS;
     return hf_write_all(STDOUT_FILENO, lines.data, lines.length) == 0;
 }

@@ -9,6 +9,7 @@ signal_dns() { on "$1" pkill "-$2" -F /run/dns.pid; } # NODE SIGNAL
 is_well() { hf n1 status --nagios; }
 status_has() { hf n1 status | grep -E -- "$1"; }
 flap() { for _ in 1 2 3; do signal_dns "$1" KILL; sleep 2.5; start_dns "$1"; sleep 1.5; done; }
+promotions() { for n in n1 n2; do on $n holdfast-vip status --json; done | grep -o '"became_master": *[0-9]*'; }
 loses_nothing() { on client ping -q -i 0.1 -c 110 "$vip" | grep " 110 received"; }
 
 story "a VIP in front of DNS servers"
@@ -39,4 +40,16 @@ within 30 "the cluster is well" is_well
 check "it is moved to n2" hf n1 --wait=60 resource move vip n2
 signal_dns n2 KILL
 within 4 "n1 has the VIP" has_vip n1
+
+for weight in "" "weight=-20"; do
+    story "something that all nodes check fails and returns${weight:+, with a weight}"
+    check "the check is changed" hf n1 --wait=60 resource param vip set track_check "$weight dns example.org at 10.77.0.250"
+    start_dns client
+    within 30 "the cluster is well" is_well
+    before=$(promotions)
+    flap client && flap client
+    within 30 "the cluster is well again" is_well
+    equal "the VIP has not moved" "${before:-no counters}" "$(promotions)"
+    signal_dns client KILL
+done
 finish
