@@ -204,7 +204,9 @@ static struct hf_error *confirm_last_server(struct session *session, const struc
     HF_CLEANUP(hf_error_freep) struct hf_error *error = ipvs_ask_status(&status);
     bool has_warned = false;
 
-    if (error != NULL || (error = session_cib(session, &cib)) != NULL)
+    if (error == NULL)
+        error = session_cib(session, &cib);
+    if (error != NULL)
         return NULL;
     HF_XML_EACH (service, xmlDocGetRootElement(status), "service") {
         const char *id = hf_xml_get_or(service, "resource", "");

@@ -109,7 +109,7 @@ static void a_reason_to_move_waits_for_the_other_nodes(void **state)
 {
     static const struct {
         bool is_owner, up;
-        int64_t now_ms;
+        int16_t now_ms;
         bool is_told;
     } cases[] = {{true, false, 1199, false}, {true, false, 1200, true}, {true, true, 0, true},
                  {false, true, 1199, false}, {false, true, 1200, true}, {false, false, 0, true}};
