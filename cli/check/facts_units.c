@@ -331,12 +331,13 @@ static void look_for_rivals(struct survey *survey, const xmlNode *resources)
     /* After `holdfast tools on', pacemakerd is Holdfast's own program. */
     if (program != NULL && strcmp(strrchr(program, '/'), "/holdfast-compat") != 0 && is_enabled("pacemaker"))
         SURVEY_FACT(survey, FACT_RIVAL, "pacemaker");
-    if (!is_enabled("keepalived") || access(KEEPALIVED_CONF, R_OK) != 0)
+    if ((!is_enabled("keepalived") && !is_running(survey, "keepalived")) ||
+        access(KEEPALIVED_CONF, R_OK) != 0)
         return;
     survey_watch(survey, KEEPALIVED_CONF);
     hf_error_free(session_read_text(KEEPALIVED_CONF, SESSION_TEXT_LIMIT, &text, &length));
     if (text != NULL && has_address(resources, text))
-        SURVEY_FACT(survey, FACT_RIVAL, "keepalived");
+        SURVEY_FACT(survey, FACT_RIVAL, "keepalived", is_enabled("keepalived") ? "" : "running");
 }
 
 /* --- Holdfast's own units --- */

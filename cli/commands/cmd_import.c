@@ -3,6 +3,7 @@
 #include <glob.h>
 #include <netdb.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <sys/utsname.h>
 #include <unistd.h>
 
@@ -15,6 +16,7 @@
 #include "cli/config/resources.h"
 #include "cli/config/statements.h"
 #include "daemon/cib/document.h"
+#include "lib/print.h"
 #include "lib/process/program.h"
 #include "lib/xml.h"
 #include "lib/xml_copy.h"
@@ -250,6 +252,19 @@ static struct hf_error *confirm(struct session *session, const struct import *im
     return error;
 }
 
+/* systemd has this link for as long as the unit is active. */
+static struct hf_error *confirm_keepalived(struct session *session)
+{
+    struct stat status;
+
+    if (session->file != NULL || lstat("/run/systemd/units/invocation:keepalived.service", &status) != 0)
+        return NULL;
+    hf_print_message(
+        "holdfast: warning: keepalived is still running, so two machines may get the same address\n"
+        "hint: run 'systemctl disable --now keepalived' on all nodes\n");
+    return command_confirm(session, "Continue?");
+}
+
 static struct hf_error *apply_cib(struct session *session, const struct import *import, const char *file)
 {
     const char *text = import_statements(import);
@@ -343,6 +358,8 @@ struct hf_error *run_import_foreign(struct session *session, int argc, char **ar
         error = import_read(kind, &input, &import);
     if (error == NULL && options.apply)
         error = confirm(session, import, import_write_comments);
+    if (error == NULL && options.apply && kind == IMPORT_KEEPALIVED)
+        error = confirm_keepalived(session);
     if (error == NULL && options.apply)
         error = apply(session, import, options.file);
     if (error == NULL)

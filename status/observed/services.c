@@ -64,7 +64,9 @@ static void find_enabled_units(const struct observed *observed, const struct mac
     FACTS_EACH (fact, &machine->facts, FACT_RIVAL) {
         struct finding *finding = findings_add(
             observed->findings, FINDING_UNIT_ALSO_ENABLED, SEVERITY_DEGRADED, fact->field[0], machine->name,
-            "systemd starts %s at boot on %s, which manages the same resources as this cluster",
+            *fact->field[1] != '\0'
+                ? "%s is running on %s, and manages the same resources as this cluster"
+                : "systemd starts %s at boot on %s, which manages the same resources as this cluster",
             fact->field[0], machine->name);
 
         finding_set_remedy(finding, "systemctl disable --now %s", fact->field[0]);
