@@ -104,6 +104,7 @@
     X(DATABASE_OLD_DATA, "database-old-data")                                                                \
     X(DATABASE_SETTINGS_DIFFER, "database-settings-differ")                                                  \
     X(DATABASE_RESTART_PENDING, "database-restart-pending")                                                  \
+    X(TRACKED_ITEM_DOWN, "tracked-item-down")                                                                \
     X(VIP_FAULT, "vip-fault")                                                                                \
     X(VIP_CONTESTED, "vip-contested")                                                                        \
     X(VIP_ANYCAST, "vip-anycast")                                                                            \

@@ -89,6 +89,15 @@ static const char *explain_fault(struct hf_arena *arena, const struct status_vip
     return hf_arena_strdup(arena, words);
 }
 
+static const char *explain_lowered(struct hf_arena *arena, const struct status_vip *vip, const char *line)
+{
+    const char *name = word(arena, line, "lowered");
+    HF_CLEANUP(hf_freep)
+    char *words = *name != '\0' ? track_explain_item(name, vip->scripts, vip->checks) : NULL;
+
+    return words != NULL ? hf_arena_strdup(arena, words) : "";
+}
+
 static void read_nodes(struct hf_arena *arena, const xmlNode *cib, const struct status_model *model,
                        const bool *guard_down, struct status_vip *vip)
 {
@@ -114,6 +123,7 @@ static void read_nodes(struct hf_arena *arena, const xmlNode *cib, const struct 
             fitness != NULL && strncmp(fitness, HISTORY_UNFIT_NO, strlen(HISTORY_UNFIT_NO)) == 0;
         node->guard_down = guard_down[i];
         node->fault_words = explain_fault(arena, vip, node->fault);
+        node->lowered = explain_lowered(arena, vip, line);
     }
     mark_deposed(nodes, vip->n_nodes);
     vip->owner = owner_of(vip);

@@ -19,6 +19,7 @@ struct status_vip_node {
     const char *right; /* what decides ownership: "lock", "quorum" or "none" */
     const char *vrid, *interface, *fault;
     const char *fault_words; /* the fault, with the commands of tracked entries */
+    const char *lowered;     /* in words, a tracked item with a weight that is down */
     const char *serves;      /* a master's first few addresses, separated by commas */
     bool master, has_right, contested;
     bool unfit;      /* the fault makes the node a worse owner, or none at all */

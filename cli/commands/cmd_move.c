@@ -335,6 +335,8 @@ static struct hf_error *move_vip(struct session *session, struct request *reques
         error = move_check_company(cib, &move);
     if (error == NULL && !session->force)
         error = move_check_table(session, cib, &move);
+    if (error == NULL && !session->force)
+        error = move_check_tracked(session, cib, &move);
     if (error == NULL)
         error = place_vip(session, &move, &request->placed);
     if (error != NULL || !request->placed)
@@ -609,6 +611,8 @@ static struct hf_error *carry_out(struct session *session, int argc, char **argv
         error = move_vip(session, request);
     else if (error == NULL && !wanted->move.away && !session->force)
         error = move_check_company(request->before, &wanted->move);
+    if (error == NULL && !wanted->move.away && !session->force && wanted->until[0] != '\0')
+        error = move_check_tracked(session, request->before, &wanted->move);
     if (error == NULL && !request->placed)
         error = leave_constraint(session, request);
     session->wait_ms = request->wait_ms;

@@ -5,13 +5,19 @@
 #include <time.h>
 
 #include "cli/config/resources.h"
+#include "cli/session/question.h"
 #include "daemon/cib/query.h"
 #include "daemon/sched/gateway.h"
 #include "lib/clock.h"
 #include "status/render/status.h"
 #include "daemon/sched/sched.h"
+#include "lib/print.h"
 #include "lib/xml.h"
 #include "lib/zone.h"
+#include "proto/attributes.h"
+#include "proto/guard/track.h"
+#include "proto/phrases.h"
+#include "proto/vip_attribute.h"
 
 enum { LOOK_MS = 250, NOTICED_MS = 10000, TRANSFER_MS = 15000 };
 
@@ -121,6 +127,22 @@ struct hf_error *move_check_table(struct session *session, const xmlDoc *cib, co
         "node %s has not received the connection table of '%s', so the move would break "
         "connections\nhint: run 'holdfast status' to see why, or use --force to move it anyway",
         move->node, move->id);
+}
+
+struct hf_error *move_check_tracked(struct session *session, const xmlDoc *cib, const struct move *move)
+{
+    const xmlNode *resource = resource_in(cib, move->id);
+    const xmlNode *vip = cib_is_promotable(resource) ? resource_member(resource) : resource;
+    HF_CLEANUP(hf_freep) char *attribute = hf_asprintf(NODE_VIP_ATTRIBUTE "%s", hf_xml_get_or(vip, "id", ""));
+    const char *lowered = vip_attribute_after(
+        cib_transient(cib_node_state(xmlDocGetRootElement(cib), move->node), attribute), "lowered");
+    HF_CLEANUP(hf_freep) char *name = hf_strndup(lowered, strcspn(lowered, " ")), *item = NULL;
+
+    if (*name == '\0')
+        return NULL;
+    item = track_explain_item(name, cib_parameter(vip, "track_script"), cib_parameter(vip, "track_check"));
+    hf_print_message("holdfast: warning: on %s, %s" WORDS_TRACKED_DOWN "\n", move->node, item);
+    return command_confirm(session, "Move %s there anyway?", move->id);
 }
 
 char *move_elsewhere(const xmlDoc *cib, const struct move *away)

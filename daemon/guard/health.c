@@ -275,6 +275,7 @@ static const char *health_weigh_tracks(struct vip *vip)
     bool fit;
 
     vip->state.track_weight = 0;
+    vip->state.lowered[0] = '\0';
     for (unsigned i = 0; i < config->track_count; i++) {
         tracks[i] = (struct vrrp_track){.weight = config->tracks[i].weight, .up = !vip->health.track_down[i]};
         if (vip->health.track_amount[i] != 0)
@@ -282,6 +283,8 @@ static const char *health_weigh_tracks(struct vip *vip)
                                             .up = vip->health.track_amount[i] > 0};
         if (tracks[i].weight == 0 && !tracks[i].up && down == NULL)
             down = config->tracks[i].name;
+        if (config->tracks[i].weight != 0 && vip->health.track_down[i] && vip->state.lowered[0] == '\0')
+            COPY_TEXT(vip->state.lowered, config->tracks[i].name);
         if ((tracks[i].weight > 0) == tracks[i].up)
             vip->state.track_weight += tracks[i].weight;
     }

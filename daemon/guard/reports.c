@@ -91,10 +91,10 @@ static bool news_same_vip(const struct vip_state *a, const struct vip_state *b)
     return a->state == b->state && a->has_right == b->has_right && a->promoted == b->promoted &&
            a->stands_back == b->stands_back && a->vrid == b->vrid && a->priority == b->priority &&
            a->track_weight == b->track_weight && a->token == b->token && a->poor == b->poor &&
-           a->faults == b->faults && a->master_heard == b->master_heard &&
-           a->master_priority == b->master_priority && guard_address_equal(&a->master, &b->master) &&
-           strcmp(a->fault, b->fault) == 0 && strcmp(a->interface, b->interface) == 0 &&
-           a->address_count == b->address_count &&
+           a->faults == b->faults && strcmp(a->lowered, b->lowered) == 0 &&
+           a->master_heard == b->master_heard && a->master_priority == b->master_priority &&
+           guard_address_equal(&a->master, &b->master) && strcmp(a->fault, b->fault) == 0 &&
+           strcmp(a->interface, b->interface) == 0 && a->address_count == b->address_count &&
            memcmp(a->addresses, b->addresses, a->address_count * sizeof(*a->addresses)) == 0;
 }
 
@@ -112,6 +112,15 @@ static void news_tell_faults(struct guard *guard, const uint64_t *client, const 
 
     COPY_TEXT(faults.id, vip->state.id);
     update_tell(guard, client, GUARD_FAULTS, &faults, sizeof(faults));
+}
+
+static void news_tell_lowered(struct guard *guard, const uint64_t *client, const struct vip *vip)
+{
+    struct guard_lowered lowered = {0};
+
+    COPY_TEXT(lowered.id, vip->state.id);
+    COPY_TEXT(lowered.track, vip->state.lowered);
+    update_tell(guard, client, GUARD_LOWERED, &lowered, sizeof(lowered));
 }
 
 static void news_tell_failover(struct guard *guard, const uint64_t *client, const struct vip *vip)
@@ -137,6 +146,8 @@ static void news_of_vip(struct guard *guard, struct vip *vip)
         update_tell(guard, NULL, GUARD_VIP_STATE, &vip->state, sizeof(vip->state));
         if (vip->state.faults != vip->told.faults)
             news_tell_faults(guard, NULL, vip);
+        if (strcmp(vip->state.lowered, vip->told.lowered) != 0)
+            news_tell_lowered(guard, NULL, vip);
         if (vip->state.poor != vip->told.poor)
             news_tell_fitness(guard, NULL, vip);
         vip->told = vip->state;
@@ -345,6 +356,8 @@ void reports_tell_all(struct guard *guard, uint64_t client)
         news_tell_fitness(guard, &client, vip);
         if (vip->state.faults > 0)
             news_tell_faults(guard, &client, vip);
+        if (vip->state.lowered[0] != '\0')
+            news_tell_lowered(guard, &client, vip);
         news_tell_failover(guard, &client, vip);
         steps_tell_client(guard, client, vip);
         for (unsigned k = 0; k < vip->config.address_count; k++)

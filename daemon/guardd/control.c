@@ -54,6 +54,7 @@ static void say(struct peer *peer, const struct guard_frame *frame)
 
     if (peer->broken || (frame->type == GUARD_FITNESS && !(peer->hears & GUARD_HEARS_FITNESS)) ||
         (frame->type == GUARD_FAULTS && !(peer->hears & GUARD_HEARS_FAULTS)) ||
+        (frame->type == GUARD_LOWERED && !(peer->hears & GUARD_HEARS_LOWERED)) ||
         (frame->type == GUARD_FAILOVER && !(peer->hears & GUARD_HEARS_FAILOVER)) ||
         (frame->type == GUARD_PATH && !(peer->hears & GUARD_HEARS_PATHS)) ||
         (frame->type == GUARD_LINK_FAULT && !(peer->hears & GUARD_HEARS_LINK_FAULTS)) ||

@@ -632,6 +632,8 @@ struct vip_placed sc_vip_placed(struct run *run, const struct resource *rsc, con
 /* Whether it has a preempt_delay, and the node has not been free of faults for that long. */
 bool sc_vip_is_delayed(struct run *run, struct resource *rsc, const struct node *node);
 enum vip_fitness sc_vip_fitness(struct run *run, const struct resource *rsc, const struct node *node);
+/* Whether an item that the VIP tracks with a weight is down on the node. */
+bool sc_vip_is_lowered(struct run *run, const struct resource *rsc, const struct node *node);
 bool sc_vip_moved(struct run *run, const struct resource *rsc, const struct node *node);
 
 /* --- vip_company.c --- */

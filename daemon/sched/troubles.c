@@ -121,6 +121,8 @@ static void check_place(struct run *run, struct resource *rsc, bool promoted, st
     if (wanted == NULL || is_moving_to(rsc, wanted, promoted))
         return;
     reason = sc_main_reason(run, rsc, wanted->name);
+    if (reason.cause == NULL && promoted && sc_vip_is_lowered(run, rsc, wanted))
+        return; /* a move there would not help, and the item is reported by itself */
     if (reason.cause == NULL) {
         reason.cause = "its current node has a higher score, because of resource-stickiness or a colocation";
         reason.remedy =

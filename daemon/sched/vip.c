@@ -10,6 +10,8 @@
 #include "daemon/sched/history.h"
 #include "daemon/sched/model.h"
 #include "lib/duration.h"
+#include "proto/attributes.h"
+#include "proto/vip_attribute.h"
 
 enum { FAULTS_MAX = 255 };
 
@@ -61,6 +63,13 @@ int sc_vip_faults(struct run *run, const struct resource *rsc, const struct node
     why += strcspn(why, ": ");
     count = *why == ':' ? strtol(why + 1, NULL, 10) : 1;
     return count < 1 ? 1 : count > FAULTS_MAX ? FAULTS_MAX : (int)count;
+}
+
+bool sc_vip_is_lowered(struct run *run, const struct resource *rsc, const struct node *node)
+{
+    if (rsc->children.n > 0)
+        return sc_vip_is_lowered(run, rsc->children.at[0], node);
+    return *vip_attribute_after(said_of(run, rsc, node, NODE_VIP_ATTRIBUTE), "lowered") != '\0';
 }
 
 bool sc_vip_is_delayed(struct run *run, struct resource *rsc, const struct node *node)

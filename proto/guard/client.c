@@ -172,6 +172,7 @@ static void status_set_vip(struct guard_status *status, const struct vip_state *
     } else {
         next.poor = known->poor;
         next.faults = known->faults;
+        memcpy(next.lowered, known->lowered, sizeof(next.lowered));
         next.failover_ms = known->failover_ms;
     }
     *known = next;
@@ -611,6 +612,11 @@ static bool take_state(struct guard_client *client, const struct guard_frame *fr
         if (vip != NULL)
             vip->faults = frame->faults.count;
         return true;
+    case GUARD_LOWERED:
+        vip = status_vip(status, frame->lowered.id);
+        if (vip != NULL)
+            memcpy(vip->lowered, frame->lowered.track, sizeof(vip->lowered));
+        return true;
     case GUARD_FAILOVER:
         vip = status_vip(status, frame->failover.id);
         if (vip != NULL)
@@ -747,7 +753,7 @@ static bool try_to_connect(struct guard_client *client)
                                       .instance = GUARD_HEARS_FITNESS | GUARD_HEARS_RIGHT | GUARD_HEARS_FAULTS |
                                                   (client->only_vips ? GUARD_HEARS_ONLY_VIPS : 0) |
                                                   GUARD_HEARS_FAILOVER | GUARD_HEARS_BOOT | GUARD_HEARS_PATHS |
-                                                  GUARD_HEARS_LINK_FAULTS | GUARD_HEARS_ALONE |
+                                                  GUARD_HEARS_LINK_FAULTS | GUARD_HEARS_ALONE | GUARD_HEARS_LOWERED |
                                                   (client->hooks->node_lease != NULL ? GUARD_HEARS_NODE_LEASE : 0) |
                                                   GUARD_HEARS_LEASE | GUARD_HEARS_STEPS | GUARD_HEARS_DELAYS,
                                       .kind = client->observer ? GUARD_OBSERVER : GUARD_OWNER,

@@ -60,6 +60,10 @@ static const char *state_fault(const struct guard_frame *frame)
         return guard_name_ok(frame->fitness.id) ? NULL : "a VIP's id has to be " GUARD_NAME_RULE;
     case GUARD_FAULTS:
         return guard_name_ok(frame->faults.id) ? NULL : "a VIP's id has to be " GUARD_NAME_RULE;
+    case GUARD_LOWERED:
+        if (frame->lowered.track[0] != '\0' && !guard_name_ok(frame->lowered.track))
+            return "a tracked item's name has to be " GUARD_NAME_RULE;
+        return guard_name_ok(frame->lowered.id) ? NULL : "a VIP's id has to be " GUARD_NAME_RULE;
     case GUARD_FAILOVER:
         return guard_name_ok(frame->failover.id) ? NULL : "a VIP's id has to be " GUARD_NAME_RULE;
     case GUARD_LOCK:
@@ -195,6 +199,10 @@ static void put_state(struct hf_buf *buf, const struct guard_frame *frame)
     case GUARD_FAULTS:
         hf_put_string(buf, frame->faults.id);
         hf_put_u8(buf, frame->faults.count);
+        break;
+    case GUARD_LOWERED:
+        hf_put_string(buf, frame->lowered.id);
+        hf_put_string(buf, frame->lowered.track);
         break;
     case GUARD_FAILOVER:
         hf_put_string(buf, frame->failover.id);
@@ -438,6 +446,10 @@ static bool get_state(struct hf_reader *reader, struct guard_frame *frame)
     case GUARD_FAULTS:
         guard_get_text(reader, frame->faults.id, sizeof(frame->faults.id));
         frame->faults.count = hf_get_u8(reader);
+        return true;
+    case GUARD_LOWERED:
+        guard_get_text(reader, frame->lowered.id, sizeof(frame->lowered.id));
+        guard_get_text(reader, frame->lowered.track, sizeof(frame->lowered.track));
         return true;
     case GUARD_FAILOVER:
         guard_get_text(reader, frame->failover.id, sizeof(frame->failover.id));

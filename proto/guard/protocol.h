@@ -73,6 +73,7 @@ enum guard_frame_type {
     GUARD_FITNESS = 76,   /* fitness: after each VIP_STATE that it changes with; to who hears it */
     GUARD_RIGHT = 77,     /* right; to who hears it */
     GUARD_FAULTS = 90,    /* faults: after each VIP_STATE that it changes with; to who hears it */
+    GUARD_LOWERED = 91,   /* lowered: likewise */
     GUARD_FAILOVER = 78,  /* failover: before each VIP_STATE that it changes with; to who hears it */
     GUARD_BOOT = 79,      /* boot: by which the lock servers know this machine; to who hears it */
     GUARD_PATH = 96,      /* path: only before SYNCED, and only with GUARD_HEARS_PATHS */
@@ -94,6 +95,7 @@ enum guard_hears {
     GUARD_HEARS_FITNESS = 1,
     GUARD_HEARS_RIGHT = 2,
     GUARD_HEARS_FAULTS = 1 << 7,
+    GUARD_HEARS_LOWERED = 1 << 25,
     GUARD_HEARS_FAILOVER = 4,
     GUARD_HEARS_BOOT = 8,
     /* SYNCED again whenever the news of VIPs is complete and consistent, and as a heartbeat. */
@@ -246,6 +248,11 @@ struct guard_faults {
     uint8_t count; /* how many of its interface, its addresses and its tracked items without a weight have failed */
 };
 
+struct guard_lowered {
+    char id[GUARD_NAME_MAX + 1];
+    char track[GUARD_NAME_MAX + 1]; /* the first tracked item with a weight that is down, or "" */
+};
+
 struct guard_failover {
     char id[GUARD_NAME_MAX + 1];
     uint32_t ms; /* from the former master's last advert until the VIP last became MASTER here; 0: there was
@@ -324,6 +331,7 @@ struct guard_frame {
         struct guard_answer answer;
         struct guard_fitness fitness;
         struct guard_faults faults;
+        struct guard_lowered lowered;
         struct guard_failover failover;
         struct guard_right right;
         char text[GUARD_TEXT_MAX + 1];

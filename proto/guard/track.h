@@ -42,5 +42,7 @@ struct hf_error *track_parse_check(char **rest, struct track_entry *entry) HF_MU
 /* Replaces the guard's name for an entry, such as script-1, with the entry's command in the text of a VIP's
  * fault.  scripts and checks are the VIP's parameters, or NULL.  The caller frees the result. */
 char *track_explain_fault(const char *fault, const char *scripts, const char *checks);
+/* Describes the tracked item that the guard knows by this name.  The caller frees the result. */
+char *track_explain_item(const char *name, const char *scripts, const char *checks);
 
 #endif

@@ -326,6 +326,14 @@ static char *track_find(const char *name, const char *entries, bool are_checks)
     return NULL;
 }
 
+char *track_explain_item(const char *name, const char *scripts, const char *checks)
+{
+    char *entry = track_find(name, scripts, false);
+
+    entry = entry != NULL ? entry : track_find(name, checks, true);
+    return entry != NULL ? entry : hf_strdup(name);
+}
+
 char *track_explain_fault(const char *fault, const char *scripts, const char *checks)
 {
     struct phrase_match match = phrase_decode(PHRASE_IN_VIP_FAULT, fault);
@@ -334,8 +342,6 @@ char *track_explain_fault(const char *fault, const char *scripts, const char *ch
     if (match.code != PHRASE_TRACKED_DOWN)
         return hf_strdup(fault);
     name = hf_strndup(match.subject, match.subject_length);
-    entry = track_find(name, scripts, false);
-    entry = entry != NULL ? entry : track_find(name, checks, true);
-    return entry != NULL ? hf_asprintf("%s%s", entry, match.subject + match.subject_length)
-                         : hf_strdup(fault);
+    entry = track_explain_item(name, scripts, checks);
+    return hf_asprintf("%s%s", entry, match.subject + match.subject_length);
 }

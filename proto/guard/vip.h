@@ -276,10 +276,11 @@ struct vip_state {
     char reason[GUARD_TEXT_MAX + 1];  /* why the state is what it is */
     char fault[GUARD_TEXT_MAX + 1];   /* what is wrong, "" if nothing */
     /* The remaining members are not part of the VIP_STATE frame. */
-    bool poor;            /* from FITNESS */
-    uint8_t faults;       /* from FAULTS */
-    uint32_t failover_ms; /* from FAILOVER */
-    bool taken;           /* another node is MASTER; holdfastd derives this using the lock's state */
+    bool poor;                        /* from FITNESS */
+    uint8_t faults;                   /* from FAULTS */
+    uint32_t failover_ms;             /* from FAILOVER */
+    char lowered[GUARD_NAME_MAX + 1]; /* from LOWERED */
+    bool taken; /* another node is MASTER; holdfastd derives this using the lock's state */
 };
 
 /* Placeholder for a VIP with no configured interface, while no local interface is in its network. */

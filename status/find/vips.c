@@ -89,6 +89,20 @@ static bool find_bgp_fault(const struct status_report *report, const struct stat
     return true;
 }
 
+/* Such an item may be down on every backup by design, as one that asks for the primary of a database is. */
+static void find_lowered(const struct status_vip *vip, const struct status_vip_node *node,
+                         struct findings *findings)
+{
+    if (*node->lowered == '\0' || node->unfit || node->guard_down)
+        return;
+    finding_set_remedy(findings_add(findings, FINDING_TRACKED_ITEM_DOWN,
+                                    node == vip->owner ? SEVERITY_DEGRADED : SEVERITY_INFO, vip->id,
+                                    node->node, "%s: %s %s has a lower score: %s" WORDS_TRACKED_DOWN,
+                                    vip->name, node == vip->owner ? "its owner" : "node", node->node,
+                                    node->lowered),
+                       "holdfast explain %s", vip->id);
+}
+
 static void find_on_node(const struct status_report *report, const struct status_vip *vip,
                          const struct status_vip_node *node, struct findings *findings)
 {
@@ -96,6 +110,7 @@ static void find_on_node(const struct status_report *report, const struct status
      * missing. */
     bool stuck = node == vip->owner && !can_escape(report, vip);
 
+    find_lowered(vip, node, findings);
     if (!find_bgp_fault(report, vip, node, findings) && node->unfit)
         set_fault_remedy(report,
                          findings_add(findings, FINDING_VIP_FAULT, stuck ? SEVERITY_DOWN : SEVERITY_DEGRADED,

@@ -551,6 +551,7 @@ static void faults_are_counted(void **state)
     rig->eth[0].carrier = rig->eth[1].carrier = true;
     network_changed();
     assert_int_equal(rig->told[GUARD_FAULTS].faults.count, 0);
+    assert_string_equal(rig->told[GUARD_LOWERED].lowered.track, "eth2");
 }
 
 static void a_silent_server_is_not_blamed_for_an_earlier_trouble(void **state)

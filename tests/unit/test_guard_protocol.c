@@ -150,6 +150,7 @@ static size_t examples(struct guard_frame *frames)
     frames[count++] = (struct guard_frame){.type = GUARD_CLOCK, .clock = {5, -6}};
     frames[count++] = (struct guard_frame){.type = GUARD_RIGHT, .right = {true, true, 2200}};
     frames[count++] = (struct guard_frame){.type = GUARD_FAULTS, .faults = {"web", 3}};
+    frames[count++] = (struct guard_frame){.type = GUARD_LOWERED, .lowered = {"web", "script-1"}};
     frames[count++] = (struct guard_frame){.type = GUARD_FAILOVER, .failover = {"web", 262}};
     return count;
 }

@@ -3,7 +3,8 @@
  * The coordinator sets the transient attribute HISTORY_PLACED on the target node.  The scheduler treats it
  * like a location constraint, and moves the VIP with its colocated resources.  The target node removes the
  * attribute once the VIP has left again for any reason, or has not arrived in time (local/vip_placement.c).
- * Until then the VIP stays, even if the scores prefer another node.
+ * It also does so when a tracked item with a weight fails there.  Until then the VIP stays, even if the
+ * scores prefer another node.
  *
  * A coordinator of an earlier version does not answer, and the client falls back on a constraint. */
 #include "daemon/cib/query.h"

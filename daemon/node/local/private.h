@@ -517,6 +517,8 @@ void vip_free(struct node *node);
 bool vip_placement_due(struct node *node);
 /* Removes the placements of VIPs that have left this node. */
 void vip_placement_run(struct node *node);
+/* Has the next run remove the VIP's placement on this node, if it has one. */
+void vip_placement_end(struct node *node, const char *resource);
 int64_t vip_placement_deadline(const struct node *node);
 void vip_placement_init(struct node *node);
 void vip_placement_free(struct node *node);

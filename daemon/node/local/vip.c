@@ -67,6 +67,7 @@ struct vip {
     int64_t release_at; /* ms: it should have been demoted by then; 0: no demotion is under way */
     bool abstains; /* it is deleted and not owned, so the guard has priority 0 instead */
     int track_weight;
+    bool is_lowered; /* a tracked item with a weight is down */
     uint64_t contested; /* the guard's counter */
     int64_t contested_until;
     char *line;                   /* what status shows of it, as the guard says */
@@ -435,6 +436,8 @@ static char *line_of(const struct vip_state *state, const struct node_event *eve
         hf_buf_printf(&line, " failover=%" PRIu32, state->failover_ms);
     if (state->state == VRRP_MASTER)
         put_served(&line, state);
+    if (state->lowered[0] != '\0')
+        hf_buf_printf(&line, " lowered=%s", state->lowered);
     hf_buf_printf(&line, " interface=%s fault=%s", state->interface, state->fault);
     return hf_buf_take(&line);
 }
@@ -524,6 +527,21 @@ static void restart_delay(struct node *node, struct vip *vip)
     }
 }
 
+/* An administrator's move overrides the scores, but must not hide a failure that came after it. */
+static void end_placements(struct node *node, const struct vip *vip)
+{
+    const char *group = parameter_of(node, vip, "sync_group");
+
+    vip_placement_end(node, vip->resource);
+    for (size_t i = 0; i < node->local->vips->n && group != NULL && *group != '\0'; i++) {
+        const struct vip *other = &node->local->vips->list[i];
+        const char *its = parameter_of(node, other, "sync_group");
+
+        if (its != NULL && strcmp(its, group) == 0)
+            vip_placement_end(node, other->resource);
+    }
+}
+
 static void take_state(struct node *node, const struct vip_state *state, const struct node_event *event,
                        bool again)
 {
@@ -549,6 +567,9 @@ static void take_state(struct node *node, const struct vip_state *state, const s
         node_log(node, LOG_INFO, "%s: the guard of this node has taken the address", vip->resource);
         node_record(node, (struct event_record){.kind = RECORD_TAKEN, .subject = address});
     }
+    if (was_there && state->lowered[0] != '\0' && (!vip->is_lowered || state->track_weight < vip->track_weight))
+        end_placements(node, vip);
+    vip->is_lowered = state->lowered[0] != '\0';
     vip->track_weight = state->track_weight;
     vip->promotions = state->became_master;
     take_contested(vip, state, node->now);

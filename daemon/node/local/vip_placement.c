@@ -10,6 +10,7 @@ struct placed {
     char *resource;
     char *value;   /* of the attribute; each move has a new value */
     bool used;     /* the VIP arrived or timed out; remove the placement when the VIP is not here */
+    bool is_void;  /* a tracked item has failed since; remove the placement in any case */
     int64_t until; /* ms: the deadline for its arrival; 0: none */
 };
 
@@ -39,12 +40,24 @@ static bool is_over(struct node *node, const char *resource, const char *value)
         free(placed->value);
         placed->value = hf_strdup(value);
         placed->used = !node->local->placements->looked;
+        placed->is_void = false;
         placed->until = node->now + ARRIVE_MS;
     }
+    if (placed->is_void)
+        return true;
     if (!vip_is_promoted(node, resource))
         return placed->used;
     placed->used = true;
     return false;
+}
+
+void vip_placement_end(struct node *node, const char *resource)
+{
+    struct placements *placements = node->local->placements;
+
+    for (size_t i = 0; i < placements->n; i++)
+        if (strcmp(placements->list[i].resource, resource) == 0)
+            placements->list[i].is_void = true;
 }
 
 bool vip_placement_due(struct node *node)

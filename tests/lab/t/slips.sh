@@ -196,6 +196,46 @@ within 30 "status shows the command" prints "the command '/usr/bin/test ! -e /ru
 on n1 rm /run/ill
 within 60 "the cluster is well again" is_well
 
+story "an import while keepalived runs, and a script with a weight"
+put n1 /etc/keepalived/keepalived.conf <<'END'
+vrrp_script web {
+    script "/usr/bin/test ! -e /run/sick"
+    weight -60
+}
+vrrp_instance old {
+    interface eth0
+    virtual_router_id 77
+    @n1 priority 150
+    @n2 priority 100
+    virtual_ipaddress {
+        10.77.0.117/24
+    }
+    track_script {
+        web
+    }
+}
+END
+has_old() { has_address "$1" eth0 10.77.0.117; }
+put n1 /etc/systemd/system/keepalived.service <<<$'[Service]\nExecStart=/bin/sleep infinity'
+on n1 sh -c 'systemctl daemon-reload && systemctl start keepalived'
+check "the import warns" prints 'keepalived is still running' \
+    hf n1 import /etc/keepalived/keepalived.conf --id n1 --peer /etc/keepalived/keepalived.conf --peer-id n2 --apply
+within 30 "so does status" prints 'keepalived is running on n1' hf n1 cluster health
+on n1 systemctl stop keepalived
+within 30 "the cluster is well without it" is_well
+check "the VIP is moved" hf n1 resource move old n2
+on n2 touch /run/sick
+within 10 "it leaves that node when the script fails" has_old n1
+on n2 rm /run/sick
+on n1 touch /run/sick
+within 10 "it also leaves the preferred node" has_old n2
+within 10 "status names the script" prints "node n1 has a lower score: the command '/usr/bin/test" hf n1 cluster health
+refute "and does not advise a move there" prints 'resource move old' hf n1 cluster health
+check "such a move draws a warning" prints "warning: on n1, the command .* is down" hf n1 resource move old n1
+within 10 "and the cluster is degraded" says 'its owner n1 has a lower score' is_well
+on n1 rm /run/sick
+check "the VIP is deleted" hf n1 --wait=60 --force configure delete old
+
 story "a webhook names its certificate authority"
 on n1 sh -c 'cd /etc/ssl && for name in public private; do
         openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=localhost -keyout $name.key -out $name.pem 2>/dev/null
