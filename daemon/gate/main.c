@@ -343,7 +343,7 @@ static const char *find_objection(struct launch *launch, bool in_slice)
     if (record->token == 0 || !is_attached(record->cgroup))
         return "it was started outside the gate; hint: restart it with 'holdfast resource restart'";
     found = observe(launch);
-    while (record->leak == NULL &&
+    while (record->leak == NULL && found.has_processes &&
            hf_boottime_ms() < record->bound_at + (record->had_sockets ? SETTLE_MS : LISTEN_WAIT_MS)) {
         hf_sleep_ms(LISTEN_POLL_MS);
         found = observe(launch);

@@ -10,6 +10,7 @@ has_passed() { on n1 /usr/libexec/holdfast/compat/cibadmin -Q | grep 'condition-
 is_well() { hf n1 status --nagios && status_has 'ready to take over' && has_passed; }
 moves() { hf n1 history story | grep -c 'moved from'; }
 are_served_by() { for port in $ports; do [ "$(on client socat -T1 -u "TCP:$vip:$port,connect-timeout=1" -)" = "$1" ] || return; done; }
+never_healthy() { on n1 timeout "$1" sh -c 'until holdfast status --nagios; do sleep 0.05; done' | tail -1 | grep -v OK; } # SECONDS
 start_over() {
     hf n1 --wait=60 resource cleanup >/dev/null
     check "the VIP is moved to n1" hf n1 --wait=60 resource move vip n1
@@ -69,6 +70,20 @@ sleep 11 # an exit so long after the start leads to a restart in place
 on n1 pkill -KILL -x socat
 within 19 "n2 serves" is_served_by n2
 override n1
+
+story "each new instance exits a moment after its start"
+start_over
+override n1 ExecStart= 'ExecStart=sh -c "sleep 0.08; exit 1"'
+sleep 11
+on n1 pkill -KILL -x socat
+within 3 "n2 serves" is_served_by n2
+
+story "it does that on both nodes"
+override n2 ExecStart= 'ExecStart=sh -c "sleep 0.08; exit 1"'
+on n2 pkill -KILL -x socat
+within 10 "the cluster is down" exits 2 hf n1 status --nagios
+check "and is never called healthy during the retries" never_healthy 20
+override n1 && override n2
 
 story "it works for a while after each start"
 start_over
