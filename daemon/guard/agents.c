@@ -62,6 +62,8 @@ static void agents_promote(struct guard *guard, struct vip *vip, const struct gu
     if (event->network != NULL)
         health_look(guard, vip, event->network);
     health_check(guard, vip);
+    if (!vip->health.sound && vip->health.carrier && !family_any_master(vip->group))
+        vip->group->called_unsound = true;
     if (family_all_master(vip) && guard->vips.count > VIPS_FEW)
         family_step_apart(guard, vip, (struct vrrp_event){.type = VRRP_REFRESH});
     else if (family_all_master(vip))
@@ -78,6 +80,7 @@ void agents_demote(struct guard *guard, struct group *group, const char *success
 {
     for (struct vip *vip = group->vips; vip != NULL; vip = vip->next)
         role_step(guard, vip, ROLE_ON_DEMOTE);
+    group->called_unsound = false;
     group_give_way(guard, group, successor);
 }
 

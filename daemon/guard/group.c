@@ -179,6 +179,7 @@ static void group_follow_lock(struct guard *guard, struct group *group)
     }
     if (lock->owned && group_tenure_step(guard, group, TENURE_ON_ACQUIRED)) {
         group->served_unsound = group->served_unsound && !group_is_sound(group);
+        group->called_unsound = false;
         group_tell_right(guard, group);
     }
     /* The group cannot serve here, so leave the lock to another node. */
@@ -234,7 +235,7 @@ static unsigned group_rank(const struct group *group)
 {
     unsigned rank = 0;
 
-    if (!group_is_sound(group))
+    if (!group_is_sound(group) && !group->called_unsound)
         return group->served_unsound ? UNSOUND_MASTER_RANK : group_unsound_rank(group);
     for (const struct vip *vip = group->vips; vip != NULL; vip = vip->next) {
         if (vip->role == ROLE_PROMOTED)

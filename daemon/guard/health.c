@@ -18,6 +18,7 @@ enum {
     DAEMON_GONE_MS = 10000, /* systemd restarts a holdfastd that has died or hangs sooner than this */
     DAEMON_HUNG_MS = 14000,
     BACKUP_LEAD_MS = 7000,
+    NEW_OWNER_MS = 1500,  /* holdfastd has told a new owner about the other nodes by then */
     UNRIVALLED_MS = 5000, /* how long after a heartbeat holdfastd's word about other nodes counts */
 };
 
@@ -391,11 +392,16 @@ static bool health_others_are_sound(const struct vip *vip)
 }
 
 /* The owner's network may be what has failed, and holdfastd would then not learn that another node has
- * recovered. */
+ * recovered.  A new owner has not been told about its rivals yet, and its predecessor may have the same
+ * fault. */
 static bool health_is_unrivalled(const struct guard *guard, const struct vip *vip)
 {
-    return (vip->told_flags & VIP_UNRIVALLED) && vip->health.carrier && guard->unattended_since == NEVER &&
-           guard->now - guard->attended_at < UNRIVALLED_MS * MS;
+    const struct lock *lock = vip->group->lock;
+    bool is_new =
+        vip->given_priority > 0 && lock != NULL && guard->now - lock->acquired_at < NEW_OWNER_MS * MS;
+
+    return ((vip->told_flags & VIP_UNRIVALLED) || is_new) && vip->health.carrier &&
+           guard->unattended_since == NEVER && guard->now - guard->attended_at < UNRIVALLED_MS * MS;
 }
 
 static void health_offer_lock(struct guard *guard, struct vip *vip)

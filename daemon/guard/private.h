@@ -151,6 +151,7 @@ struct group {
     enum tenure tenure;
     bool master_heard;   /* another node has advertised one of its VIPs */
     bool owes_offer;     /* it has kept its lock in spite of a fault, because it was unrivalled */
+    bool called_unsound; /* it was promoted in spite of a fault, so no node is better */
     bool served_unsound; /* it was MASTER when it became unsound */
     int64_t open_until;  /* the deadline of its gates; 0: they must be shut */
     int64_t shut_again_at;

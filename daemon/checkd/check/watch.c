@@ -57,12 +57,14 @@ static enum check_verdict watch_verdict(const struct check_job *job, enum probe_
                                                                                       : CHECK_FAILS;
 }
 
-/* A closed port on this machine says nothing about the others.  Any other result can have a common cause,
- * which another node notices with its next check. */
-static uint32_t watch_lag(const struct check *check, enum probe_outcome outcome)
+/* A port that closes on this machine says nothing about the others.  Any other result, including a port that
+ * was never open, can have a common cause, which another node notices with its next check. */
+static uint32_t watch_lag(const struct watched *watched, enum probe_outcome outcome)
 {
-    return outcome == PROBE_REFUSED && local_check_is_loopback(check) ? 0
-                                                                      : check->interval_ms + LAG_MARGIN_MS;
+    const struct check *check = watched->job->check;
+    bool has_closed = outcome == PROBE_REFUSED && watched->eager_until == 0 && local_check_is_loopback(check);
+
+    return has_closed ? 0 : check->interval_ms + LAG_MARGIN_MS;
 }
 
 static void watch_on_result(void *context, struct check_job *job, enum probe_outcome outcome,
@@ -80,7 +82,7 @@ static void watch_on_result(void *context, struct check_job *job, enum probe_out
         struct watched *watched = users[i];
 
         watch_set(watch, watched, watch_verdict(job, outcome), reason != NULL ? reason : job->reason);
-        watched->lag_ms = watch_lag(job->check, outcome);
+        watched->lag_ms = watch_lag(watched, outcome);
         if (job->verdict == VERDICT_GOOD)
             watched->eager_until = 0;
         if (job->verdict == VERDICT_BAD && hf_monotonic_ms() < watched->eager_until)

@@ -10,6 +10,7 @@ is_well() { hf n1 status --nagios; }
 status_has() { hf n1 status | grep -E -- "$1"; }
 flap() { for _ in 1 2 3; do signal_dns "$1" KILL; sleep 2.5; start_dns "$1"; sleep 1.5; done; }
 promotions() { for n in n1 n2; do on $n holdfast-vip status --json; done | grep -o '"became_master": *[0-9]*'; }
+loses_little() { on client ping -q -i 0.1 -c 60 "$vip" | grep -E " (5[5-9]|60) received"; }
 loses_nothing() { on client ping -q -i 0.1 -c 110 "$vip" | grep " 110 received"; }
 
 story "a VIP in front of DNS servers"
@@ -40,6 +41,21 @@ within 30 "the cluster is well" is_well
 check "it is moved to n2" hf n1 --wait=60 resource move vip n2
 signal_dns n2 KILL
 within 4 "n1 has the VIP" has_vip n1
+
+story "the port of the check is mistyped"
+start_dns n2
+within 30 "the cluster is well" is_well
+before=$(promotions)
+check "it is changed" hf n1 resource param vip set track_check "dns example.org port 35"
+within 10 "status reports it" status_has "its owner n1 has a fault"
+equal "the VIP has not moved" "${before:-no counters}" "$(promotions)"
+
+story "the owner's server closes its port, and the backup's a moment later"
+check "the check is corrected" hf n1 resource param vip set track_check "dns example.org"
+within 30 "the cluster is well" is_well
+(sleep 1 && signal_dns n1 KILL && sleep 0.4 && signal_dns n2 KILL) &
+check "the VIP is not left without an owner" loses_little
+wait $!
 
 for weight in "" "weight=-20"; do
     story "something that all nodes check fails and returns${weight:+, with a weight}"
