@@ -54,6 +54,11 @@ static const struct wording *wording_of(enum note_kind note)
     return NULL;
 }
 
+const char *sc_note_cause(enum note_kind note)
+{
+    return wording_of(note)->words;
+}
+
 /* --- constraints --- */
 
 /* The constraint that a note names by its own id or by that of its rule. */

@@ -628,6 +628,8 @@ bool sc_is_vip(const struct resource *rsc);
 /* Whether it is the clone of a VIP that all nodes serve at once. */
 bool sc_is_anycast(const struct resource *clone);
 int sc_vip_faults(struct run *run, const struct resource *rsc, const struct node *node);
+/* Whether the guard reports a fault that is not merely a tracked item. */
+bool sc_vip_has_own_fault(struct run *run, const struct resource *rsc, const struct node *node);
 struct vip_placed sc_vip_placed(struct run *run, const struct resource *rsc, const struct node *node);
 /* Whether it has a preempt_delay, and the node has not been free of faults for that long. */
 bool sc_vip_is_delayed(struct run *run, struct resource *rsc, const struct node *node);
@@ -662,6 +664,8 @@ void sc_vip_company(struct run *run, struct resource *clone, const struct node *
                     struct vip_company *company);
 /* Whether the VIP has proxies or services, and would be served elsewhere without any action of the node's daemon. */
 bool sc_vip_can_leave_alone(const struct vip_company *company);
+/* Whether all its proxies and services are missing, or lack a server. */
+bool sc_vip_serves_nobody(const struct vip_company *company);
 /* Corrects is_portable in run->promotions.  Call it when all resources have their nodes. */
 void sc_vip_compare_locks(struct run *run);
 /* Whether the VIP follows a clone, which can run on a node before the VIP does. */

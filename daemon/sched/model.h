@@ -598,6 +598,7 @@ struct resource {
     bool leaves_sick_node; /* a VIP: its node has reported that a proxy or service is down */
     bool group_has_fault, group_is_ready, group_is_portable; /* see struct sched_promotion */
     int group_followers;
+    enum note_kind held_back; /* why its better score does not get it the VIP yet, or SC_NOTE_STATE */
     bool passed_over;         /* its sync group is promoted on another node, or nowhere */
     int failed_promotions;    /* on its assigned node, if they count against it (failed_promotions.c); or 0 */
     bool promotion_paused;    /* the last of them is too recent for another attempt */

@@ -24,6 +24,7 @@ struct candidate {
     bool lockless;   /* it could not get the lock */
     bool banned;     /* a member must not be promoted here */
     bool starting;   /* a member has not finished starting */
+    bool untested;   /* its guard cannot have reported the faults of a member yet */
     bool promoted;   /* the history of a member says so, rightly or not */
     int64_t lost_at; /* when the guard has given up a member by itself, if that was a moment ago; or 0 */
     bool promoting;  /* a member's promotion is waiting for the lock */
@@ -33,6 +34,8 @@ struct candidate {
     bool owns;       /* the group is promoted here now */
     bool no_table;   /* the group is a gateway, and the node lacks its connection table */
     bool overruled;  /* more of the group's services can run on another node, whatever moves and scores say */
+    bool useless;    /* it would serve no client, unlike a node whose only faults are tracked items */
+    bool cut_off;    /* it has a fault other than a tracked item */
     const struct resource *ailing; /* a proxy that has failed here or is still starting, or NULL */
     struct vip_placed placed;
     struct vip_company company;
@@ -185,6 +188,7 @@ static void add_instance(struct run *run, struct candidate *candidate, struct re
     candidate->banned |= !silent && instance->promotion_priority < 0;
     candidate->unfit |= instance->fitness == VIP_UNFIT;
     candidate->starting |= silent || !sc_nodes_have(&instance->active, node);
+    candidate->untested |= !sc_nodes_have(&instance->active, node) || (instance->flags & RSC_START_PENDING);
     candidate->promoted |= instance->superseded || instance->orig_role == ROLE_PROMOTED;
     if (candidate->lost_at == 0)
         candidate->lost_at = recent_loss(run, instance, node);
@@ -192,6 +196,7 @@ static void add_instance(struct run *run, struct candidate *candidate, struct re
     candidate->delayed |= sc_vip_is_delayed(run, instance, node);
     candidate->requested |= has_move_constraint(instance->parent, node);
     candidate->faults += sc_vip_faults(run, instance, node);
+    candidate->cut_off |= sc_vip_has_own_fault(run, instance, node);
     if (compare_placed(placed, candidate->placed) < 0)
         candidate->placed = placed;
 }
@@ -272,6 +277,8 @@ static int compare_candidates(const struct candidate *a, const struct candidate 
         return a->unfit ? 1 : -1;
     if (a->lockless != b->lockless)
         return a->lockless ? 1 : -1;
+    if (a->useless != b->useless)
+        return a->useless ? 1 : -1;
     if (a->faults != b->faults)
         return a->faults < b->faults ? -1 : 1;
     if (a->overruled != b->overruled)
@@ -314,6 +321,11 @@ static void hold_back(struct run *run, struct sync_group *group)
         struct candidate *candidate = &group->nodes[n];
         bool waits = group->members.n > 1 && (candidate->starting || owner->starting);
 
+        if (candidate->untested && candidate->faults < owner->faults && !owner->unfit &&
+            run->input->probes_first) {
+            sc_recheck(run, run->now + FAULT_REPORT_S);
+            candidate->faults = owner->faults;
+        }
         candidate->doubted =
             !is_moved_to(candidate) && gains_nothing(candidate, owner) && candidate->score > owner->score;
         candidate->delayed = candidate->delayed && !candidate->owns && !candidate->requested &&
@@ -424,6 +436,23 @@ static void avoid_barred_followers(struct run *run, struct sync_group *group)
         group->nodes[n].overruled |= group->nodes[n].company.lacks_follower && group->nodes[n].lack > least;
 }
 
+/* A tracked item that is down may or may not matter to clients, but a node where nothing works is no better.
+ */
+static void avoid_useless_nodes(struct run *run, struct sync_group *group)
+{
+    bool any_serves = false;
+
+    for (int n = 0; n < run->nodes.n; n++) {
+        const struct candidate *candidate = &group->nodes[n];
+
+        any_serves |= can_own(run, group, n) && !run->nodes.at[n]->maintenance && !candidate->lockless &&
+                      !candidate->cut_off && candidate->lack == 0 && candidate->instances == group->members.n;
+    }
+    for (int n = 0; n < run->nodes.n; n++)
+        group->nodes[n].useless =
+            any_serves && group->nodes[n].overruled && sc_vip_serves_nobody(&group->nodes[n].company);
+}
+
 /* The backends without a server on the owner, as it has last reported them. */
 static int owners_empty(const struct sync_group *group)
 {
@@ -447,6 +476,7 @@ static void compare_company(struct run *run, struct sync_group *group)
     overrule_moves(run, group);
     avoid_ailing_proxies(run, group);
     avoid_barred_followers(run, group);
+    avoid_useless_nodes(run, group);
 }
 
 static void choose_node(struct run *run, struct sync_group *group)
@@ -515,6 +545,10 @@ static void follow_group(struct run *run, const struct sync_group *group, struct
     instance->leaves_sick_node =
         candidate->overruled &&
         (candidate->company.lacks_follower || candidate->company.sick != NULL || candidate->ailing != NULL);
+    instance->held_back = candidate->delayed    ? SC_NOTE_PREEMPT_DELAY
+                          : candidate->doubted  ? SC_NOTE_DOUBTED
+                          : candidate->no_table ? SC_NOTE_NO_TABLE
+                                                : SC_NOTE_STATE;
     instance->group_has_fault = candidate->faults > 0;
     if (!(instance->flags & RSC_MANAGED))
         return;

@@ -113,6 +113,17 @@ static bool is_moving_to(const struct resource *rsc, const struct node *node, bo
     return rsc->children.n == 0 && rsc->assigned == node && (!promoted || rsc->next_role == ROLE_PROMOTED);
 }
 
+/* A VIP's preferred node may not be ready for it. */
+static struct sched_reason reason_to_wait(const struct resource *clone, const struct node *node)
+{
+    struct sched_reason reason = {.rank = SCHED_RANK_SCORE};
+
+    for (int i = 0; i < clone->children.n; i++)
+        if (clone->children.at[i]->assigned == node && clone->children.at[i]->held_back != SC_NOTE_STATE)
+            reason.cause = sc_note_cause(clone->children.at[i]->held_back);
+    return reason;
+}
+
 static void check_place(struct run *run, struct resource *rsc, bool promoted, struct troubles *list)
 {
     const struct node *wanted = better_place(run, rsc, promoted);
@@ -123,6 +134,8 @@ static void check_place(struct run *run, struct resource *rsc, bool promoted, st
     reason = sc_main_reason(run, rsc, wanted->name);
     if (reason.cause == NULL && promoted && sc_vip_is_lowered(run, rsc, wanted))
         return; /* a move there would not help, and the item is reported by itself */
+    if (reason.cause == NULL && promoted)
+        reason = reason_to_wait(rsc, wanted);
     if (reason.cause == NULL) {
         reason.cause = "its current node has a higher score, because of resource-stickiness or a colocation";
         reason.remedy =

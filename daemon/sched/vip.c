@@ -11,6 +11,7 @@
 #include "daemon/sched/model.h"
 #include "lib/duration.h"
 #include "proto/attributes.h"
+#include "proto/phrases.h"
 #include "proto/vip_attribute.h"
 
 enum { FAULTS_MAX = 255 };
@@ -63,6 +64,13 @@ int sc_vip_faults(struct run *run, const struct resource *rsc, const struct node
     why += strcspn(why, ": ");
     count = *why == ':' ? strtol(why + 1, NULL, 10) : 1;
     return count < 1 ? 1 : count > FAULTS_MAX ? FAULTS_MAX : (int)count;
+}
+
+bool sc_vip_has_own_fault(struct run *run, const struct resource *rsc, const struct node *node)
+{
+    const char *why = said_of(run, rsc, node, HISTORY_UNFIT);
+
+    return why != NULL && phrase_decode(PHRASE_IN_VIP_FAULT, why).code != PHRASE_TRACKED_DOWN;
 }
 
 bool sc_vip_is_lowered(struct run *run, const struct resource *rsc, const struct node *node)

@@ -231,6 +231,13 @@ bool sc_vip_can_leave_alone(const struct vip_company *company)
     return company->followers > 0 ? company->silenced == company->followers : company->proxies > 0;
 }
 
+bool sc_vip_serves_nobody(const struct vip_company *company)
+{
+    int down = company->missing + (company->empty > 0);
+
+    return down > 0 && down >= company->proxies + company->followers;
+}
+
 static int company_count_locks(const struct resources *list, const struct node *node)
 {
     int count = 0;

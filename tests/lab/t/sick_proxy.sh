@@ -15,6 +15,7 @@ break_proxy() { on "$1" sh -c 'echo "  misspelt keyword" >>/etc/haproxy/shop.cfg
 block_servers() { on "$1" nft 'add table inet path; add chain inet path out { type filter hook output priority 0; }
     add rule inet path out tcp dport 8080 reject with tcp reset'; }
 unblock_servers() { on "$1" nft delete table inet path; }
+lock_token() { on "$1" holdfast-guard --status --json | jq '.locks[] | select(.lock == "vip/vip" and .state == "owning") | .token'; }
 is_prompt() { timeout $((2 * ${HOLDFAST_PATIENCE:-1})) lab exec "$1" holdfast status --brief; [ $? != 124 ]; } # NODE
 is_replaced() { on "$1" pgrep -x "$2" | grep -vx "$3"; } # NODE PROGRAM PID
 
@@ -176,6 +177,33 @@ on n1 sh -c 'printf "frontend taken # misspelt\n  bind :8404 # misspelt\n" >>/et
 within 40 "status reports it" eval "hf n1 status | grep 'could not load it'"
 check "n1 still serves" is_served_by n1
 equal "nothing has moved" "$before" "$(moves)"
+
+story "the stats socket is removed"
+start_over
+on n1 rm /run/resource-agents/holdfast-haproxy-haproxy/stats.sock
+within 20 "the proxy is restarted" on n1 test -S /run/resource-agents/holdfast-haproxy-haproxy/stats.sock
+
+story "a tracked item is down on the backup, and the owner loses its servers"
+start_over
+check "it is tracked" hf n1 --wait=60 resource param vip set track_script "! file=/run/ill"
+on n2 sh -c 'echo 1 >/run/ill'
+within 10 "status reports it" status_has n1 'n2 has a fault'
+block_servers n1
+within 6 "n2 serves" is_served_by n2
+unblock_servers n1
+within 20 "the VIP returns to the node without a fault" is_served_by n1
+
+story "it is down on both nodes, and the backup leaves and returns"
+on n1 sh -c 'echo 1 >/run/ill'
+within 10 "status reports it" status_has n1 'n1 has a fault'
+before=$(lock_token n1)
+check "standby" hf n1 --wait=60 node standby n2
+hf n1 --wait=60 node online n2 >/dev/null 2>&1
+equal "the owner has kept its lock" "${before:-none}" "$(lock_token n1)"
+block_servers n1
+within 6 "the VIP still leaves a proxy without servers in time" is_served_by n2
+unblock_servers n1
+check "nothing is tracked" hf n1 resource param vip delete track_script
 
 story "an administrator disables the servers of one node"
 start_over
