@@ -11,6 +11,7 @@ from . import faults, history, judge, matrix, site
 from .probes import Probes
 
 RECOVERS = "the cluster recovers after the cure"
+FAILBACK_S = 3  # A preferred node whose proxy has just started gets the VIP only after the first checks of its servers.
 QUIET_S = 3  # A phase ends when clients have been served for this long.
 HOPELESS_S = 12  # It also ends when no node has been able to serve for this long.
 RECOVERY_S = 90
@@ -93,6 +94,8 @@ class Campaign:
             deed(self.machines, node, self.workload)
             if trouble := self.recover():
                 raise CampaignError(f"ordinary administration has left trouble: {trouble}")
+            if deed is history.preference:
+                time.sleep(FAILBACK_S)
 
     def victims(self, case):
         owner = self.probes.owners()[-1][1]
