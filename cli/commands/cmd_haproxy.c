@@ -236,6 +236,11 @@ static struct hf_error *targets_find(struct targets *targets, const char *word, 
     if (server_is_one(word) && ((named && force) || (silent == targets->count && (named || silent == 1)))) {
         for (size_t i = 0; i < targets->count; i++)
             targets->server[i] = hf_strdup(word);
+        if (silent > 0)
+            hf_print_message("holdfast: warning: cannot verify that %s exists, because HAProxy cannot be "
+                             "asked on this node\n"
+                             "hint: 'holdfast status' reports an unknown server\n",
+                             word);
         return NULL;
     }
     if (silent > 0)

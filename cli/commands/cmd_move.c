@@ -335,8 +335,6 @@ static struct hf_error *move_vip(struct session *session, struct request *reques
         error = move_check_company(cib, &move);
     if (error == NULL && !session->force)
         error = move_check_table(session, cib, &move);
-    if (error == NULL && !session->force)
-        error = move_check_tracked(session, cib, &move);
     if (error == NULL)
         error = place_vip(session, &move, &request->placed);
     if (error != NULL || !request->placed)
@@ -605,14 +603,14 @@ static struct hf_error *carry_out(struct session *session, int argc, char **argv
     if (error == NULL && !resource_is_vip(resource_in(request->before, argv[1])) &&
         needs_stop(request->before, &wanted->move))
         unmanaged_warn_of_request(session, argv + 1, 1, UNMANAGED_STOP);
+    if (error == NULL && !wanted->move.away && !session->force)
+        error = move_check_target(session, request->before, &wanted->move);
     session->wait_ms = -1; /* the changes must return at once, so that the move can be watched */
     if (error == NULL && !request->ban && request->live && wanted->until[0] == '\0' &&
         resource_is_vip(resource_in(request->before, argv[1])))
         error = move_vip(session, request);
     else if (error == NULL && !wanted->move.away && !session->force)
         error = move_check_company(request->before, &wanted->move);
-    if (error == NULL && !wanted->move.away && !session->force && wanted->until[0] != '\0')
-        error = move_check_tracked(session, request->before, &wanted->move);
     if (error == NULL && !request->placed)
         error = leave_constraint(session, request);
     session->wait_ms = request->wait_ms;

@@ -6,6 +6,7 @@
 
 #include "cli/config/resources.h"
 #include "cli/session/question.h"
+#include "daemon/cib/colocated.h"
 #include "daemon/cib/query.h"
 #include "daemon/sched/gateway.h"
 #include "lib/clock.h"
@@ -15,6 +16,7 @@
 #include "lib/xml.h"
 #include "lib/zone.h"
 #include "proto/attributes.h"
+#include "proto/facts/facts.h"
 #include "proto/guard/track.h"
 #include "proto/phrases.h"
 #include "proto/vip_attribute.h"
@@ -129,20 +131,52 @@ struct hf_error *move_check_table(struct session *session, const xmlDoc *cib, co
         move->node, move->id);
 }
 
-struct hf_error *move_check_tracked(struct session *session, const xmlDoc *cib, const struct move *move)
+static bool warn_of_tracked_item(const xmlDoc *cib, const xmlNode *state, const struct move *move)
 {
     const xmlNode *resource = resource_in(cib, move->id);
     const xmlNode *vip = cib_is_promotable(resource) ? resource_member(resource) : resource;
     HF_CLEANUP(hf_freep) char *attribute = hf_asprintf(NODE_VIP_ATTRIBUTE "%s", hf_xml_get_or(vip, "id", ""));
-    const char *lowered = vip_attribute_after(
-        cib_transient(cib_node_state(xmlDocGetRootElement(cib), move->node), attribute), "lowered");
+    const char *lowered = vip_attribute_after(cib_transient(state, attribute), "lowered");
     HF_CLEANUP(hf_freep) char *name = hf_strndup(lowered, strcspn(lowered, " ")), *item = NULL;
 
     if (*name == '\0')
-        return NULL;
+        return false;
     item = track_explain_item(name, cib_parameter(vip, "track_script"), cib_parameter(vip, "track_check"));
     hf_print_message("holdfast: warning: on %s, %s" WORDS_TRACKED_DOWN "\n", move->node, item);
-    return command_confirm(session, "Move %s there anyway?", move->id);
+    return true;
+}
+
+static bool warn_of_missing_programs(const xmlDoc *cib, const xmlNode *state, const struct move *move)
+{
+    HF_CLEANUP(colocated_freep) struct colocated *sets = NULL;
+    HF_CLEANUP(facts_clear) struct facts facts = {0};
+    bool has_warned = false;
+
+    facts_parse(&facts, cib_transient(state, facts_attribute(FACTS_MACHINE)));
+    for (size_t i = 0; i < facts.count; i++) {
+        const struct fact *fact = &facts.item[i];
+
+        if (fact->kind != FACT_AGENT_MISSING && fact->kind != FACT_PROGRAM_MISSING)
+            continue;
+        if (sets == NULL)
+            sets = colocated_new(xmlDocGetRootElement(cib));
+        if (!colocated_with(sets, fact->field[0], move->id))
+            continue;
+        hf_print_message(
+            "holdfast: warning: %s cannot start on %s, because %s is missing or unusable there\n",
+            fact->field[0], move->node, fact->field[1]);
+        has_warned = true;
+    }
+    return has_warned;
+}
+
+struct hf_error *move_check_target(struct session *session, const xmlDoc *cib, const struct move *move)
+{
+    const xmlNode *state = cib_node_state(xmlDocGetRootElement(cib), move->node);
+    bool has_warned = warn_of_tracked_item(cib, state, move);
+
+    has_warned = warn_of_missing_programs(cib, state, move) || has_warned;
+    return has_warned ? command_confirm(session, "Move %s there anyway?", move->id) : NULL;
 }
 
 char *move_elsewhere(const xmlDoc *cib, const struct move *away)

@@ -23,9 +23,10 @@ struct hf_error *move_check_company(const xmlDoc *cib, const struct move *move) 
  * transfer that is in progress gets some time to finish. */
 struct hf_error *move_check_table(struct session *session, const xmlDoc *cib,
                                   const struct move *move) HF_MUST_CHECK;
-/* Warns, and asks on a terminal, if an item that the VIP tracks with a weight is down on the target node. */
-struct hf_error *move_check_tracked(struct session *session, const xmlDoc *cib,
-                                    const struct move *move) HF_MUST_CHECK;
+/* Warns, and asks on a terminal, if the target node has reported a missing program, or a tracked item with a
+ * weight that is down. */
+struct hf_error *move_check_target(struct session *session, const xmlDoc *cib,
+                                   const struct move *move) HF_MUST_CHECK;
 /* Returns the node that a promoted resource would move to if it had to leave, or NULL. The caller frees the
  * result. */
 char *move_elsewhere(const xmlDoc *cib, const struct move *away);

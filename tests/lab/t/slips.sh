@@ -183,6 +183,13 @@ on n1 ip address add fe80::1/64 dev lan2 nodad
 refute "the gate of n1 is closed there" on n1 ip netns exec far ping -c 2 -W 1 fe80::1%far2
 check "they are deleted" hf n1 --wait=60 configure delete first second
 
+story "a move to a node that lacks the program"
+put_unit till.service <<<$'[Service]\nExecStart=/usr/local/bin/till infinity'
+on n1 cp /bin/sleep /usr/local/bin/till
+check "the service is configured" hf n1 configure primitive till systemd:till meta target-role=Stopped
+within 30 "the move draws a warning" prints 'warning: till cannot start on n2' hf n1 --dry-run resource move till n2
+check "it is deleted" hf n1 --wait=60 --force configure delete till
+
 story "a unit fails"
 on n1 sh -c 'touch /run/broken; systemctl kill shop'
 within 30 "status has its exit status and its last line" prints 'exited with status 3.*the till is empty' hf n1 status
