@@ -120,3 +120,14 @@ int64_t fact_number(const struct fact *fact, size_t field)
 
     return *end == '\0' && number > 0 ? number : 0;
 }
+
+bool facts_proxy_is_unbound(const char *text, const char *resource)
+{
+    HF_CLEANUP(facts_clear) struct facts facts = {0};
+
+    facts_parse(&facts, text);
+    FACTS_EACH (fact, &facts, FACT_PROXY_REFUSED)
+        if (fact_is(fact, 2, resource) && fact_is(fact, 4, "unbound"))
+            return true;
+    return false;
+}

@@ -117,6 +117,8 @@ const char *facts_attribute(enum fact_source source);
 
 /* Returns the ocf:holdfast agent that can inspect a resource of this type, or NULL if it is not a proxy. */
 const char *facts_proxy_agent(const char *type);
+/* Whether a node's FACTS_PROXIES, which may be NULL, say that the proxy binds no address of its VIPs. */
+bool facts_proxy_is_unbound(const char *text, const char *resource);
 
 /* Appends one line. Control characters and invalid UTF-8 are replaced, and overlong fields are cut. */
 void fact_write(struct hf_buf *text, enum fact_kind kind, const char *const *fields, size_t count);

@@ -142,6 +142,8 @@ static const char *sickness_of(const xmlNode *state, const char *proxy, struct c
 
     if (condition.state == CONDITION_DOWN)
         return "failed";
+    if (facts_proxy_is_unbound(cib_transient(state, facts_attribute(FACTS_PROXIES)), proxy))
+        return "did not bind the address";
     return cib_transient(state, pause) != NULL ? "had a disabled frontend" : "had no working server";
 }
 

@@ -315,21 +315,35 @@ static int conditions_count_paused(struct node *node, const struct watched *watc
     return node->now >= watched->paused_at ? watched->look.paused : 0;
 }
 
-/* A paused frontend counts like a backend without a server. */
+static bool conditions_is_unbound(const struct node *node, const struct watched *watched)
+{
+    char id[12];
+
+    return facts_proxy_is_unbound(cib_document_attribute(cib_replica_document(node->replica),
+                                                         node_id_text(node->self, id),
+                                                         facts_attribute(FACTS_PROXIES)),
+                                  watched->resource);
+}
+
+/* A paused frontend counts like a backend without a server, and so does a file that does not bind the VIP. */
 static struct condition conditions_of_backends(struct node *node, const struct watched *watched)
 {
     const struct node_proxy *look = &watched->look;
     struct condition before = watched->condition, now = {CONDITION_UP, look->failed, look->doubtful, false};
-    int paused = conditions_count_paused(node, watched);
+    int paused = conditions_count_paused(node, watched), unbound = conditions_is_unbound(node, watched);
+    int recovering = before.empty < look->doubtful ? before.empty : look->doubtful;
 
+    /* HAProxy uses a server again only after several checks. */
+    if (now.empty < recovering)
+        now.empty = recovering;
     if (node->now < watched->empty_at && before.empty < now.empty)
         now.empty = before.empty;
     if (node->now < watched->doubt_until && before.doubtful > now.doubtful)
         now.doubtful = before.doubtful;
-    if (now.empty < paused)
-        now.empty = paused;
-    if (now.doubtful < look->paused)
-        now.doubtful = look->paused;
+    if (now.empty < paused + unbound)
+        now.empty = paused + unbound;
+    if (now.doubtful < look->paused + unbound)
+        now.doubtful = look->paused + unbound;
     conditions_look_by(node, watched->empty_at);
     conditions_look_by(node, watched->doubt_until);
     return now;

@@ -178,6 +178,27 @@ within 40 "status reports it" eval "hf n1 status | grep 'could not load it'"
 check "n1 still serves" is_served_by n1
 equal "nothing has moved" "$before" "$(moves)"
 
+story "an edit on the owner mistypes the address"
+start_over
+on n1 sh -c 'cp /etc/haproxy/shop.cfg /root/good.cfg && sed -i "s/^\( *bind \)[^ ]*:80/\110.77.0.109:80/" /etc/haproxy/shop.cfg'
+within 15 "n2 serves" is_served_by n2
+within 10 "the timeline names the cause" eval "hf n1 history story | grep '(haproxy did not bind the address on n1)'"
+on n1 cp /root/good.cfg /etc/haproxy/shop.cfg
+
+story "the servers return on a node that a move has asked for"
+start_over
+within 20 "the file is loaded again" eval "! listens n1 10.77.0.109:80"
+on n1 sed -i 's/^\( *server .*\)/\1 rise 5 # slow/' /etc/haproxy/shop.cfg
+check "the proxies are reloaded" hf n1 resource reload haproxy
+check "the move" hf n1 --wait=60 resource move vip n1 --for 1h
+block_servers n1
+within 10 "n2 serves" is_served_by n2
+unblock_servers n1
+within 20 "the VIP returns" has_vip n1
+check "but not before its proxy serves" served
+check "the move is cleared" hf n1 resource clear vip
+on n1 sed -i 's/ rise 5 # slow//' /etc/haproxy/shop.cfg
+
 story "the stats socket is removed"
 start_over
 on n1 rm /run/resource-agents/holdfast-haproxy-haproxy/stats.sock
