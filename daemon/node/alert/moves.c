@@ -116,8 +116,19 @@ static bool was_ordered(const struct node *node, uint32_t id, const char *resour
     return false;
 }
 
+static bool has_failed_elsewhere(struct node *node, uint32_t id, const char *resource)
+{
+    HF_CLEANUP(hf_freep) char *prefix = hf_asprintf("fail-count-%s#", resource);
+
+    for (size_t i = 0; i < node->n_members; i++)
+        CIB_EACH_TRANSIENT (pair, state_of(node, node->members[i].id), prefix)
+            if (node->members[i].id != id)
+                return true;
+    return false;
+}
+
 /* Returns the resource, or one that runs with it, if it has just failed on the node. */
-static char *failed_companion(struct node *node, uint32_t id, const char *resource)
+static char *failed_companion(struct node *node, uint32_t id, const char *resource, bool only_there)
 {
     HF_CLEANUP(colocated_freep) struct colocated *sets = NULL;
 
@@ -126,7 +137,8 @@ static char *failed_companion(struct node *node, uint32_t id, const char *resour
         int64_t when = number_in(pair.value);
 
         if (node->wall - when >= RECENT_FAILURE_S || when < node->alerts->moves->replanned ||
-            history_shows_restart(history_resource(state_of(node, id), failed)))
+            history_shows_restart(history_resource(state_of(node, id), failed)) ||
+            (only_there && has_failed_elsewhere(node, id, failed)))
             continue;
         if (sets == NULL && strcmp(failed, resource) != 0)
             sets = colocated_new(node_cib(node));
@@ -148,14 +160,15 @@ static const char *sickness_of(const xmlNode *state, const char *proxy, struct c
 }
 
 /* Returns what the node has reported about a proxy that the resource follows, or NULL. */
-static char *sick_companion(struct node *node, uint32_t id, const char *resource)
+static char *sick_companion(struct node *node, uint32_t id, const char *resource, bool only_there)
 {
     HF_CLEANUP(colocated_freep) struct colocated *sets = NULL;
 
     CIB_EACH_TRANSIENT (pair, state_of(node, id), HISTORY_CONDITION) {
         struct condition condition = condition_parse(pair.value);
 
-        if (condition.state != CONDITION_DOWN && condition.empty == 0)
+        if ((condition.state != CONDITION_DOWN && condition.empty == 0) ||
+            (only_there && condition.empty == 0 && has_failed_elsewhere(node, id, pair.suffix)))
             continue;
         sets = sets != NULL ? sets : colocated_new(node_cib(node));
         if (colocated_with(sets, pair.suffix, resource))
@@ -163,6 +176,14 @@ static char *sick_companion(struct node *node, uint32_t id, const char *resource
                                sickness_of(state_of(node, id), pair.suffix, condition), node_name(node, id));
     }
     return NULL;
+}
+
+static char *blame_companion(struct node *node, uint32_t id, const char *resource, bool only_there)
+{
+    HF_CLEANUP(hf_freep) char *failed = failed_companion(node, id, resource, only_there);
+
+    return failed == NULL ? sick_companion(node, id, resource, only_there)
+                          : hf_asprintf("%s failed on %s", failed, node_name(node, id));
 }
 
 void moves_replanned(struct node *node)
@@ -180,7 +201,7 @@ static char *failure_on(struct node *node, uint32_t id, const char *resource, bo
 {
     const char *name = node_name(node, id);
     const char *fault = vip_value(node, id, resource, "fault");
-    HF_CLEANUP(hf_freep) char *failed = NULL;
+    char *cause;
 
     if (!ordered && !node_is_heard(node, id))
         return hf_asprintf("%s stopped responding", name);
@@ -192,8 +213,9 @@ static char *failure_on(struct node *node, uint32_t id, const char *resource, bo
 
         return hf_asprintf("on %s, %s", name, words);
     }
-    failed = failed_companion(node, id, resource);
-    return failed == NULL ? sick_companion(node, id, resource) : hf_asprintf("%s failed on %s", failed, name);
+    /* What fails on other nodes too is the least likely cause. */
+    cause = blame_companion(node, id, resource, true);
+    return cause != NULL ? cause : blame_companion(node, id, resource, false);
 }
 
 static char *plan_for(struct node *node, uint32_t id)

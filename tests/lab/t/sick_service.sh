@@ -85,6 +85,27 @@ within 10 "the cluster is down" exits 2 hf n1 status --nagios
 check "and is never called healthy during the retries" never_healthy 20
 override n1 && override n2
 
+story "a second service fails its check everywhere, and the first then dies on the owner"
+start_over
+put_unit worker.service <<<$'[Service]\nExecStart=socat TCP-LISTEN:81,fork,reuseaddr EXEC:hostname'
+on client sh -c 'setsid timeout 120 socat TCP-LISTEN:8081,fork,reuseaddr EXEC:true >/dev/null 2>&1 &'
+check "it is configured" hf n1 --wait=60 configure service worker with vip check="tcp at 10.77.0.250 port 8081" start-timeout=5s
+within 30 "the cluster is well" is_well
+on client pkill -f TCP-LISTEN:8081
+within 20 "the services move to n2" is_served_by n2
+for _ in 1 2; do
+    sleep 12
+    await 10 served
+    from=$(served) to=n1
+    [ "$from" != n1 ] || to=n2
+    on "$from" sh -c 'touch /run/broken; systemctl kill shop'
+    within 6 "$to serves" is_served_by $to
+    within 5 "the timeline names that service" eval "hf n1 history story | grep '$vip moved from' | tail -1 | grep 'shop failed on $from'"
+    on "$from" rm /run/broken
+    hf n1 resource cleanup shop >/dev/null
+done
+check "it is deleted" hf n1 --wait=60 configure delete worker
+
 story "it works for a while after each start"
 start_over
 for failure in 1 2 3; do
