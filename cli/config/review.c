@@ -426,6 +426,14 @@ static void print_warning(void *context, const char *message)
     hf_print_message("holdfast: warning: %s\n", message);
 }
 
+static bool has_acls(const xmlNode *configuration)
+{
+    bool is_enabled = false;
+
+    hf_parse_bool(cib_property(configuration, "enable-acl"), &is_enabled);
+    return is_enabled;
+}
+
 void review_warn(const xmlNode *before, const xmlNode *after)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf warnings = {0};
@@ -436,6 +444,8 @@ void review_warn(const xmlNode *before, const xmlNode *after)
     xmlHashFree(reported.messages, NULL);
     crm_acl_rules_warn(before, after, &warnings);
     fputs(hf_buf_text(&warnings), stderr);
+    if (has_acls(before) && cib_property(after, "enable-acl") == NULL)
+        print_warning(NULL, "without the option enable-acl, the roles no longer restrict anybody");
     hf_error_free(changed_each_primitive(before, after, warn, NULL));
     warn_colocations(before, after);
     cib_each_followed_proxy(after, warn_unbound, NULL);

@@ -7,9 +7,12 @@
 #include "cli/session/question.h"
 #include "lib/print.h"
 
-/* Configuration management makes the same edit on every node. */
-static bool has_same_contents(const struct push *push, const struct peer *peer,
-                              const struct file_entry *entry)
+enum { NEW_FILES_ASKED_MAX = 32 }; /* each takes a request to every node */
+
+enum peer_copy { COPY_UNKNOWN, COPY_SAME, COPY_DIFFERS };
+
+static enum peer_copy compare_copy(const struct push *push, const struct peer *peer,
+                                   const struct file_entry *entry)
 {
     HF_CLEANUP(hf_freep) char *request = hf_asprintf("offer %s", entry->path), *answer = NULL;
     HF_CLEANUP(manifest_clear) struct manifest offer = {0};
@@ -18,7 +21,20 @@ static bool has_same_contents(const struct push *push, const struct peer *peer,
 
     if (error == NULL)
         error = manifest_decode(answer, &offer);
-    return error == NULL && offer.count == 1 && strcmp(offer.entry[0].digest, entry->digest) == 0;
+    if (error != NULL || offer.count != 1)
+        return COPY_UNKNOWN;
+    return strcmp(offer.entry[0].digest, entry->digest) == 0 ? COPY_SAME : COPY_DIFFERS;
+}
+
+/* Configuration management makes the same edit on every node.  Nodes report no edits of a file that is not
+ * managed yet. */
+static bool has_edit(const struct push *push, const struct peer *peer, const struct file_entry *entry)
+{
+    const char *state = peer_difference(peer, entry->path);
+
+    if (manifest_find(&push->before, entry->path, 0) == NULL)
+        return compare_copy(push, peer, entry) == COPY_DIFFERS;
+    return state != NULL && strcmp(state, "modified") == 0 && compare_copy(push, peer, entry) != COPY_SAME;
 }
 
 /* Returns the other nodes whose edits the entry would replace, or NULL.  The caller frees the result. */
@@ -26,14 +42,26 @@ static char *find_editors(const struct push *push, const char *source, const str
 {
     struct hf_buf nodes = {0};
 
-    PEERS_EACH (peer, &push->peers) {
-        const char *state = push_includes(push, peer) ? peer_difference(peer, entry->path) : NULL;
-
-        if (state != NULL && strcmp(state, "modified") == 0 && strcmp(peer->name, source) != 0 &&
-            !has_same_contents(push, peer, entry))
+    PEERS_EACH (peer, &push->peers)
+        if (push_includes(push, peer) && strcmp(peer->name, source) != 0 && has_edit(push, peer, entry))
             hf_buf_printf(&nodes, "%s%s", nodes.length > 0 ? ", " : "", peer->name);
-    }
     return nodes.data;
+}
+
+static void warn_of_other_copies(const struct push *push, const char *source)
+{
+    int asked = 0;
+
+    MANIFEST_EACH (entry, &push->after) {
+        bool is_new = manifest_find(&push->before, entry->path, 0) == NULL;
+        HF_CLEANUP(hf_freep)
+        char *nodes = is_new && asked++ < NEW_FILES_ASKED_MAX ? find_editors(push, source, entry) : NULL;
+
+        if (nodes != NULL)
+            hf_print_message("holdfast: warning: this replaces a different %s on %s, where a copy is kept "
+                             "as " FILES_REPLACED "%s\n",
+                             entry->path, nodes, entry->path);
+    }
 }
 
 static bool is_unchanged(const struct file_entry *old, const struct file_entry *new)
@@ -83,11 +111,13 @@ struct hf_error *edits_protect(struct push *push, const char *source, const stru
 {
     bool had_changes = false, has_changes = false;
 
+    if (source == NULL)
+        source = push->peers.self->name;
+    warn_of_other_copies(push, source);
     MANIFEST_EACH (entry, &push->after)
         had_changes = had_changes || push_changes(push, entry->path);
     MANIFEST_EACH (old, &push->before) {
-        struct hf_error *error = protect_file(push, source != NULL ? source : push->peers.self->name, old,
-                                              manifest_find(named, old->path, 0) != NULL);
+        struct hf_error *error = protect_file(push, source, old, manifest_find(named, old->path, 0) != NULL);
 
         if (error != NULL)
             return error;

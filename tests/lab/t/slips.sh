@@ -157,7 +157,9 @@ check "the arbiter refers to the nodes" says 'run the command on one of the node
 
 story "files that were edited on the other node"
 on n1 sh -c 'echo old >/etc/key.pem; echo old >/etc/app.conf'
-check "they are managed" hf n1 file add /etc/key.pem /etc/app.conf
+on n2 sh -c 'echo old >/etc/key.pem; echo other >/etc/app.conf'
+equal "adding them names the one that differs" "/etc/app.conf on n2" \
+    "$(hf n1 file add /etc/key.pem /etc/app.conf 2>&1 | sed -n 's/.*replaces a different \([^,]*\),.*/\1/p')"
 on n1 sh -c 'echo renewed >/etc/key.pem' && on n2 sh -c 'echo edited >/etc/app.conf'
 check "a push names what it leaves alone" prints 'key.pem was edited only on n1' hf n2 file push
 equal "each edit is kept" "renewed edited" "$(contents n1 /etc/key.pem) $(contents n1 /etc/app.conf)"
@@ -189,6 +191,10 @@ on n1 cp /bin/sleep /usr/local/bin/till
 check "the service is configured" hf n1 configure primitive till systemd:till meta target-role=Stopped
 within 30 "the move draws a warning" prints 'warning: till cannot start on n2' hf n1 --dry-run resource move till n2
 check "it is deleted" hf n1 --wait=60 --force configure delete till
+
+story "a file turns access control off by omission"
+check "it is on" hf n1 configure property enable-acl=true
+check "that draws a warning" prints 'no longer restrict' eval "hf n1 configure show | sed s/enable-acl=true// | hf n1 configure load replace -"
 
 story "a unit fails"
 on n1 sh -c 'touch /run/broken; systemctl kill shop'
