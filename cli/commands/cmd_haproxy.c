@@ -199,6 +199,7 @@ struct targets {
     const xmlNode *proxy[PROXIES_MOST];
     char *server[PROXIES_MOST]; /* the server's full name, or NULL if that proxy does not have it */
     size_t count;
+    bool is_unverified;
 };
 
 static void targets_clear(struct targets *targets)
@@ -236,11 +237,7 @@ static struct hf_error *targets_find(struct targets *targets, const char *word, 
     if (server_is_one(word) && ((named && force) || (silent == targets->count && (named || silent == 1)))) {
         for (size_t i = 0; i < targets->count; i++)
             targets->server[i] = hf_strdup(word);
-        if (silent > 0)
-            hf_print_message("holdfast: warning: cannot verify that %s exists, because HAProxy cannot be "
-                             "asked on this node\n"
-                             "hint: 'holdfast status' reports an unknown server\n",
-                             word);
+        targets->is_unverified = silent > 0;
         return NULL;
     }
     if (silent > 0)
@@ -332,6 +329,11 @@ static struct hf_error *run_order(struct session *session, int argc, char **argv
         error = proxies_named(cib, id, targets.proxy, &targets.count);
     if (error == NULL)
         error = targets_find(&targets, argv[1], id != NULL, session->force);
+    if (targets.is_unverified && session->file == NULL)
+        hf_print_message(
+            "holdfast: warning: cannot verify that %s exists, because HAProxy cannot be asked on this node\n"
+            "hint: 'holdfast status' reports an unknown server\n",
+            argv[1]);
     for (size_t i = 0; weight && !session->force && i < targets.count && error == NULL; i++)
         if (targets.server[i] != NULL)
             error = check_percentage(targets.proxy[i], targets.server[i], argv[2]);
