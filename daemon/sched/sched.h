@@ -72,7 +72,7 @@ struct sched_promotion {
     int score;     /* negative: it must not be promoted there now */
     bool promoted; /* it is to be */
     bool active;   /* it is there already */
-    bool has_fault; /* a VIP or its sync group has a fault there */
+    bool has_fault; /* a VIP or its sync group has a fault there, or would serve nobody */
     bool owns;      /* it is promoted now */
     bool is_ready;  /* a VIP lacks no proxy or service there */
     bool is_portable; /* it could leave without the node's daemon: it follows proxies, or only gated services follow it */

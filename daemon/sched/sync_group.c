@@ -549,7 +549,7 @@ static void follow_group(struct run *run, const struct sync_group *group, struct
                           : candidate->doubted  ? SC_NOTE_DOUBTED
                           : candidate->no_table ? SC_NOTE_NO_TABLE
                                                 : SC_NOTE_STATE;
-    instance->group_has_fault = candidate->faults > 0;
+    instance->group_has_fault = candidate->faults > 0 || candidate->useless;
     if (!(instance->flags & RSC_MANAGED))
         return;
     instance->group_is_ready = candidate->company.missing == 0 && !candidate->overruled &&

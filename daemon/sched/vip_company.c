@@ -369,6 +369,14 @@ static struct vip_company company_if_forgiven(struct run *run, struct resource *
     return company;
 }
 
+static int company_count_faults(struct run *run, const struct resource *vip, const struct node *node)
+{
+    for (int i = 0; i < vip->children.n; i++)
+        if (vip->children.at[i]->assigned == node)
+            return sc_vip_faults(run, vip->children.at[i], node);
+    return 0;
+}
+
 bool sc_vip_is_held_back(struct run *run, struct resource *rsc, struct node *node)
 {
     struct search search = {.run = run};
@@ -380,5 +388,7 @@ bool sc_vip_is_held_back(struct run *run, struct resource *rsc, struct node *nod
         return false;
     own = company_if_forgiven(run, vip, sc_node_find(run, search.node->name), true);
     other = company_if_forgiven(run, vip, node, false);
+    if (company_count_faults(run, vip, node) < company_count_faults(run, vip, search.node))
+        return sc_vip_lack(&other, own.empty) <= sc_vip_lack(&own, 0);
     return sc_vip_lack(&other, own.empty) < sc_vip_lack(&own, 0);
 }

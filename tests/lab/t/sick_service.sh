@@ -106,6 +106,29 @@ for _ in 1 2; do
 done
 check "it is deleted" hf n1 --wait=60 configure delete worker
 
+story "a tracked item fails on the owner, and the service is banned from the other node"
+start_over
+check "it is tracked" hf n1 --wait=60 resource param vip set track_script "! file=/run/ill"
+check "the ban" hf n1 --wait=60 resource ban shop n2
+before=$(invocation n1 shop)
+on n1 sh -c 'echo 1 >/run/ill'
+within 10 "status reports it" status_has 'n1 has a fault'
+sleep 2
+check "n1 still serves" is_served_by n1
+equal "the service was not restarted" "$before" "$(invocation n1 shop)"
+on n1 sh -c 'echo 0 >/run/ill'
+check "the ban is lifted" hf n1 resource clear shop
+
+story "a tracked item fails on the owner, and the other node has an old failure"
+start_over
+on n1 touch /run/sick
+within 8 "n2 serves" is_served_by n2
+on n1 rm /run/sick
+sleep 11
+on n2 sh -c 'echo 1 >/run/ill'
+within 8 "n1 serves" is_served_by n1
+check "nothing is tracked" hf n1 resource param vip delete track_script
+
 story "it works for a while after each start"
 start_over
 for failure in 1 2 3; do
