@@ -46,9 +46,11 @@ struct check {
     int64_t restarted_at;  /* ms: likewise, when someone else stopped the unit */
     int64_t failing_since; /* ms: no instance has passed since it failed then, or 0 */
     int64_t doubt_until;   /* ms */
-    int64_t trusted_at;    /* ms: a clone that has recovered attracts no VIP until then */
-    int64_t spared_until;  /* ms: a clone that has failed keeps its VIP until then */
-    int restarts;          /* of instances that have never passed, since the last one that has */
+    int64_t
+        crashed_until; /* ms: an instance has failed, so its successor is reported without delay until then */
+    int64_t trusted_at;   /* ms: a clone that has recovered attracts no VIP until then */
+    int64_t spared_until; /* ms: a clone that has failed keeps its VIP until then */
+    int restarts;         /* of instances that have never passed, since the last one that has */
     enum check_verdict verdict;
     char *reason;
     bool has_passed;            /* in this run */
@@ -203,6 +205,14 @@ static bool checks_is_failing(const struct check *check)
     return check->verdict == CHECK_FAILS || check->verdict == CHECK_TIMES_OUT;
 }
 
+void checks_note_failure(const struct node *node, const char *resource)
+{
+    struct check *check = checks_find(node, resource);
+
+    if (check != NULL)
+        check->crashed_until = node->now + DOUBT_MS;
+}
+
 void checks_note_call(const struct node *node, const struct operation *call)
 {
     struct check *check = checks_find(node, call->resource);
@@ -352,10 +362,11 @@ static enum condition_state checks_await_restart(struct node *node, struct check
 static bool checks_is_worth_reporting(const struct node *node, struct check *check)
 {
     if (check->verdict == CHECK_PASSES)
-        check->doubt_until = 0;
+        check->doubt_until = check->crashed_until = 0;
     if (check->verdict == CHECK_UNUSABLE || node->now < check->doubt_until)
         return true;
-    return checks_is_failing(check) && (check->has_passed || checks_has_come(node, check, REPORT_MS));
+    return checks_is_failing(check) &&
+           (check->has_passed || node->now < check->crashed_until || checks_has_come(node, check, REPORT_MS));
 }
 
 /* How long the instance has been running, at least. */

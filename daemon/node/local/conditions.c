@@ -119,6 +119,7 @@ void conditions_note_failure(struct node *node, const char *resource)
 
     if (watched != NULL)
         watched->has_failed = true;
+    checks_note_failure(node, resource);
     conditions_stir(node);
 }
 

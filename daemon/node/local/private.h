@@ -132,6 +132,7 @@ void checks_drop_unconfigured(struct node *node);
 enum condition_state checks_look(struct node *node, const char *resource, enum condition_state published);
 /* Call this for each operation that is sent to the runner. */
 void checks_note_call(const struct node *node, const struct operation *call);
+void checks_note_failure(const struct node *node, const char *resource);
 /* Call this after checks_look(). */
 void checks_write_list(struct node *node);
 

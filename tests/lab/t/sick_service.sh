@@ -68,7 +68,9 @@ start_over
 override n1 ExecStart= 'ExecStart=sh -c "sleep 13; exit 1"'
 sleep 11 # an exit so long after the start leads to a restart in place
 on n1 pkill -KILL -x socat
-within 19 "n2 serves" is_served_by n2
+sleep 2.8
+check "the cluster is down while it waits" exits 2 hf n1 status --nagios
+within 17 "n2 serves" is_served_by n2
 override n1
 
 story "each new instance exits a moment after its start"
