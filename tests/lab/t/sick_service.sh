@@ -313,7 +313,8 @@ check "the second service is stopped" hf n1 --wait=60 resource stop worker
 
 story "it works, but the runner stays away and the VIP's proxy has died"
 start_over
-check "a proxy" hf n1 --wait=60 configure primitive proxy ocf:holdfast:haproxy params servers=127.0.0.1:80 bind="$vip:81" op monitor interval=5s
+on client sh -c 'setsid timeout 300 socat TCP-LISTEN:8082,fork,reuseaddr EXEC:true >/dev/null 2>&1 &'
+check "a proxy" hf n1 --wait=60 configure primitive proxy ocf:holdfast:haproxy params servers=10.77.0.250:8082 bind="$vip:81" op monitor interval=5s
 check "on all nodes" hf n1 --wait=60 configure clone proxies proxy
 check "which the VIP follows" hf n1 --wait=60 configure colocation proxied 1000: vip-clone:Promoted proxies
 override n1 'ExecStop=sleep 4'
