@@ -108,22 +108,50 @@ static bool blocked_never_ends(struct run *run, struct action *action)
     return false;
 }
 
+static bool blocked_is_in_haste(const struct resource *clone)
+{
+    for (int i = 0; i < clone->children.n; i++)
+        if (clone->children.at[i]->orig_role == ROLE_PROMOTED && clone->children.at[i]->is_in_haste)
+            return true;
+    return false;
+}
+
+static bool blocked_has_failed(const struct resource *rsc)
+{
+    for (int i = 0; i < rsc->children.n; i++)
+        if (blocked_has_failed(rsc->children.at[i]))
+            return true;
+    return (rsc->flags & RSC_FAILED) != 0;
+}
+
+static bool blocked_stops_working_service(const struct action *action)
+{
+    return (action->task == TASK_STOP || action->task == TASK_STOPPED) &&
+           !blocked_has_failed(sc_top(action->rsc));
+}
+
 static void blocked_release_vip(struct run *run, const struct resource *clone)
 {
     struct action *demotion = sc_first_action(clone, TASK_DEMOTE, NULL);
+    bool is_in_haste = blocked_is_in_haste(clone);
 
     if (demotion == NULL || (demotion->flags & (ACT_RUNNABLE | ACT_OPTIONAL)) != ACT_RUNNABLE)
         return;
     for (struct edge *input = demotion->before.first; input != NULL; input = input->next) {
         run->visit++;
         if (input->action->rsc != NULL && sc_top(input->action->rsc) != clone &&
-            sc_wants_input(demotion, input) && blocked_never_ends(run, input->action))
+            sc_wants_input(demotion, input) &&
+            (blocked_never_ends(run, input->action) ||
+             (is_in_haste && blocked_stops_working_service(input->action))))
             input->flags = AR_NONE;
     }
 }
 
 /* A resource that is not blocked itself may have to stay under one that is.  Its VIP would wait for it for
- * ever, although the VIP's other services have already stopped. */
+ * ever, although the VIP's other services have already stopped.
+ *
+ * A VIP that leaves a failed proxy or service does not wait for its working services either.  They take their
+ * time to stop, as they do after a move by the guards, and start on the new owner afterwards. */
 void sc_release_vips(struct run *run)
 {
     for (int i = 0; run->input->probes_first && i < run->resources.n; i++) {

@@ -238,7 +238,7 @@ static bool note_words(struct run *run, enum note_kind note, struct sched_reason
     }
     if (note == SC_NOTE_PROXY_DOWN) {
         reason->cause = hf_arena_printf(
-            run->arena, "%s cannot serve clients on this node, and another node can", reason->id);
+            run->arena, "%s would serve fewer clients on this node than on another", reason->id);
         reason->remedy = hf_arena_printf(run->arena, "holdfast explain %s", reason->id);
     }
     if (known != NULL) {

@@ -645,6 +645,7 @@ struct vip_company {
     bool lacks_follower;          /* one of them is a service that is barred from the node */
     bool lacks_proxy;             /* one of them is a cloned proxy */
     bool is_coming;               /* one of them is a proxy that the cluster is starting there */
+    bool has_failure;             /* one of them has failed there, or a proxy is short of servers */
     bool strands;                 /* an unmanaged service would have to stay on another node */
     int proxies, followers;       /* how many the VIP has */
     int silenced;                 /* followers that their gate silences when their lock is given up */
@@ -681,6 +682,8 @@ void sc_anycast_avoid_sick(struct run *run, struct resource *clone);
 void sc_vip_home(struct run *run, struct resource *rsc, struct sched_barred *barred);
 /* Whether the VIP that a running service follows would do better on the node, if the service could run there. */
 bool sc_vip_is_held_back(struct run *run, struct resource *rsc, struct node *node);
+/* Whether a VIP follows this cloned proxy, is on a node where it serves no client, and may move to `node'. */
+bool sc_vip_needs_proxy_on(struct run *run, struct resource *proxy, const struct node *node);
 
 /* --- failed_promotions.c --- */
 /* Sets failed_promotions and promotion_paused of the instances, which have their nodes and priorities. */

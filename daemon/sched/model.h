@@ -596,6 +596,7 @@ struct resource {
     bool superseded;          /* its history still says promoted, but another node has a newer term */
     bool unscored;            /* its agent has set no promotion score there */
     bool leaves_sick_node; /* a VIP: its node has reported that a proxy or service is down */
+    bool is_in_haste;      /* and the cause is a failure, not an administrator's request */
     bool group_has_fault, group_is_ready, group_is_portable; /* see struct sched_promotion */
     int group_followers;
     enum note_kind held_back; /* why its better score does not get it the VIP yet, or SC_NOTE_STATE */

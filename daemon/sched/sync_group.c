@@ -545,6 +545,8 @@ static void follow_group(struct run *run, const struct sync_group *group, struct
     instance->leaves_sick_node =
         candidate->overruled &&
         (candidate->company.lacks_follower || candidate->company.sick != NULL || candidate->ailing != NULL);
+    instance->is_in_haste =
+        instance->leaves_sick_node && (candidate->company.has_failure || candidate->ailing != NULL);
     instance->held_back = candidate->delayed    ? SC_NOTE_PREEMPT_DELAY
                           : candidate->doubted  ? SC_NOTE_DOUBTED
                           : candidate->no_table ? SC_NOTE_NO_TABLE

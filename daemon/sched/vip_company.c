@@ -65,6 +65,7 @@ static void company_add_service(struct search *search, struct resource *rsc)
         (placement == NULL || placement->score <= -SC_INFINITY)) {
         company_lacks(search, rsc);
         search->company->lacks_follower = true;
+        search->company->has_failure |= sc_last_failure(search->run, rsc, search->node) != NULL;
     }
     if (rsc->kind == KIND_PRIMITIVE && !(rsc->flags & RSC_MANAGED) && rsc->active.n > 0 &&
         !sc_nodes_have(&rsc->active, search->node))
@@ -102,8 +103,10 @@ static bool company_examine(struct search *search, const struct resource *rsc)
     company->doubtful += condition.doubtful;
     company->suspect += text != NULL ? condition.doubtful : 0;
     company->has_relapsed |= condition.has_relapsed;
-    if (!serves || condition.empty > 0)
+    if (!serves || condition.empty > 0) {
         company->sick = rsc;
+        company->has_failure = true;
+    }
     return serves;
 }
 
@@ -391,4 +394,32 @@ bool sc_vip_is_held_back(struct run *run, struct resource *rsc, struct node *nod
     if (company_count_faults(run, vip, node) < company_count_faults(run, vip, search.node))
         return sc_vip_lack(&other, own.empty) <= sc_vip_lack(&own, 0);
     return sc_vip_lack(&other, own.empty) < sc_vip_lack(&own, 0);
+}
+
+static bool company_lacks_proxy_on(struct run *run, struct resource *vip, const struct node *owner)
+{
+    struct vip_company company = {0};
+
+    company_add_proxies(&(struct search){.run = run, .node = owner, .owns = true, .company = &company}, vip);
+    return company.missing > 0 || company.empty > 0;
+}
+
+bool sc_vip_needs_proxy_on(struct run *run, struct resource *proxy, const struct node *node)
+{
+    struct colocations list = sc_with_this(run, sc_top(proxy));
+
+    for (int i = 0; i < list.n; i++) {
+        struct resource *vip = list.at[i]->dependent;
+
+        if (!sc_is_with_cloned_proxy(list.at[i]) || !company_is_vip(vip) || !sc_will_be_on(vip, node))
+            continue;
+        for (int k = 0; k < vip->children.n; k++) {
+            const struct resource *instance = vip->children.at[k];
+
+            if (instance->next_role == ROLE_PROMOTED && instance->assigned != NULL &&
+                instance->assigned != node && company_lacks_proxy_on(run, vip, instance->assigned))
+                return true;
+        }
+    }
+    return false;
 }
