@@ -94,6 +94,7 @@ static void add_barred(struct run *run, struct resource *rsc, struct sched_barre
     if (barred->idle) {
         sc_vip_home(run, rsc, barred);
         barred->is_untried = is_untried(run, barred);
+        barred->holds_vip = sc_vip_needs_proxy_on(run, rsc, sc_node_find(run, barred->node));
     }
     SC_PUSH(run, list, *barred);
 }

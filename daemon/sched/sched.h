@@ -197,8 +197,7 @@ struct sched_barred {
     const char *home;    /* idle: the node of the VIP that it follows, or NULL */
     bool has_neighbours; /* other services work behind that VIP */
     bool is_untried;     /* no restart was attempted on the node after that failure */
-    bool holds_vip;      /* not idle: the VIP that it follows would do better on that node, or the clone's
-                          * instance on another node is blocked */
+    bool holds_vip;      /* its VIP would do better on that node, or the clone's instance on another node is blocked */
 };
 
 struct sched_output;

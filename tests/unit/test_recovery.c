@@ -70,6 +70,40 @@ static void a_service_is_retried_where_it_has_failed_least_recently(void **state
     }
 }
 
+static void a_failure_that_holds_a_vip_is_cleared_once_in_each_outage(void **state)
+{
+    struct recovery *recovery = recovery_new();
+    struct sched_barred barred = {.resource = "web", .node = "n2", .last = WALL - 20, .holds_vip = true};
+    struct recovery_due due;
+
+    recovery_planned(recovery, &barred, 1, 0, WALL);
+    assert_true(recovery_next_urgent(recovery, 0, &due));
+    recovery_planned(recovery, NULL, 0, 100, WALL);
+    barred.last = WALL + 1;
+    recovery_planned(recovery, &barred, 1, 1000, WALL + 1);
+    assert_int_equal(recovery_urgent_deadline(recovery), 61000);
+    /* The owner recovers by itself, and fails again. */
+    recovery_planned(recovery, NULL, 0, 15000, WALL + 15);
+    recovery_planned(recovery, &barred, 1, 30000, WALL + 30);
+    assert_true(recovery_next_urgent(recovery, 30000, &due));
+    recovery_free(recovery);
+}
+
+static void a_proxy_that_a_vip_needs_is_retried_at_once_and_only_there(void **state)
+{
+    struct recovery *recovery = recovery_new();
+    struct sched_barred barred = nowhere;
+    struct recovery_due due;
+
+    recovery_planned(recovery, &barred, 1, 0, WALL);
+    assert_false(recovery_next_urgent(recovery, 6000, &due));
+    barred.holds_vip = true;
+    recovery_planned(recovery, &barred, 1, 6000, WALL + 6);
+    assert_true(recovery_next_urgent(recovery, 6000, &due));
+    assert_string_equal(due.node, "n1");
+    recovery_free(recovery);
+}
+
 /* The stop after a failed start takes longer than the delay of the retry. */
 static void a_failure_is_visible_before_it_is_cleared(void **state)
 {
@@ -252,6 +286,8 @@ int main(void)
         cmocka_unit_test(attempts_become_rare),
         cmocka_unit_test(a_service_is_retried_where_it_has_failed_least_recently),
         cmocka_unit_test(a_failure_is_visible_before_it_is_cleared),
+        cmocka_unit_test(a_failure_that_holds_a_vip_is_cleared_once_in_each_outage),
+        cmocka_unit_test(a_proxy_that_a_vip_needs_is_retried_at_once_and_only_there),
         cmocka_unit_test(a_change_may_be_the_cure),
         cmocka_unit_test(an_attempt_has_an_end),
         cmocka_unit_test(who_loses_its_last_place_is_not_kept_waiting),

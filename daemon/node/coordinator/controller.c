@@ -221,6 +221,7 @@ int64_t controller_deadline(const struct node *node)
         deadline = quorum_grace(node);
     if (recovery_deadline(controller->recovery) < deadline && controller_idle(node))
         deadline = recovery_deadline(controller->recovery);
+    deadline = controller_earliest(deadline, recovery_urgent_deadline(controller->recovery), node->now);
     if (!controller->nodes_written)
         deadline = controller_earliest(deadline, controller->nodes_retry, node->now);
     if (is_recheck_planned(controller)) {

@@ -133,7 +133,7 @@ void planning_try_other_nodes(struct node *node)
 {
     struct recovery_due due;
 
-    while (recovery_next_untried(node->controller->recovery, node->now, &due))
+    while (recovery_next_urgent(node->controller->recovery, node->now, &due))
         clear_failures(node, &due);
 }
 

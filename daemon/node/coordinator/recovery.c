@@ -15,6 +15,7 @@ enum {
     VISIBLE_MS = 2 * 1000,         /* how long an idle cluster shows a new failure, at least */
     STEADY_MS = 30 * 1000,         /* a resource that has run for this long has ended its outage */
     ROAM_MS = 60 * 1000,           /* between attempts on other nodes, for a VIP that serves nothing */
+    SERVED_MS = 10 * 1000,         /* a VIP that has needed no other node for this long has a new outage */
     TRIED_S = 10,                  /* a failure this long before an outage belongs to it */
 };
 
@@ -36,14 +37,15 @@ struct follower {
 /* A resource that runs nowhere or, if node is set, cannot run on that node. */
 struct trouble {
     char *resource, *node;
-    int64_t since; /* ms */
-    int64_t seen;  /* ms: when a plan last reported it */
-    int64_t due;   /* ms; INT64_MAX: cleared, and not reported again */
-    int64_t tried; /* ms: when it was last cleared */
-    bool standing; /* the current plan reports it */
-    bool stood;    /* the previous plan reported it */
-    bool urgent;   /* it lost its last node, or the configuration changed */
-    bool retried;  /* its failures were cleared, and it is not known to have recovered */
+    int64_t since;  /* ms */
+    int64_t seen;   /* ms: when it was last known to stand */
+    int64_t due;    /* ms; INT64_MAX: cleared, and not reported again */
+    int64_t tried;  /* ms: when it was last cleared */
+    bool standing;  /* the current plan reports it */
+    bool stood;     /* the previous plan reported it */
+    bool urgent;    /* it lost its last node, or the configuration changed */
+    bool retried;   /* its failures were cleared, and it is not known to have recovered */
+    bool holds_vip; /* clients are waiting for the retry */
     enum attempt attempt;
     struct follower follower;
     int64_t began;         /* epoch seconds: when this outage did */
@@ -114,7 +116,8 @@ static int64_t recovery_wait(const struct trouble *trouble, int64_t now)
 
 /* A resource that has just lost its last node is retried as soon as the blocking failure is old enough,
  * regardless of earlier attempts.  This does not apply after a failed attempt, which never ran anywhere.
- * The same holds for a failure that keeps a VIP on a sick node, unless a recent attempt has left it. */
+ * The same holds for a failure that keeps a VIP on a sick node, unless an attempt during the same outage has
+ * just left it. */
 static int64_t recovery_due_at(const struct trouble *trouble, const struct sched_barred *barred, int64_t now,
                                int64_t wall)
 {
@@ -123,8 +126,8 @@ static int64_t recovery_due_at(const struct trouble *trouble, const struct sched
 
     if (trouble->node == NULL && !trouble->stood && trouble->attempt != TRYING)
         wait = age >= SOONEST_MS ? 0 : wait - age;
-    if (barred->holds_vip && !trouble->stood &&
-        (trouble->tried < trouble->since || age >= ELSEWHERE_SOONEST_MS))
+    if (trouble->holds_vip && !trouble->stood &&
+        (trouble->tried < trouble->since || age >= ELSEWHERE_SOONEST_MS || now - trouble->seen >= SERVED_MS))
         wait = age >= SOONEST_MS ? 0 : SOONEST_MS - age;
     return now + wait;
 }
@@ -178,10 +181,9 @@ static void recovery_note_relapse(struct recovery *recovery, const struct sched_
         recovery_begin_outage(trouble, now, barred->last);
 }
 
-static void recovery_note(struct recovery *recovery, const struct sched_barred *barred, int64_t now,
-                          int64_t wall)
+static void recovery_note(struct recovery *recovery, const struct sched_barred *barred, const char *node,
+                          int64_t now, int64_t wall)
 {
-    const char *node = barred->idle ? NULL : barred->node;
     struct trouble *trouble = recovery_find(recovery, barred->resource, node);
 
     if (trouble == NULL) {
@@ -198,13 +200,14 @@ static void recovery_note(struct recovery *recovery, const struct sched_barred *
     if (trouble->began == 0 || (trouble->steady_at != 0 && trouble->steady_at <= now))
         recovery_begin_outage(trouble, now, wall);
     trouble->steady_at = 0;
-    trouble->seen = now;
     trouble->standing = true;
+    trouble->holds_vip = node != NULL && barred->holds_vip;
     if (trouble->due == INT64_MAX) {
         trouble->due = recovery_due_at(trouble, barred, now, wall);
         trouble->urgent = trouble->due <= now;
         recovery->unseen = true;
     }
+    trouble->seen = now;
     if (barred->home != NULL && barred->node != NULL)
         recovery_note_follower(trouble, barred, now);
     if (trouble->attempt == TRYING)
@@ -221,13 +224,19 @@ void recovery_planned(struct recovery *recovery, const struct sched_barred *barr
     }
     for (int i = 0; i < count; i++)
         recovery_note_relapse(recovery, &barred[i], now);
-    for (int i = 0; i < count; i++)
-        recovery_note(recovery, &barred[i], now, wall);
+    for (int i = 0; i < count; i++) {
+        if (barred[i].idle)
+            recovery_note(recovery, &barred[i], NULL, now, wall);
+        if (!barred[i].idle || barred[i].holds_vip)
+            recovery_note(recovery, &barred[i], barred[i].node, now, wall);
+    }
     for (size_t i = recovery->count; i-- > 0;) {
         struct trouble *trouble = &recovery->troubles[i];
 
         if (trouble->standing)
             continue;
+        if (trouble->stood)
+            trouble->seen = now;
         trouble->due = INT64_MAX;
         if (trouble->attempt == ORDERED)
             trouble->attempt = TRYING;
@@ -248,7 +257,7 @@ void recovery_idle(struct recovery *recovery, int64_t now)
     for (size_t i = 0; i < recovery->count; i++) {
         struct trouble *trouble = &recovery->troubles[i];
 
-        if (!trouble->urgent && trouble->due < now + VISIBLE_MS)
+        if (!trouble->urgent && !trouble->holds_vip && trouble->due < now + VISIBLE_MS)
             trouble->due = now + VISIBLE_MS;
     }
 }
@@ -308,11 +317,13 @@ bool recovery_next(struct recovery *recovery, int64_t now, struct recovery_due *
     return false;
 }
 
-bool recovery_next_untried(struct recovery *recovery, int64_t now, struct recovery_due *due)
+bool recovery_next_urgent(struct recovery *recovery, int64_t now, struct recovery_due *due)
 {
     for (size_t i = 0; i < recovery->count; i++) {
         const struct follower *follower = &recovery->troubles[i].follower;
 
+        if (recovery->troubles[i].holds_vip && recovery_take(&recovery->troubles[i], now, due))
+            return true;
         /* The node of a fresh failure may still be stopping the service. */
         if (follower->home != NULL && follower->untried != NULL &&
             follower->untried_at + SOONEST_MS / 1000 < recovery->troubles[i].began &&
@@ -390,5 +401,15 @@ int64_t recovery_deadline(const struct recovery *recovery)
         if (recovery_sweep_at(&recovery->troubles[i]) < deadline)
             deadline = recovery_sweep_at(&recovery->troubles[i]);
     }
+    return deadline;
+}
+
+int64_t recovery_urgent_deadline(const struct recovery *recovery)
+{
+    int64_t deadline = INT64_MAX;
+
+    for (size_t i = 0; i < recovery->count; i++)
+        if (recovery->troubles[i].holds_vip && recovery->troubles[i].due < deadline)
+            deadline = recovery->troubles[i].due;
     return deadline;
 }

@@ -40,7 +40,7 @@ void recovery_idle(struct recovery *recovery, int64_t now);
 /* Gets the next failure to clear.  Call repeatedly until it returns false. */
 bool recovery_next(struct recovery *recovery, int64_t now, struct recovery_due *due);
 /* The same for the retries that need not wait until other resources have settled. */
-bool recovery_next_untried(struct recovery *recovery, int64_t now, struct recovery_due *due);
+bool recovery_next_urgent(struct recovery *recovery, int64_t now, struct recovery_due *due);
 /* Whether a resource has been retried, and no plan reports its failures any more. */
 bool recovery_any_recovered(const struct recovery *recovery);
 /* Returns such a resource once, or NULL.  Call it only when the cluster is idle, so that the retry has ended.
@@ -54,5 +54,7 @@ bool recovery_trying(const struct recovery *recovery);
 bool recovery_tried(struct recovery *recovery);
 /* When the next retry is due, in monotonic ms; INT64_MAX for never. */
 int64_t recovery_deadline(const struct recovery *recovery);
+/* The same for the failures that keep a VIP on a sick node. */
+int64_t recovery_urgent_deadline(const struct recovery *recovery);
 
 #endif

@@ -130,6 +130,18 @@ signal_proxy n1 STOP
 within 8 "n2 serves" is_served_by n2
 check "it is managed again" hf n1 resource manage haproxy-clone
 
+story "the proxy dies and is slow to fail its start, soon after the other one has failed"
+start_over
+break_proxy n2
+within 20 "it cannot start on n2" eval "hf n1 status | grep 'haproxy start on n2'"
+sleep 25 # The retries become rarer.
+on n2 sed -i /misspelt/d /etc/haproxy/shop.cfg
+on n1 sed -i "1a [ \$1 != start ] || while [ -e /run/hold ]; do sleep 0.2; done" /usr/lib/ocf/resource.d/holdfast/haproxy
+on n1 touch /run/hold
+signal_proxy n1 KILL
+within 10 "n2 serves" is_served_by n2
+on n1 rm /run/hold
+
 story "the proxy hangs"
 start_over
 signal_proxy n1 STOP
