@@ -542,8 +542,9 @@ static struct hf_error *await_move(struct session *session, struct request *requ
     const struct move *move = &request->wanted.move;
     struct hf_error *error = move_watch(session, request->before, move, &request->failed);
 
-    if (error == NULL && request->changed)
-        error = outcome_check(session, request->before, NULL);
+    if (error == NULL)
+        error = request->changed ? outcome_check(session, request->before, NULL)
+                                 : outcome_await_checks(session, request->before);
     if (error == NULL)
         error = move_check_done(session, move);
     /* The cluster may have settled before it noticed the move, so a failure can still be news. */

@@ -7,6 +7,7 @@
 #include "cli/crm/print.h"
 #include "cli/check/answers.h"
 #include "cli/config/resources.h"
+#include "cli/session/readiness.h"
 #include "cli/session/stuck.h"
 #include "daemon/cib/databases.h"
 #include "daemon/cib/query.h"
@@ -25,6 +26,7 @@ enum {
     LOOK_MS = 250,
     NOTICED_MS = 3000,
     RECHECKED_MS = 6000, /* how long a guard may take to report on a VIP's new parameters */
+    READY_MS = 25000, /* how long a service may take to pass its check; more than the default start timeout */
     VERIFIED_MS = 15000, /* how long a database's nodes may take to compare their data */
 };
 
@@ -318,9 +320,27 @@ static bool expects_guard(const struct view *before, const struct view *now)
     return false;
 }
 
+static bool expects_check(const struct view *before, const struct view *now, int64_t waited_ms)
+{
+    struct unready unready = readiness_find(before->cib, now->cib);
+
+    return unready.resource != NULL && waited_ms < (unready.is_expected ? READY_MS : NOTICED_MS);
+}
+
+static void warn_of_check(const xmlDoc *before, const xmlDoc *cib)
+{
+    struct unready unready = readiness_find(before, cib);
+
+    if (unready.resource != NULL)
+        hf_print_message("holdfast: warning: %s is running on %s, but has not passed its check\n"
+                         "hint: run 'holdfast status'\n",
+                         unready.resource, unready.node);
+}
+
 static bool may_improve(const struct view *before, struct view *now, const char *named, int64_t waited_ms)
 {
-    return (waited_ms < VERIFIED_MS && expects_primary(before, now, named)) ||
+    return expects_check(before, now, waited_ms) ||
+           (waited_ms < VERIFIED_MS && expects_primary(before, now, named)) ||
            (waited_ms < RECHECKED_MS && expects_guard(before, now));
 }
 
@@ -492,6 +512,8 @@ static struct hf_error *check(struct session *session, const xmlDoc *before, con
         bad = stuck_describe(then.output, now.output, &text);
     if (error == NULL && now.output != NULL && then.output != NULL && bad == 0)
         bad = tell_left_behind(&then, &now, &text);
+    if (error == NULL && bad == 0)
+        warn_of_check(before, cib);
     view_clear(&then);
     view_clear(&now);
     if (error != NULL || bad == 0)
@@ -510,6 +532,26 @@ struct hf_error *outcome_check_request(struct session *session, const xmlDoc *be
                                        int count)
 {
     return check(session, before, NULL, (struct request){ids, count});
+}
+
+struct hf_error *outcome_await_checks(struct session *session, const xmlDoc *before)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
+    struct view then = {0}, now = {0};
+    struct hf_error *error = session_fresh(session, &cib);
+
+    if (error != NULL || readiness_find(before, cib).resource == NULL)
+        return error;
+    error = look(before, &then);
+    if (error == NULL)
+        error = look(cib, &now);
+    if (error == NULL)
+        error = await_reports(session, &then, NULL, &cib, &now);
+    if (error == NULL)
+        warn_of_check(before, cib);
+    view_clear(&then);
+    view_clear(&now);
+    return error;
 }
 
 static bool served_in(const struct sched_service *services, int count, const char *id)

@@ -13,6 +13,9 @@ struct hf_error *outcome_check(struct session *session, const xmlDoc *before,
 /* Like outcome_check(), but the resources in ids count as changed, because a request may be repeated. */
 struct hf_error *outcome_check_request(struct session *session, const xmlDoc *before, char *const *ids,
                                        int count) HF_MUST_CHECK;
+/* The part of outcome_check() that waits for new instances to pass their checks, and warns if one does not.
+ */
+struct hf_error *outcome_await_checks(struct session *session, const xmlDoc *before) HF_MUST_CHECK;
 /* Prints a warning for each resource that served in `before', should still serve, and does not. */
 void outcome_warn_of_losses(struct session *session, const xmlDoc *before);
 

@@ -309,7 +309,34 @@ check "the VIP's move is forgotten" hf n1 --wait=60 resource clear vip
 on n1 sh -c 'touch /run/broken; pkill -KILL -x socat'
 within 15 "n2 serves" is_served_by n2
 on n1 rm /run/broken
-check "the second service is stopped" hf n1 --wait=60 resource stop worker
+check "the second service is deleted" hf n1 --wait=60 --force configure delete worker
+
+story "it hangs, and a second service takes long to stop"
+start_over
+printf '[Service]\nExecStart=sleep 1000\nExecStop=sleep 12\n' | put_unit worker.service
+check "that service is configured" hf n1 --wait=60 configure service worker with vip gated=false
+on n1 systemctl kill --signal=STOP shop
+within 8 "n2 serves" is_served_by n2
+check "the second service is still stopping" unit_is n1 worker deactivating
+check "and has not started on n2" is_down n2 worker
+within 20 "it follows afterwards" unit_is n2 worker active
+check "a planned move" hf n1 resource ban shop n2
+within 10 "stops it first" unit_is n2 worker deactivating
+sleep 2
+check "while the VIP waits" has_vip n2
+check "the ban is lifted" hf n1 resource clear shop
+check "the second service is deleted" hf n1 --wait=60 configure delete worker
+
+story "a command waits until a slow service passes its check"
+start_over
+for node in n1 n2; do override $node ExecStart= 'ExecStart=sh -c "sleep 2.5; exec socat TCP-LISTEN:80,fork,reuseaddr EXEC:/usr/local/bin/page"'; done
+check "it is restarted" hf n1 --wait=60 resource restart shop
+check "n1 serves when the command has returned" is_served_by n1
+check "it is moved" hf n1 --wait=60 resource move vip n2
+check "n2 serves when the command has returned" is_served_by n2
+override n1 && override n2
+check "a mistyped check draws a warning" eval "hf n1 --wait=60 resource meta shop set check 'http / port 8' 2>&1 | grep 'has not passed its check'"
+check "it is corrected" hf n1 --wait=60 resource meta shop set check "http / port 80"
 
 story "it works, but the runner stays away and the VIP's proxy has died"
 start_over
