@@ -20,6 +20,8 @@ enum {
 void hf_log_open(const char *name, bool foreground, bool verbose);
 /* Additionally to a file; false (and errno) if it cannot be opened. */
 bool hf_log_to_file(const char *path, bool verbose);
+/* For a program that passes its lines to syslog by other means. */
+void hf_log_leave_syslog(void);
 void hf_log_close(void);
 
 /* Secrets in the text are masked (lib/secret.h). */

@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "lib/clock.h"
+#include "lib/log.h"
 
 enum { QUEUE_BYTES = 512 * 1024 };
 
@@ -83,7 +84,7 @@ bool log_thread_start(log_thread_sink *sink, bool verbose)
         return false;
     qb_log_filter_ctl(queue.target, QB_LOG_FILTER_ADD, QB_LOG_FILTER_FILE, "*",
                       verbose ? LOG_DEBUG : LOG_INFO);
-    qb_log_ctl(QB_LOG_SYSLOG, QB_LOG_CONF_ENABLED, QB_FALSE);
+    hf_log_leave_syslog();
     qb_log_ctl(queue.target, QB_LOG_CONF_ENABLED, QB_TRUE);
     return true;
 }
