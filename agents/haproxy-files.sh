@@ -79,6 +79,20 @@ configuration_text() {
     done 2>/dev/null
 }
 
+# Lists the IPv4 listeners as ADDRESS:PORT, or nothing if the configuration has a word that can make one irrelevant.
+plain_listeners() {
+    configuration_text | awk '
+        { sub(/#.*/, "") }
+        $1 == ".if" || $1 == "disabled" || ($1 == "bind" && / (namespace|interface) /) { unsure = 1 }
+        $1 == "bind" {
+            for (i = split($2, each, ","); i > 0; i--) {
+                sub(/^\*?:/, "0.0.0.0:", each[i])
+                if (each[i] ~ /^[0-9.]+:[0-9]+$/) found[each[i]]
+            }
+        }
+        END { if (!unsure) for (listener in found) print listener }'
+}
+
 # Certificates, lists, maps, scripts, error pages: the files and directories that the configuration names.
 referenced() {
     references | with_bundles | while IFS= read -r name; do

@@ -7,7 +7,8 @@
 #    prepare                    creates anything else that the configuration needs
 #    configurations, watched    list the required files, and the files whose changes trigger a reload
 #    used                       lists all files and directories that the proxy reads, including missing ones
-#    check_config               sets refusal if the program rejects the configuration
+#    check_config               sets refusal if the program rejects the configuration; runs it through $limited
+#    new_port_is_free           sets refusal if a reload would interrupt clients, because it cannot bind a port
 #    run_program                replaces the shell with the program
 #    answers                    succeeds if the program is serving
 #    ask_why                    runs the program again to set refusal; succeeds if it starts
@@ -20,10 +21,12 @@
 #    pid                        the process group
 #    loaded                     the digest of the files in use
 #    refused                    the digest of the refused files, and the reason
+#    retry                      when to try those files again, if the cause may pass
 #    requested                  exists from `holdfast resource reload` until the reload begins
 #    hung                       exists if the last monitor has found that the program does nothing
 
 program_name=$(basename "$OCF_RESKEY_binary")
+limited=
 
 # Looks for any member of the process group, so that workers are found even if their master was killed.  Zombies do not
 # count.
@@ -370,6 +373,11 @@ await_reload() {
 
 claim_request() { [ -e "$dir/requested" ] && rm "$dir/requested" 2>/dev/null; }
 
+is_retry_due() {
+    read_clock
+    retry_at=$(cat "$dir/retry" 2>/dev/null) && is_number "$retry_at" && [ "$retry_at" -le $clock ]
+}
+
 # Loads the configuration if it differs from the one in use, or if a reload was requested.
 follow_files() {
     if claim_request; then
@@ -377,7 +385,7 @@ follow_files() {
         return
     fi
     now=$(digest)
-    if [ -e "$dir/refused" ] && [ "$now" = "$(head -1 "$dir/refused")" ]; then
+    if [ -e "$dir/refused" ] && [ "$now" = "$(head -1 "$dir/refused")" ] && ! is_retry_due; then
         exit_reason "$(tail -1 "$dir/refused")"
         return $OCF_DEGRADED
     fi
@@ -396,6 +404,8 @@ load_changes() {
 }
 
 load_files() { # DIGEST
+    passing=false
+    rm -f "$dir/retry"
     if as_wanted load_once; then
         loaded
         echo "$1" >"$dir/loaded"
@@ -404,13 +414,34 @@ load_files() { # DIGEST
         return $OCF_SUCCESS
     fi
     printf '%s\n%s\n' "$1" "$refusal" >"$dir/refused"
+    read_clock
+    ! $passing || echo $((clock + 60000)) >"$dir/retry"
     exit_reason "$refusal"
     return $OCF_DEGRADED
 }
 
+# The check can wait for DNS.  If that made the monitor time out, the cluster would stop a proxy that works.
+check_in_time() {
+    seconds=$(($(action_timeout 60) * 2 / 5))
+    [ $seconds -gt 0 ] || seconds=1
+    read_clock
+    began=$clock limited="timeout -s KILL $seconds"
+    check_config
+    checked=$? limited=
+    [ $checked != 0 ] || return 0
+    read_clock
+    if [ $((clock - began)) -ge $((seconds * 1000 - 20)) ]; then
+        refusal="its check did not finish within $seconds s; hint: make sure that DNS answers, or lengthen the monitor's timeout"
+        passing=true
+    elif proxy_complains unresolved "$refusal"; then
+        passing=true
+    fi
+    return 1
+}
+
 load_once() {
     prepare
-    if ! check_config; then
+    if ! check_in_time || ! new_port_is_free; then
         refusal="the changed configuration is not loaded: $refusal"
         return 1
     fi
