@@ -162,6 +162,12 @@ static enum stat_health stat_health_of(const char *const row[STAT_COLUMNS])
     return failures == 1 ? HEALTH_DOUBTFUL : HEALTH_FAILED;
 }
 
+static void stat_count(enum stat_health health, int *failed, int *doubtful)
+{
+    *failed += health == HEALTH_FAILED;
+    *doubtful += health == HEALTH_FAILED || health == HEALTH_DOUBTFUL;
+}
+
 int haproxy_count_empty(char *text, int *failed, int *doubtful)
 {
     struct haproxy_stat reader = haproxy_stat_begin(text);
@@ -172,12 +178,17 @@ int haproxy_count_empty(char *text, int *failed, int *doubtful)
     *failed = *doubtful = 0;
     while (more) {
         const char *backend = row[STAT_BACKEND];
-        enum stat_health best = HEALTH_IGNORED;
+        enum stat_health regular = HEALTH_IGNORED, backup = HEALTH_IGNORED, best;
 
-        for (; more && strcmp(backend, row[STAT_BACKEND]) == 0; more = haproxy_stat_next(&reader, row))
-            best = stat_health_of(row) > best ? stat_health_of(row) : best;
-        *failed += best == HEALTH_FAILED;
-        *doubtful += best == HEALTH_FAILED || best == HEALTH_DOUBTFUL;
+        for (; more && strcmp(backend, row[STAT_BACKEND]) == 0; more = haproxy_stat_next(&reader, row)) {
+            enum stat_health *tier = strcmp(row[STAT_BACKUP], "1") == 0 ? &backup : &regular;
+
+            *tier = stat_health_of(row) > *tier ? stat_health_of(row) : *tier;
+        }
+        best = regular > backup ? regular : backup;
+        stat_count(best, failed, doubtful);
+        if (backup != HEALTH_IGNORED)
+            stat_count(regular, failed, doubtful);
         working += best == HEALTH_WORKING;
         disabled += best == HEALTH_IGNORED;
     }

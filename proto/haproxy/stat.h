@@ -44,7 +44,8 @@ char *haproxy_stat_reason(const char *const row[STAT_COLUMNS]);
 bool haproxy_stat_is_silent(const char *const row[STAT_COLUMNS]);
 /* Counts the backends in a reply whose servers have all failed two checks or are down, and those that have no
  * server whose last check has passed.  Servers that were taken out on purpose are ignored, unless no backend
- * works.  The text is split.  Returns the number of backends that work. */
+ * works.  Backup servers often serve only an error page, so the regular servers of such a backend count once
+ * more.  The text is split.  Returns the number of backends that work. */
 int haproxy_count_empty(char *text, int *failed, int *doubtful);
 
 #endif

@@ -84,11 +84,15 @@ static void backends_without_a_server_are_counted(void **state)
         {"spare,a,MAINT,1,\nweb,b,UP,1,L4OK\n", 0, 0},
         {"web,a,MAINT,1,\nweb,b,DOWN,1,L4CON\n", 1, 1},
         {"web,a,MAINT (resolution),1,\n", 1, 1},
+        {"web,a,UP,1,L4OK,0\nweb,sorry,DOWN,1,L4CON,1\n", 0, 0},
+        {"web,a,DOWN,1,L4CON,0\nweb,sorry,no check,1,,1\n", 1, 1},
+        {"web,a,DOWN,1,L4CON,0\nweb,sorry,DOWN,1,L4CON,1\n", 2, 2},
+        {"web,a,MAINT,1,,0\nweb,sorry,no check,1,,1\n", 0, 0},
     };
 
     for (size_t i = 0; i < HF_ARRAY_LENGTH(cases); i++) {
         HF_CLEANUP(hf_freep)
-        char *text = hf_asprintf("# pxname,svname,status,weight,check_status\n%s", cases[i].servers);
+        char *text = hf_asprintf("# pxname,svname,status,weight,check_status,bck\n%s", cases[i].servers);
         int failed, doubtful;
 
         haproxy_count_empty(text, &failed, &doubtful);

@@ -406,8 +406,8 @@ static void conditions_announce(struct node *node, struct watched *watched, stru
                                                              : "HAProxy does not answer on its stats socket";
 
     if (now.empty > watched->condition.empty && now.empty <= watched->look.failed)
-        node_log(node, LOG_WARNING, "%s: %d of its backends have no working server", watched->resource,
-                 now.empty);
+        node_log(node, LOG_WARNING, "%s: a backend has no working server, or only backup servers",
+                 watched->resource);
     watched->is_hung = watched->is_hung && now.state != CONDITION_UP;
     if (now.state != CONDITION_DOWN || watched->condition.state == CONDITION_DOWN)
         return;

@@ -181,14 +181,22 @@ within 10 "n2 serves" is_served_by n2
 within 10 "the timeline names the cause" eval "hf n1 history story | grep '(haproxy had a disabled frontend on n1)'"
 check "the proxies are restarted" hf n1 resource restart haproxy-clone
 
-story "a reload pauses the proxy, because a new port is in use"
+story "a changed file has a port that is in use"
 start_over
 on n1 sh -c 'setsid socat TCP-LISTEN:8404 - >/dev/null 2>&1 </dev/null &'
 before=$(moves)
 on n1 sh -c 'printf "frontend taken # misspelt\n  bind :8404 # misspelt\n" >>/etc/haproxy/shop.cfg'
-within 40 "status reports it" eval "hf n1 status | grep 'could not load it'"
+within 40 "status reports it" eval "hf n1 status | grep 'cannot listen on .*8404.*socat'"
 check "n1 still serves" is_served_by n1
 equal "nothing has moved" "$before" "$(moves)"
+
+story "the owner has only a backup server left"
+start_over
+for node in n1 n2; do on $node sh -c 'echo "  server sorry 127.0.0.1:8099 backup # misspelt" >>/etc/haproxy/shop.cfg'; done
+check "the proxies are reloaded" hf n1 resource reload haproxy
+block_servers n1
+within 10 "n2 serves" is_served_by n2
+unblock_servers n1
 
 story "an edit on the owner mistypes the address"
 start_over
