@@ -90,14 +90,33 @@ static const char *find_standby(const struct failover_context *context,
     return NULL;
 }
 
-static struct failover of_vip(const struct status_vip *vip, const struct status_node *node,
-                              const struct status_timing *timing)
+/* A guard bids 5/4 of a lease later if the VIP's proxy or service would be down on its node (VIP_UNREADY). */
+static int64_t with_late_bid(const struct status_report *report, const char *vip, const char *owner,
+                             int64_t lease_ms)
+{
+    int count = 0;
+    const struct sched_promotion *list = sched_promotions(report->plan, &count);
+    int64_t ms = lease_ms;
+
+    for (const struct sched_promotion *each = list; each < list + count; each++) {
+        if (strcmp(each->resource, vip) != 0 || strcmp(each->node, owner) == 0 || !each->active)
+            continue;
+        if (each->is_ready || !each->is_portable)
+            return lease_ms;
+        ms = lease_ms + lease_ms * 5 / 4;
+    }
+    return ms;
+}
+
+static struct failover of_vip(const struct status_report *report, const struct status_vip *vip,
+                              const struct status_node *node, const struct status_timing *timing)
 {
     const struct status_vip_node *state = status_vip_on(vip, node->name);
 
     if (state != NULL && strcmp(state->right, "lock") == 0)
         return (struct failover){.wait = FAILOVER_LEASE,
-                                 .ms = state->lease_ms > 0 ? state->lease_ms : timing->lease};
+                                 .ms = with_late_bid(report, vip->id, node->name,
+                                                     state->lease_ms > 0 ? state->lease_ms : timing->lease)};
     if (state != NULL && strcmp(state->right, "none") == 0)
         return (struct failover){.wait = FAILOVER_ADVERTS, .ms = MISSED_ADVERTS * vip->advert_ms};
     return (struct failover){.wait = FAILOVER_DETECTION, .ms = timing->detection};
@@ -178,7 +197,7 @@ struct failover failover_estimate(const struct failover_context *context,
     if (database != NULL && database->obstacle != NULL)
         return (struct failover){.wait = FAILOVER_OPERATOR};
     if (strcmp(resource->agent, "ocf:holdfast:VIP") == 0 && is_moved_by_guards(report, resource, vip))
-        return of_vip(vip, node, timing);
+        return of_vip(report, vip, node, timing);
     if (report->model->fencing_enabled && !resource->outlasts_fencing)
         return with_fencing(report, resource, node, timing);
     if (!resource->managed || resource->blocked || node->maintenance)

@@ -124,18 +124,18 @@ bool evictions_may_roam(const struct node *node, const char *resource)
            evictions_may_move(node, resource, true) && !evictions_has_neighbour(node, resource);
 }
 
-static bool evictions_has_hit(const struct node *node, struct colocated *sets, const char *vip)
+static bool evictions_has_hit(const struct node *node, struct colocated *sets, const char *vip, int64_t since)
 {
     CIB_EACH_TRANSIENT (pair, node_cib_state(node, node->self), "fail-count-") {
         HF_CLEANUP(hf_freep) char *resource = hf_strndup(pair.suffix, strcspn(pair.suffix, "#"));
 
-        if (strcmp(pair.value, "INFINITY") == 0 && colocated_with(sets, resource, vip))
+        if (evictions_has_failed_on(node, node->self, resource, since) && colocated_with(sets, resource, vip))
             return true;
     }
     return false;
 }
 
-bool evictions_leave_nothing(const struct node *node)
+bool evictions_leave_nothing(const struct node *node, int64_t since)
 {
     HF_CLEANUP(colocated_freep) struct colocated *sets = NULL;
     size_t at = 0;
@@ -144,7 +144,7 @@ bool evictions_leave_nothing(const struct node *node)
         return false;
     for (const char *vip; (vip = vip_next_owned(node, &at)) != NULL;) {
         sets = sets != NULL ? sets : colocated_new(node_cib(node));
-        if (!evictions_has_hit(node, sets, vip) && !conditions_fail_vip(node, sets, vip) &&
+        if (!evictions_has_hit(node, sets, vip, since) && !conditions_fail_vip(node, sets, vip) &&
             !checks_fail_vip(node, sets, vip))
             return false;
     }

@@ -175,8 +175,9 @@ int64_t started_deadline(const struct node *node);
 /* Probes the resources whose stop has failed. */
 void failed_stops_tick(struct node *node);
 int64_t failed_stops_deadline(const struct node *node);
-/* Whether the node has VIPs, but their services are all down here, and it runs nothing else. */
-bool evictions_leave_nothing(const struct node *node);
+/* Whether the node has VIPs, but their services are all down here, and it runs nothing else.  A failure
+ * counts only if it is from `since' (epoch seconds) or later. */
+bool evictions_leave_nothing(const struct node *node, int64_t since);
 void abandoned_tick(struct node *node);
 int64_t abandoned_deadline(const struct node *node);
 

@@ -39,6 +39,7 @@ struct yield {
     int64_t least_due;    /* ms: the end of YIELD_RELEASED if the silence ends early */
     int64_t stale_due;    /* ms: the end of the offer of a node whose view is stale; 0: none */
     int64_t standby_due;  /* ms: the offer of a lone node in standby; 0: none, INT64_MAX: it was made */
+    int64_t alone_since;  /* epoch seconds: when the other node was lost; 0: it is not */
     int64_t failed_after; /* ms: a lone node whose services have failed makes no offer before this time */
 };
 

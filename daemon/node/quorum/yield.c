@@ -22,6 +22,7 @@
 
 enum {
     BID_MS = 250,            /* for the other node to learn that the lock is free, and to bid */
+    RETRIED_S = 15,          /* a survivor retries a service within this time, if it ever does */
     FAILED_OFFER_MS = 60000, /* between the offers of a failed node, since the other one may be no better */
 };
 
@@ -80,12 +81,20 @@ static bool yield_is_cut_off(struct node *node)
            !node_left_cleanly(node, node->names[node->names[0].id == node->self].id);
 }
 
-void yield_if_failed(struct node *node, bool (*has_failed)(const struct node *))
+/* A survivor that has an old failure is about to retry the service, and needs quorum for that. */
+void yield_if_failed(struct node *node, bool (*has_failed)(const struct node *, int64_t))
 {
     struct yield *yield = &node->quorum->yield;
 
+    if (!yield_is_cut_off(node)) {
+        yield->alone_since = 0;
+        return;
+    }
+    if (yield->alone_since == 0)
+        yield->alone_since = node->wall;
     if (node->now < yield->failed_after || !node->quorum->lock.owned || yield->state == YIELD_RELEASED ||
-        !yield_is_cut_off(node) || node_fencing_enabled(node) || !has_failed(node))
+        node_fencing_enabled(node) ||
+        !has_failed(node, node->wall < yield->alone_since + RETRIED_S ? yield->alone_since : 0))
         return;
     yield->failed_after = node->now + FAILED_OFFER_MS;
     yield_release(node, 0);
