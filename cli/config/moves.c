@@ -5,6 +5,7 @@
 #include <time.h>
 
 #include "cli/config/until.h"
+#include "daemon/sched/history.h"
 #include "lib/alloc.h"
 #include "lib/xml.h"
 
@@ -55,6 +56,21 @@ static const char *end_of(const xmlNode *constraint)
     return until;
 }
 
+/* Returns the node where a primitive runs in spite of its move, or NULL. */
+static const char *other_host(const xmlDoc *cib, const xmlNode *constraint)
+{
+    const char *resource = hf_xml_get_or(constraint, "rsc", ""), *wanted = hf_xml_get(constraint, "node");
+
+    if (wanted == NULL || hf_xml_get_or(constraint, "score", "")[0] == '-')
+        return NULL;
+    HF_XML_EACH (state, hf_xml_child(xmlDocGetRootElement((xmlDoc *)cib), "status"), "node_state")
+        if (strcmp(hf_xml_get_or(state, "uname", ""), wanted) != 0 &&
+            strcmp(hf_xml_get_or(state, "crmd", ""), "online") == 0 &&
+            history_shown_state(history_last(history_resource(state, resource))) == OPERATION_RUNNING)
+            return hf_xml_get(state, "uname");
+    return NULL;
+}
+
 void moves_write(struct hf_writer *writer, const xmlDoc *cib)
 {
     const xmlNode *configuration = hf_xml_child(xmlDocGetRootElement((xmlDoc *)cib), "configuration");
@@ -85,6 +101,8 @@ void moves_write(struct hf_writer *writer, const xmlDoc *cib)
         if (!over)
             hf_write_line(writer, "  * %s %s (%s)%s%s; to undo: holdfast resource clear %s", resource, words,
                           id, by != NULL ? ", by " : "", by != NULL ? by : "", resource);
+        if (!over && other_host(cib, constraint) != NULL)
+            hf_write_line(writer, "    * it runs on %s at present", other_host(cib, constraint));
     }
     hf_write_end(writer);
 }

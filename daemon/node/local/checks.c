@@ -124,7 +124,11 @@ static void checks_report(struct node *node, struct check *check, bool is_failin
     }
     text = hf_asprintf("the check of %s %s: %s\nhint: look at the service on that node, and at the check in "
                        "'holdfast configure show %s'",
-                       check->resource, is_usable ? "fails" : "cannot run", check->reason, check->resource);
+                       check->resource,
+                       !is_usable                        ? "cannot run"
+                       : check->verdict == CHECK_PENDING ? "has yet to pass"
+                                                         : "fails",
+                       check->reason, check->resource);
     is_outage = is_usable && (checks_is_proven(node, check) ||
                               (!check->is_untested && !evictions_is_cloned(node, check->resource)));
     problems_take(node, is_outage ? outage : other, text);
@@ -394,6 +398,8 @@ enum condition_state checks_look(struct node *node, const char *resource, enum c
         check->has_served = check->has_served || check->verdict == CHECK_PASSES;
         check->has_passed = check->has_served;
         check->failure = FAILURE_NONE;
+        free(check->reason);
+        check->reason = hf_strdup("the previous instance has failed, and the new one has not answered yet");
     }
     check->is_inherited = false;
     if (!is_running) {
