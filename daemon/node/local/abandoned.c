@@ -3,7 +3,14 @@
  * A stop needs the agent runner, systemd and a process that can exit.  If one of them is sick, clients would
  * wait for a stop that changes nothing for them.  An instance whose gate has been verified is therefore
  * recorded as stopped.  That releases its lock and closes the gate, as if the node had been cut off.  The
- * node keeps trying to stop the instance, and reports it until then. */
+ * node keeps trying to stop the instance, and reports it until then.
+ *
+ * A service that was working gets the whole timeout of its stop first.  If an administrator has asked for
+ * that stop itself, the failure stands for as long as the service is meant to be stopped. */
+#include <strings.h>
+
+#include "daemon/cib/colocated.h"
+#include "daemon/cib/query.h"
 #include "daemon/cib/shared_storage.h"
 #include "daemon/node/local/private.h"
 #include "daemon/sched/history.h"
@@ -15,6 +22,7 @@ struct abandoned {
     struct operation *stop;
     bool is_given_up;  /* otherwise, the first stop is still within its grace time */
     bool is_ordered;   /* by the coordinator, so the runner has it or has refused it */
+    bool is_blocked;   /* its failure has been recorded, because no node is to start the service */
     bool is_recording; /* the next result is this file's own */
     int64_t due;       /* ms */
 };
@@ -59,14 +67,33 @@ static bool abandoned_may_be(const struct node *node, const char *resource)
            !failed_stops_are_left_to_operator(node, resource) && evictions_may_move(node, resource, true);
 }
 
-static void abandoned_add(struct node *node, const struct operation *stop, bool is_ordered)
+static bool abandoned_is_disabled(const struct node *node, const char *resource)
+{
+    const xmlNode *primitive = cib_document_find(cib_replica_document(node->replica), resource);
+    const char *role = primitive != NULL ? cib_meta(primitive, "target-role") : "Stopped";
+
+    return role != NULL && strcasecmp(role, "Stopped") == 0;
+}
+
+static bool abandoned_is_wanted(const struct node *node, const char *resource)
+{
+    HF_CLEANUP(colocated_freep) struct colocated *sets = colocated_new(node_cib(node));
+    bool stops_all = false;
+    size_t at = 0;
+
+    for (const char *vip; (vip = vip_next_owned(node, &at)) != NULL;)
+        if (abandoned_is_disabled(node, vip) && colocated_with(sets, resource, vip))
+            return false;
+    hf_parse_bool(node_property(node, "stop-all-resources", "false"), &stops_all);
+    return !stops_all && !abandoned_is_disabled(node, resource);
+}
+
+static void abandoned_add(struct node *node, const struct operation *stop, bool is_ordered, int64_t due)
 {
     struct abandoned *entry = hf_calloc(1, sizeof(*entry));
 
-    *entry = (struct abandoned){.next = node->local->abandoned,
-                                .stop = operation_dup(stop),
-                                .is_ordered = is_ordered,
-                                .due = node->now + (is_ordered ? GRACE_MS : 0)};
+    *entry = (struct abandoned){
+        .next = node->local->abandoned, .stop = operation_dup(stop), .is_ordered = is_ordered, .due = due};
     node->local->abandoned = entry;
 }
 
@@ -80,14 +107,29 @@ void abandoned_note_action(struct node *node, const struct operation *action)
 {
     struct abandoned **link = abandoned_find(node, action->resource);
     bool is_stop = strcmp(action->task, "stop") == 0, was_given_up = *link != NULL && (*link)->is_given_up;
+    bool is_patient;
 
     if (*link != NULL && (is_stop || leases_is_gain(action)))
         abandoned_end(node, link);
-    if (is_stop &&
-        (was_given_up || (abandoned_may_be(node, action->resource) &&
-                          (abandoned_lacks_runner(node) ||
-                           !history_shows_serving(executor_history_of(node, action->resource), false)))))
-        abandoned_add(node, action, true);
+    if (!is_stop || (!was_given_up && !abandoned_may_be(node, action->resource)))
+        return;
+    is_patient = !was_given_up && !abandoned_lacks_runner(node) &&
+                 history_shows_serving(executor_history_of(node, action->resource), false);
+    abandoned_add(node, action, true, is_patient ? INT64_MAX : node->now + GRACE_MS);
+}
+
+/* A real probe would wait for the old instance, and with it every decision about the service.  The cleanup
+ * that has caused the probe must not attract the service, because it could not start here yet. */
+bool abandoned_take_probe(struct node *node, const struct operation *action)
+{
+    const struct abandoned *entry = *abandoned_find(node, action->resource);
+
+    if (entry == NULL || !entry->is_given_up || action->interval_ms > 0 ||
+        strcmp(action->task, "monitor") != 0)
+        return false;
+    evictions_evict(node, entry->stop);
+    executor_answer(node, action, RUNNER_OCF_NOT_RUNNING);
+    return true;
 }
 
 /* Without a working runner, no monitor reports the failure, and the coordinator may be waiting for probes. */
@@ -108,7 +150,7 @@ static void abandoned_look_at(void *payload, void *data, const xmlChar *name)
     stop.transition_key = key;
     stop.target_rc = RUNNER_OCF_OK;
     stop.timeout_ms = RETRY_MS;
-    abandoned_add(node, &stop, false);
+    abandoned_add(node, &stop, false, node->now);
     vip_leave(node, resource);
 }
 
@@ -130,6 +172,7 @@ static void abandoned_give_up(struct node *node, struct abandoned *entry)
                              entry->stop->resource);
 
     entry->is_given_up = true;
+    entry->is_blocked = false;
     abandoned_report(node, entry->stop->resource, text);
     evictions_evict(node, entry->stop);
     leases_abandon(node, entry->stop->resource);
@@ -145,9 +188,23 @@ void abandoned_note_result(struct node *node, const struct operation_result *res
         abandoned_end(node, link);
         return;
     }
+    if (!entry->is_given_up && entry->due == INT64_MAX && !abandoned_is_wanted(node, entry->stop->resource)) {
+        entry->is_blocked = true;
+        entry->is_ordered = false;
+        return;
+    }
     if (!entry->is_given_up)
         abandoned_give_up(node, entry);
     entry->due = node->now + RETRY_MS;
+}
+
+static int64_t abandoned_due(const struct node *node, const struct abandoned *entry)
+{
+    const char *resource = entry->stop->resource;
+
+    return entry->is_blocked && abandoned_is_wanted(node, resource) && abandoned_may_be(node, resource)
+               ? node->now
+               : entry->due;
 }
 
 void abandoned_amend(const struct node *node, struct operation_result *result)
@@ -176,7 +233,7 @@ void abandoned_tick(struct node *node)
         xmlHashScan(node->local->executor.gate_marks, abandoned_look_at, node);
     }
     for (struct abandoned *entry = node->local->abandoned; entry != NULL; entry = entry->next) {
-        if (entry->due > node->now)
+        if (abandoned_due(node, entry) > node->now)
             continue;
         entry->due = INT64_MAX;
         if (!entry->is_given_up) {
@@ -199,8 +256,8 @@ int64_t abandoned_deadline(const struct node *node)
     int64_t deadline = abandoned_next_look(node);
 
     for (const struct abandoned *entry = node->local->abandoned; entry != NULL; entry = entry->next)
-        if (entry->due < deadline)
-            deadline = entry->due;
+        if (abandoned_due(node, entry) < deadline)
+            deadline = abandoned_due(node, entry);
     return deadline;
 }
 

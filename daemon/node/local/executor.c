@@ -999,6 +999,11 @@ static void fail_with(struct node *node, const struct operation *action, int rc,
     operation_free(call);
 }
 
+void executor_answer(struct node *node, const struct operation *action, int rc)
+{
+    fail_with(node, action, rc, RUNNER_DONE, "");
+}
+
 void executor_fail(struct node *node, const struct operation *action, const char *reason)
 {
     fail_with(node, action, RUNNER_OCF_ERROR, RUNNER_ERROR, reason);
@@ -1037,6 +1042,8 @@ void executor_perform(struct node *node, const struct operation *action)
     }
     vip_leaves(node, action);
     abandoned_note_action(node, action);
+    if (abandoned_take_probe(node, action))
+        return;
     if (strcmp(action->task, "cancel") == 0 && vip_is(action->class, action->provider, action->type)) {
         cancel(node, action);
         return;

@@ -227,6 +227,8 @@ void executor_forget(struct node *node, const char *resource);
 void executor_announce(struct node *node, const struct operation *action);
 /* Hands an action to the runner. */
 void executor_run(struct node *node, const struct operation *action);
+/* Ends an action that was not run with this exit code. */
+void executor_answer(struct node *node, const struct operation *action, int rc);
 /* Ends an action that was not run as failed, for this reason. */
 void executor_fail(struct node *node, const struct operation *action, const char *reason);
 /* Runs an action, or has it wait for its lock. */
@@ -561,6 +563,8 @@ void failed_stops_free(struct node *node);
 /* --- abandoned.c --- */
 
 void abandoned_note_action(struct node *node, const struct operation *action);
+/* Answers the probe of an abandoned instance.  Returns false for any other action. */
+bool abandoned_take_probe(struct node *node, const struct operation *action);
 void abandoned_note_result(struct node *node, const struct operation_result *result);
 /* Turns the stop of an abandoned instance into a success. */
 void abandoned_amend(const struct node *node, struct operation_result *result);

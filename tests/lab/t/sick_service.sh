@@ -208,6 +208,58 @@ kill -CONT "$(lab pid n1)"
 within 40 "the report ends" status_lacks 'could not be stopped yet'
 check "n2 still serves" is_served_by n2
 
+story "a working service does not finish a planned stop"
+hanging_stop='ExecStopPost=sh -c "while [ -e /run/hold ]; do sleep 0.2; done"'
+start_over
+check "its stop has little time" hf n1 --wait=60 configure set shop.stop.timeout 4s
+override n1 "$hanging_stop" && on n1 touch /run/hold
+check "n1 goes to standby" hf n1 node standby n1
+within 8 "n2 serves" is_served_by n2
+within 10 "status reports the old instance" status_has 'could not be stopped yet'
+
+story "a cleanup follows, and the new instance dies"
+check "n1 returns" hf n1 --wait=60 node online n1
+check "the failure is cleared" hf n1 resource cleanup shop
+sleep 11
+on n2 pkill -KILL -x socat
+sleep 1
+within 3 "n2 serves again" is_served_by n2
+on n1 rm /run/hold
+within 40 "the report ends" status_lacks 'could not be stopped yet'
+
+story "it does not finish a stop that was requested"
+start_over
+on n1 touch /run/hold
+check "the command fails" exits 1 hf n1 --wait=30 resource stop shop
+check "it is started again" hf n1 resource start shop
+within 5 "n2 serves" is_served_by n2
+on n1 rm /run/hold && override n1
+within 40 "the report ends" status_lacks 'could not be stopped yet'
+check "the timeout is restored" hf n1 --wait=60 configure set shop.stop.timeout 20s
+
+story "the owner loses power, and the survivor has an old failure"
+start_over
+on n1 touch /run/sick
+within 8 "n2 serves" is_served_by n2
+on n1 rm /run/sick
+within 10 "status expects a late takeover" eval "hf n1 status all | grep '6\.. s (lease).*vip'"
+within 10 "and relies on the gate" eval "hf n1 status all | grep 'detection by corosync.*shop'"
+lab off n2
+within 20 "n1 serves" is_served_by n1
+check "it has kept quorum" exits 1 eval "lab log n1 | grep 'offering the lock'"
+check "n2 boots" lab on n2
+within 90 "both nodes are members" online n1 n1 n2
+
+story "it dies while the journals hang"
+start_over
+for node in n1 n2; do on $node sh -c 'pkill -STOP -x systemd-journal; for _ in 1 2 3 4 5; do timeout 0.2 logger -f /etc/services; done'; done
+on n1 sh -c 'touch /run/broken; pkill -KILL -x socat'
+within 6 "n2 serves" is_served_by n2
+for node in n1 n2; do on $node pkill -CONT -x systemd-journal; done
+on n1 rm /run/broken
+start_over
+check "the log says that lines are missing" eval "on n1 journalctl -t holdfastd | grep 'lines were dropped'"
+
 story "it dies while the runner hangs"
 start_over
 on n1 sh -c 'pkill -STOP -x holdfast-runner; pkill -KILL -x socat'
