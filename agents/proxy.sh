@@ -403,7 +403,16 @@ load_changes() {
     if [ -e "$dir/refused" ] || [ "$(digest)" != "$(cat "$dir/loaded" 2>/dev/null)" ]; then reload; fi
 }
 
+# Its workers keep serving, so this is no reason for a restart.
+master_is_stopped() {
+    case $(ps -o stat= -p "$(master_pid)") in
+    T*) exit_reason "$title's master process has been stopped by a signal, so changes are not loaded; hint: send it SIGCONT, or restart the resource" ;;
+    *) return 1 ;;
+    esac
+}
+
 load_files() { # DIGEST
+    ! master_is_stopped || return $OCF_DEGRADED
     passing=false
     rm -f "$dir/retry"
     if as_wanted load_once; then
