@@ -35,9 +35,19 @@ bool cib_binds_address(const char *listener, const char *address)
            IN6_ARE_ADDR_EQUAL(&bound, &wanted);
 }
 
+enum { IPV4_AT = 12 };
+
+static bool is_loopback(const char *listener)
+{
+    struct in6_addr address;
+
+    return read_listener(listener, &address) &&
+           (IN6_IS_ADDR_V4MAPPED(&address) ? address.s6_addr[IPV4_AT] == IN_LOOPBACKNET
+                                           : IN6_IS_ADDR_LOOPBACK(&address));
+}
+
 bool cib_listener_is_specific(const char *listener)
 {
-    enum { IPV4_AT = 12 };
     struct in6_addr address;
 
     if (!read_listener(listener, &address))
@@ -63,9 +73,11 @@ bool cib_listeners_miss(const char *listeners, const xmlNode *vip)
     bool has_any = false;
 
     for (char *rest = list, *word; (word = strsep(&rest, SEPARATORS)) != NULL;) {
-        if (*word != '\0' && may_serve(word, vip))
+        if (*word == '\0' || is_loopback(word))
+            continue;
+        if (may_serve(word, vip))
             return false;
-        has_any = has_any || *word != '\0';
+        has_any = true;
     }
     return has_any;
 }

@@ -200,6 +200,7 @@ unblock_servers n1
 
 story "an edit on the owner mistypes the address"
 start_over
+on n1 sh -c 'printf "frontend stats # misspelt\n  bind 127.0.0.1:8405 # misspelt\n" >>/etc/haproxy/shop.cfg'
 on n1 sh -c 'cp /etc/haproxy/shop.cfg /root/good.cfg && sed -i "s/^\( *bind \)[^ ]*:80/\110.77.0.109:80/" /etc/haproxy/shop.cfg'
 within 15 "n2 serves" is_served_by n2
 within 10 "the timeline names the cause" eval "hf n1 history story | grep '(haproxy did not bind the address on n1)'"
