@@ -525,7 +525,9 @@ static struct hf_error *locate(struct session *session, const xmlDoc *cib, const
         write_nodes(session, "promoted", promoted, n_promoted);
     for (int i = 0; i < (vip ? n_promoted : count); i++)
         hf_write_line(session->writer, "%s", vip ? promoted[i] : nodes[i]);
-    if (vip && n_promoted == 0 && count > 0)
+    if (vip && n_promoted == 0 && count > 0 && unmanaged_awaits_probe(cib, resource))
+        hf_write_line(session->writer, "'%s' is being probed, and may be promoted.", id);
+    else if (vip && n_promoted == 0 && count > 0)
         hf_write_line(session->writer, "'%s' is promoted %s.", id,
                       scope != NULL ? scope : "nowhere: no node has the address");
     if (count == 0 && n_promoted == 0 && stray == NULL && unmanaged_awaits_probe(cib, resource))

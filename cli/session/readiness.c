@@ -29,6 +29,23 @@ static bool is_unready_on(const xmlNode *state, const char *resource)
            condition_on(state, resource) != CONDITION_UP;
 }
 
+static bool is_on(const char *value)
+{
+    bool on = false;
+
+    return hf_parse_bool(value, &on) && on;
+}
+
+/* A node publishes no result of a check during a maintenance. */
+static bool is_in_maintenance(const xmlNode *state, const xmlNode *primitive)
+{
+    const xmlNode *root = xmlDocGetRootElement(state->doc);
+
+    return is_on(cib_property(root, "maintenance-mode")) || is_on(cib_meta(primitive, "maintenance")) ||
+           is_on(cib_transient(state, "maintenance")) ||
+           is_on(cib_node_attribute(cib_node(root, hf_xml_get_or(state, "uname", "")), "maintenance"));
+}
+
 static bool was_unready(const xmlDoc *before, const char *node, const char *resource)
 {
     HF_XML_EACH (state, status_of(before), "node_state")
@@ -37,12 +54,15 @@ static bool was_unready(const xmlDoc *before, const char *node, const char *reso
     return false;
 }
 
-static struct unready find_instance(const xmlDoc *before, const xmlDoc *cib, const char *resource)
+static struct unready find_instance(const xmlDoc *before, const xmlDoc *cib, const xmlNode *primitive)
 {
+    const char *resource = hf_xml_get_or(primitive, "id", "");
+
     HF_XML_EACH (state, status_of(cib), "node_state") {
         const char *node = hf_xml_get_or(state, "uname", "");
 
-        if (is_unready_on(state, resource) && !was_unready(before, node, resource))
+        if (is_unready_on(state, resource) && !is_in_maintenance(state, primitive) &&
+            !was_unready(before, node, resource))
             return (struct unready){resource, node, condition_on(state, resource) != CONDITION_UNKNOWN};
     }
     return (struct unready){0};
@@ -58,7 +78,7 @@ static struct unready find_among(const xmlDoc *before, const xmlDoc *cib, const 
         if (hf_xml_is(child, "group"))
             found = find_among(before, cib, child);
         else if (check != NULL && *check != '\0')
-            found = find_instance(before, cib, hf_xml_get_or(child, "id", ""));
+            found = find_instance(before, cib, child);
         if (found.resource != NULL)
             return found;
     }

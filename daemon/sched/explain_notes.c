@@ -233,12 +233,13 @@ static bool note_words(struct run *run, enum note_kind note, struct sched_reason
     if (note == SC_NOTE_MOVE_IGNORED) {
         reason->rank = SCHED_RANK_MOVED;
         reason->cause = hf_arena_printf(
-            run->arena, "the move to this node has no effect, because %s would be down there", reason->id);
+            run->arena, "the move to this node has no effect, because %s would be down or impaired there",
+            reason->id);
         reason->remedy = hf_arena_printf(run->arena, "holdfast explain %s", reason->id);
     }
     if (note == SC_NOTE_PROXY_DOWN) {
         reason->cause = hf_arena_printf(
-            run->arena, "%s would serve fewer clients on this node than on another", reason->id);
+            run->arena, "%s is down or impaired on this node, and less so on another", reason->id);
         reason->remedy = hf_arena_printf(run->arena, "holdfast explain %s", reason->id);
     }
     if (known != NULL) {
