@@ -9,6 +9,9 @@
  * running on the last one unless it hangs.  If the check has ever passed, the other nodes are tried again
  * later, or else the instance is restarted.  Each restart allows it more time, because it may be recovering.
  *
+ * A check that is edited while the resource runs may be wrong, so the former one continues until the new one
+ * has passed.  The resource has failed if both fail.
+ *
  * The wait is shorter if the service has just left a node where it works, as for a preferred node.  That node
  * knows how long a start takes (check_proofs.c).  The same time limits a restart of the unit by hand. */
 #include "daemon/cib/colocated.h"
@@ -51,6 +54,11 @@ struct check {
     int64_t trusted_at;   /* ms: a clone that has recovered attracts no VIP until then */
     int64_t spared_until; /* ms: a clone that has failed keeps its VIP until then */
     int restarts;         /* of instances that have never passed, since the last one that has */
+    struct {
+        char *text; /* NULL: there is none */
+        uint64_t run;
+        bool fails;
+    } former;
     enum check_verdict verdict;
     char *reason;
     bool has_passed;            /* in this run */
@@ -77,6 +85,7 @@ static void checks_remove(struct check **link)
     *link = check->next;
     free(check->resource);
     free(check->text);
+    free(check->former.text);
     free(check->reason);
     free(check);
 }
@@ -96,6 +105,17 @@ static struct check *checks_find(const struct node *node, const char *resource)
     while (check != NULL && strcmp(check->resource, resource) != 0)
         check = check->next;
     return check;
+}
+
+static bool checks_is_failing(const struct check *check)
+{
+    return check->verdict == CHECK_FAILS || check->verdict == CHECK_TIMES_OUT;
+}
+
+static void checks_end_test(struct check *check)
+{
+    check->is_untested = false;
+    free(HF_STEAL(check->former.text));
 }
 
 static bool checks_is_proven(const struct node *node, const struct check *check)
@@ -153,13 +173,19 @@ bool checks_configure(struct node *node, const xmlNode *primitive)
     check->is_configured = true;
     if (check->text != NULL && strcmp(check->text, text) == 0)
         return true;
+    check->is_untested = checks->was_configured && conditions_is_running(node, id) &&
+                         (check->text == NULL || check->is_untested || check->has_served);
+    if (check->is_untested && check->has_served && check->run != 0) {
+        check->former.text = HF_STEAL(check->text);
+        check->former.run = check->run;
+        check->former.fails = checks_is_failing(check);
+    }
     free(check->text);
     check->text = hf_strdup(text);
     check->run = 0;
     check->has_served = false;
     check->started_at = check->restarted_at = check->failing_since = 0;
     check->is_inherited = !checks->was_configured;
-    check->is_untested = checks->was_configured && conditions_is_running(node, id);
     return true;
 }
 
@@ -189,6 +215,9 @@ void checks_write_list(struct node *node)
         snprintf(name, sizeof(name), "%" PRIu64, check->run);
         if (check->run != 0)
             check_watch_add(&list, name, check->text);
+        snprintf(name, sizeof(name), "%" PRIu64, check->former.run);
+        if (check->former.text != NULL)
+            check_watch_add(&list, name, check->former.text);
     }
     if (strcmp(checks->text != NULL ? checks->text : "", hf_buf_text(&list)) == 0)
         return;
@@ -203,11 +232,6 @@ struct node_list node_checks(const struct node *node)
 }
 
 /* --- verdicts --- */
-
-static bool checks_is_failing(const struct check *check)
-{
-    return check->verdict == CHECK_FAILS || check->verdict == CHECK_TIMES_OUT;
-}
 
 void checks_note_failure(const struct node *node, const char *resource)
 {
@@ -235,6 +259,10 @@ void checks_take(struct node *node, const struct check_report *report)
     uint64_t run = strtoull(report->name, NULL, 10);
 
     for (struct check *check = node->local->checks->list; check != NULL; check = check->next) {
+        if (check->former.text != NULL && check->former.run == run && report->verdict != CHECK_PENDING) {
+            check->former.fails = report->verdict == CHECK_FAILS || report->verdict == CHECK_TIMES_OUT;
+            conditions_stir(node);
+        }
         if (check->run != run || report->verdict == CHECK_PENDING ||
             (report->verdict == check->verdict && check->reason != NULL &&
              strcmp(report->reason, check->reason) == 0))
@@ -253,7 +281,7 @@ void checks_take(struct node *node, const struct check_report *report)
         check->reason = hf_strdup(report->reason);
         if (report->verdict == CHECK_PASSES) {
             check->has_passed = check->has_served = true;
-            check->is_untested = false;
+            checks_end_test(check);
             check->failure = FAILURE_NONE;
             check->started_at = check->restarted_at = check->failing_since = 0;
             check->restarts = 0;
@@ -332,7 +360,8 @@ static void checks_act(struct node *node, struct check *check)
         !checks_start_is_slow(node, check) &&
         !(checks_restart_is_slow(node, check) && evictions_may_move(node, check->resource, false)))
         return;
-    moves = evictions_may_move(node, check->resource, check->has_passed);
+    moves = evictions_may_move(node, check->resource, check->has_passed) &&
+            !(check->has_passed && evictions_has_threshold(node, check->resource));
     if (!moves && !check->has_passed && checks_is_proven(node, check)) {
         moves = evictions_may_roam(node, check->resource);
         check->due = node->now + ROAM_LOOK_MS;
@@ -406,7 +435,7 @@ enum condition_state checks_look(struct node *node, const char *resource, enum c
         if (check->is_reported && !check->has_passed)
             check->doubt_until = node->now + DOUBT_MS;
         check->run = 0;
-        check->is_untested = false;
+        checks_end_test(check);
         checks_report(node, check, false);
         if (conditions_is_running(node, resource))
             return checks_await_restart(node, check);
@@ -417,6 +446,10 @@ enum condition_state checks_look(struct node *node, const char *resource, enum c
     }
     if (checks_is_failing(check) && !checks_has_come(node, check, check->spared_until - check->since))
         return CONDITION_UNPROVEN;
+    if (check->former.text != NULL && check->former.fails && checks_is_failing(check)) {
+        checks_end_test(check);
+        check->has_passed = check->has_news = true;
+    }
     checks_report(node, check, checks_is_worth_reporting(node, check));
     if (checks_is_failing(check)) {
         checks_act(node, check);

@@ -2,8 +2,9 @@
  *
  * By default, a failed monitor leads to a restart in place, however often it fails.  Clients of the VIP would
  * then wait for ever on a node where the service exits right after each start.  Such a failure therefore
- * counts like a failed start, with an infinite failcount, which every coordinator understands.  A resource
- * with migration-threshold keeps the policy that its administrator has chosen. */
+ * counts like a failed start, with an infinite failcount, which every coordinator understands.  With
+ * migration-threshold, the administrator has chosen how often a failed monitor leads to a restart.  An
+ * instance that never serves or cannot be stopped still moves at once. */
 #include "daemon/cib/colocated.h"
 #include "daemon/cib/query.h"
 #include "daemon/node/base/modes.h"
@@ -40,17 +41,26 @@ bool evictions_is_cloned(const struct node *node, const char *resource)
     return element != NULL;
 }
 
+bool evictions_has_threshold(const struct node *node, const char *resource)
+{
+    const xmlNode *primitive = cib_document_find(cib_replica_document(node->replica), resource);
+
+    return primitive != NULL && cib_meta(primitive, "migration-threshold") != NULL;
+}
+
 static bool evictions_apply(const struct node *node, const char *resource)
 {
     const xmlNode *primitive = cib_document_find(cib_replica_document(node->replica), resource);
     HF_CLEANUP(colocated_freep) struct colocated *sets = NULL;
     bool is_fatal = true;
+    int64_t threshold = 1;
     size_t at = 0;
 
     hf_parse_bool(node_property(node, "start-failure-is-fatal", "true"), &is_fatal);
-    if (!is_fatal || primitive == NULL || cib_meta(primitive, "migration-threshold") != NULL ||
-        cib_is_promotable(primitive->parent) || cib_is_promotable(primitive->parent->parent) ||
-        modes_is_unmanaged(node, primitive))
+    if (primitive != NULL)
+        hf_parse_int64(cib_meta(primitive, "migration-threshold"), &threshold);
+    if (!is_fatal || primitive == NULL || threshold <= 0 || cib_is_promotable(primitive->parent) ||
+        cib_is_promotable(primitive->parent->parent) || modes_is_unmanaged(node, primitive))
         return false;
     sets = colocated_new(node_cib(node));
     for (const char *vip; (vip = vip_next_owned(node, &at)) != NULL;)
@@ -204,7 +214,7 @@ void evictions_note(struct node *node, const struct operation_result *result)
         &failures);
     if (strcmp(hf_xml_get_or(start, "operation", ""), "start") != 0 ||
         !evictions_is_failed_start(node, monitor->resource, node->wall - started, failures) ||
-        !evictions_apply(node, monitor->resource))
+        evictions_has_threshold(node, monitor->resource) || !evictions_apply(node, monitor->resource))
         return;
     node_log(node, LOG_WARNING, "%s has not recovered since its start, which counts as a failed start",
              monitor->resource);

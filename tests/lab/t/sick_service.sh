@@ -140,6 +140,23 @@ for failure in 1 2 3; do
 done
 within 6 "n2 serves" is_served_by n2
 
+story "it hangs, and its check is edited before anyone has noticed"
+start_over
+on n1 systemctl kill --signal=STOP shop
+check "the edit" hf n1 resource meta shop set check "http / port 80 timeout 2s"
+within 12 "n2 serves" is_served_by n2
+check "the edit is undone" hf n1 --wait=60 resource meta shop set check "http / port 80"
+
+story "it has a migration threshold, and fails its check again after the restart"
+start_over
+check "the threshold" hf n1 --wait=60 resource meta shop set migration-threshold 3
+before=$(invocation n1 shop)
+on n1 touch /run/sick
+within 5 "it is restarted in place" eval "invocation n1 shop | grep . | grep -vx $before"
+within 25 "n2 serves" is_served_by n2
+on n1 rm /run/sick
+check "the threshold is removed" hf n1 --wait=60 resource meta shop delete migration-threshold
+
 story "it hangs after a restart of holdfastd"
 start_over
 check "the daemons restart" on n1 /usr/libexec/holdfast/restart
@@ -387,6 +404,8 @@ check "n1 serves when the command has returned" is_served_by n1
 check "it is moved" hf n1 --wait=60 resource move vip n2
 check "n2 serves when the command has returned" is_served_by n2
 override n1 && override n2
+check "a maintenance draws no warning" exits 1 eval "hf n1 --wait=60 maintenance on 2>&1 | grep 'not passed'"
+check "it ends" hf n1 --wait=60 maintenance off
 check "a mistyped check draws a warning" eval "hf n1 --wait=60 resource meta shop set check 'http / port 8' 2>&1 | grep 'has not passed its check'"
 check "it is corrected" hf n1 --wait=60 resource meta shop set check "http / port 80"
 
