@@ -16,6 +16,7 @@
 
 /* Shared by all threads, like the log itself. */
 static _Atomic int64_t second_began, waited_ms;
+static atomic_bool is_hung; /* a whole wait has brought no room, and there has been none since */
 
 bool log_socket_has_room(int fd)
 {
@@ -23,8 +24,9 @@ bool log_socket_has_room(int fd)
     int64_t now = hf_monotonic_ms(), left;
     int ready = poll(&output, 1, 0);
 
-    if (ready != 0)
-        return true;
+    is_hung = is_hung && ready == 0;
+    if (ready != 0 || is_hung)
+        return !is_hung;
     if (now >= second_began + 1000) {
         second_began = now;
         waited_ms = 0;
@@ -34,6 +36,7 @@ bool log_socket_has_room(int fd)
         return false;
     ready = poll(&output, 1, (int)left);
     waited_ms += hf_monotonic_ms() - now;
+    is_hung = ready == 0 && left == LOG_SOCKET_WAIT_MS;
     return ready > 0;
 }
 

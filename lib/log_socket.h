@@ -1,7 +1,8 @@
 /* log_socket.h - writes log lines without letting a hung journal stop the program.
  *
  * The journal and syslog block their writers when they fall behind.  A writer here waits for at most
- * LOG_SOCKET_WAIT_MS in each second, and drops the lines that do not fit in that time. */
+ * LOG_SOCKET_WAIT_MS in each second, and drops the lines that do not fit in that time.  It does not wait
+ * again for a reader that has taken nothing. */
 #ifndef HF_LOG_SOCKET_H
 #define HF_LOG_SOCKET_H
 

@@ -5,10 +5,13 @@
 #include <cmocka.h>
 
 #include <string.h>
+#include <sys/socket.h>
 #include <sys/stat.h>
+#include <sys/un.h>
 #include <unistd.h>
 
 #include "lib/log.h"
+#include "lib/log_socket.h"
 
 static int setup(void **state)
 {
@@ -61,6 +64,27 @@ static void test_a_hint_stays_on_the_line(void **state)
     assert_int_equal(count_lines("cannot start: the disk is full; hint: free some space\n"), 1);
 }
 
+static void test_a_hung_reader_stops_no_writer(void **state)
+{
+    struct sockaddr_un address = {.sun_family = AF_UNIX, .sun_path = "socket"};
+    int reader = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0), sent = 0;
+    char line[256] = "";
+
+    assert_int_equal(log_socket_send("socket", "test", LOG_ERR, "lost"), LOG_SOCKET_UNUSABLE);
+    assert_int_equal(bind(reader, (struct sockaddr *)&address, sizeof(address)), 0);
+    for (int i = 0; i < 5000; i++)
+        sent += log_socket_send("socket", "test", LOG_ERR, "100% full") == LOG_SOCKET_SENT;
+    assert_in_range(sent, 1, 4999);
+    while (recv(reader, line, sizeof(line) - 1, MSG_DONTWAIT) > 0)
+        sent--;
+    assert_int_equal(sent, 0);
+    assert_memory_equal(line, "<27>", 4);
+    assert_non_null(strstr(line, "]: 100% full"));
+    assert_int_equal(log_socket_send("socket", "test", LOG_ERR, "again"), LOG_SOCKET_SENT);
+    close(reader);
+    unlink("socket");
+}
+
 static void test_a_file_is_rotated(void **state)
 {
     struct stat file;
@@ -80,6 +104,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_routine_is_thinned_and_nothing_else),
         cmocka_unit_test(test_a_hint_stays_on_the_line),
+        cmocka_unit_test(test_a_hung_reader_stops_no_writer),
         cmocka_unit_test(test_a_file_is_rotated),
     };
 
