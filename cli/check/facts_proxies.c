@@ -116,15 +116,18 @@ static void proxy_add_files(struct survey *survey, const struct strings *files, 
 struct coverage {
     const xmlNode *proxy;
     struct hf_buf listeners;
+    int left_out;       /* sections that serve no clients */
     int served, missed; /* of the VIPs that follow the proxy */
 };
 
 static void coverage_count(void *context, const xmlNode *vip, const xmlNode *proxy)
 {
     struct coverage *coverage = context;
+    bool is_missed = coverage->listeners.length > 0 ? cib_listeners_miss(coverage->listeners.data, vip)
+                                                    : coverage->left_out > 0;
 
     if (proxy == coverage->proxy)
-        *(cib_listeners_miss(coverage->listeners.data, vip) ? &coverage->missed : &coverage->served) += 1;
+        *(is_missed ? &coverage->missed : &coverage->served) += 1;
 }
 
 /* Status judges a generated configuration by the parameters. */
@@ -142,7 +145,7 @@ static void proxy_check_listeners(struct survey *survey, const struct strings *f
         HF_CLEANUP(hf_buf_free) struct hf_buf text = {0};
 
         hf_read_file(files->item[i], OUTPUT_LIMIT, &text);
-        haproxy_listeners_add(&coverage.listeners, hf_buf_text(&text));
+        coverage.left_out += haproxy_listeners_add_for_clients(&coverage.listeners, hf_buf_text(&text));
     }
     cib_each_followed_proxy(primitive, coverage_count, &coverage);
     if (coverage.missed > 0 && coverage.served == 0) {

@@ -199,6 +199,7 @@ struct node_proxy {
         PROXY_GONE,
     } state;
     int failed, doubtful; /* PROXY_ANSWERS: its backends, as haproxy_count_empty() counts them */
+    int bare, stripped;   /* PROXY_ANSWERS: as haproxy_count_bare() counts them */
     int paused;           /* PROXY_ANSWERS: its frontends that accept no clients */
 };
 

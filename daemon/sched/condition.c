@@ -1,4 +1,5 @@
-/* condition.c - see condition.h.  The text is "STATE EMPTY DOUBTFUL RELAPSED", such as "up 0 1 0". */
+/* condition.c - see condition.h.  The text is "STATE EMPTY DOUBTFUL RELAPSED BARE STRIPPED", such as "up 0 1
+ * 0 0 0". */
 #include "daemon/sched/condition.h"
 
 #include <stdlib.h>
@@ -15,8 +16,8 @@ char *condition_text(struct condition condition)
 {
     if (condition.state == CONDITION_UNKNOWN && condition.doubtful == 0 && !condition.has_relapsed)
         return NULL;
-    return hf_asprintf("%s %d %d %d", state_words[condition.state], condition.empty, condition.doubtful,
-                       condition.has_relapsed);
+    return hf_asprintf("%s %d %d %d %d %d", state_words[condition.state], condition.empty, condition.doubtful,
+                       condition.has_relapsed, condition.bare, condition.stripped);
 }
 
 static int take_count(const char **text)
@@ -40,6 +41,8 @@ struct condition condition_parse(const char *text)
         condition.empty = take_count(&text);
         condition.doubtful = take_count(&text);
         condition.has_relapsed = take_count(&text) != 0;
+        condition.bare = take_count(&text);
+        condition.stripped = take_count(&text);
         return condition;
     }
     return (struct condition){.doubtful = CONDITION_ALL};

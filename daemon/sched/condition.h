@@ -21,6 +21,8 @@ struct condition {
     int empty;         /* backends of a proxy that have no working server */
     int doubtful;      /* those, and the backends whose servers have all failed or missed their last check */
     bool has_relapsed; /* it was down more than once, and has not been up for long */
+    int bare;          /* backends without any server line, which may be intended */
+    int stripped;      /* those of them that had servers earlier */
 };
 
 /* Returns NULL if there is nothing to publish.  The caller frees the result. */

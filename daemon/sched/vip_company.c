@@ -89,16 +89,33 @@ static void company_add_followers(struct search *search, struct resource *rsc)
 
 /* --- proxies that the VIP follows --- */
 
+/* A backend whose server lines were removed is empty, unless that has happened on all nodes. */
+static int company_count_stripped(const struct run *run, const char *name, struct condition own)
+{
+    int most = 0;
+
+    for (int i = 0; own.stripped > 0 && i < run->nodes.n; i++) {
+        struct condition other = condition_parse(sc_node_attr(run->nodes.at[i], name, NULL, false));
+
+        if (run->nodes.at[i]->online && other.state == CONDITION_UP && own.bare - other.bare > most)
+            most = own.bare - other.bare;
+    }
+    return most < own.stripped ? most : own.stripped;
+}
+
 /* Takes in what the node has observed about a running instance.  Returns whether it may serve. */
 static bool company_examine(struct search *search, const struct resource *rsc)
 {
     const char *name = hf_arena_printf(search->run->arena, HISTORY_CONDITION "%s", rsc->xml_id);
     const char *text = sc_node_attr(search->node, name, NULL, false);
     struct condition condition = condition_parse(text);
+    int stripped = company_count_stripped(search->run, name, condition);
     struct vip_company *company = search->company;
     bool serves =
         condition.state != CONDITION_DOWN && (condition.state != CONDITION_UNPROVEN || search->owns);
 
+    condition.empty += stripped;
+    condition.doubtful += stripped;
     company->empty += condition.empty;
     company->doubtful += condition.doubtful;
     company->suspect += text != NULL ? condition.doubtful : 0;

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "lib/alloc.h"
+#include "lib/buf.h"
 #include "proto/phrases.h"
 
 enum { FIELDS_MOST = 512 };
@@ -107,7 +108,13 @@ struct haproxy_stat haproxy_stat_begin(char *text)
     return stat;
 }
 
-bool haproxy_stat_next(struct haproxy_stat *stat, const char *row[STAT_COLUMNS])
+static bool stat_is_backend(const char *const row[STAT_COLUMNS])
+{
+    return strcmp(row[STAT_SERVER], "BACKEND") == 0;
+}
+
+/* Reads the next server or backend.  A backend follows its servers. */
+static bool stat_next_row(struct haproxy_stat *stat, const char *row[STAT_COLUMNS])
 {
     for (char *line; (line = strsep(&stat->rest, "\n")) != NULL;) {
         const char *fields[FIELDS_MOST];
@@ -123,6 +130,37 @@ bool haproxy_stat_next(struct haproxy_stat *stat, const char *row[STAT_COLUMNS])
             return true;
     }
     return false;
+}
+
+bool haproxy_stat_next(struct haproxy_stat *stat, const char *row[STAT_COLUMNS])
+{
+    while (stat_next_row(stat, row))
+        if (!stat_is_backend(row))
+            return true;
+    return false;
+}
+
+int haproxy_count_bare(const char *text, char **known, int *stripped)
+{
+    HF_CLEANUP(hf_freep) char *copy = hf_strdup(text), *before = *known;
+    HF_CLEANUP(hf_buf_free) struct hf_buf names = {0};
+    struct haproxy_stat reader = haproxy_stat_begin(copy);
+    const char *row[STAT_COLUMNS];
+    int bare = 0;
+
+    *stripped = 0;
+    for (bool has_server = false; stat_next_row(&reader, row); has_server = !stat_is_backend(row)) {
+        HF_CLEANUP(hf_freep)
+        char *name = stat_is_backend(row) ? hf_asprintf(" %s ", row[STAT_BACKEND]) : NULL;
+        bool is_stripped = name != NULL && !has_server && before != NULL && strstr(before, name) != NULL;
+
+        bare += name != NULL && !has_server;
+        *stripped += is_stripped;
+        if (name != NULL && (has_server || is_stripped))
+            hf_buf_puts(&names, name);
+    }
+    *known = hf_strdup(hf_buf_text(&names));
+    return bare;
 }
 
 int haproxy_count_paused(const char *text)

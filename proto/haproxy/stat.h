@@ -6,7 +6,7 @@
 #include <stddef.h>
 
 /* Asks for all servers, without frontends and backends. */
-#define HAPROXY_STAT_REQUEST "show stat -1 5 -1\n" /* frontends and servers */
+#define HAPROXY_STAT_REQUEST "show stat -1 7 -1\n" /* frontends, backends and servers */
 
 enum stat_column {
     STAT_BACKEND,
@@ -37,6 +37,9 @@ bool haproxy_stat_next(struct haproxy_stat *stat, const char *row[STAT_COLUMNS])
 const char *haproxy_stat_state(const char *const row[STAT_COLUMNS]);
 /* Counts the frontends that are disabled, shut down, limited to no connections, or paused for a reload. */
 int haproxy_count_paused(const char *text);
+/* Counts the backends that have no server lines, and in *stripped those of them that are among the names in
+ * *known.  That list then becomes the backends that have servers or were stripped.  The caller frees it. */
+int haproxy_count_bare(const char *text, char **known, int *stripped);
 /* Returns the result of a failed check in words, such as "the connection was refused".  The caller frees it.
  */
 char *haproxy_stat_reason(const char *const row[STAT_COLUMNS]);

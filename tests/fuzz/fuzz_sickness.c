@@ -9,6 +9,7 @@
 #include "daemon/sched/condition.h"
 #include "proto/checkd/watch.h"
 #include "proto/conf/known_hosts.h"
+#include "proto/haproxy/listeners.h"
 #include "proto/haproxy/stat.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
@@ -20,14 +21,19 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     struct condition condition = condition_parse(text);
     struct check_report report;
     struct check *check = NULL;
-    int failed, doubtful;
+    HF_CLEANUP(hf_buf_free) struct hf_buf listeners = {0};
+    HF_CLEANUP(hf_freep) char *known = NULL;
+    int failed, doubtful, stripped;
 
     hf_error_free(local_check_parse(words, &check));
     check_release(check);
     check_report_parse(line, &report);
     free(known_hosts_apply(text, "judge.example:7433"));
     haproxy_count_empty(table, &failed, &doubtful);
-    if (failed > doubtful || condition.empty < 0 || condition.empty > CONDITION_ALL)
+    haproxy_listeners_add_for_clients(&listeners, text);
+    haproxy_count_bare(text, &known, &stripped);
+    if (haproxy_count_bare(text, &known, &stripped) < stripped || failed > doubtful || condition.empty < 0 ||
+        condition.empty > CONDITION_ALL)
         abort();
     return 0;
 }

@@ -2,6 +2,7 @@
 #include "daemon/holdfastd/observe/proxy_watch.h"
 
 #include <glob.h>
+#include <libxml/hash.h>
 #include <string.h>
 
 #include "daemon/holdfastd/observe/proxy_process.h"
@@ -33,6 +34,7 @@ struct round {
     bool asks; /* HAProxy is asked for its servers; otherwise only the processes are examined */
     bool seeks_listeners;
     struct looks looks;
+    xmlHashTable *backends; /* the watch's, which only the thread uses during a round */
     struct backend_facts facts;
     size_t bytes;
     bool is_incomplete;
@@ -47,6 +49,7 @@ struct proxy_watch {
     bool is_needed, is_busy;
     bool repeats; /* the next looks are reported even if they have not changed */
     struct looks reported;
+    xmlHashTable *backends; /* by resource: the list of haproxy_count_bare() */
     struct backend_facts facts;
     int64_t ask_at, seek_at, conclusive_at; /* ms */
 };
@@ -72,6 +75,7 @@ static const struct node_proxy *looks_find(const struct looks *looks, const char
 static void round_ask_haproxy(struct round *round, struct node_proxy *look)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf stat = {0};
+    char *known = xmlHashLookup(round->backends, BAD_CAST look->resource);
 
     if (!haproxy_ask(look->resource, ANSWER_MS, &stat)) {
         round->is_incomplete = true;
@@ -81,6 +85,8 @@ static void round_ask_haproxy(struct round *round, struct node_proxy *look)
     look->state = PROXY_ANSWERS;
     backend_facts_add_haproxy(&round->facts, look->resource, stat.data);
     look->paused = haproxy_count_paused(stat.data);
+    look->bare = haproxy_count_bare(stat.data, &known, &look->stripped);
+    xmlHashUpdateEntry(round->backends, BAD_CAST look->resource, known, NULL);
     look->has_server = haproxy_count_empty(stat.data, &look->failed, &look->doubtful) > 0;
     round->bytes += stat.length;
 }
@@ -145,10 +151,13 @@ static void proxy_watch_report(struct proxy_watch *watch, const struct round *ro
         look->failed = last->failed;
         look->doubtful = last->doubtful;
         look->paused = last->paused;
+        look->bare = last->bare;
+        look->stripped = last->stripped;
     }
     if (last == NULL || watch->repeats || last->state != look->state || last->group != look->group ||
         last->has_server != look->has_server || last->failed != look->failed ||
-        last->doubtful != look->doubtful || last->paused != look->paused)
+        last->doubtful != look->doubtful || last->paused != look->paused || last->bare != look->bare ||
+        last->stripped != look->stripped)
         watch->step(watch->context, &(struct node_event){.type = NODE_PROXY, .proxy = look});
 }
 
@@ -203,6 +212,7 @@ static void proxy_watch_on_timer(void *data)
 
     if (watch->worker == NULL)
         watch->worker = hf_worker_start(watch->loop, QB_LOOP_MED, &hooks, watch);
+    round->backends = watch->backends;
     round->asks = now >= watch->ask_at;
     round->seeks_listeners = now >= watch->seek_at;
     if (round->seeks_listeners)
@@ -229,9 +239,15 @@ struct proxy_watch *proxy_watch_new(qb_loop_t *loop, void (*step)(void *context,
 {
     struct proxy_watch *watch = hf_calloc(1, sizeof(*watch));
 
-    *watch = (struct proxy_watch){.loop = loop, .step = step, .context = context};
+    *watch =
+        (struct proxy_watch){.loop = loop, .step = step, .context = context, .backends = xmlHashCreate(0)};
     watch->timer = timer_new(loop, QB_LOOP_MED, proxy_watch_on_timer, watch);
     return watch;
+}
+
+static void proxy_watch_free_names(void *names, const xmlChar *resource)
+{
+    free(names);
 }
 
 void proxy_watch_free(struct proxy_watch *watch)
@@ -239,6 +255,7 @@ void proxy_watch_free(struct proxy_watch *watch)
     timer_free(watch->timer);
     hf_worker_stop(watch->worker, false);
     looks_clear(&watch->reported);
+    xmlHashFree(watch->backends, proxy_watch_free_names);
     backend_facts_clear(&watch->facts);
     free(watch);
 }

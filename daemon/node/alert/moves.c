@@ -156,7 +156,8 @@ static const char *sickness_of(const xmlNode *state, const char *proxy, struct c
         return "failed";
     if (facts_proxy_is_unbound(cib_transient(state, facts_attribute(FACTS_PROXIES)), proxy))
         return "did not bind the address";
-    return cib_transient(state, pause) != NULL ? "had a disabled frontend" : "had no working server";
+    return cib_transient(state, pause) != NULL ? "had a disabled frontend"
+                                               : "had a backend without working servers";
 }
 
 /* Returns what the node has reported about a proxy that the resource follows, or NULL. */

@@ -330,7 +330,8 @@ static bool conditions_is_unbound(const struct node *node, const struct watched 
 static struct condition conditions_of_backends(struct node *node, const struct watched *watched)
 {
     const struct node_proxy *look = &watched->look;
-    struct condition before = watched->condition, now = {CONDITION_UP, look->failed, look->doubtful, false};
+    struct condition before = watched->condition,
+                     now = {CONDITION_UP, look->failed, look->doubtful, false, look->bare, look->stripped};
     int paused = conditions_count_paused(node, watched), unbound = conditions_is_unbound(node, watched);
     int recovering = before.empty < look->doubtful ? before.empty : look->doubtful;
 
@@ -366,7 +367,11 @@ static struct condition conditions_of_proxy(struct node *node, struct watched *w
         return conditions_of_backends(node, watched);
     conditions_look_by(node, watched->stuck_at);
     return (struct condition){conditions_is_mute(state) ? CONDITION_UNPROVEN : CONDITION_UNKNOWN,
-                              watched->condition.empty, watched->condition.empty, false};
+                              watched->condition.empty,
+                              watched->condition.empty,
+                              false,
+                              watched->condition.bare,
+                              watched->condition.stripped};
 }
 
 /* --- the attribute --- */

@@ -48,7 +48,7 @@ equal "nothing has moved" "$before" "$(moves)"
 story "only the owner lacks them"
 unblock_servers n2
 within 10 "n2 serves" is_served_by n2
-within 10 "the timeline names the cause, and no outage" eval "hf n1 history story | grep '(haproxy had no working server on n1)'"
+within 10 "the timeline names the cause, and no outage" eval "hf n1 history story | grep '(haproxy had a backend without working servers on n1)'"
 unblock_servers n1
 start_over
 
@@ -200,11 +200,25 @@ unblock_servers n1
 
 story "an edit on the owner mistypes the address"
 start_over
-on n1 sh -c 'printf "frontend stats # misspelt\n  bind 127.0.0.1:8405 # misspelt\n" >>/etc/haproxy/shop.cfg'
+on n1 sh -c 'printf "frontend stats # misspelt\n  bind :8405 # misspelt\n  stats enable # misspelt\n" >>/etc/haproxy/shop.cfg'
 on n1 sh -c 'cp /etc/haproxy/shop.cfg /root/good.cfg && sed -i "s/^\( *bind \)[^ ]*:80/\110.77.0.109:80/" /etc/haproxy/shop.cfg'
 within 15 "n2 serves" is_served_by n2
 within 10 "the timeline names the cause" eval "hf n1 history story | grep '(haproxy did not bind the address on n1)'"
 on n1 cp /root/good.cfg /etc/haproxy/shop.cfg
+
+for edit in '/^ *server /d' 's/^frontend clients/&\n  disabled/'; do
+    story "an edit on the owner leaves a valid file that serves nobody: $edit"
+    start_over
+    within 20 "the file is loaded again" eval "! listens n1 10.77.0.109:80"
+    on n1 sh -c 'printf "listen page # misspelt\n  bind :8405 # misspelt\n  stats enable # misspelt\n" >>/etc/haproxy/shop.cfg'
+    within 20 "a statistics page is added" listens n1 :8405
+    sleep 2
+    check "that moves nothing" has_vip n1
+    on n1 sed -i.good "$edit" /etc/haproxy/shop.cfg
+    within 15 "n2 serves" is_served_by n2
+    on n1 mv /etc/haproxy/shop.cfg.good /etc/haproxy/shop.cfg
+    check "the proxies are reloaded" hf n1 resource reload haproxy
+done
 
 story "the servers return on a node that a move has asked for"
 start_over
