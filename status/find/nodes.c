@@ -35,8 +35,7 @@ static struct finding *find_state(const struct status_report *report, const stru
         finding_set_remedy(found, "holdfast fence history %s", node->name);
     } else if (evidence_daemon_is_gone(report, node)) {
         found = findings_add(findings, FINDING_DAEMON_NOT_RUNNING, SEVERITY_DEGRADED, "holdfastd", node->name,
-                             "holdfastd is not running on %s%s", node->name,
-                             node->online ? "" : ", or its messages do not arrive");
+                             "holdfastd is not running on %s, or its messages do not arrive", node->name);
         finding_set_remedy(
             found,
             "run 'holdfast cluster start' on %s; if holdfastd hangs there, run 'pkill -9 -x holdfastd'",

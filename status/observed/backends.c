@@ -90,7 +90,9 @@ static void describe(struct hf_buf *text, const struct machine *machine, const s
         facts_find(&machine->facts, FACT_BACKEND_SERVERS, fact->field[RESOURCE], fact->field[BACKEND]);
     uint64_t down = (uint64_t)fact_number(fact, DOWN), drained = (uint64_t)fact_number(fact, DRAINED);
     uint64_t total = (uint64_t)fact_number(fact, USABLE) + down + drained, count = down > 0 ? down : drained;
-    const char *state = down > 0 ? "down" : "drained",
+    const char *state = down > 0        ? "down"
+                        : count < total ? "drained or in maintenance"
+                                        : "drained",
                *names = servers == NULL ? "" : servers->field[down > 0 ? 2 : 3];
 
     if (fact_number(fact, USABLE) == 0)
