@@ -23,6 +23,7 @@ struct abandoned {
     bool is_given_up;  /* otherwise, the first stop is still within its grace time */
     bool is_ordered;   /* by the coordinator, so the runner has it or has refused it */
     bool is_blocked;   /* its failure has been recorded, because no node is to start the service */
+    bool owes_cleanup; /* one has had no effect, so it is repeated when the instance has ended */
     bool is_recording; /* the next result is this file's own */
     int64_t due;       /* ms */
 };
@@ -122,11 +123,12 @@ void abandoned_note_action(struct node *node, const struct operation *action)
  * that has caused the probe must not attract the service, because it could not start here yet. */
 bool abandoned_take_probe(struct node *node, const struct operation *action)
 {
-    const struct abandoned *entry = *abandoned_find(node, action->resource);
+    struct abandoned *entry = *abandoned_find(node, action->resource);
 
     if (entry == NULL || !entry->is_given_up || action->interval_ms > 0 ||
         strcmp(action->task, "monitor") != 0)
         return false;
+    entry->owes_cleanup = true;
     evictions_evict(node, entry->stop);
     executor_answer(node, action, RUNNER_OCF_NOT_RUNNING);
     return true;
@@ -185,7 +187,13 @@ void abandoned_note_result(struct node *node, const struct operation_result *res
     if (entry == NULL || entry->is_recording || strcmp(result->op.task, "stop") != 0)
         return;
     if (result->status == RUNNER_DONE && result->rc == RUNNER_OCF_OK) {
-        abandoned_end(node, link);
+        if (entry->owes_cleanup) {
+            abandoned_report(node, entry->stop->resource, NULL);
+            entry->is_given_up = false;
+            entry->due = node->now;
+        } else {
+            abandoned_end(node, link);
+        }
         return;
     }
     if (!entry->is_given_up && entry->due == INT64_MAX && !abandoned_is_wanted(node, entry->stop->resource)) {
@@ -226,8 +234,24 @@ bool abandoned_is_recording(const struct node *node, const char *resource)
     return entry != NULL && entry->is_recording && executor_is_known(node);
 }
 
+static void abandoned_repeat_cleanups(struct node *node)
+{
+    for (struct abandoned **link = &node->local->abandoned; *link != NULL;) {
+        HF_CLEANUP(hf_freep) char *resource = NULL;
+
+        if (!(*link)->owes_cleanup || (*link)->is_given_up) {
+            link = &(*link)->next;
+            continue;
+        }
+        resource = hf_strdup((*link)->stop->resource);
+        abandoned_remove(link);
+        node_cleanup(node, resource, false, false);
+    }
+}
+
 void abandoned_tick(struct node *node)
 {
+    abandoned_repeat_cleanups(node);
     if (abandoned_next_look(node) <= node->now) {
         node->local->abandoned_look_at = node->now + LOOK_MS;
         xmlHashScan(node->local->executor.gate_marks, abandoned_look_at, node);

@@ -9,8 +9,9 @@
  * running on the last one unless it hangs.  If the check has ever passed, the other nodes are tried again
  * later, or else the instance is restarted.  Each restart allows it more time, because it may be recovering.
  *
- * A check that is edited while the resource runs may be wrong, so the former one continues until the new one
- * has passed.  The resource has failed if both fail.
+ * An edited check may be wrong, so the former one continues until the new one
+ * has passed on some node.  While the former one passes, the new one is only reported.  The resource has
+ * failed if both fail.
  *
  * The wait is shorter if the service has just left a node where it works, as for a preferred node.  That node
  * knows how long a start takes (check_proofs.c).  The same time limits a restart of the unit by hand. */
@@ -112,12 +113,6 @@ static bool checks_is_failing(const struct check *check)
     return check->verdict == CHECK_FAILS || check->verdict == CHECK_TIMES_OUT;
 }
 
-static void checks_end_test(struct check *check)
-{
-    check->is_untested = false;
-    free(HF_STEAL(check->former.text));
-}
-
 static bool checks_is_proven(const struct node *node, const struct check *check)
 {
     return proofs_exist(node, check->resource, check->text);
@@ -175,10 +170,11 @@ bool checks_configure(struct node *node, const xmlNode *primitive)
         return true;
     check->is_untested = checks->was_configured && conditions_is_running(node, id) &&
                          (check->text == NULL || check->is_untested || check->has_served);
-    if (check->is_untested && check->has_served && check->run != 0) {
+    if (check->text != NULL && checks_is_proven(node, check)) {
+        free(check->former.text);
         check->former.text = HF_STEAL(check->text);
         check->former.run = check->run;
-        check->former.fails = checks_is_failing(check);
+        check->former.fails = check->run != 0 && checks_is_failing(check);
     }
     free(check->text);
     check->text = hf_strdup(text);
@@ -216,7 +212,7 @@ void checks_write_list(struct node *node)
         if (check->run != 0)
             check_watch_add(&list, name, check->text);
         snprintf(name, sizeof(name), "%" PRIu64, check->former.run);
-        if (check->former.text != NULL)
+        if (check->former.text != NULL && check->former.run != 0)
             check_watch_add(&list, name, check->former.text);
     }
     if (strcmp(checks->text != NULL ? checks->text : "", hf_buf_text(&list)) == 0)
@@ -261,6 +257,8 @@ void checks_take(struct node *node, const struct check_report *report)
     for (struct check *check = node->local->checks->list; check != NULL; check = check->next) {
         if (check->former.text != NULL && check->former.run == run && report->verdict != CHECK_PENDING) {
             check->former.fails = report->verdict == CHECK_FAILS || report->verdict == CHECK_TIMES_OUT;
+            if (report->verdict == CHECK_PASSES && !check->is_untested && check->failure == FAILURE_NONE)
+                check->is_untested = check->has_news = true;
             conditions_stir(node);
         }
         if (check->run != run || report->verdict == CHECK_PENDING ||
@@ -281,7 +279,8 @@ void checks_take(struct node *node, const struct check_report *report)
         check->reason = hf_strdup(report->reason);
         if (report->verdict == CHECK_PASSES) {
             check->has_passed = check->has_served = true;
-            checks_end_test(check);
+            check->is_untested = false;
+            free(HF_STEAL(check->former.text));
             check->failure = FAILURE_NONE;
             check->started_at = check->restarted_at = check->failing_since = 0;
             check->restarts = 0;
@@ -402,6 +401,20 @@ static bool checks_is_worth_reporting(const struct node *node, struct check *che
            (check->has_passed || node->now < check->crashed_until || checks_has_come(node, check, REPORT_MS));
 }
 
+static void checks_consult_former(const struct node *node, struct check *check)
+{
+    if (check->former.text != NULL && !check->is_untested && checks_is_proven(node, check))
+        free(HF_STEAL(check->former.text));
+    if (check->former.text == NULL)
+        return;
+    if (check->former.run == 0)
+        check->former.run = ++node->local->checks->runs;
+    if (check->is_untested && check->former.fails && checks_is_failing(check)) {
+        check->is_untested = false;
+        check->has_passed = check->has_news = true;
+    }
+}
+
 /* How long the instance has been running, at least. */
 static int64_t checks_age_ms(const struct node *node, const char *resource)
 {
@@ -435,7 +448,8 @@ enum condition_state checks_look(struct node *node, const char *resource, enum c
         if (check->is_reported && !check->has_passed)
             check->doubt_until = node->now + DOUBT_MS;
         check->run = 0;
-        checks_end_test(check);
+        check->is_untested = check->former.fails = false;
+        check->former.run = 0;
         checks_report(node, check, false);
         if (conditions_is_running(node, resource))
             return checks_await_restart(node, check);
@@ -444,12 +458,9 @@ enum condition_state checks_look(struct node *node, const char *resource, enum c
             history_shown_state(history_last(executor_history_of(node, resource))) != OPERATION_STOPPED;
         return CONDITION_UNPROVEN;
     }
+    checks_consult_former(node, check);
     if (checks_is_failing(check) && !checks_has_come(node, check, check->spared_until - check->since))
         return CONDITION_UNPROVEN;
-    if (check->former.text != NULL && check->former.fails && checks_is_failing(check)) {
-        checks_end_test(check);
-        check->has_passed = check->has_news = true;
-    }
     checks_report(node, check, checks_is_worth_reporting(node, check));
     if (checks_is_failing(check)) {
         checks_act(node, check);

@@ -147,6 +147,17 @@ check "the edit" hf n1 resource meta shop set check "http / port 80 timeout 2s"
 within 12 "n2 serves" is_served_by n2
 check "the edit is undone" hf n1 --wait=60 resource meta shop set check "http / port 80"
 
+story "its check is mistyped, and it hangs after a move"
+start_over
+check "the slip" hf n1 resource meta shop set check "http / port 8"
+check "the move" hf n1 --wait=60 resource move vip n2
+sleep 22
+check "the service stays after its start timeout" is_served_by n2
+check "the cluster is only degraded" exits 1 hf n1 status --nagios
+on n2 systemctl kill --signal=STOP shop
+within 8 "n1 serves" is_served_by n1
+check "the slip is corrected" hf n1 --wait=60 resource meta shop set check "http / port 80"
+
 story "it has a migration threshold, and fails its check again after the restart"
 start_over
 check "the threshold" hf n1 --wait=60 resource meta shop set migration-threshold 3
@@ -241,7 +252,11 @@ sleep 11
 on n2 pkill -KILL -x socat
 sleep 1
 within 3 "n2 serves again" is_served_by n2
+on n2 sh -c 'touch /run/broken; pkill -KILL -x socat'
+sleep 8
 on n1 rm /run/hold
+within 15 "n1 serves as soon as its old instance has ended" is_served_by n1
+on n2 rm /run/broken
 within 40 "the report ends" status_lacks 'could not be stopped yet'
 
 story "it does not finish a stop that was requested"
