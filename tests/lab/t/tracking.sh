@@ -10,16 +10,15 @@ start_worker() { on "$1" sh -c '/usr/local/bin/queue-worker >/dev/null 2>&1 &'; 
 keepalived_pair() { hf n1 "$@" import /root/keepalived.conf --id n1 --peer /root/keepalived.conf --peer-id n2 --apply; }
 
 lock_token() { on "$1" holdfast-guard --status --json | jq -r '.locks[] | select((.lock | startswith("vip/")) and .state == "owning") | .token'; }
-takeovers() { lab log "$1" | grep -c 'the guard took over this VIP'; }
-took_over() { [ "$(takeovers "$1")" -gt "$2" ]; } # NODE COUNT
+took_over() { lock_token "$1" | grep -vx "$2"; } # NODE FORMER-TOKEN
 demotions() { lab log n1 | grep -c 'demote of web: done'; }
-offer_ended() { took_over n1 "$1" || [ "$(demotions)" -gt "$2" ]; } # TAKEOVERS DEMOTIONS
+offer_ended() { took_over n1 "$1" || [ "$(demotions)" -gt "$2" ]; } # TOKEN DEMOTIONS
 
 # The coordinator may demote the owner before it learns of the offer.  The owner then does not ask for the lock again.
 miss_turn() {
     local taken demoted
     for _ in 1 2 3; do
-        taken=$(takeovers n1) demoted=$(demotions)
+        taken=$(lock_token n1) demoted=$(demotions)
         on n2 pkill -STOP -x holdfast-guard
         on n1 touch /tmp/fail
         await 20 offer_ended "$taken" "$demoted" || return
