@@ -56,6 +56,7 @@ struct vip {
     bool has_lapsed;     /* its lock is taken to have run out, because the guard is silent */
     bool taken;          /* another node is known to have it */
     uint64_t token;      /* of the lock, 0 without one */
+    char lock[GUARD_NAME_MAX + 1]; /* each lock has its own tokens */
     uint64_t promotions; /* the guard's count */
     uint64_t own_term;   /* of the present promotion without a lock; 0: it has none yet */
     uint64_t term_said;  /* the last that was added to a promotion */
@@ -552,6 +553,10 @@ static void take_state(struct node *node, const struct vip_state *state, const s
     if (vip->has_lapsed && event->vips.silent)
         return;
     vip->has_lapsed = false;
+    if (strcmp(vip->lock, state->lock) != 0) {
+        snprintf(vip->lock, sizeof(vip->lock), "%s", state->lock);
+        vip->token = vip->term_said = 0;
+    }
     if (master && state->token > 0 && state->token < vip->token)
         return; /* of a lock that was lost since */
     if (!master || !vip->promoted || state->became_master != vip->promotions)

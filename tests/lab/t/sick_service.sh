@@ -168,6 +168,16 @@ within 25 "n2 serves" is_served_by n2
 on n1 rm /run/sick
 check "the threshold is removed" hf n1 --wait=60 resource meta shop delete migration-threshold
 
+story "its VIP joins a sync group, whose lock has lower tokens"
+for node in n2 n1 n2 n1; do check "a move to $node" hf n1 --wait=60 resource move vip $node; done
+check "the change" hf n1 --wait=20 resource param vip set sync_group web
+within 10 "clients are served" served
+before=$(invocation n1 shop)$(invocation n2 shop)
+sleep 4
+equal "the service is not restarted again" "$before" "$(invocation n1 shop)$(invocation n2 shop)"
+within 10 "the cluster is well" is_well
+check "the change is undone" hf n1 --wait=20 resource param vip delete sync_group
+
 story "it hangs after a restart of holdfastd"
 start_over
 check "the daemons restart" on n1 /usr/libexec/holdfast/restart
