@@ -10,6 +10,19 @@
 /* A failover waits for this. */
 enum { JOURNAL_MS = 150, JOURNAL_BYTES = 256 * 1024, LINE_BYTES = 160 };
 
+/* The unit then keeps the result of its previous run. */
+static bool was_skipped(sd_bus *bus, const char *path)
+{
+    uint64_t tested = 0;
+    int is_met = 1;
+
+    sd_bus_get_property_trivial(bus, SYSTEMD, path, SYSTEMD ".Unit", "ConditionResult", NULL, 'b', &is_met);
+    if (!is_met)
+        sd_bus_get_property_trivial(bus, SYSTEMD, path, SYSTEMD ".Unit", "ConditionTimestampMonotonic", NULL,
+                                    't', &tested);
+    return tested != 0;
+}
+
 static void put_ending(sd_bus *bus, const char *unit, const char *otherwise, struct hf_buf *text)
 {
     HF_CLEANUP(hf_freep) char *path = systemd_unit_path(unit);
@@ -18,7 +31,9 @@ static void put_ending(sd_bus *bus, const char *unit, const char *otherwise, str
     int status = 0;
 
     sd_bus_get_property_trivial(bus, SYSTEMD, path, SYSTEMD ".Service", "ExecMainStatus", NULL, 'i', &status);
-    if (strcmp(how, "exit-code") == 0 && status != 0)
+    if (was_skipped(bus, path))
+        hf_buf_puts(text, "systemd has skipped its start, because a condition is not met");
+    else if (strcmp(how, "exit-code") == 0 && status != 0)
         hf_buf_printf(text, "it exited with status %d", status);
     else if (strcmp(how, "exit-code") == 0)
         hf_buf_puts(text, "one of its commands failed");

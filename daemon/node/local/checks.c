@@ -435,7 +435,8 @@ enum condition_state checks_look(struct node *node, const char *resource, enum c
     check->due = INT64_MAX;
     if (is_running && check->run == 0) {
         check->run = ++node->local->checks->runs;
-        check->since = node->now - (check->is_inherited ? checks_age_ms(node, resource) : 0);
+        if (check->started_at == 0 || check->since < check->started_at) /* a probe gives it no more time */
+            check->since = node->now - (check->is_inherited ? checks_age_ms(node, resource) : 0);
         check->verdict = check->is_inherited && published == CONDITION_UP ? CHECK_PASSES : CHECK_PENDING;
         check->has_served = check->has_served || check->verdict == CHECK_PASSES;
         check->has_passed = check->has_served;

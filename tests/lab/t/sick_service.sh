@@ -63,6 +63,14 @@ on n2 sh -c 'touch /run/broken; pkill -KILL -x socat'
 within 6 "n1 serves" is_served_by n1
 on n2 rm /run/broken
 
+story "it is killed, and systemd skips the restart"
+start_over
+override n1 '[Unit]' 'ConditionPathExists=/run/absent'
+on n1 pkill -KILL -x socat
+within 6 "n2 serves" is_served_by n2
+within 5 "status names the condition" status_has 'a condition is not met'
+override n1
+
 story "each new instance waits for a while without listening, and then exits"
 start_over
 override n1 ExecStart= 'ExecStart=sh -c "sleep 13; exit 1"'
@@ -164,7 +172,9 @@ check "the threshold" hf n1 --wait=60 resource meta shop set migration-threshold
 before=$(invocation n1 shop)
 on n1 touch /run/sick
 within 5 "it is restarted in place" eval "invocation n1 shop | grep . | grep -vx $before"
-within 25 "n2 serves" is_served_by n2
+sleep 12
+check "it is probed" hf n1 resource refresh shop
+within 13 "n2 serves" is_served_by n2
 on n1 rm /run/sick
 check "the threshold is removed" hf n1 --wait=60 resource meta shop delete migration-threshold
 
