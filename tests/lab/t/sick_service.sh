@@ -9,6 +9,7 @@ is_served_by() { [ "$(served)" = "$1" ]; } # NODE
 has_passed() { on n1 /usr/libexec/holdfast/compat/cibadmin -Q | grep 'condition-shop" value="up'; }
 is_well() { hf n1 status --nagios && status_has 'ready to take over' && has_passed; }
 moves() { hf n1 history story | grep -c 'moved from'; }
+timeouts() { hf n1 history story | grep -ci 'did not complete'; }
 are_served_by() { for port in $ports; do [ "$(on client socat -T1 -u "TCP:$vip:$port,connect-timeout=1" -)" = "$1" ] || return; done; }
 never_healthy() { on n1 timeout "$1" sh -c 'until holdfast status --nagios; do sleep 0.05; done' | tail -1 | grep -v OK; } # SECONDS
 start_over() {
@@ -179,6 +180,7 @@ on n1 rm /run/sick
 check "the threshold is removed" hf n1 --wait=60 resource meta shop delete migration-threshold
 
 story "its VIP joins a sync group, whose lock has lower tokens"
+start_over
 for node in n2 n1 n2 n1; do check "a move to $node" hf n1 --wait=60 resource move vip $node; done
 check "the change" hf n1 --wait=20 resource param vip set sync_group web
 within 10 "clients are served" served
@@ -441,6 +443,7 @@ check "n2 serves when the command has returned" is_served_by n2
 override n1 && override n2
 check "a maintenance draws no warning" exits 1 eval "hf n1 --wait=60 maintenance on 2>&1 | grep 'not passed'"
 check "it ends" hf n1 --wait=60 maintenance off
+within 10 "the check passes again" has_passed
 check "a mistyped check draws a warning" eval "hf n1 --wait=60 resource meta shop set check 'http / port 8' 2>&1 | grep 'has not passed its check'"
 check "it is corrected" hf n1 --wait=60 resource meta shop set check "http / port 80"
 
@@ -473,9 +476,10 @@ ports=$(seq 8081 8085)
 for port in $ports; do
     check "echo@$port" hf n1 --wait=60 configure service "echo@$port" with vip gated=false start-timeout=4s stop-timeout=4s
 done
+before=$(timeouts)
 slow_generator n1 5 && slow_generator n2 5
 on n1 sh -c 'systemctl kill echo@8081; sleep 2' # Its restart begins a reload.
 check "n1 goes to standby" hf n1 node standby n1
 within 90 "n2 serves them all" are_served_by n2
-refute "nothing has timed out" eval 'hf n1 history story | grep -i "did not complete"'
+equal "nothing has timed out" "$before" "$(timeouts)"
 finish
