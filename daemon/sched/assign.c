@@ -96,6 +96,7 @@ void sc_apply_criteria(struct run *run)
     for (int i = 0; run->shutdown_lock && i < run->resources.n; i++)
         shutdown_lock(run, run->resources.at[i]);
     sc_apply_locations(run);
+    sc_vip_soften_preferences(run);
     for (int i = 0; i < run->resources.n; i++)
         stickiness(run, run->resources.at[i]);
     for (int n = 0; n < run->by_name.n; n++)

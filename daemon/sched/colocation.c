@@ -333,6 +333,8 @@ bool sc_has_influence(const struct colocation *colocation, const struct resource
 {
     if (rsc == NULL)
         rsc = colocation->primary;
+    if (sc_is_single_vip(colocation->primary) && sc_is_disabled(colocation->dependent))
+        return false; /* it would move the VIP for nobody's benefit */
     if ((colocation->dependent->flags & RSC_NESTING_ALLOWED) && !(rsc->flags & RSC_FAILED) &&
         rsc->active.n == 1)
         return false;

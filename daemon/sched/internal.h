@@ -614,6 +614,8 @@ void sc_note_utilization(struct run *run, const struct resource *rsc, const stru
 
 /* --- sync_group.c --- */
 void sc_find_sync_groups(struct run *run);
+/* Whether this is the clone of a VIP with one owner.  Call it after sc_find_sync_groups(). */
+bool sc_is_single_vip(const struct resource *rsc);
 /* Whether the colocation only repeats that two VIPs are in one sync group; the group then takes care of it. */
 bool sc_sync_group_absorbs(struct run *run, struct colocation *colocation);
 bool sc_sync_group_holds_lock(const struct resource *clone, const struct node *node);
@@ -638,6 +640,10 @@ enum vip_fitness sc_vip_fitness(struct run *run, const struct resource *rsc, con
 bool sc_vip_is_lowered(struct run *run, const struct resource *rsc, const struct node *node);
 bool sc_vip_moved(struct run *run, const struct resource *rsc, const struct node *node);
 
+/* --- vip_preferences.c --- */
+/* Call it when the location constraints have been applied. */
+void sc_vip_soften_preferences(struct run *run);
+
 /* --- vip_company.c --- */
 struct vip_company {
     int missing;
@@ -660,6 +666,8 @@ const struct resource *sc_vip_ailing_proxy(struct run *run, struct resource *clo
                                            bool starting);
 /* Requests another run if one of these proxies is being started.  Call it after the orderings have updated the actions. */
 void sc_await_proxies(struct run *run);
+/* The cloned proxies that the VIP follows, and the services that follow it. */
+struct resources sc_vip_companions(struct run *run, struct resource *clone);
 /* Adds the services and proxies that would be down if the VIP were promoted on the node, which it `owns' now or not. */
 void sc_vip_company(struct run *run, struct resource *clone, const struct node *node, bool owns,
                     struct vip_company *company);

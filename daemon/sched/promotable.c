@@ -224,8 +224,11 @@ static void set_priority(struct run *run, struct resource *instance, struct reso
     bool holds_lock = clone->clone->sync != NULL
                           ? sc_sync_group_holds_lock(clone, chosen)
                           : instance->orig_role == ROLE_PROMOTED && instance->promoted_term > 0;
-    if (holds_lock && instance->priority >= 0 && sc_nodes_have(&instance->active, chosen))
+    bool is_unbanned_vip = sc_is_single_vip(clone) && !is_default && instance->priority > -SC_INFINITY;
+    if (holds_lock && (instance->priority >= 0 || is_unbanned_vip) && sc_nodes_have(&instance->active, chosen))
         instance->priority = sc_add(instance->priority, lock_stickiness(run, instance, clone, chosen));
+    if (is_unbanned_vip && instance->priority < 0)
+        instance->priority = 0; /* a finite score makes the node a VIP's last choice, but is not a ban */
     instance->fitness = sc_vip_fitness(run, instance, chosen);
     if (instance->priority >= 0 && sc_vip_moved(run, instance, chosen))
         instance->priority = SC_INFINITY;

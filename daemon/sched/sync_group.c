@@ -121,6 +121,11 @@ static struct sync_group *group_of(const struct resource *rsc)
     return rsc->kind == KIND_CLONE ? rsc->clone->sync : NULL;
 }
 
+bool sc_is_single_vip(const struct resource *rsc)
+{
+    return group_of(rsc) != NULL;
+}
+
 /* Applied as usual, such a colocation would ban the dependent from all backup nodes, and their guards could
  * not take over. */
 bool sc_sync_group_absorbs(struct run *run, struct colocation *colocation)

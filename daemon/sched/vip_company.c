@@ -180,7 +180,9 @@ static void company_add_proxies(struct search *search, struct resource *clone)
         bool started = company_is_cloned(with) &&
                        (!search->owns || sc_last_failure(search->run, with->primary, search->node) != NULL);
 
-        if (!company_is_proxy(with) || !company_is_new(search, with->primary))
+        /* The proxy of a tied VIP may have to wait for this VIP's place. */
+        if (!company_is_proxy(with) || (with->primary->flags & RSC_UNASSIGNED) ||
+            !company_is_new(search, with->primary))
             continue;
         search->company->proxies += company_is_cloned(with);
         if (company_is_there(search, with->primary, promoted, started))
@@ -237,6 +239,50 @@ void sc_await_proxies(struct run *run)
     run->awaits_proxy = false;
 }
 
+/* A VIP that must be promoted with this one cannot leave by itself, so what it lacks counts here.  The guards
+ * do not move it along, so its resources must not make this VIP portable. */
+static void company_add_tied_vips(struct search *search, struct resource *clone)
+{
+    struct colocations list = sc_with_this(search->run, clone);
+    struct vip_company *company = search->company, own = *company;
+
+    for (int i = 0; i < list.n; i++) {
+        const struct colocation *with = list.at[i];
+        struct resource *tied = with->dependent;
+        struct colocations proxies;
+
+        if (with->score < SC_INFINITY || with->attribute != NULL || with->primary_role != ROLE_PROMOTED ||
+            !sc_is_single_vip(tied) || !sc_has_influence(with, NULL) || !company_is_new(search, tied))
+            continue;
+        proxies = sc_this_with(search->run, tied);
+        for (int k = 0; k < proxies.n; k++)
+            if (sc_is_with_cloned_proxy(proxies.at[k]))
+                sc_assign(search->run, proxies.at[k]->primary, NULL, true);
+        if (sc_vip_faults(search->run, tied->children.at[0], search->node) > 0) {
+            company_lacks(search, tied);
+            company->lacks_follower = company->has_failure = true;
+        }
+        company_add_proxies(search, tied);
+        company_add_followers(search, tied);
+        company_add_tied_vips(search, tied);
+    }
+    company->proxies = own.proxies;
+    company->followers = own.followers;
+    company->silenced = own.silenced;
+}
+
+struct resources sc_vip_companions(struct run *run, struct resource *clone)
+{
+    struct search search = {.run = run, .node = run->nodes.at[0], .company = &(struct vip_company){0}};
+    struct colocations list = sc_this_with(run, clone);
+
+    company_add_followers(&search, clone);
+    for (int i = 0; i < list.n; i++)
+        if (sc_is_with_cloned_proxy(list.at[i]))
+            company_is_new(&search, list.at[i]->primary);
+    return search.seen;
+}
+
 void sc_vip_company(struct run *run, struct resource *clone, const struct node *node, bool owns,
                     struct vip_company *company)
 {
@@ -244,6 +290,7 @@ void sc_vip_company(struct run *run, struct resource *clone, const struct node *
 
     company_add_proxies(&search, clone);
     company_add_followers(&search, clone);
+    company_add_tied_vips(&search, clone);
 }
 
 bool sc_vip_can_leave_alone(const struct vip_company *company)

@@ -1,0 +1,169 @@
+/* test_sched_sickness.c - only a ban keeps a VIP away from the node that could serve it. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <string.h>
+
+#include <cmocka.h>
+#include <libxml/parser.h>
+
+#include "daemon/sched/history.h"
+#include "daemon/sched/sched.h"
+#include "lib/buf.h"
+#include "lib/xml.h"
+
+#define WITH(rsc, other, score)                                                                              \
+    "<rsc_colocation id='" rsc "-" other "' score='" score "' rsc='" rsc "-clone' rsc-role='Promoted' "      \
+    "with-rsc='" other "-clone' with-rsc-role='Promoted'/>"
+#define WITH_PROXY(rsc)                                                                                      \
+    "<rsc_colocation id='" rsc "-proxy' score='1000' rsc='" rsc "-clone' rsc-role='Promoted' "               \
+    "with-rsc='proxy-clone'/>"
+#define FOLLOWS_A(rsc)                                                                                       \
+    "<rsc_colocation id='" rsc "-a' score='INFINITY' rsc='" rsc "' with-rsc='a-clone' "                      \
+    "with-rsc-role='Promoted'/>"
+#define AVOIDS_N2(attributes, score) "<rsc_location id='l' node='n2' score='" score "' " attributes "/>"
+
+/* The VIP a is on n1, and the proxy runs on both nodes. */
+struct cluster {
+    const char *constraints;
+    int owner_of_b;
+    const char *n1_says; /* an attribute, as NAME='...' VALUE='...', or NULL */
+};
+
+static const char proxy_is_down[] = "name='" HISTORY_CONDITION "proxy' value='down 0 0 0 0 0'";
+static const char b_has_fault[] = "name='" HISTORY_UNFIT "b' value='poor x'";
+
+static void add_history(struct hf_buf *xml, const char *id, const char *type, const char *task)
+{
+    hf_buf_printf(xml,
+                  "<lrm_resource id='%s' class='ocf' provider='holdfast' type='%s'>"
+                  "<lrm_rsc_op id='%s_last_0' operation_key='%s_%s_0' operation='%s' call-id='1' "
+                  "transition-key='1:1:0:00000000-0000-0000-0000-000000000000' "
+                  "rc-code='0' op-status='0' interval='0' lock-term='%d'/></lrm_resource>",
+                  id, type, id, id, task, task, strcmp(task, "promote") == 0);
+}
+
+static void add_node(struct hf_buf *xml, int number, struct cluster cluster)
+{
+    hf_buf_printf(xml,
+                  "<node_state id='%d' uname='n%d' in_ccm='true' crmd='online' join='member' "
+                  "expected='member'><transient_attributes><instance_attributes id='t%d'>"
+                  "<nvpair id='master-a' name='master-a' value='1000'/>"
+                  "<nvpair id='master-b' name='master-b' value='1000'/>",
+                  number, number, number);
+    if (number == 1 && cluster.n1_says != NULL)
+        hf_buf_printf(xml, "<nvpair id='said' %s/>", cluster.n1_says);
+    hf_buf_puts(xml, "</instance_attributes></transient_attributes><lrm><lrm_resources>");
+    add_history(xml, "a", "VIP", number == 1 ? "promote" : "start");
+    add_history(xml, "b", "VIP", number == cluster.owner_of_b ? "promote" : "start");
+    add_history(xml, "proxy", "haproxy", "start");
+    add_history(xml, "shop", "Dummy", number == 1 ? "start" : "stop");
+    add_history(xml, "idle", "Dummy", "stop");
+    hf_buf_puts(xml, "</lrm_resources></lrm></node_state>");
+}
+
+static xmlDoc *make_cib(struct cluster cluster)
+{
+    HF_CLEANUP(hf_buf_free) struct hf_buf xml = {0};
+
+    hf_buf_puts(&xml, "<cib have-quorum='1' dc-uuid='1'><configuration><crm_config>"
+                      "<cluster_property_set id='o'><nvpair id='s' name='stonith-enabled' value='false'/>"
+                      "</cluster_property_set></crm_config>"
+                      "<nodes><node id='1' uname='n1'/><node id='2' uname='n2'/></nodes><resources>");
+    for (const char *id = "ab"; *id != '\0'; id++)
+        hf_buf_printf(&xml,
+                      "<clone id='%c-clone'><meta_attributes id='m%c'>"
+                      "<nvpair id='p%c' name='promotable' value='true'/></meta_attributes>"
+                      "<primitive id='%c' class='ocf' provider='holdfast' type='VIP'/></clone>",
+                      *id, *id, *id, *id);
+    hf_buf_printf(
+        &xml,
+        "<clone id='proxy-clone'><primitive id='proxy' class='ocf' provider='holdfast' "
+        "type='haproxy'/></clone><primitive id='shop' class='ocf' provider='holdfast' type='Dummy'/>"
+        "<primitive id='idle' class='ocf' provider='holdfast' type='Dummy'><meta_attributes id='m'>"
+        "<nvpair id='r' name='target-role' value='Stopped'/></meta_attributes></primitive>"
+        "</resources><constraints>%s</constraints></configuration><status>",
+        cluster.constraints);
+    add_node(&xml, 1, cluster);
+    add_node(&xml, 2, cluster);
+    hf_buf_puts(&xml, "</status></cib>");
+    return xmlReadMemory(hf_buf_text(&xml), (int)xml.length, NULL, NULL, 0);
+}
+
+static void expect_owners(const char *of_a, const char *of_b, struct cluster cluster)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = make_cib(cluster);
+    const struct sched_promotion *list;
+    struct sched_output *output;
+    int count, promoted = 0;
+
+    assert_null(sched_run(cib, &(struct sched_input){.now = 1, .probes_first = true}, &output));
+    list = sched_promotions(output, &count);
+    for (int i = 0; i < count; i++) {
+        if (list[i].promoted)
+            assert_string_equal(list[i].node, strcmp(list[i].resource, "a") == 0 ? of_a : of_b);
+        promoted += list[i].promoted;
+    }
+    assert_int_equal(promoted, 2);
+    sched_output_free(output);
+}
+
+static void vips_that_prefer_to_be_apart_share_the_healthy_node(void **state)
+{
+    const char *apart = WITH_PROXY("a") WITH_PROXY("b") WITH("b", "a", "-5000");
+
+    expect_owners("n1", "n2", (struct cluster){apart, 1, NULL});
+    expect_owners("n2", "n2", (struct cluster){apart, 2, proxy_is_down});
+}
+
+static void a_negative_preference_is_not_a_ban(void **state)
+{
+    static const char *const preferences[] = {
+        WITH_PROXY("a") AVOIDS_N2("rsc='a-clone' role='Promoted'", "-5000"),
+        WITH_PROXY("a") AVOIDS_N2("rsc='a-clone'", "-5000"),
+        WITH_PROXY("a") AVOIDS_N2("rsc='proxy-clone'", "-5000"),
+        WITH_PROXY("a") AVOIDS_N2("rsc='shop'", "-5000") FOLLOWS_A("shop"),
+    };
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(preferences); i++) {
+        expect_owners("n1", "n1", (struct cluster){preferences[i], 1, NULL});
+        expect_owners("n2", "n1", (struct cluster){preferences[i], 1, proxy_is_down});
+    }
+}
+
+static void a_ban_keeps_a_vip_on_a_sick_node(void **state)
+{
+    const char *ban = WITH_PROXY("a") AVOIDS_N2("rsc='a-clone' role='Promoted'", "-INFINITY");
+
+    expect_owners("n1", "n1", (struct cluster){ban, 1, proxy_is_down});
+}
+
+static void a_tied_vip_takes_the_other_one_along(void **state)
+{
+    const char *tied = WITH_PROXY("b") WITH("b", "a", "INFINITY");
+
+    expect_owners("n1", "n1", (struct cluster){tied, 1, NULL});
+    expect_owners("n2", "n2", (struct cluster){tied, 1, proxy_is_down});
+    expect_owners("n2", "n2", (struct cluster){tied, 1, b_has_fault});
+}
+
+static void the_ban_of_a_stopped_service_moves_nothing(void **state)
+{
+    const char *ban = FOLLOWS_A("idle") "<rsc_location id='l' rsc='idle' node='n1' score='-INFINITY'/>";
+
+    expect_owners("n1", "n1", (struct cluster){ban, 1, NULL});
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(vips_that_prefer_to_be_apart_share_the_healthy_node),
+        cmocka_unit_test(a_negative_preference_is_not_a_ban),
+        cmocka_unit_test(a_ban_keeps_a_vip_on_a_sick_node),
+        cmocka_unit_test(a_tied_vip_takes_the_other_one_along),
+        cmocka_unit_test(the_ban_of_a_stopped_service_moves_nothing),
+    };
+
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
