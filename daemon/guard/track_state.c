@@ -52,6 +52,13 @@ struct track_verdict track_tell(struct track_news *news, struct track_verdict ve
     return news->told;
 }
 
+int64_t track_next_run_ms(const struct track_entry *entry, int64_t wall_ms)
+{
+    int64_t interval_ms = entry->interval_ms, wait_ms = interval_ms - wall_ms % interval_ms;
+
+    return wait_ms < interval_ms / 2 ? wait_ms + interval_ms : wait_ms;
+}
+
 bool track_matches_command_line(const struct track_entry *entry, const char *line, size_t length)
 {
     const char *word = entry->subject;

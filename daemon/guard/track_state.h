@@ -33,6 +33,9 @@ struct track_verdict track_verdict(const struct track_entry *entry, const struct
  * all nodes then moves nothing. */
 struct track_verdict track_tell(struct track_news *news, struct track_verdict verdict, bool is_owner,
                                 int64_t now_ms);
+/* Returns the time from a run that begins at wall_ms to the next one.  Runs follow the wall clock, so that
+ * all nodes see a common fault at the same moment. */
+int64_t track_next_run_ms(const struct track_entry *entry, int64_t wall_ms);
 /* Whether a command line (length bytes, each word ended by NUL) is that of the tracked process. */
 bool track_matches_command_line(const struct track_entry *entry, const char *line, size_t length);
 

@@ -25,6 +25,8 @@ enum {
     KILL_MS = 2000,   /* between SIGTERM and SIGKILL for a command that has timed out */
     EMPTY_MS = 100,   /* a file is empty for a moment while it is being rewritten */
     RESTART_MS = 500, /* after the program of a check has ended */
+    SHARED_MS = 400,  /* other nodes run a command at the same time, and have reported its result by then */
+    RELOAD_MS = 1000, /* they have started their watchers for changed entries by then */
     FDS_EACH = 3,
 };
 
@@ -65,6 +67,18 @@ static void close_fd(int *fd)
 
 /* --- results --- */
 
+/* How much later the other nodes may see the same change.  A process that ends says nothing about them. */
+static int64_t lag_of(const struct item *item, bool first, bool up)
+{
+    int64_t lag_ms = item->entry.kind == TRACK_CHECK     ? item->lag_ms
+                     : item->entry.kind == TRACK_PROCESS ? 0
+                                                         : SHARED_MS;
+
+    if (!first)
+        return lag_ms;
+    return up ? 0 : lag_ms + RELOAD_MS;
+}
+
 static void take_result(struct watcher *watcher, struct item *item, bool good, int64_t number)
 {
     struct track_verdict before = track_verdict(&item->entry, &item->state), after;
@@ -78,7 +92,7 @@ static void take_result(struct watcher *watcher, struct item *item, bool good, i
         item->next_ms = earlier(item->next_ms, due);
     if (!first && before.up == after.up && before.amount == after.amount)
         return;
-    item->news.shared_ms = watcher->now + item->lag_ms;
+    item->news.shared_ms = watcher->now + lag_of(item, first, after.up);
     watcher->tell_ms = watcher->now;
     subject = item->entry.kind == TRACK_COMMAND ? item->entry.words[0] : item->entry.subject;
     /* The rest of a check may contain a password. */
@@ -258,11 +272,13 @@ static void step(struct watcher *watcher, struct item *item, bool ended)
         item->next_ms = watcher->now;
     if (item->child.pid > 0 || watcher->now < item->next_ms)
         return;
-    item->next_ms = watcher->now + item->entry.interval_ms;
+    if (item->entry.kind == TRACK_CHECK) {
+        start_check(watcher, item);
+        return;
+    }
+    item->next_ms = watcher->now + track_next_run_ms(&item->entry, hf_realtime_ms());
     if (item->entry.kind == TRACK_COMMAND)
         start_command(watcher, item);
-    else if (item->entry.kind == TRACK_CHECK)
-        start_check(watcher, item);
     else if (item->entry.kind == TRACK_FILE)
         read_file(watcher, item);
     else

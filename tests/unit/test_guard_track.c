@@ -123,6 +123,18 @@ static void a_reason_to_move_waits_for_the_other_nodes(void **state)
     }
 }
 
+static void all_nodes_run_a_command_at_the_same_time(void **state)
+{
+    struct track_entry entry = first("interval=2 x");
+
+    for (int64_t wall_ms = 100000; wall_ms < 104000; wall_ms += 37) {
+        int64_t wait_ms = track_next_run_ms(&entry, wall_ms);
+
+        assert_int_equal((wall_ms + wait_ms) % 2000, 0);
+        assert_in_range(wait_ms, 1000, 2999);
+    }
+}
+
 static void a_file_has_its_number_times_the_weight(void **state)
 {
     static const struct {
@@ -172,6 +184,7 @@ int main(void)
         cmocka_unit_test(mistakes_are_named),
         cmocka_unit_test(results_become_a_state),
         cmocka_unit_test(a_reason_to_move_waits_for_the_other_nodes),
+        cmocka_unit_test(all_nodes_run_a_command_at_the_same_time),
         cmocka_unit_test(a_file_has_its_number_times_the_weight),
         cmocka_unit_test(command_lines_are_compared_by_word),
     };

@@ -101,6 +101,18 @@ within 5 "the address still moves, long before the promotion times out" only_on 
 on n1 rm /tmp/fail
 within 20 "it comes back when the script recovers" only_on n1 n2
 
+story "a script fails on both nodes"
+held=$(lock_token n1)
+for _ in 1 2; do
+    on n1 touch /tmp/fail &
+    on n2 touch /tmp/fail && wait $!
+    within 20 "status reports it" eval "hf n1 status all | grep 'its owner n1 has a fault'"
+    on n2 rm /tmp/fail &
+    on n1 rm /tmp/fail && wait $!
+    within 20 "it recovers" eval "! hf n1 status all | grep 'has a fault'"
+done
+equal "the owner has kept its lock" "${held:-none}" "$(lock_token n1)"
+
 story "a file"
 equal "it was created with its initial number" 1 "$(on n1 cat /run/load)"
 on n1 sh -c 'echo 5 >/run/load'
