@@ -49,12 +49,10 @@ struct check {
     int64_t started_at;    /* ms: when the cluster began to start an instance that has yet to pass, or 0 */
     int64_t restarted_at;  /* ms: likewise, when someone else stopped the unit */
     int64_t failing_since; /* ms: no instance has passed since it failed then, or 0 */
-    int64_t doubt_until;   /* ms */
-    int64_t
-        crashed_until; /* ms: an instance has failed, so its successor is reported without delay until then */
-    int64_t trusted_at;   /* ms: a clone that has recovered attracts no VIP until then */
-    int64_t spared_until; /* ms: a clone that has failed keeps its VIP until then */
-    int restarts;         /* of instances that have never passed, since the last one that has */
+    int64_t doubt_until;   /* ms: an instance has failed, so its successor is reported until it passes */
+    int64_t trusted_at;    /* ms: a clone that has recovered attracts no VIP until then */
+    int64_t spared_until;  /* ms: a clone that has failed keeps its VIP until then */
+    int restarts;          /* of instances that have never passed, since the last one that has */
     struct {
         char *text; /* NULL: there is none */
         uint64_t run;
@@ -234,7 +232,7 @@ void checks_note_failure(const struct node *node, const char *resource)
     struct check *check = checks_find(node, resource);
 
     if (check != NULL)
-        check->crashed_until = node->now + DOUBT_MS;
+        check->doubt_until = node->now + DOUBT_MS;
 }
 
 void checks_note_call(const struct node *node, const struct operation *call)
@@ -247,6 +245,8 @@ void checks_note_call(const struct node *node, const struct operation *call)
     check->has_served = check->has_served && !is_start; /* a stop may be lost with the runner */
     check->started_at = is_start ? node->now : 0;
     check->restarted_at = 0;
+    if (is_start && evictions_has_just_left(node, call->resource))
+        check->doubt_until = node->now + DOUBT_MS;
 }
 
 /* The program is restarted when the list changes, which must not erase the verdicts of the other checks. */
@@ -394,11 +394,10 @@ static enum condition_state checks_await_restart(struct node *node, struct check
 static bool checks_is_worth_reporting(const struct node *node, struct check *check)
 {
     if (check->verdict == CHECK_PASSES)
-        check->doubt_until = check->crashed_until = 0;
+        check->doubt_until = 0;
     if (check->verdict == CHECK_UNUSABLE || node->now < check->doubt_until)
         return true;
-    return checks_is_failing(check) &&
-           (check->has_passed || node->now < check->crashed_until || checks_has_come(node, check, REPORT_MS));
+    return checks_is_failing(check) && (check->has_passed || checks_has_come(node, check, REPORT_MS));
 }
 
 static void checks_consult_former(const struct node *node, struct check *check)

@@ -92,6 +92,14 @@ static bool evictions_has_failed_on(const struct node *node, uint32_t member, co
     return false;
 }
 
+bool evictions_has_just_left(const struct node *node, const char *resource)
+{
+    for (size_t i = 0; i < node->n_members && !evictions_is_cloned(node, resource); i++)
+        if (evictions_has_failed_on(node, node->members[i].id, resource, node->wall - OUTAGE_S))
+            return true;
+    return false;
+}
+
 bool evictions_is_replacement(const struct node *node, uint32_t member, const char *resource, int64_t since)
 {
     return member != node->self && !modes_in_standby(node, member) && !modes_in_maintenance(node, member) &&

@@ -170,6 +170,8 @@ bool conditions_is_running(const struct node *node, const char *resource);
 /* --- evictions.c --- */
 
 bool evictions_has_threshold(const struct node *node, const char *resource);
+/* Whether a resource that is not cloned has failed for good on some node during the present outage. */
+bool evictions_has_just_left(const struct node *node, const char *resource);
 bool evictions_is_cloned(const struct node *node, const char *resource);
 /* Whether that member could run the resource instead of this node.  It does not count if the resource has
  * failed there for good since this time, in epoch seconds.  With 0, even a failure that no restart has

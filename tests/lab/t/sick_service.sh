@@ -54,6 +54,14 @@ done
 within 10 "and then the second" status_has 'the check of idle fails.*500'
 check "it is deleted" hf n1 --wait=60 configure delete idle
 
+story "it exits right after each start on both nodes, and status is polled from the beginning"
+for node in n1 n2; do override $node ExecStart= 'ExecStart=sh -c "sleep 0.3; exit 1"'; done
+on n1 pkill -KILL -x socat
+within 5 "the cluster is down" exits 2 hf n1 status --nagios
+check "and is not called healthy during the first attempts" never_healthy 8
+override n1 && override n2
+start_over
+
 story "it hangs"
 on n1 systemctl kill --signal=STOP shop
 within 8 "n2 serves" is_served_by n2
