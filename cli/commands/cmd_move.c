@@ -376,6 +376,18 @@ static struct hf_error *leave_constraint(struct session *session, struct request
     return error != NULL || cib == NULL ? error : say_if_held(session, cib, &wanted->move);
 }
 
+/* An earlier move of a VIP that left no constraint would outweigh the new constraint. */
+static struct hf_error *end_placement(struct session *session, const struct request *request)
+{
+    const struct move *move = &request->wanted.move;
+    const xmlNode *resource = resource_in(request->before, move->id);
+    bool known;
+
+    if (move->away || !request->live || !resource_is_vip(resource) || !is_placed(request->before, resource))
+        return NULL;
+    return place(session, move->id, NULL, &known);
+}
+
 /* --- failed moves --- */
 
 /* Sets *after to a copy of the CIB with the edit applied. */
@@ -614,6 +626,8 @@ static struct hf_error *carry_out(struct session *session, int argc, char **argv
         error = move_check_company(request->before, &wanted->move);
     if (error == NULL && !request->placed)
         error = leave_constraint(session, request);
+    if (error == NULL && !request->placed)
+        error = end_placement(session, request);
     session->wait_ms = request->wait_ms;
     return error != NULL || request->wait_ms < 0 ? error : await_move(session, request);
 }

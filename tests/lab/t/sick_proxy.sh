@@ -267,6 +267,12 @@ on n1 sh -c 'echo "disable server servers/10.77.0.250:8080" | socat - /run/resou
 within 8 "n2 serves" is_served_by n2
 on n1 sh -c 'echo "enable server servers/10.77.0.250:8080" | socat - /run/resource-agents/holdfast-haproxy-haproxy/stats.sock'
 
+story "a timed move follows one that left no constraint"
+start_over
+check "it succeeds" hf n1 resource move vip n2 --for 1h
+check "n2 serves" is_served_by n2
+check "it is cleared" hf n1 resource clear vip
+
 story "a check of the proxy fails on all nodes"
 start_over
 on client touch /tmp/site/flag
