@@ -171,6 +171,43 @@ static bool is_in_promotable(const xmlNode *primitive)
     return cib_is_promotable(primitive->parent) || cib_is_promotable(primitive->parent->parent);
 }
 
+/* endpoint is ADDRESS, ADDRESS:PORT or [ADDRESS]:PORT. */
+static bool is_vip_endpoint(const xmlNode *cib, const char *endpoint)
+{
+    HF_CLEANUP(hf_freep) char *with_port = hf_asprintf("%s:0", endpoint);
+
+    HF_XML_EACH (clone, cib_section(cib, "resources"), "clone") {
+        const xmlNode *vip = resource_member(clone);
+        HF_CLEANUP(hf_freep) char *list = NULL;
+
+        if (!resource_is_own(vip, "VIP") || strcmp(parameter(vip, "announce"), "anycast") == 0)
+            continue;
+        list = hf_strdup(parameter(vip, "ip"));
+        for (char *rest = list, *word; (word = strsep(&rest, " \t\n,")) != NULL;)
+            if (cib_binds_address(endpoint, word) || cib_binds_address(with_port, word))
+                return true;
+    }
+    return false;
+}
+
+static struct hf_error *refuse_check_of_vip(const xmlNode *primitive, const char *check)
+{
+    HF_CLEANUP(hf_freep) char *text = hf_strdup(check);
+    struct words words = {.text = text};
+
+    if (!hf_xml_is(primitive->parent, "clone") && !hf_xml_is(primitive->parent->parent, "clone"))
+        return NULL;
+    for (const char *word; (word = words_keyword(&words)) != NULL;)
+        if (strcmp(word, "at") == 0 && (word = words_next(&words)) != NULL &&
+            is_vip_endpoint(primitive, word))
+            return hf_error_new(
+                HF_REFUSED,
+                "the check of a clone cannot ask a VIP, because all nodes would test its owner\n"
+                "hint: let the program also listen on 127.0.0.1, and leave out 'at %s'",
+                word);
+    return NULL;
+}
+
 static struct hf_error *refuse_check(void *context, const xmlNode *old, const xmlNode *primitive)
 {
     const char *own = cib_meta(primitive, "check");
@@ -184,6 +221,8 @@ static struct hf_error *refuse_check(void *context, const xmlNode *old, const xm
                     ? hf_error_new(HF_REFUSED, "a promotable clone cannot have a check\n"
                                                "hint: a VIP has the parameter track_check")
                     : check_verify("check", own);
+    if (error == NULL && is_new_value(own, cib_meta(old, "check")))
+        error = refuse_check_of_vip(primitive, own);
     return hf_error_wrap(error, "%s", hf_xml_get_or(primitive, "id", ""));
 }
 

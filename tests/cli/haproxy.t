@@ -114,3 +114,7 @@ $ holdfast configure haproxy 192.0.2.13 check=/up
 holdfast: check= requires 'to SERVER...'
 hint: without servers, set it in HAProxy's configuration file
 [2]
+$ holdfast resource meta haproxy2 set check 'http / at 192.0.2.12:80'
+holdfast: haproxy2: the check of a clone cannot ask a VIP, because all nodes would test its owner
+hint: let the program also listen on 127.0.0.1, and leave out 'at 192.0.2.12:80'
+[3]
