@@ -24,6 +24,9 @@ void find_resource_problems(const struct status_report *report, struct findings 
 void find_observed_causes(const struct status_report *report, struct findings *findings);
 void find_observed_problems(const struct status_report *report, struct findings *findings);
 
+/* Extends the outages of a served VIP and its services with the setting that keeps it on its node. */
+void find_pins(const struct status_report *report, const struct sched_service *service,
+               struct findings *findings);
 /* Adds the finding that a VIP is not served. The caller appends the explanation. */
 struct finding *add_vip_outage(struct findings *findings, const struct status_vip *vip,
                                enum finding_severity severity);

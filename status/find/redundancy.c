@@ -1,7 +1,6 @@
 /* redundancy.c - findings about resources that run, but incompletely or without a node to fail over to. */
 #include <string.h>
 
-#include "daemon/cib/colocated.h"
 #include "daemon/operation/operation.h"
 #include "lib/error_hint.h"
 #include "status/find/evidence.h"
@@ -270,32 +269,6 @@ static void find_failed_owner(const struct status_report *report, const struct s
         find_failed_instance(report, service, findings);
 }
 
-static bool is_outage_of(const struct status_report *report, const struct finding *finding,
-                         const struct sched_service *vip)
-{
-    const char *node = finding->node != NULL ? finding->node : finding->nodes;
-    HF_CLEANUP(colocated_freep) struct colocated *sets = NULL;
-    HF_CLEANUP(hf_freep) char *resource = NULL;
-
-    if (finding->severity != SEVERITY_DOWN || node == NULL || strcmp(node, vip->node) != 0)
-        return false;
-    resource = hf_strndup(finding->subject, strcspn(finding->subject, "/")); /* a backend follows the slash */
-    sets = colocated_new(report->root);
-    return strcmp(resource, vip->primitive) == 0 || colocated_with(sets, resource, vip->primitive);
-}
-
-/* A VIP leaves a service that is down, unless the administrator has ruled out the other nodes. */
-static void blame_pin(const struct status_report *report, const struct sched_service *service,
-                      struct findings *findings)
-{
-    const struct status_vip *vip = status_vips_find(&report->vips, service->primitive);
-
-    for (size_t i = 0; vip != NULL && service->pinned.cause != NULL && i < findings->count; i++)
-        if (is_outage_of(report, &findings->item[i], service))
-            finding_append(&findings->item[i], "; %s cannot move to %s, because %s", vip->name,
-                           service->pinned.node, service->pinned.cause);
-}
-
 void find_redundancy_problems(const struct status_report *report, struct findings *findings)
 {
     if (evidence_quorum_is_elsewhere(report))
@@ -305,7 +278,7 @@ void find_redundancy_problems(const struct status_report *report, struct finding
     for (int i = 0; i < report->n_services; i++)
         if (report->services[i].node != NULL) {
             find_for_service(report, &report->services[i], findings);
-            blame_pin(report, &report->services[i], findings);
+            find_pins(report, &report->services[i], findings);
         } else {
             find_failed_owner(report, &report->services[i], findings);
         }

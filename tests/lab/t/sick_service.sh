@@ -425,6 +425,24 @@ within 15 "n2 serves" is_served_by n2
 on n1 rm /run/broken
 check "the second service is deleted" hf n1 --wait=60 --force configure delete worker
 
+story "it cannot start, and another service is banned from the other node"
+start_over
+put_unit anchor.service <<<$'[Service]\nExecStart=sleep 1000'
+check "that service is configured" hf n1 --wait=60 configure service anchor with vip
+check "it is banned" hf n1 --wait=60 resource ban anchor n2
+on n1 sh -c 'touch /run/broken; pkill -KILL -x socat'
+within 15 "status names the ban" status_has 'stays with anchor, which cannot move to n2, because .*ban'
+on n1 rm /run/broken
+check "that service is deleted" hf n1 --wait=60 --force configure delete anchor
+
+story "it cannot start, and is itself banned from the other node"
+start_over
+check "the ban" hf n1 --wait=60 resource ban shop n2
+on n1 sh -c 'touch /run/broken; pkill -KILL -x socat'
+within 15 "status names the ban" status_has 'it cannot move to n2, because .*ban'
+on n1 rm /run/broken
+check "the ban is lifted" hf n1 resource clear shop
+
 story "it hangs, and a second service takes long to stop"
 start_over
 printf '[Service]\nExecStart=sleep 1000\nExecStop=sleep 12\n' | put_unit worker.service
