@@ -235,6 +235,13 @@ void checks_note_failure(const struct node *node, const char *resource)
         check->doubt_until = node->now + DOUBT_MS;
 }
 
+static void checks_await_verdict(struct check *check)
+{
+    check->verdict = CHECK_PENDING;
+    free(check->reason);
+    check->reason = hf_strdup("the previous instance has failed, and the new one has not answered yet");
+}
+
 void checks_note_call(const struct node *node, const struct operation *call)
 {
     struct check *check = checks_find(node, call->resource);
@@ -245,7 +252,10 @@ void checks_note_call(const struct node *node, const struct operation *call)
     check->has_served = check->has_served && !is_start; /* a stop may be lost with the runner */
     check->started_at = is_start ? node->now : 0;
     check->restarted_at = 0;
-    if (is_start && evictions_has_just_left(node, call->resource))
+    if (!is_start)
+        return;
+    checks_await_verdict(check);
+    if (evictions_has_just_left(node, call->resource))
         check->doubt_until = node->now + DOUBT_MS;
 }
 
@@ -400,6 +410,15 @@ static bool checks_is_worth_reporting(const struct node *node, struct check *che
     return checks_is_failing(check) && (check->has_passed || checks_has_come(node, check, REPORT_MS));
 }
 
+/* The report about a successor begins with its start, and lasts until its own failure has been recorded.
+ * Otherwise, status would be healthy for a moment at either end. */
+static bool checks_bridges_gap(const struct node *node, const struct check *check)
+{
+    if (conditions_is_running(node, check->resource))
+        return check->is_reported;
+    return check->started_at != 0 && node->now < check->doubt_until;
+}
+
 static void checks_consult_former(const struct node *node, struct check *check)
 {
     if (check->former.text != NULL && !check->is_untested && checks_is_proven(node, check))
@@ -436,12 +455,12 @@ enum condition_state checks_look(struct node *node, const char *resource, enum c
         check->run = ++node->local->checks->runs;
         if (check->started_at == 0 || check->since < check->started_at) /* a probe gives it no more time */
             check->since = node->now - (check->is_inherited ? checks_age_ms(node, resource) : 0);
-        check->verdict = check->is_inherited && published == CONDITION_UP ? CHECK_PASSES : CHECK_PENDING;
+        checks_await_verdict(check);
+        if (check->is_inherited && published == CONDITION_UP)
+            check->verdict = CHECK_PASSES;
         check->has_served = check->has_served || check->verdict == CHECK_PASSES;
         check->has_passed = check->has_served;
         check->failure = FAILURE_NONE;
-        free(check->reason);
-        check->reason = hf_strdup("the previous instance has failed, and the new one has not answered yet");
     }
     check->is_inherited = false;
     if (!is_running) {
@@ -450,7 +469,7 @@ enum condition_state checks_look(struct node *node, const char *resource, enum c
         check->run = 0;
         check->is_untested = check->former.fails = false;
         check->former.run = 0;
-        checks_report(node, check, false);
+        checks_report(node, check, checks_bridges_gap(node, check));
         if (conditions_is_running(node, resource))
             return checks_await_restart(node, check);
         check->has_served =
