@@ -17,6 +17,7 @@ struct node *sc_assign_clone(struct run *run, struct resource *rsc, struct node 
         sc_add_dependent_scores(run, list.at[i], rsc);
     sc_note_scores(run, rsc, "pcmk__clone_assign");
     sc_sort(rsc->children.at, rsc->children.n, sc_compare_instances, run);
+    sc_put_leaving_proxies_last(run, rsc);
     struct clone_data *top = sc_top(rsc)->clone;
     sc_assign_instances(run, rsc, &rsc->children, top->max, top->node_max);
     if ((rsc->flags & RSC_PROMOTABLE) && !synced) {
@@ -49,7 +50,8 @@ void sc_clone_constraints(struct run *run, struct resource *rsc)
 {
     bool promotable = rsc->flags & RSC_PROMOTABLE;
 
-    sc_order(run, rsc, TASK_STOPPED, rsc, TASK_START, AR_ORDERED);
+    if (!sc_order_proxy_instances(run, rsc))
+        sc_order(run, rsc, TASK_STOPPED, rsc, TASK_START, AR_ORDERED);
     sc_order(run, rsc, TASK_START, rsc, TASK_RUNNING, AR_UNRUNNABLE_FIRST_BLOCKS);
     sc_order(run, rsc, TASK_STOP, rsc, TASK_STOPPED, AR_UNRUNNABLE_FIRST_BLOCKS);
     if (promotable) {

@@ -324,6 +324,10 @@ void sc_order_unless_later(struct run *run, const struct actions *stops, struct 
 
 /* --- proxy_stops.c --- */
 void sc_order_proxy_stops(struct run *run);
+/* Orders the stops of a cloned proxy before the starts on the same node.  Returns false for any other clone. */
+bool sc_order_proxy_instances(struct run *run, struct resource *clone);
+/* Sorts such a clone's instances.  One that moved to a vacant node would have to finish its stop first. */
+void sc_put_leaving_proxies_last(struct run *run, struct resource *clone);
 
 /* --- services.c --- */
 

@@ -1,7 +1,11 @@
-/* proxy_stops.c - keeps a working proxy running until the VIP that follows it has left its node.
+/* proxy_stops.c - orders the stops of a proxy so that clients do not wait for them.
  *
- * A colocation alone orders nothing.  When a node goes to standby or shuts down, its proxy would stop at
- * once, and refuse clients for as long as the VIP waits for its other services to stop. */
+ * A working proxy runs until the VIP that follows it has left its node.  A colocation alone orders nothing.
+ * When a node goes to standby or shuts down, its proxy would stop at once, and refuse clients for as long as
+ * the VIP waits for its other services to stop.
+ *
+ * A clone usually starts no instance before all of its stops have finished.  The stop of a proxy waits for
+ * open connections, so it delays only a start on the same node. */
 #include "daemon/sched/model.h"
 
 static bool proxy_stops_will_run(const struct action *action)
@@ -45,4 +49,45 @@ void sc_order_proxy_stops(struct run *run)
                 proxy_stops_follow(run, clone, demotion);
         }
     }
+}
+
+static bool proxy_stops_are_independent(const struct resource *clone)
+{
+    const struct resource *proxy = clone->children.n > 0 ? clone->children.at[0] : NULL;
+
+    return proxy != NULL && sc_ieq(proxy->provider, "holdfast") &&
+           (sc_eq(proxy->type, "haproxy") || sc_eq(proxy->type, "nginx")) && !clone->clone->ordered &&
+           !(clone->flags & (RSC_PROMOTABLE | RSC_UNIQUE | RSC_NOTIFY));
+}
+
+bool sc_order_proxy_instances(struct run *run, struct resource *clone)
+{
+    if (!proxy_stops_are_independent(clone))
+        return false;
+    for (int i = 0; i < clone->children.n; i++)
+        for (int k = 0; clone->children.at[i]->active.n > 0 && k < clone->children.n; k++)
+            if (k != i)
+                sc_order(run, clone->children.at[i], TASK_STOP, clone->children.at[k], TASK_START,
+                         AR_IF_REQUIRED_ON_SAME_NODE);
+    return true;
+}
+
+static bool proxy_stops_must_leave(const struct run *run, const struct resource *instance)
+{
+    const struct node *node = instance->active.n > 0 ? instance->active.at[0] : NULL;
+
+    return node != NULL && (instance->flags & RSC_MANAGED) && !sc_available(run, node, NULL, false);
+}
+
+static int proxy_stops_compare(const void *a, const void *b, void *run)
+{
+    int difference = proxy_stops_must_leave(run, a) - proxy_stops_must_leave(run, b);
+
+    return difference != 0 ? difference : sc_compare_instances(a, b, run);
+}
+
+void sc_put_leaving_proxies_last(struct run *run, struct resource *clone)
+{
+    if (proxy_stops_are_independent(clone))
+        sc_sort(clone->children.at, clone->children.n, proxy_stops_compare, run);
 }
