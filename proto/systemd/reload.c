@@ -12,7 +12,7 @@
 #define STOPS_LOCK ".holdfast-stops"
 #define RELOAD_LOCK ".holdfast-reload"
 
-enum { POLL_MS = 20 };
+enum { POLL_MS = 20, SLOW_MS = 1000 /* a shorter reload delays a stop less than the stop would delay it */ };
 
 static int reload_open(const char *root, const char *name)
 {
@@ -43,24 +43,12 @@ bool reload_is_held_off(const char *root)
     return lock >= 0 && flock(lock, LOCK_EX | LOCK_NB) != 0;
 }
 
-/* The lock is not kept while a stop is awaited, because that stop may need a reload itself. */
-int reload_take_turn(const char *root, int64_t patience_ms)
-{
-    int64_t until = hf_monotonic_ms() + patience_ms;
-    int lock = reload_open(root, RELOAD_LOCK);
-
-    while (lock >= 0 && flock(lock, LOCK_EX) == 0 && hf_monotonic_ms() < until && reload_is_held_off(root)) {
-        flock(lock, LOCK_UN);
-        hf_sleep_ms(POLL_MS);
-    }
-    return lock;
-}
-
 /* --- the time spent, which is the content of RELOAD_LOCK --- */
 
 struct reload_times {
     int64_t spent, since; /* ms; since is 0 between reloads */
     int64_t fresh_at;     /* ms: when the last reload that has succeeded began */
+    int64_t last;         /* ms: how long the last reload took */
 };
 
 static struct reload_times reload_read_times(int fd)
@@ -87,10 +75,12 @@ void reload_begins(int turn)
 void reload_ends(int turn, bool has_succeeded)
 {
     struct reload_times times = reload_read_times(turn);
+    int64_t took = hf_monotonic_ms() - times.since;
 
     if (times.since == 0)
         return;
-    reload_write_times(turn, (struct reload_times){.spent = times.spent + hf_monotonic_ms() - times.since,
+    reload_write_times(turn, (struct reload_times){.spent = times.spent + took,
+                                                   .last = took,
                                                    .fresh_at = has_succeeded ? times.since : times.fresh_at});
 }
 
@@ -109,4 +99,18 @@ int64_t reload_spent_ms(const char *root)
     if (times.since != 0 && flock(fd, LOCK_SH | LOCK_NB) != 0)
         times.spent += hf_monotonic_ms() - times.since;
     return times.spent;
+}
+
+/* The lock is not kept while a stop is awaited, because that stop may need a reload itself. */
+int reload_take_turn(const char *root, int64_t patience_ms)
+{
+    int64_t until = hf_monotonic_ms() + patience_ms;
+    int lock = reload_open(root, RELOAD_LOCK);
+
+    while (lock >= 0 && flock(lock, LOCK_EX) == 0 && reload_read_times(lock).last >= SLOW_MS &&
+           hf_monotonic_ms() < until && reload_is_held_off(root)) {
+        flock(lock, LOCK_UN);
+        hf_sleep_ms(POLL_MS);
+    }
+    return lock;
 }

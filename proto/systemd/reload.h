@@ -13,8 +13,8 @@
 /* Announces a stop for as long as the caller holds the lock. */
 int reload_hold_off(const char *root);
 bool reload_is_held_off(const char *root);
-/* Waits for other reloads, and up to patience_ms for stops.  Another reload may have done the caller's work
- * meanwhile. */
+/* Waits for other reloads, and up to patience_ms for stops if the last reload was slow.  Another reload may
+ * have done the caller's work meanwhile. */
 int reload_take_turn(const char *root, int64_t patience_ms);
 void reload_unlockp(const int *lock);
 
