@@ -106,10 +106,24 @@ static bool has_preference(const struct node *node, const char *resource)
     return false;
 }
 
+/* False if somebody has cleared the failures already, or if there is one from after the recovery. */
+static bool has_only_old_failures(const struct node *node, const char *resource)
+{
+    HF_CLEANUP(hf_freep) char *prefix = hf_asprintf("last-failure-%s#", resource);
+    int64_t newest = 0, time;
+
+    HF_XML_EACH (state, hf_xml_child(node_cib(node), "status"), "node_state")
+        CIB_EACH_TRANSIENT (pair, state, prefix)
+            if (hf_parse_int64(pair.value, &time) && time > newest)
+                newest = time;
+    return newest != 0 && newest <= node->wall - RECOVERY_STEADY_S + 1;
+}
+
 static void clear_failures(struct node *node, const struct recovery_due *due)
 {
     note_retry(node, due->resource, due->is_retry);
-    if (!due->is_retry && has_preference(node, due->resource))
+    if (!due->is_retry &&
+        (has_preference(node, due->resource) || !has_only_old_failures(node, due->resource)))
         return;
     node_send(node, &(struct node_message){
                         .kind = NODE_MESSAGE_CLEANUP,

@@ -13,7 +13,6 @@ enum {
     ELSEWHERE_LATEST_MS = 15 * 60 * 1000,
     FORGOTTEN_MS = 10 * 60 * 1000, /* a failure after this quiet time counts as a new problem */
     VISIBLE_MS = 2 * 1000,         /* how long an idle cluster shows a new failure, at least */
-    STEADY_MS = 30 * 1000,         /* a resource that has run for this long has ended its outage */
     ROAM_MS = 60 * 1000,           /* between attempts on other nodes, for a VIP that serves nothing */
     SERVED_MS = 10 * 1000,         /* a VIP that has needed no other node for this long has a new outage */
     TRIED_S = 10,                  /* a failure this long before an outage belongs to it */
@@ -241,7 +240,7 @@ void recovery_planned(struct recovery *recovery, const struct sched_barred *barr
         if (trouble->attempt == ORDERED)
             trouble->attempt = TRYING;
         if (trouble->attempt == NOT_TRYING && trouble->steady_at == 0)
-            trouble->steady_at = now + STEADY_MS;
+            trouble->steady_at = now + (int64_t)RECOVERY_STEADY_S * 1000;
         if (now - trouble->seen >= FORGOTTEN_MS && !trouble->retried) {
             trouble_clear(trouble);
             *trouble = recovery->troubles[--recovery->count];

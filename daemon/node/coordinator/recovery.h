@@ -21,6 +21,8 @@
 struct recovery;
 
 /* The failures to clear now. */
+enum { RECOVERY_STEADY_S = 30 /* a resource that has run for this long has ended its outage */ };
+
 struct recovery_due {
     const char *resource;
     const char *node; /* NULL: on all */
