@@ -115,16 +115,16 @@ static void proxy_add_files(struct survey *survey, const struct strings *files, 
 
 struct coverage {
     const xmlNode *proxy;
-    struct hf_buf listeners;
-    int left_out;       /* sections that serve no clients */
+    struct haproxy_clients clients;
     int served, missed; /* of the VIPs that follow the proxy */
 };
 
 static void coverage_count(void *context, const xmlNode *vip, const xmlNode *proxy)
 {
     struct coverage *coverage = context;
-    bool is_missed = coverage->listeners.length > 0 ? cib_listeners_miss(coverage->listeners.data, vip)
-                                                    : coverage->left_out > 0;
+    bool is_missed = coverage->clients.listeners.length > 0
+                         ? cib_listeners_miss(coverage->clients.listeners.data, vip)
+                         : coverage->clients.left_out > 0;
 
     if (proxy == coverage->proxy)
         *(is_missed ? &coverage->missed : &coverage->served) += 1;
@@ -145,18 +145,23 @@ static void proxy_check_listeners(struct survey *survey, const struct strings *f
         HF_CLEANUP(hf_buf_free) struct hf_buf text = {0};
 
         hf_read_file(files->item[i], OUTPUT_LIMIT, &text);
-        coverage.left_out += haproxy_listeners_add_for_clients(&coverage.listeners, hf_buf_text(&text));
+        haproxy_clients_add(&coverage.clients, hf_buf_text(&text));
     }
     cib_each_followed_proxy(primitive, coverage_count, &coverage);
+    /* To miss only some may be intended, as on a gateway.  It counts only in comparison with other nodes. */
+    if (coverage.missed > 0)
+        SURVEY_FACT(survey, FACT_VIPS_MISSED, id, FACT_NUMBER(coverage.missed));
     if (coverage.missed > 0 && coverage.served == 0) {
-        SURVEY_FACT(survey, FACT_PROXY_REFUSED, path, "no bind line has the address of its VIP", id,
-                    "useless", "unbound");
+        SURVEY_FACT(survey, FACT_PROXY_REFUSED, path,
+                    coverage.clients.lacks_backend ? "a frontend has no backend"
+                                                   : "no bind line has the address of its VIP",
+                    id, "useless", "unbound");
     } else if (coverage.served > 0 &&
-               (stray = stray_listener_find(hf_buf_text(&coverage.listeners), primitive)) != NULL) {
+               (stray = stray_listener_find(hf_buf_text(&coverage.clients.listeners), primitive)) != NULL) {
         reason = hf_asprintf("it binds %s, but neither a VIP nor this node has that address", stray);
         SURVEY_FACT(survey, FACT_PROXY_REFUSED, path, reason, id, "useless", "stray");
     }
-    hf_buf_free(&coverage.listeners);
+    hf_buf_free(&coverage.clients.listeners);
 }
 
 /* A push tries its files in place, and takes back those that a proxy refuses. */

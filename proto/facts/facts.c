@@ -121,13 +121,23 @@ int64_t fact_number(const struct fact *fact, size_t field)
     return *end == '\0' && number > 0 ? number : 0;
 }
 
-bool facts_proxy_is_unbound(const char *text, const char *resource)
+int facts_count_missed_vips(const char *text, const char *resource)
+{
+    HF_CLEANUP(facts_clear) struct facts facts = {0};
+    const struct fact *fact;
+
+    facts_parse(&facts, text);
+    fact = facts_find(&facts, FACT_VIPS_MISSED, resource, NULL);
+    return fact != NULL ? (int)(fact_number(fact, 1) & INT16_MAX) : 0;
+}
+
+bool facts_proxy_cannot_start(const char *text, const char *resource)
 {
     HF_CLEANUP(facts_clear) struct facts facts = {0};
 
     facts_parse(&facts, text);
     FACTS_EACH (fact, &facts, FACT_PROXY_REFUSED)
-        if (fact_is(fact, 2, resource) && fact_is(fact, 4, "unbound"))
+        if (fact_is(fact, 2, resource) && !fact_is(fact, 3, "useless"))
             return true;
-    return false;
+    return facts_find(&facts, FACT_PROGRAM_MISSING, resource, NULL) != NULL;
 }

@@ -88,6 +88,7 @@ enum fact_source {
     X(UNREAD, "unread", 0)                                                                                   \
     X(VERSION, "version", 0)                                                                                 \
     X(VIP_REFUSES, "vip-refuses", 1)                                                                         \
+    X(VIPS_MISSED, "vips-missed", 0)                                                                         \
     X(WATCH, "watch", 0)                                                                                     \
     X(WATCHDOG, "watchdog", 0)                                                                               \
     X(WATCHDOG_DEVICE, "watchdog-device", 0)                                                                 \
@@ -117,8 +118,10 @@ const char *facts_attribute(enum fact_source source);
 
 /* Returns the ocf:holdfast agent that can inspect a resource of this type, or NULL if it is not a proxy. */
 const char *facts_proxy_agent(const char *type);
-/* Whether a node's FACTS_PROXIES, which may be NULL, say that the proxy binds no address of its VIPs. */
-bool facts_proxy_is_unbound(const char *text, const char *resource);
+/* The number of the proxy's VIPs where it serves no clients, according to a node's FACTS_PROXIES or NULL. */
+int facts_count_missed_vips(const char *text, const char *resource);
+/* Whether those facts say that the proxy's next start would fail. */
+bool facts_proxy_cannot_start(const char *text, const char *resource);
 
 /* Appends one line. Control characters and invalid UTF-8 are replaced, and overlong fields are cut. */
 void fact_write(struct hf_buf *text, enum fact_kind kind, const char *const *fields, size_t count);

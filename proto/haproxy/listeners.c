@@ -34,26 +34,54 @@ static const char *next_line(const char *line)
     return line + strspn(line, BLANKS "\r\n");
 }
 
-static bool serves_clients(const char *section)
+static bool has_line(const char *section, const char *const words[])
 {
-    static const char *const off[] = {"disabled", NULL}, *const stats[] = {"stats", NULL};
-    static const char *const routes[] = {"default_backend", "use_backend", "server", "server-template", NULL};
-    bool has_stats = strstr(section, "prometheus-exporter") != NULL, has_route = false;
-
-    for (const char *line = section; *line != '\0'; line = next_line(line)) {
-        if (begins_with_any(line, off))
-            return false;
-        has_stats = has_stats || begins_with_any(line, stats);
-        has_route = has_route || begins_with_any(line, routes);
-    }
-    return has_route || !has_stats;
+    for (const char *line = section; *line != '\0'; line = next_line(line))
+        if (begins_with_any(line, words))
+            return true;
+    return false;
 }
 
-int haproxy_listeners_add_for_clients(struct hf_buf *list, const char *configuration)
+static bool has_route(const char *section)
 {
-    static const char *const proxies[] = {"frontend", "listen", NULL};
+    return has_line(
+        section, (const char *const[]){"default_backend", "use_backend", "server", "server-template", NULL});
+}
+
+/* In doubt, a frontend counts as one that answers. */
+static bool may_answer_itself(const char *section)
+{
+    static const char *const words[] = {"redirect", "return", "use-service", "monitor-uri", "deny",
+                                        "reject",   "tarpit", "lua.",        " from "};
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(words); i++)
+        if (strstr(section, words[i]) != NULL)
+            return true;
+    return false;
+}
+
+static void add_section(struct haproxy_clients *clients, const char *section)
+{
+    bool is_frontend = begins_with_any(section, (const char *const[]){"frontend", NULL});
+    bool is_proxy = is_frontend || begins_with_any(section, (const char *const[]){"listen", NULL});
+    bool is_page = strstr(section, "prometheus-exporter") != NULL ||
+                   has_line(section, (const char *const[]){"stats", NULL});
+    bool lacks_backend = is_frontend && !is_page && !has_route(section) && !clients->inherits_route &&
+                         !may_answer_itself(section);
+
+    if (begins_with_any(section, (const char *const[]){"defaults", NULL}))
+        clients->inherits_route |= has_route(section);
+    clients->lacks_backend |= lacks_backend;
+    if (is_proxy && (lacks_backend || (is_page && !has_route(section)) ||
+                     has_line(section, (const char *const[]){"disabled", NULL})))
+        clients->left_out++;
+    else
+        haproxy_listeners_add(&clients->listeners, section);
+}
+
+void haproxy_clients_add(struct haproxy_clients *clients, const char *configuration)
+{
     static const char *const heads[] = {"frontend", "listen", "backend", "defaults", "global", "peers", NULL};
-    int left_out = 0;
 
     for (const char *at = configuration + strspn(configuration, BLANKS "\r\n"), *end; *at != '\0'; at = end) {
         HF_CLEANUP(hf_freep) char *section = NULL;
@@ -61,10 +89,6 @@ int haproxy_listeners_add_for_clients(struct hf_buf *list, const char *configura
         for (end = next_line(at); *end != '\0' && !begins_with_any(end, heads);)
             end = next_line(end);
         section = hf_strndup(at, (size_t)(end - at));
-        if (begins_with_any(section, proxies) && !serves_clients(section))
-            left_out++;
-        else
-            haproxy_listeners_add(list, section);
+        add_section(clients, section);
     }
-    return left_out;
 }

@@ -21,7 +21,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     struct condition condition = condition_parse(text);
     struct check_report report;
     struct check *check = NULL;
-    HF_CLEANUP(hf_buf_free) struct hf_buf listeners = {0};
+    struct haproxy_clients clients = {0};
     HF_CLEANUP(hf_freep) char *known = NULL;
     int failed, doubtful, stripped;
 
@@ -30,7 +30,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     check_report_parse(line, &report);
     free(known_hosts_apply(text, "judge.example:7433"));
     haproxy_count_empty(table, &failed, &doubtful);
-    haproxy_listeners_add_for_clients(&listeners, text);
+    haproxy_clients_add(&clients, text);
+    hf_buf_free(&clients.listeners);
     haproxy_count_bare(text, &known, &stripped);
     if (haproxy_count_bare(text, &known, &stripped) < stripped || failed > doubtful || condition.empty < 0 ||
         condition.empty > CONDITION_ALL)

@@ -154,8 +154,8 @@ static const char *sickness_of(const xmlNode *state, const char *proxy, struct c
 
     if (condition.state == CONDITION_DOWN)
         return "failed";
-    if (facts_proxy_is_unbound(cib_transient(state, facts_attribute(FACTS_PROXIES)), proxy))
-        return "did not bind the address";
+    if (facts_count_missed_vips(cib_transient(state, facts_attribute(FACTS_PROXIES)), proxy) > 0)
+        return "had no frontend for a VIP";
     return cib_transient(state, pause) != NULL ? "had a disabled frontend"
                                                : "had a backend without working servers";
 }

@@ -42,6 +42,7 @@ struct check {
     bool is_configured;
     bool is_inherited; /* the previous daemon may have seen it pass */
     bool is_untested;  /* it was added or changed while the resource was running */
+    bool is_timed;     /* `since' is about the present instance, so that a probe gives it no more time */
     bool has_served;   /* the instance has passed, possibly in a run before a probe or a maintenance */
     uint64_t run;  /* tells the reports about one instance from those about the next; 0: none is running */
     int64_t since; /* ms: when that run began */
@@ -177,7 +178,7 @@ bool checks_configure(struct node *node, const xmlNode *primitive)
     free(check->text);
     check->text = hf_strdup(text);
     check->run = 0;
-    check->has_served = false;
+    check->has_served = check->is_timed = false;
     check->started_at = check->restarted_at = check->failing_since = 0;
     check->is_inherited = !checks->was_configured;
     return true;
@@ -239,7 +240,9 @@ static void checks_await_verdict(struct check *check)
 {
     check->verdict = CHECK_PENDING;
     free(check->reason);
-    check->reason = hf_strdup("the previous instance has failed, and the new one has not answered yet");
+    check->reason = hf_strdup(check->started_at != 0
+                                  ? "the previous instance has failed, and the new one has not answered yet"
+                                  : "it has not answered since it last failed");
 }
 
 void checks_note_call(const struct node *node, const struct operation *call)
@@ -254,9 +257,20 @@ void checks_note_call(const struct node *node, const struct operation *call)
     check->restarted_at = 0;
     if (!is_start)
         return;
+    check->is_timed = false;
     checks_await_verdict(check);
     if (evictions_has_just_left(node, call->resource))
         check->doubt_until = node->now + DOUBT_MS;
+}
+
+/* After a failure, an instance may have waited for a repair, so its time counts only if there is no other. */
+static int64_t checks_start_took_ms(const struct node *node, const struct check *check)
+{
+    bool is_known = proofs_of(node, node->self, check->resource, check->text).ready_ms != PROOF_UNTIMED;
+
+    if (check->started_at == 0 || (check->doubt_until != 0 && is_known))
+        return PROOF_UNTIMED;
+    return node->now - check->started_at;
 }
 
 /* The program is restarted when the list changes, which must not erase the verdicts of the other checks. */
@@ -276,8 +290,7 @@ void checks_take(struct node *node, const struct check_report *report)
              strcmp(report->reason, check->reason) == 0))
             continue;
         if (report->verdict == CHECK_PASSES)
-            proofs_add(node, check->resource, check->text,
-                       check->started_at != 0 ? node->now - check->started_at : PROOF_UNTIMED);
+            proofs_add(node, check->resource, check->text, checks_start_took_ms(node, check));
         if (report->verdict == CHECK_PASSES && checks_is_failing(check) &&
             evictions_is_cloned(node, check->resource))
             check->trusted_at = node->now + RECOVERY_MS;
@@ -352,18 +365,30 @@ static bool checks_record(struct node *node, struct check *check, enum check_fai
             ? hf_strdup("its unit was restarted outside the cluster, and did not come back in time")
             : hf_asprintf("its check has failed: %s", check->reason);
 
-    if (!evictions_fail_monitor(node, check->resource, reason, moves))
+    check->failure = failure; /* evictions_note() asks for it */
+    if (!evictions_fail_monitor(node, check->resource, reason, moves)) {
+        check->failure = FAILURE_NONE;
         return false;
-    check->failure = failure;
+    }
     check->doubt_until = node->now + DOUBT_MS;
     return true;
+}
+
+/* A proxy's wrong answers usually come from its servers.  It will serve again when they do, unless a restart
+ * has failed in the meantime.  Its VIP leaves without a restart. */
+static bool checks_spares_proxy(const struct node *node, struct check *check)
+{
+    return conditions_is_proxy(node, check->resource) && evictions_is_cloned(node, check->resource) &&
+           (conditions_cannot_start(node, check->resource) ||
+            (check->verdict == CHECK_FAILS && check->has_passed &&
+             !checks_is_past(node, check, check->failing_since + RESTART_MS)));
 }
 
 static void checks_act(struct node *node, struct check *check)
 {
     bool moves, is_overdue = false;
 
-    if (check->failure != FAILURE_NONE || check->is_untested)
+    if (check->failure != FAILURE_NONE || check->is_untested || checks_spares_proxy(node, check))
         return;
     if (!check->has_passed && !checks_has_come(node, check, checks_start_timeout(node, check)) &&
         !checks_start_is_slow(node, check) &&
@@ -410,13 +435,25 @@ static bool checks_is_worth_reporting(const struct node *node, struct check *che
     return checks_is_failing(check) && (check->has_passed || checks_has_come(node, check, REPORT_MS));
 }
 
-/* The report about a successor begins with its start, and lasts until its own failure has been recorded.
- * Otherwise, status would be healthy for a moment at either end. */
-static bool checks_bridges_gap(const struct node *node, const struct check *check)
+/* The instance has ended, or is only being probed.  A report about it lasts until its end has been recorded,
+ * and one about its successor begins with the start.  Otherwise, status would be healthy for a moment. */
+static enum condition_state checks_suspend(struct node *node, struct check *check)
 {
+    const xmlNode *last = history_last(executor_history_of(node, check->resource));
+    bool is_stopped = history_shown_state(last) == OPERATION_STOPPED;
+    bool is_starting = check->started_at != 0 && !check->is_timed && check->doubt_until > node->now;
+
+    if (check->is_reported && !check->has_passed)
+        check->doubt_until = node->now + DOUBT_MS;
+    check->run = check->former.run = 0;
+    check->is_untested = check->former.fails = false;
+    checks_report(node, check, is_starting || (check->is_reported && !is_stopped));
+    if (is_stopped || units_is_down(node, check->resource))
+        check->is_timed = false;
     if (conditions_is_running(node, check->resource))
-        return check->is_reported;
-    return check->started_at != 0 && node->now < check->doubt_until;
+        return checks_await_restart(node, check);
+    check->has_served = check->has_served && !is_stopped && !units_is_down(node, check->resource);
+    return CONDITION_UNPROVEN;
 }
 
 static void checks_consult_former(const struct node *node, struct check *check)
@@ -453,8 +490,9 @@ enum condition_state checks_look(struct node *node, const char *resource, enum c
     check->due = INT64_MAX;
     if (is_running && check->run == 0) {
         check->run = ++node->local->checks->runs;
-        if (check->started_at == 0 || check->since < check->started_at) /* a probe gives it no more time */
+        if (!check->is_timed)
             check->since = node->now - (check->is_inherited ? checks_age_ms(node, resource) : 0);
+        check->is_timed = true;
         checks_await_verdict(check);
         if (check->is_inherited && published == CONDITION_UP)
             check->verdict = CHECK_PASSES;
@@ -463,20 +501,8 @@ enum condition_state checks_look(struct node *node, const char *resource, enum c
         check->failure = FAILURE_NONE;
     }
     check->is_inherited = false;
-    if (!is_running) {
-        if (check->is_reported && !check->has_passed)
-            check->doubt_until = node->now + DOUBT_MS;
-        check->run = 0;
-        check->is_untested = check->former.fails = false;
-        check->former.run = 0;
-        checks_report(node, check, checks_bridges_gap(node, check));
-        if (conditions_is_running(node, resource))
-            return checks_await_restart(node, check);
-        check->has_served =
-            check->has_served && !units_is_down(node, resource) &&
-            history_shown_state(history_last(executor_history_of(node, resource))) != OPERATION_STOPPED;
-        return CONDITION_UNPROVEN;
-    }
+    if (!is_running)
+        return checks_suspend(node, check);
     checks_consult_former(node, check);
     if (checks_is_failing(check) && !checks_has_come(node, check, check->spared_until - check->since))
         return CONDITION_UNPROVEN;

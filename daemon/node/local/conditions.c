@@ -285,6 +285,7 @@ static void conditions_release_vips(struct node *node)
 void conditions_take_proxy(struct node *node, const struct node_proxy *look)
 {
     struct watched *watched;
+    int still_failed;
 
     conditions_refresh(node);
     watched = *conditions_find(&node->local->conditions->list, look->resource);
@@ -301,7 +302,12 @@ void conditions_take_proxy(struct node *node, const struct node_proxy *look)
     if (look->doubtful < watched->look.doubtful && watched->ill_at != 0)
         watched->doubt_until = node->now + DOUBT_MS;
     conditions_await_move(node, watched, look->state);
+    /* A backend has failed until a server passes its checks.  A reload only makes HAProxy forget the
+     * failures. */
+    still_failed = watched->look.failed < look->doubtful ? watched->look.failed : look->doubtful;
     watched->look = *look;
+    if (look->failed < still_failed)
+        watched->look.failed = still_failed;
     watched->look.resource = NULL;
     conditions_stir(node);
 }
@@ -316,28 +322,35 @@ static int conditions_count_paused(struct node *node, const struct watched *watc
     return node->now >= watched->paused_at ? watched->look.paused : 0;
 }
 
-static bool conditions_is_unbound(const struct node *node, const struct watched *watched)
+static const char *conditions_proxy_facts(const struct node *node)
 {
     char id[12];
 
-    return facts_proxy_is_unbound(cib_document_attribute(cib_replica_document(node->replica),
-                                                         node_id_text(node->self, id),
-                                                         facts_attribute(FACTS_PROXIES)),
-                                  watched->resource);
+    return cib_document_attribute(cib_replica_document(node->replica), node_id_text(node->self, id),
+                                  facts_attribute(FACTS_PROXIES));
 }
 
-/* A paused frontend counts like a backend without a server, and so does a file that does not bind the VIP. */
+bool conditions_is_proxy(const struct node *node, const char *resource)
+{
+    const struct watched *watched = *conditions_find(&node->local->conditions->list, resource);
+
+    return watched != NULL && watched->is_proxy;
+}
+
+bool conditions_cannot_start(const struct node *node, const char *proxy)
+{
+    return facts_proxy_cannot_start(conditions_proxy_facts(node), proxy);
+}
+
+/* A paused frontend counts like a backend without a server, and so does a VIP that the file does not bind. */
 static struct condition conditions_of_backends(struct node *node, const struct watched *watched)
 {
     const struct node_proxy *look = &watched->look;
     struct condition before = watched->condition,
                      now = {CONDITION_UP, look->failed, look->doubtful, false, look->bare, look->stripped};
-    int paused = conditions_count_paused(node, watched), unbound = conditions_is_unbound(node, watched);
-    int recovering = before.empty < look->doubtful ? before.empty : look->doubtful;
+    int paused = conditions_count_paused(node, watched);
+    int unbound = facts_count_missed_vips(conditions_proxy_facts(node), watched->resource);
 
-    /* HAProxy uses a server again only after several checks. */
-    if (now.empty < recovering)
-        now.empty = recovering;
     if (node->now < watched->empty_at && before.empty < now.empty)
         now.empty = before.empty;
     if (node->now < watched->doubt_until && before.doubtful > now.doubtful)

@@ -195,6 +195,8 @@ void evictions_note_untried(struct node *node, const char *resource)
 static bool evictions_is_failed_start(const struct node *node, const char *resource, int64_t age_s,
                                       int64_t failures)
 {
+    if (age_s > RELAPSE_S && checks_failure(node, resource) != FAILURE_NONE)
+        return false; /* the check has already decided whether it moves */
     if (age_s > RELAPSE_S && age_s <= UNSTABLE_S && failures >= 2)
         return evictions_has_replacement(node, resource, node->wall - UNSTABLE_S);
     if (age_s > RELAPSE_S)

@@ -166,6 +166,10 @@ bool conditions_fail_vip(const struct node *node, struct colocated *sets, const 
 void conditions_note_failure(struct node *node, const char *resource);
 /* Whether the resource has been started here, and has not been told to stop. */
 bool conditions_is_running(const struct node *node, const char *resource);
+/* Whether the resource has the agent ocf:holdfast:haproxy or nginx. */
+bool conditions_is_proxy(const struct node *node, const char *resource);
+/* Whether this node knows that the proxy's next start would fail. */
+bool conditions_cannot_start(const struct node *node, const char *proxy);
 
 /* --- evictions.c --- */
 

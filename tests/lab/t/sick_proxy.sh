@@ -203,10 +203,10 @@ start_over
 on n1 sh -c 'printf "frontend stats # misspelt\n  bind :8405 # misspelt\n  stats enable # misspelt\n" >>/etc/haproxy/shop.cfg'
 on n1 sh -c 'cp /etc/haproxy/shop.cfg /root/good.cfg && sed -i "s/^\( *bind \)[^ ]*:80/\110.77.0.109:80/" /etc/haproxy/shop.cfg'
 within 15 "n2 serves" is_served_by n2
-within 10 "the timeline names the cause" eval "hf n1 history story | grep '(haproxy did not bind the address on n1)'"
+within 10 "the timeline names the cause" eval "hf n1 history story | grep '(haproxy had no frontend for a VIP on n1)'"
 on n1 cp /root/good.cfg /etc/haproxy/shop.cfg
 
-for edit in '/^ *server /d' 's/^frontend clients/&\n  disabled/'; do
+for edit in '/^ *server /d' '/default_backend/d' 's/^frontend clients/&\n  disabled/'; do
     story "an edit on the owner leaves a valid file that serves nobody: $edit"
     start_over
     within 20 "the file is loaded again" eval "! listens n1 10.77.0.109:80"
@@ -285,6 +285,52 @@ sleep 6
 within 20 "the verdict is down" exits 2 hf n1 status --nagios
 equal "nothing has moved" "$before" "$(moves)"
 check "the check is removed" hf n1 --wait=60 resource meta haproxy delete check
+
+story "a check fails while the proxies refuse their files"
+start_over
+on client touch /tmp/site/flag
+check "it is added" hf n1 --wait=60 resource meta haproxy set check "http /flag at 10.77.0.250 port 8080"
+within 10 "it passes" eval "on n1 /usr/libexec/holdfast/compat/cibadmin -Q | grep 'proven-haproxy'"
+for node in n1 n2; do on $node sh -c 'echo "  misspelt keyword" >>/etc/haproxy/shop.cfg'; done
+on client rm /tmp/site/flag
+within 10 "status reports the check" status_has n1 'the check of haproxy fails'
+sleep 3
+check "n1 still serves" is_served_by n1
+check "the check is removed" hf n1 resource meta haproxy delete check
+
+story "the proxy dies while the other node's is finishing its connections"
+start_over
+on client sh -c "setsid timeout 12 sh -c '(printf \"GET / HTTP/1.1\\r\\n\"; sleep 12) | socat - TCP:$vip:80' >/dev/null 2>&1 &"
+sleep 0.5
+check "n1 goes to standby" hf n1 node standby n1
+within 5 "n2 serves" is_served_by n2
+signal_proxy n2 KILL
+sleep 0.5
+within 4 "n2 serves again" is_served_by n2
+check "the old proxy is still running" on n1 pgrep -x haproxy
+check "n1 returns" hf n1 --wait=60 node online n1
+
+story "an edit on the owner drops the address of a second VIP"
+start_over
+check "that VIP" hf n1 --wait=60 configure vip 10.77.0.101/24 id=second
+check "follows the proxy" hf n1 --wait=60 configure colocation proxied 1000: second-clone:Promoted haproxy-clone
+check "and is on n1" hf n1 --wait=60 resource move second n1
+within 20 "the cluster is well, although no node binds it" is_well
+on n2 sed -i 's/^frontend clients/&\n  bind 10.77.0.101:80 # misspelt/' /etc/haproxy/shop.cfg
+within 20 "it moves to the node that does" eval "hf n1 resource locate second | grep -x n2"
+check "it is deleted" hf n1 --wait=60 configure delete proxied second-clone second
+
+story "the owner loses its servers, and is reloaded again and again"
+start_over
+on n1 sed -i.good '/default-server/d' /etc/haproxy/shop.cfg
+check "the checks are slower" hf n1 resource reload haproxy
+sleep 3
+on n1 nft 'add table inet path; add chain inet path out { type filter hook output priority 0; }
+    add rule inet path out tcp dport 8080 drop'
+for _ in 1 2 3 4 5; do hf n1 resource reload haproxy >/dev/null; sleep 2.3; done
+check "n2 has the VIP" has_vip n2
+unblock_servers n1
+on n1 mv /etc/haproxy/shop.cfg.good /etc/haproxy/shop.cfg
 
 story "a mistyped check fails everywhere, and then the proxy dies"
 start_over

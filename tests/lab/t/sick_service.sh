@@ -215,6 +215,15 @@ check "it ends" hf n1 resource maintenance shop off
 check "the service is probed" hf n1 resource refresh
 within 10 "n2 serves" is_served_by n2
 
+story "it hangs during a maintenance, and holdfastd is restarted"
+start_over
+sleep 20 # the start timeout
+check "the maintenance begins" hf n1 --wait=60 maintenance on
+on n1 sh -c 'systemctl kill --signal=STOP shop; sleep 2; systemctl restart holdfastd'
+within 30 "status reports it" status_has 'the check of shop fails'
+check "the maintenance ends" hf n1 maintenance off
+within 8 "n2 serves" is_served_by n2
+
 story "it hangs while it is not managed"
 start_over
 check "it is unmanaged" hf n1 --wait=60 resource unmanage shop
@@ -458,6 +467,31 @@ sleep 2
 check "while the VIP waits" has_vip n2
 check "the ban is lifted" hf n1 resource clear shop
 check "the second service is deleted" hf n1 --wait=60 configure delete worker
+
+story "it dies while an unrelated service takes long to stop"
+start_over
+put_unit tardy.service <<<$'[Service]\nExecStart=sleep 1000\nExecStop=sleep 9'
+check "that service" hf n1 --wait=60 configure primitive tardy systemd:tardy op stop timeout=20s
+check "runs on n2" hf n1 --wait=60 resource move tardy n2
+check "it is stopped" hf n1 resource stop tardy
+within 5 "it is stopping" unit_is n2 tardy deactivating
+on n1 sh -c 'touch /run/broken; pkill -KILL -x socat'
+within 4 "n2 serves" is_served_by n2
+on n1 rm /run/broken
+check "that service is deleted" hf n1 --wait=60 --force configure delete tardy
+
+story "it fails its check everywhere for long, and has a healthy neighbour"
+start_over
+put_unit neighbour.service <<<$'[Service]\nExecStart=socat TCP-LISTEN:83,fork,reuseaddr EXEC:hostname'
+check "the neighbour" hf n1 --wait=60 configure service neighbour with vip
+for node in n1 n2; do on $node touch /run/sick; done
+within 10 "the VIP tries n2" has_vip n2
+within 10 "and so does the service" on n2 systemctl is-active shop
+before=$(moves) instance=$(invocation n2 shop)
+within 100 "the service is restarted in place" eval "invocation n2 shop | grep . | grep -vx $instance"
+equal "the VIP has stayed" "$before" "$(moves)"
+for node in n1 n2; do on $node rm /run/sick; done
+check "the neighbour is deleted" hf n1 --wait=60 configure delete neighbour
 
 story "a command waits until a slow service passes its check"
 start_over
