@@ -302,6 +302,30 @@ static void a_service_returns_to_a_node_where_it_failed_long_ago(struct report *
     site_end(&site);
 }
 
+static void a_restart_that_hangs_leads_to_a_node_with_an_old_failure(struct report *report)
+{
+    struct site site = site_new(report, false, 2);
+    unsigned first = (unsigned)site.owner;
+
+    site_sicken(&site, first, HANGS);
+    site_expect(&site, ROUND_MS, LIMIT_MS, 1);
+    site_sicken(&site, first, WELL);
+    site_sicken(&site, (unsigned)site.owner, HANGS);
+    cluster_break(site.cluster, (unsigned)site.owner, "r");
+    site_expect(&site, ROUND_MS, 6L * LIMIT_MS, 1);
+    site_end(&site);
+}
+
+static void a_check_that_fails_everywhere_moves_a_neighbour_once(struct report *report)
+{
+    struct site site = site_new(report, false, 2);
+
+    site.check_fails[N1] = site.check_fails[N2] = true;
+    site_expect(&site, 10L * ROUND_MS, LIMIT_MS, 1);
+    site.check_fails[N1] = site.check_fails[N2] = false;
+    site_end(&site);
+}
+
 static void an_old_failure_of_a_service_does_not_keep_the_vip_with_a_sick_proxy(struct report *report)
 {
     for (enum illness illness = NO_SERVERS; illness < ILLNESSES; illness++) {
@@ -368,6 +392,8 @@ static const struct story stories[] = {
     STORY(a_preferred_proxy_that_keeps_failing_does_not_call_the_vip_back),
     STORY(a_recent_relapse_does_not_keep_a_service_down),
     STORY(a_service_returns_to_a_node_where_it_failed_long_ago),
+    STORY(a_restart_that_hangs_leads_to_a_node_with_an_old_failure),
+    STORY(a_check_that_fails_everywhere_moves_a_neighbour_once),
     STORY(an_old_failure_of_a_service_does_not_keep_the_vip_with_a_sick_proxy),
     STORY(a_check_that_passes_first_on_the_backup_moves_nothing),
     STORY(the_vip_leaves_a_dead_proxy_without_the_runner),

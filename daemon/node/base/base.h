@@ -126,6 +126,8 @@ struct node {
 const xmlNode *node_cib(const struct node *node);
 /* The <node_state> of the node with this id, or NULL. */
 const xmlNode *node_cib_state(const struct node *node, uint32_t id);
+/* When the resource has last failed on the node with this state, in epoch seconds; or 0. */
+int64_t node_last_failure(const xmlNode *state, const char *resource);
 /* A cluster option's value; borrowed. */
 const char *node_property(const struct node *node, const char *name, const char *missing);
 bool node_fencing_enabled(const struct node *node);

@@ -131,3 +131,14 @@ void node_change(struct node *node, uint64_t client, const char *change, size_t 
     measures_begin(&node->measures, client, node->now);
     node_replica_step(node, &event);
 }
+
+int64_t node_last_failure(const xmlNode *state, const char *resource)
+{
+    HF_CLEANUP(hf_freep) char *prefix = hf_asprintf("last-failure-%s#", resource);
+    int64_t newest = 0, time;
+
+    CIB_EACH_TRANSIENT (pair, state, prefix)
+        if (hf_parse_int64(pair.value, &time) && time > newest)
+            newest = time;
+    return newest;
+}

@@ -109,13 +109,11 @@ static bool has_preference(const struct node *node, const char *resource)
 /* False if somebody has cleared the failures already, or if there is one from after the recovery. */
 static bool has_only_old_failures(const struct node *node, const char *resource)
 {
-    HF_CLEANUP(hf_freep) char *prefix = hf_asprintf("last-failure-%s#", resource);
-    int64_t newest = 0, time;
+    int64_t newest = 0;
 
     HF_XML_EACH (state, hf_xml_child(node_cib(node), "status"), "node_state")
-        CIB_EACH_TRANSIENT (pair, state, prefix)
-            if (hf_parse_int64(pair.value, &time) && time > newest)
-                newest = time;
+        if (node_last_failure(state, resource) > newest)
+            newest = node_last_failure(state, resource);
     return newest != 0 && newest <= node->wall - RECOVERY_STEADY_S + 1;
 }
 

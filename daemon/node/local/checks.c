@@ -50,6 +50,7 @@ struct check {
     int64_t started_at;    /* ms: when the cluster began to start an instance that has yet to pass, or 0 */
     int64_t restarted_at;  /* ms: likewise, when someone else stopped the unit */
     int64_t failing_since; /* ms: no instance has passed since it failed then, or 0 */
+    int64_t outage_at;     /* epoch seconds: the first start since the check last passed, or 0 */
     int64_t doubt_until;   /* ms: an instance has failed, so its successor is reported until it passes */
     int64_t trusted_at;    /* ms: a clone that has recovered attracts no VIP until then */
     int64_t spared_until;  /* ms: a clone that has failed keeps its VIP until then */
@@ -258,6 +259,7 @@ void checks_note_call(const struct node *node, const struct operation *call)
     if (!is_start)
         return;
     check->is_timed = false;
+    check->outage_at = check->outage_at != 0 ? check->outage_at : node->wall;
     checks_await_verdict(check);
     if (evictions_has_just_left(node, call->resource))
         check->doubt_until = node->now + DOUBT_MS;
@@ -305,7 +307,7 @@ void checks_take(struct node *node, const struct check_report *report)
             check->is_untested = false;
             free(HF_STEAL(check->former.text));
             check->failure = FAILURE_NONE;
-            check->started_at = check->restarted_at = check->failing_since = 0;
+            check->started_at = check->restarted_at = check->failing_since = check->outage_at = 0;
             check->restarts = 0;
         } else if (check->has_passed && check->failing_since == 0) {
             check->failing_since = node->now;
@@ -397,7 +399,8 @@ static void checks_act(struct node *node, struct check *check)
     moves = evictions_may_move(node, check->resource, check->has_passed) &&
             !(check->has_passed && evictions_has_threshold(node, check->resource));
     if (!moves && !check->has_passed && checks_is_proven(node, check)) {
-        moves = evictions_may_roam(node, check->resource);
+        moves = evictions_may_roam(node, check->resource) ||
+                evictions_has_untried_node(node, check->resource, check->outage_at);
         check->due = node->now + ROAM_LOOK_MS;
         is_overdue = checks_has_come(node, check, (int64_t)RESTART_MS << check->restarts);
     }

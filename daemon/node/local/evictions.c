@@ -120,6 +120,15 @@ bool evictions_may_move(const struct node *node, const char *resource, bool may_
            evictions_has_replacement(node, resource, may_have_failed ? INT64_MAX : 0);
 }
 
+bool evictions_has_untried_node(const struct node *node, const char *resource, int64_t outage_at)
+{
+    for (size_t i = 0; i < node->n_members; i++)
+        if (evictions_is_replacement(node, node->members[i].id, resource, INT64_MAX) &&
+            node_last_failure(node_cib_state(node, node->members[i].id), resource) < outage_at - OUTAGE_S)
+            return evictions_may_move(node, resource, true);
+    return false;
+}
+
 static bool evictions_has_neighbour(const struct node *node, const char *resource)
 {
     const xmlNode *histories =
@@ -169,14 +178,17 @@ bool evictions_leave_nothing(const struct node *node, int64_t since)
     return sets != NULL;
 }
 
-/* This must precede the operation's result, so that the first plan already moves the resource. */
+/* This must precede the operation's result, so that the first plan already moves the resource.  Without its
+ * time, the failure would look like the oldest one, and be retried first. */
 void evictions_evict(struct node *node, const struct operation *op)
 {
-    HF_CLEANUP(hf_freep) char *name = evictions_count_name(op);
+    HF_CLEANUP(hf_freep) char *name = evictions_count_name(op), *time = hf_asprintf("%" PRId64, node->wall);
+    HF_CLEANUP(hf_freep) char *last = hf_asprintf("last-failure-%s", name + strlen("fail-count-"));
     struct hf_buf update = {0};
     char id[12];
 
     cib_status_set_attribute(&update, node_id_text(node->self, id), name, "INFINITY");
+    cib_status_set_attribute(&update, id, last, time);
     node_status_update(node, &update, 0);
 }
 
