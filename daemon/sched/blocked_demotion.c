@@ -116,12 +116,13 @@ static bool blocked_is_in_haste(const struct resource *clone)
     return false;
 }
 
+/* The stop of a failed resource is quick, unless it has to wait for a restart that is under way. */
 static bool blocked_has_failed(const struct resource *rsc)
 {
     for (int i = 0; i < rsc->children.n; i++)
         if (blocked_has_failed(rsc->children.at[i]))
             return true;
-    return (rsc->flags & RSC_FAILED) != 0;
+    return (rsc->flags & (RSC_FAILED | RSC_START_PENDING)) == RSC_FAILED;
 }
 
 static bool blocked_stops_working_service(const struct action *action)

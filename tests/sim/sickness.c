@@ -22,6 +22,9 @@ enum { LOOK_MS = 100, POLL_MS = 500, CHECK_MS = 2500, LIMIT_MS = 5000, ROUND_MS 
                    "' class='ocf' provider='heartbeat' type='Dummy'>" meta MONITOR(id) "</primitive>")       \
     CONSTRAINT("<rsc_colocation id='with-" id "' rsc='" id "' with-rsc='vip-clone' "                         \
                "with-rsc-role='Promoted' score='INFINITY'/>")
+#define AFTER_VIP(id)                                                                                        \
+    CONSTRAINT("<rsc_order id='after-" id "' first='vip-clone' first-action='promote' then='" id             \
+               "' then-action='start'/>")
 #define SERVICE FOLLOWER("r", NVPAIR("meta_attributes", "check", "http /")) FOLLOWER("neighbour", "")
 
 enum illness { WELL, HANGS, NO_SERVERS, EXITS, ILLNESSES };
@@ -316,6 +319,21 @@ static void a_restart_that_hangs_leads_to_a_node_with_an_old_failure(struct repo
     site_end(&site);
 }
 
+static void a_slow_restart_of_a_neighbour_does_not_hold_the_vip(struct report *report)
+{
+    struct site site = site_new(report, false, 2);
+    unsigned first = (unsigned)site.owner;
+
+    site_ask(&site, "<change>" AFTER_VIP("r") AFTER_VIP("neighbour") "</change>");
+    site_elapse(&site, 3L * LIMIT_MS);
+    cluster_slow(site.cluster, first, "neighbour", "start", 18000);
+    cluster_break(site.cluster, first, "neighbour");
+    site_elapse(&site, LIMIT_MS + POLL_MS);
+    site_sicken(&site, first, HANGS);
+    site_expect(&site, ROUND_MS, LIMIT_MS, 1);
+    site_end(&site);
+}
+
 static void a_check_that_fails_everywhere_moves_a_neighbour_once(struct report *report)
 {
     struct site site = site_new(report, false, 2);
@@ -393,6 +411,7 @@ static const struct story stories[] = {
     STORY(a_recent_relapse_does_not_keep_a_service_down),
     STORY(a_service_returns_to_a_node_where_it_failed_long_ago),
     STORY(a_restart_that_hangs_leads_to_a_node_with_an_old_failure),
+    STORY(a_slow_restart_of_a_neighbour_does_not_hold_the_vip),
     STORY(a_check_that_fails_everywhere_moves_a_neighbour_once),
     STORY(an_old_failure_of_a_service_does_not_keep_the_vip_with_a_sick_proxy),
     STORY(a_check_that_passes_first_on_the_backup_moves_nothing),

@@ -3,10 +3,14 @@
  * A check that has passed on some node is known to be right.  The time tells a slow start from a sick node.
  * The attribute HISTORY_CHECK_PROVEN has the value "HASH SECONDS", or only the hash if the time is unknown.
  */
+#include "daemon/cib/colocated.h"
 #include "daemon/cib/query.h"
 #include "daemon/node/local/private.h"
+#include "daemon/sched/condition.h"
 #include "daemon/sched/history.h"
 #include "lib/fnv.h"
+
+enum { MOVE_S = 5 /* from the end of a stop to the start on another node */ };
 
 static char *proofs_hash(const char *check)
 {
@@ -42,14 +46,51 @@ bool proofs_exist(const struct node *node, const char *resource, const char *che
     return false;
 }
 
-int64_t proofs_ready_elsewhere(const struct node *node, const char *resource, const char *check)
+static bool proofs_has_stopped_since(const xmlNode *state, const char *resource, int64_t time)
+{
+    const xmlNode *last = history_last(history_resource(state, resource));
+    int64_t began = 0, took_ms = 0;
+
+    hf_parse_int64(hf_xml_get(last, "last-rc-change"), &began);
+    hf_parse_int64(hf_xml_get(last, "exec-time"), &took_ms);
+    return history_shown_state(last) == OPERATION_STOPPED && began + took_ms / 1000 >= time;
+}
+
+/* Whether the resource's VIP, or anything else that belongs with it, is known not to work on that node. */
+static bool proofs_is_sick(const xmlNode *state, const char *resource)
+{
+    HF_CLEANUP(colocated_freep) struct colocated *sets = colocated_new(state);
+
+    CIB_EACH_TRANSIENT (pair, state, "fail-count-") {
+        HF_CLEANUP(hf_freep) char *failed = hf_strndup(pair.suffix, strcspn(pair.suffix, "#"));
+
+        if (strcmp(pair.value, "INFINITY") == 0 && colocated_with(sets, failed, resource))
+            return true;
+    }
+    CIB_EACH_TRANSIENT (pair, state, HISTORY_CONDITION) {
+        struct condition condition = condition_parse(pair.value);
+
+        if ((condition.state == CONDITION_DOWN || condition.empty > 0) &&
+            colocated_with(sets, pair.suffix, resource))
+            return true;
+    }
+    CIB_EACH_TRANSIENT (pair, state, HISTORY_UNFIT)
+        if (colocated_with(sets, pair.suffix, resource))
+            return true;
+    return false;
+}
+
+int64_t proofs_ready_elsewhere(const struct node *node, const char *resource, const char *check,
+                               int64_t started)
 {
     int64_t longest = PROOF_UNTIMED;
 
     for (size_t i = 0; i < node->n_members; i++) {
         int64_t ready_ms = proofs_of(node, node->members[i].id, resource, check).ready_ms;
+        const xmlNode *state = node_cib_state(node, node->members[i].id);
 
-        if (ready_ms > longest && evictions_is_replacement(node, node->members[i].id, resource, 0))
+        if (ready_ms > longest && evictions_is_replacement(node, node->members[i].id, resource, 0) &&
+            proofs_has_stopped_since(state, resource, started - MOVE_S) && !proofs_is_sick(state, resource))
             longest = ready_ms;
     }
     return longest;
@@ -67,14 +108,17 @@ static void proofs_publish(struct node *node, const char *resource, const char *
     node_status_update(node, &update, 0);
 }
 
-/* The longest time is kept, because a start with cold caches is the one that a failover needs. */
+/* A long time is forgotten slowly, because a start with cold caches is the one that a move needs.  But it is
+ * forgotten, because that instance may have been waiting for a repair. */
 void proofs_add(struct node *node, const char *resource, const char *check, int64_t ready_ms)
 {
     struct proof own = proofs_of(node, node->self, resource, check);
     HF_CLEANUP(hf_freep) char *hash = proofs_hash(check), *timed = NULL;
     int64_t seconds = (ready_ms + 500) / 1000;
 
-    if (ready_ms != PROOF_UNTIMED && seconds * 1000 > own.ready_ms)
+    if (seconds < own.ready_ms / 2000)
+        seconds = own.ready_ms / 2000;
+    if (ready_ms != PROOF_UNTIMED && seconds * 1000 != own.ready_ms)
         timed = hf_asprintf("%s %" PRId64, hash, seconds);
     if (timed != NULL || !own.exists)
         proofs_publish(node, resource, timed != NULL ? timed : hash);

@@ -265,16 +265,6 @@ void checks_note_call(const struct node *node, const struct operation *call)
         check->doubt_until = node->now + DOUBT_MS;
 }
 
-/* After a failure, an instance may have waited for a repair, so its time counts only if there is no other. */
-static int64_t checks_start_took_ms(const struct node *node, const struct check *check)
-{
-    bool is_known = proofs_of(node, node->self, check->resource, check->text).ready_ms != PROOF_UNTIMED;
-
-    if (check->started_at == 0 || (check->doubt_until != 0 && is_known))
-        return PROOF_UNTIMED;
-    return node->now - check->started_at;
-}
-
 /* The program is restarted when the list changes, which must not erase the verdicts of the other checks. */
 void checks_take(struct node *node, const struct check_report *report)
 {
@@ -292,7 +282,8 @@ void checks_take(struct node *node, const struct check_report *report)
              strcmp(report->reason, check->reason) == 0))
             continue;
         if (report->verdict == CHECK_PASSES)
-            proofs_add(node, check->resource, check->text, checks_start_took_ms(node, check));
+            proofs_add(node, check->resource, check->text,
+                       check->started_at != 0 ? node->now - check->started_at : PROOF_UNTIMED);
         if (report->verdict == CHECK_PASSES && checks_is_failing(check) &&
             evictions_is_cloned(node, check->resource))
             check->trusted_at = node->now + RECOVERY_MS;
@@ -338,10 +329,11 @@ static int64_t checks_start_timeout(const struct node *node, const struct check 
     return start->timeout_ms;
 }
 
-/* Whether a start has taken much longer than on a node that could take the service back. */
+/* Whether a start has taken much longer than on a healthy node that the service has just left. */
 static bool checks_start_is_slow(const struct node *node, struct check *check)
 {
-    int64_t ready_ms = proofs_ready_elsewhere(node, check->resource, check->text);
+    int64_t ready_ms = proofs_ready_elsewhere(node, check->resource, check->text,
+                                              node->wall - (node->now - check->started_at) / 1000);
     int64_t own_ms = proofs_of(node, node->self, check->resource, check->text).ready_ms;
 
     return check->started_at != 0 && ready_ms != PROOF_UNTIMED &&
@@ -365,7 +357,9 @@ static bool checks_record(struct node *node, struct check *check, enum check_fai
     char *reason =
         failure == FAILURE_RESTART
             ? hf_strdup("its unit was restarted outside the cluster, and did not come back in time")
-            : hf_asprintf("its check has failed: %s", check->reason);
+        : check->has_passed ? hf_asprintf("its check has failed: %s", check->reason)
+                            : hf_asprintf("its check has not passed within %" PRId64 " s: %s",
+                                          (node->now - check->since) / 1000, check->reason);
 
     check->failure = failure; /* evictions_note() asks for it */
     if (!evictions_fail_monitor(node, check->resource, reason, moves)) {

@@ -63,7 +63,7 @@ static bool evictions_apply(const struct node *node, const char *resource)
         cib_is_promotable(primitive->parent->parent) || modes_is_unmanaged(node, primitive))
         return false;
     sets = colocated_new(node_cib(node));
-    for (const char *vip; (vip = vip_next_owned(node, &at)) != NULL;)
+    for (const char *vip; (vip = vip_next_started(node, &at)) != NULL;)
         if (colocated_with(sets, resource, vip))
             return true;
     return false;

@@ -225,6 +225,8 @@ void vip_run(struct node *node);
 bool vip_is_promoted(const struct node *node, const char *resource);
 /* Iterates over the VIPs that some node owns, according to the guard.  *at begins at 0; NULL is the end. */
 const char *vip_next_owned(const struct node *node, size_t *at);
+/* The same for all VIPs that the guard has, including one that is between two owners. */
+const char *vip_next_started(const struct node *node, size_t *at);
 int64_t vip_deadline(const struct node *node);
 
 /* --- watchdog.c --- */

@@ -123,6 +123,17 @@ bool vip_any_promoted(const struct node *node)
     return false;
 }
 
+const char *vip_next_started(const struct node *node, size_t *at)
+{
+    while (*at < node->local->vips->n) {
+        const struct vip *vip = &node->local->vips->list[(*at)++];
+
+        if (vip->there)
+            return vip->resource;
+    }
+    return NULL;
+}
+
 const char *vip_next_owned(const struct node *node, size_t *at)
 {
     while (*at < node->local->vips->n) {

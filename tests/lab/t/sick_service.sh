@@ -493,6 +493,18 @@ equal "the VIP has stayed" "$before" "$(moves)"
 for node in n1 n2; do on $node rm /run/sick; done
 check "the neighbour is deleted" hf n1 --wait=60 configure delete neighbour
 
+story "it hangs, and another service is slow to pass its check on the healthy node"
+start_over
+put_unit tardy.service <<<$'[Service]\nExecStart=sh -c "test ! -e /run/cold || sleep 8; exec socat TCP-LISTEN:84,fork,reuseaddr EXEC:hostname"'
+check "that service" hf n1 --wait=60 configure service tardy with vip check="tcp port 84"
+on n2 touch /run/cold
+on n1 touch /run/sick
+ports=84
+within 20 "n2 serves it" are_served_by n2
+check "it has never failed" eval "! hf n1 history story | grep 'tardy failed'"
+on n1 rm /run/sick
+check "that service is deleted" hf n1 --wait=60 configure delete tardy
+
 story "a command waits until a slow service passes its check"
 start_over
 for node in n1 n2; do override $node ExecStart= 'ExecStart=sh -c "sleep 2.5; exec socat TCP-LISTEN:80,fork,reuseaddr EXEC:/usr/local/bin/page"'; done
