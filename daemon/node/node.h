@@ -194,12 +194,13 @@ struct node_proxy {
         PROXY_UNSEEN,
         PROXY_ANSWERS, /* on its stats socket */
         PROXY_RUNS,    /* nothing more is known */
-        PROXY_STUCK,   /* it does not answer, and its worker is stopped or blocked */
+        PROXY_STUCK,   /* it does not answer, and its worker is stopped, blocked or out of descriptors */
         PROXY_CLOSED,  /* it has been paused or is shutting down, and no longer listens for clients */
         PROXY_GONE,
     } state;
     int failed, doubtful; /* PROXY_ANSWERS: its backends, as haproxy_count_empty() counts them */
     int bare, stripped;   /* PROXY_ANSWERS: as haproxy_count_bare() counts them */
+    int backends; /* see struct condition */
     int paused;           /* PROXY_ANSWERS: its frontends that accept no clients */
 };
 

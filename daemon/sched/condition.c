@@ -1,5 +1,6 @@
-/* condition.c - see condition.h.  The text is "STATE EMPTY DOUBTFUL RELAPSED BARE STRIPPED", such as "up 0 1
- * 0 0 0". */
+/* condition.c - see condition.h.
+ *
+ * The text is "STATE EMPTY DOUBTFUL RELAPSED BARE STRIPPED BACKENDS", such as "up 0 1 0 0 0 2". */
 #include "daemon/sched/condition.h"
 
 #include <stdlib.h>
@@ -16,8 +17,9 @@ char *condition_text(struct condition condition)
 {
     if (condition.state == CONDITION_UNKNOWN && condition.doubtful == 0 && !condition.has_relapsed)
         return NULL;
-    return hf_asprintf("%s %d %d %d %d %d", state_words[condition.state], condition.empty, condition.doubtful,
-                       condition.has_relapsed, condition.bare, condition.stripped);
+    return hf_asprintf("%s %d %d %d %d %d %d", state_words[condition.state], condition.empty,
+                       condition.doubtful, condition.has_relapsed, condition.bare, condition.stripped,
+                       condition.backends);
 }
 
 static int take_count(const char **text)
@@ -43,6 +45,7 @@ struct condition condition_parse(const char *text)
         condition.has_relapsed = take_count(&text) != 0;
         condition.bare = take_count(&text);
         condition.stripped = take_count(&text);
+        condition.backends = take_count(&text);
         return condition;
     }
     return (struct condition){.doubtful = CONDITION_ALL};

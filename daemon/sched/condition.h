@@ -23,6 +23,7 @@ struct condition {
     bool has_relapsed; /* it was down more than once, and has not been up for long */
     int bare;          /* backends without any server line, which may be intended */
     int stripped;      /* those of them that had servers earlier */
+    int backends;      /* those that have servers, or had them */
 };
 
 /* Returns NULL if there is nothing to publish.  The caller frees the result. */

@@ -103,6 +103,21 @@ static int company_count_stripped(const struct run *run, const char *name, struc
     return most < own.stripped ? most : own.stripped;
 }
 
+/* A node with another file is no better for lacking the backend that has failed elsewhere.  It is no worse
+ * either, or the VIP would move while a new file is loaded on one node after another. */
+static int company_count_absent(const struct run *run, const char *name, struct condition own)
+{
+    int most = own.backends;
+
+    for (int i = 0; own.state == CONDITION_UP && i < run->nodes.n; i++) {
+        struct condition other = condition_parse(sc_node_attr(run->nodes.at[i], name, NULL, false));
+
+        if (run->nodes.at[i]->online && other.backends > most)
+            most = other.backends;
+    }
+    return most - own.backends;
+}
+
 /* Takes in what the node has observed about a running instance.  Returns whether it may serve. */
 static bool company_examine(struct search *search, const struct resource *rsc)
 {
@@ -117,7 +132,7 @@ static bool company_examine(struct search *search, const struct resource *rsc)
     condition.empty += stripped;
     condition.doubtful += stripped;
     company->empty += condition.empty;
-    company->doubtful += condition.doubtful;
+    company->doubtful += condition.doubtful + company_count_absent(search->run, name, condition);
     company->suspect += text != NULL ? condition.doubtful : 0;
     company->has_relapsed |= condition.has_relapsed;
     if (!serves || condition.empty > 0) {

@@ -131,6 +131,17 @@ int facts_count_missed_vips(const char *text, const char *resource)
     return fact != NULL ? (int)(fact_number(fact, 1) & INT16_MAX) : 0;
 }
 
+bool facts_proxy_is_useless(const char *text, const char *resource)
+{
+    HF_CLEANUP(facts_clear) struct facts facts = {0};
+
+    facts_parse(&facts, text);
+    FACTS_EACH (fact, &facts, FACT_PROXY_REFUSED)
+        if (fact_is(fact, 2, resource) && fact_is(fact, 3, "useless") && !fact_is(fact, 4, "stray"))
+            return true;
+    return false;
+}
+
 bool facts_proxy_cannot_start(const char *text, const char *resource)
 {
     HF_CLEANUP(facts_clear) struct facts facts = {0};

@@ -120,6 +120,8 @@ const char *facts_attribute(enum fact_source source);
 const char *facts_proxy_agent(const char *type);
 /* The number of the proxy's VIPs where it serves no clients, according to a node's FACTS_PROXIES or NULL. */
 int facts_count_missed_vips(const char *text, const char *resource);
+/* Whether those facts say that the proxy's file serves no clients at all. */
+bool facts_proxy_is_useless(const char *text, const char *resource);
 /* Whether those facts say that the proxy's next start would fail. */
 bool facts_proxy_cannot_start(const char *text, const char *resource);
 

@@ -140,27 +140,27 @@ bool haproxy_stat_next(struct haproxy_stat *stat, const char *row[STAT_COLUMNS])
     return false;
 }
 
-int haproxy_count_bare(const char *text, char **known, int *stripped)
+struct haproxy_backends haproxy_count_backends(const char *text, char **known)
 {
     HF_CLEANUP(hf_freep) char *copy = hf_strdup(text), *before = *known;
     HF_CLEANUP(hf_buf_free) struct hf_buf names = {0};
     struct haproxy_stat reader = haproxy_stat_begin(copy);
     const char *row[STAT_COLUMNS];
-    int bare = 0;
+    struct haproxy_backends count = {0};
 
-    *stripped = 0;
     for (bool has_server = false; stat_next_row(&reader, row); has_server = !stat_is_backend(row)) {
         HF_CLEANUP(hf_freep)
         char *name = stat_is_backend(row) ? hf_asprintf(" %s ", row[STAT_BACKEND]) : NULL;
         bool is_stripped = name != NULL && !has_server && before != NULL && strstr(before, name) != NULL;
 
-        bare += name != NULL && !has_server;
-        *stripped += is_stripped;
+        count.all += name != NULL;
+        count.bare += name != NULL && !has_server;
+        count.stripped += is_stripped;
         if (name != NULL && (has_server || is_stripped))
             hf_buf_puts(&names, name);
     }
     *known = hf_strdup(hf_buf_text(&names));
-    return bare;
+    return count;
 }
 
 int haproxy_count_paused(const char *text)

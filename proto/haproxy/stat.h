@@ -37,9 +37,15 @@ bool haproxy_stat_next(struct haproxy_stat *stat, const char *row[STAT_COLUMNS])
 const char *haproxy_stat_state(const char *const row[STAT_COLUMNS]);
 /* Counts the frontends that are disabled, shut down, limited to no connections, or paused for a reload. */
 int haproxy_count_paused(const char *text);
-/* Counts the backends that have no server lines, and in *stripped those of them that are among the names in
- * *known.  That list then becomes the backends that have servers or were stripped.  The caller frees it. */
-int haproxy_count_bare(const char *text, char **known, int *stripped);
+
+struct haproxy_backends {
+    int all;
+    int bare;     /* those that have no server lines */
+    int stripped; /* the bare ones that are among the known names */
+};
+
+/* *known then becomes the names of the backends that have servers or were stripped.  The caller frees it. */
+struct haproxy_backends haproxy_count_backends(const char *text, char **known);
 /* Returns the result of a failed check in words, such as "the connection was refused".  The caller frees it.
  */
 char *haproxy_stat_reason(const char *const row[STAT_COLUMNS]);

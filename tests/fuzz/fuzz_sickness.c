@@ -23,7 +23,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     struct check *check = NULL;
     struct haproxy_clients clients = {0};
     HF_CLEANUP(hf_freep) char *known = NULL;
-    int failed, doubtful, stripped;
+    struct haproxy_backends backends;
+    int failed, doubtful;
 
     hf_error_free(local_check_parse(words, &check));
     check_release(check);
@@ -32,8 +33,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     haproxy_count_empty(table, &failed, &doubtful);
     haproxy_clients_add(&clients, text);
     hf_buf_free(&clients.listeners);
-    haproxy_count_bare(text, &known, &stripped);
-    if (haproxy_count_bare(text, &known, &stripped) < stripped || failed > doubtful || condition.empty < 0 ||
+    haproxy_count_backends(text, &known);
+    backends = haproxy_count_backends(text, &known);
+    if (backends.bare < backends.stripped || failed > doubtful || condition.empty < 0 ||
         condition.empty > CONDITION_ALL)
         abort();
     return 0;

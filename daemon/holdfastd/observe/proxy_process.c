@@ -59,6 +59,19 @@ static bool is_stuck(long pid)
     return strlen(function) > 1 && strstr(function, "poll") == NULL && strstr(function, "select") == NULL;
 }
 
+/* The kernel hands out the lowest free descriptor, so the highest is in use only when they have run out. */
+static bool lacks_descriptors(long pid)
+{
+    static const char label[] = "Max open files";
+    HF_CLEANUP(hf_freep) char *limits = read_proc(pid, "limits"), *path = NULL;
+    const char *line = strstr(limits, label);
+    long limit = line != NULL ? strtol(line + strlen(label), NULL, 10) : 0;
+    char target[1];
+
+    path = hf_asprintf("/proc/%ld/fd/%ld", pid, limit - 1);
+    return limit > 0 && readlink(path, target, sizeof(target)) > 0;
+}
+
 int proxy_process_group(const char *pid_file)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf text = {0};
@@ -72,7 +85,9 @@ enum node_proxy_state proxy_process_state(int group, bool look_for_hang)
 {
     if ((kill(-group, 0) != 0 && errno == ESRCH) || state_of(group) == 'Z')
         return PROXY_GONE;
-    return look_for_hang && is_stuck(newest_child(group)) ? PROXY_STUCK : PROXY_RUNS;
+    if (look_for_hang && (is_stuck(newest_child(group)) || lacks_descriptors(newest_child(group))))
+        return PROXY_STUCK;
+    return PROXY_RUNS;
 }
 
 /* --- listening sockets --- */

@@ -49,7 +49,7 @@ struct proxy_watch {
     bool is_needed, is_busy;
     bool repeats; /* the next looks are reported even if they have not changed */
     struct looks reported;
-    xmlHashTable *backends; /* by resource: the list of haproxy_count_bare() */
+    xmlHashTable *backends; /* by resource: the list of haproxy_count_backends() */
     struct backend_facts facts;
     int64_t ask_at, seek_at, conclusive_at; /* ms */
 };
@@ -76,6 +76,7 @@ static void round_ask_haproxy(struct round *round, struct node_proxy *look)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf stat = {0};
     char *known = xmlHashLookup(round->backends, BAD_CAST look->resource);
+    struct haproxy_backends backends;
 
     if (!haproxy_ask(look->resource, ANSWER_MS, &stat)) {
         round->is_incomplete = true;
@@ -85,7 +86,10 @@ static void round_ask_haproxy(struct round *round, struct node_proxy *look)
     look->state = PROXY_ANSWERS;
     backend_facts_add_haproxy(&round->facts, look->resource, stat.data);
     look->paused = haproxy_count_paused(stat.data);
-    look->bare = haproxy_count_bare(stat.data, &known, &look->stripped);
+    backends = haproxy_count_backends(stat.data, &known);
+    look->bare = backends.bare;
+    look->stripped = backends.stripped;
+    look->backends = backends.all - backends.bare + backends.stripped;
     xmlHashUpdateEntry(round->backends, BAD_CAST look->resource, known, NULL);
     look->has_server = haproxy_count_empty(stat.data, &look->failed, &look->doubtful) > 0;
     round->bytes += stat.length;
@@ -153,11 +157,12 @@ static void proxy_watch_report(struct proxy_watch *watch, const struct round *ro
         look->paused = last->paused;
         look->bare = last->bare;
         look->stripped = last->stripped;
+        look->backends = last->backends;
     }
     if (last == NULL || watch->repeats || last->state != look->state || last->group != look->group ||
         last->has_server != look->has_server || last->failed != look->failed ||
         last->doubtful != look->doubtful || last->paused != look->paused || last->bare != look->bare ||
-        last->stripped != look->stripped)
+        last->stripped != look->stripped || last->backends != look->backends)
         watch->step(watch->context, &(struct node_event){.type = NODE_PROXY, .proxy = look});
 }
 

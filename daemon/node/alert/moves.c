@@ -151,10 +151,11 @@ static char *failed_companion(struct node *node, uint32_t id, const char *resour
 static const char *sickness_of(const xmlNode *state, const char *proxy, struct condition condition)
 {
     HF_CLEANUP(hf_freep) char *pause = hf_asprintf(NODE_TROUBLE_ATTRIBUTE NODE_PAUSED_TROUBLE "%s", proxy);
+    const char *facts = cib_transient(state, facts_attribute(FACTS_PROXIES));
 
-    if (condition.state == CONDITION_DOWN)
+    if (condition.state == CONDITION_DOWN && !facts_proxy_is_useless(facts, proxy))
         return "failed";
-    if (facts_count_missed_vips(cib_transient(state, facts_attribute(FACTS_PROXIES)), proxy) > 0)
+    if (condition.state == CONDITION_DOWN || facts_count_missed_vips(facts, proxy) > 0)
         return "had no frontend for a VIP";
     return cib_transient(state, pause) != NULL ? "had a disabled frontend"
                                                : "had a backend without working servers";

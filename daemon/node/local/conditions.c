@@ -346,8 +346,8 @@ bool conditions_cannot_start(const struct node *node, const char *proxy)
 static struct condition conditions_of_backends(struct node *node, const struct watched *watched)
 {
     const struct node_proxy *look = &watched->look;
-    struct condition before = watched->condition,
-                     now = {CONDITION_UP, look->failed, look->doubtful, false, look->bare, look->stripped};
+    struct condition before = watched->condition, now = {CONDITION_UP, look->failed,   look->doubtful, false,
+                                                         look->bare,   look->stripped, look->backends};
     int paused = conditions_count_paused(node, watched);
     int unbound = facts_count_missed_vips(conditions_proxy_facts(node), watched->resource);
 
@@ -384,7 +384,8 @@ static struct condition conditions_of_proxy(struct node *node, struct watched *w
                               watched->condition.empty,
                               false,
                               watched->condition.bare,
-                              watched->condition.stripped};
+                              watched->condition.stripped,
+                              watched->condition.backends};
 }
 
 /* --- the attribute --- */
@@ -457,6 +458,10 @@ static void conditions_look(struct node *node, struct watched *watched, const ch
     conditions_report_pause(node, watched, conditions_count_paused(node, watched) > 0);
     if (checked > now.state)
         now.state = checked;
+    /* A restart would not help such a proxy, so only its VIPs need to know. */
+    if (watched->is_proxy && !is_left_alone && conditions_is_running(node, watched->resource) &&
+        facts_proxy_is_useless(conditions_proxy_facts(node), watched->resource))
+        now.state = CONDITION_DOWN;
     conditions_count_outage(node, watched, &now);
     watched->condition = now;
     text = condition_text(now);

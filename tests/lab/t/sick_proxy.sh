@@ -332,6 +332,33 @@ check "n2 has the VIP" has_vip n2
 unblock_servers n1
 on n1 mv /etc/haproxy/shop.cfg.good /etc/haproxy/shop.cfg
 
+story "the backup has an empty file, and the owner's proxy dies once"
+start_over
+on n2 sh -c 'cp /etc/haproxy/shop.cfg /root/good.cfg && : >/etc/haproxy/shop.cfg'
+within 20 "status reports the file" status_has n1 'would serve no clients'
+sleep 12 # until that proxy has been restarted
+before=$(moves)
+signal_proxy n1 KILL
+sleep 1
+within 5 "n1 serves again" is_served_by n1
+equal "nothing has moved" "$before" "$(moves)"
+on n2 cp /root/good.cfg /etc/haproxy/shop.cfg
+
+story "an edit on the owner adds a backend that is not deployed yet"
+start_over
+before=$(moves)
+on n1 sh -c 'printf "backend new # misspelt\n  server new 10.77.0.250:8099 check # misspelt\n" >>/etc/haproxy/shop.cfg'
+within 20 "status reports it" status_has n1 'servers of haproxy/new'
+sleep 3
+equal "nothing has moved" "$before" "$(moves)"
+
+story "the proxy runs out of file descriptors"
+start_over
+within 20 "the file is loaded again" eval "! hf n1 haproxy status | grep new"
+on n1 sh -c 'worker=$(pgrep -n -P "$(cat /run/resource-agents/holdfast-haproxy-haproxy/pid)")
+    setpriv --reuid "$(ps -o uid= -p "$worker" | xargs)" --regid "$(ps -o gid= -p "$worker" | xargs)" --clear-groups prlimit --pid "$worker" --nofile=4:4'
+within 8 "n2 serves" is_served_by n2
+
 story "a mistyped check fails everywhere, and then the proxy dies"
 start_over
 check "it is added" hf n1 --wait=60 resource meta haproxy set check "http / port 8089"
