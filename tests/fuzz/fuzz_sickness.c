@@ -1,7 +1,8 @@
 /* fuzz_sickness.c - local checks, their reports, conditions, HAProxy's statistics and known hosts from any
  * bytes.
  *
- * Links: daemon/sched/condition.c libipvs.a libcheckdproto.a libconf.a libholdfast.a -lqb -lxml2 */
+ * Links: daemon/sched/condition.c libipvs.a libcheckdproto.a libconf.a liblocktls.a liblock.a libholdfast.a
+ */
 #include <stdint.h>
 #include <stdlib.h>
 
