@@ -372,6 +372,8 @@ static struct condition conditions_of_proxy(struct node *node, struct watched *w
     /* A look during a stop or start does not describe the next instance. */
     if (!is_running && (state == PROXY_GONE || conditions_is_mute(state)))
         watched->look = (struct node_proxy){.state = PROXY_UNSEEN};
+    if (history_shown_state(history_last(executor_history_of(node, watched->resource))) == OPERATION_STOPPED)
+        watched->look.paused = 0;
     if (!is_running || state == PROXY_UNSEEN)
         return (struct condition){.doubtful = watched->has_backends ? CONDITION_ALL : 0};
     if (state == PROXY_GONE || (conditions_is_mute(state) && node->now >= watched->stuck_at))

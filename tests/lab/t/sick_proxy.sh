@@ -176,10 +176,13 @@ check "the proxies are restarted" hf n1 resource restart haproxy-clone
 
 story "the owner's frontend is limited to no connections"
 start_over
+check "no reload is pending" hf n1 resource reload haproxy
 on n1 sh -c 'echo "set maxconn frontend clients 0" | socat - /run/resource-agents/holdfast-haproxy-haproxy/stats.sock'
 within 10 "n2 serves" is_served_by n2
 within 10 "the timeline names the cause" eval "hf n1 history story | grep '(haproxy had a disabled frontend on n1)'"
+before=$(lab log n1 | grep -c 'problem on this node: a frontend')
 check "the proxies are restarted" hf n1 resource restart haproxy-clone
+equal "the new instance is not reported" "$before" "$(lab log n1 | grep -c 'problem on this node: a frontend')"
 
 story "a changed file has a port that is in use"
 start_over
