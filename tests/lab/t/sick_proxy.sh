@@ -176,7 +176,7 @@ check "the proxies are restarted" hf n1 resource restart haproxy-clone
 
 story "the owner's frontend is limited to no connections"
 start_over
-check "no reload is pending" hf n1 resource reload haproxy
+within 20 "the earlier edit has been unloaded" eval "! listens n1 :8405"
 on n1 sh -c 'echo "set maxconn frontend clients 0" | socat - /run/resource-agents/holdfast-haproxy-haproxy/stats.sock'
 within 10 "n2 serves" is_served_by n2
 within 10 "the timeline names the cause" eval "hf n1 history story | grep '(haproxy had a disabled frontend on n1)'"
