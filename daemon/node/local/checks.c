@@ -55,6 +55,10 @@ struct check {
     int64_t trusted_at;    /* ms: a clone that has recovered attracts no VIP until then */
     int64_t spared_until;  /* ms: a clone that has failed keeps its VIP until then */
     int restarts;          /* of instances that have never passed, since the last one that has */
+    int departures;        /* likewise, the moves of such instances */
+    int64_t stays_until;   /* ms: the next one of those does not take working services along before then */
+    bool may_return;       /* the instance came from a node that was healthy at that time */
+    bool owes_move;        /* its predecessor was restarted only because no other node was eligible */
     struct {
         char *text; /* NULL: there is none */
         uint64_t run;
@@ -259,6 +263,8 @@ void checks_note_call(const struct node *node, const struct operation *call)
     if (!is_start)
         return;
     check->is_timed = false;
+    check->may_return =
+        proofs_ready_elsewhere(node, check->resource, check->text, node->wall) != PROOF_UNTIMED;
     check->outage_at = check->outage_at != 0 ? check->outage_at : node->wall;
     checks_await_verdict(check);
     if (evictions_has_just_left(node, call->resource))
@@ -299,7 +305,9 @@ void checks_take(struct node *node, const struct check_report *report)
             free(HF_STEAL(check->former.text));
             check->failure = FAILURE_NONE;
             check->started_at = check->restarted_at = check->failing_since = check->outage_at = 0;
-            check->restarts = 0;
+            check->restarts = check->departures = 0;
+            check->stays_until = 0;
+            check->owes_move = false;
         } else if (check->has_passed && check->failing_since == 0) {
             check->failing_since = node->now;
         }
@@ -336,7 +344,7 @@ static bool checks_start_is_slow(const struct node *node, struct check *check)
                                               node->wall - (node->now - check->started_at) / 1000);
     int64_t own_ms = proofs_of(node, node->self, check->resource, check->text).ready_ms;
 
-    return check->started_at != 0 && ready_ms != PROOF_UNTIMED &&
+    return check->started_at != 0 && check->may_return && ready_ms != PROOF_UNTIMED &&
            checks_has_come(node, check, GRACE_MS + SLOWNESS * (own_ms > ready_ms ? own_ms : ready_ms)) &&
            evictions_may_move(node, check->resource, false);
 }
@@ -380,15 +388,42 @@ static bool checks_spares_proxy(const struct node *node, struct check *check)
              !checks_is_past(node, check, check->failing_since + RESTART_MS)));
 }
 
+/* Whether a new instance has had its time, although its start timeout has not passed. */
+static bool checks_is_cut_short(const struct node *node, struct check *check)
+{
+    if (check->owes_move) /* Nothing tells this node when another one becomes eligible. */
+        checks_is_past(node, check, node->now + PROOF_LOOK_MS);
+    return checks_start_is_slow(node, check) ||
+           ((checks_restart_is_slow(node, check) ||
+             (check->owes_move && checks_has_come(node, check, GRACE_MS))) &&
+            evictions_may_move(node, check->resource, false));
+}
+
+/* If each node fails another service of the VIP, they would take turns for ever. */
+static bool checks_stays_for_neighbours(const struct node *node, struct check *check)
+{
+    return !checks_is_past(node, check, check->stays_until) && evictions_has_neighbour(node, check->resource);
+}
+
+static void checks_note_departure(struct node *node, struct check *check)
+{
+    if (check->has_passed) {
+        evictions_note_untried(node, check->resource);
+        return;
+    }
+    check->stays_until = node->now + ((int64_t)RESTART_MS << check->departures);
+    check->departures += check->departures < RESTART_DOUBLINGS;
+}
+
 static void checks_act(struct node *node, struct check *check)
 {
-    bool moves, is_overdue = false;
+    bool moves, is_cut_short, is_overdue = false;
 
     if (check->failure != FAILURE_NONE || check->is_untested || checks_spares_proxy(node, check))
         return;
-    if (!check->has_passed && !checks_has_come(node, check, checks_start_timeout(node, check)) &&
-        !checks_start_is_slow(node, check) &&
-        !(checks_restart_is_slow(node, check) && evictions_may_move(node, check->resource, false)))
+    is_cut_short = !check->has_passed && checks_is_cut_short(node, check);
+    if (!check->has_passed && !is_cut_short &&
+        !checks_has_come(node, check, checks_start_timeout(node, check)))
         return;
     moves = evictions_may_move(node, check->resource, check->has_passed) &&
             !(check->has_passed && evictions_has_threshold(node, check->resource));
@@ -398,6 +433,7 @@ static void checks_act(struct node *node, struct check *check)
         check->due = node->now + ROAM_LOOK_MS;
         is_overdue = checks_has_come(node, check, (int64_t)RESTART_MS << check->restarts);
     }
+    moves = moves && (check->has_passed || is_cut_short || !checks_stays_for_neighbours(node, check));
     if (!moves && !is_overdue && !check->has_passed && check->verdict != CHECK_TIMES_OUT)
         return;
     if (!checks_record(node, check, check->verdict == CHECK_TIMES_OUT ? FAILURE_SILENCE : FAILURE_ANSWER,
@@ -405,8 +441,10 @@ static void checks_act(struct node *node, struct check *check)
         return;
     if (is_overdue && check->restarts < RESTART_DOUBLINGS)
         check->restarts++;
-    if (moves && check->has_passed)
-        evictions_note_untried(node, check->resource);
+    check->owes_move = !moves && (check->owes_move ||
+                                  (check->has_passed && !evictions_has_threshold(node, check->resource)));
+    if (moves)
+        checks_note_departure(node, check);
 }
 
 /* The unit is down although the cluster has not stopped it.  The monitor would wait for systemd for minutes.

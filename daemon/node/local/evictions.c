@@ -129,7 +129,7 @@ bool evictions_has_untried_node(const struct node *node, const char *resource, i
     return false;
 }
 
-static bool evictions_has_neighbour(const struct node *node, const char *resource)
+bool evictions_has_neighbour(const struct node *node, const char *resource)
 {
     const xmlNode *histories =
         hf_xml_child(hf_xml_child(node_cib_state(node, node->self), "lrm"), "lrm_resources");

@@ -179,6 +179,8 @@ bool evictions_has_threshold(const struct node *node, const char *resource);
 /* Whether the resource may move to a node whose failures are all older than the outage that began at this
  * time. */
 bool evictions_has_untried_node(const struct node *node, const char *resource, int64_t outage_at);
+/* Whether anything else that belongs with the resource runs on this node, apart from its VIP. */
+bool evictions_has_neighbour(const struct node *node, const char *resource);
 /* Whether a resource that is not cloned has failed for good on some node during the present outage. */
 bool evictions_has_just_left(const struct node *node, const char *resource);
 bool evictions_is_cloned(const struct node *node, const char *resource);

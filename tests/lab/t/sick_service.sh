@@ -505,6 +505,42 @@ check "it has never failed" eval "! hf n1 history story | grep 'tardy failed'"
 on n1 rm /run/sick
 check "that service is deleted" hf n1 --wait=60 configure delete tardy
 
+story "it fails its check while the other node is in standby, and that node returns"
+start_over
+check "the standby" hf n1 --wait=60 node standby n2
+on n1 touch /run/sick
+sleep 4
+check "n2 returns" hf n1 node online n2
+within 7 "n2 serves" is_served_by n2
+on n1 rm /run/sick
+
+story "a cleanup comes while it is warming up on the healthy node"
+start_over
+override n2 ExecStart= 'ExecStart=sh -c "sleep 10; exec socat TCP-LISTEN:80,fork,reuseaddr EXEC:/usr/local/bin/page"'
+check "a new check has no history" hf n1 --wait=60 resource meta shop set check "http / port 80 timeout 900ms"
+check "but that of a quick start" hf n1 --wait=60 resource restart shop
+check "the move is forgotten" hf n1 --wait=60 resource clear vip
+on n1 touch /run/sick
+within 8 "n2 has the VIP" has_vip n2
+sleep 4
+check "the cleanup" hf n1 resource cleanup shop
+within 10 "n2 serves" is_served_by n2
+on n1 rm /run/sick
+override n2
+
+story "each node fails another service of the VIP"
+start_over
+put_unit tardy.service <<<$'[Service]\nExecStart=sh -c "test ! -e /run/cold || sleep 1000; exec socat TCP-LISTEN:84,fork,reuseaddr EXEC:hostname"'
+check "that service" hf n1 --wait=60 configure service tardy with vip check="tcp port 84" start-timeout=5s
+on n2 touch /run/cold
+on n1 touch /run/sick
+sleep 36 # each node has had its turn
+before=$(moves)
+sleep 30
+equal "the VIP has come to rest" "$before" "$(moves)"
+on n1 rm /run/sick && on n2 rm /run/cold
+check "that service is deleted" hf n1 --wait=60 configure delete tardy
+
 story "a command waits until a slow service passes its check"
 start_over
 for node in n1 n2; do override $node ExecStart= 'ExecStart=sh -c "sleep 2.5; exec socat TCP-LISTEN:80,fork,reuseaddr EXEC:/usr/local/bin/page"'; done
