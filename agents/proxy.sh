@@ -371,7 +371,8 @@ await_reload() {
     ! answers || ! claim_request || reload
 }
 
-claim_request() { [ -e "$dir/requested" ] && rm "$dir/requested" 2>/dev/null; }
+# If the reload is interrupted, as by a cleanup, the next monitor finds no digest and repeats it.
+claim_request() { [ -e "$dir/requested" ] && rm -f "$dir/loaded" && rm "$dir/requested" 2>/dev/null; }
 
 is_retry_due() {
     read_clock
