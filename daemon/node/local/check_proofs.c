@@ -6,6 +6,7 @@
 #include "daemon/cib/colocated.h"
 #include "daemon/cib/query.h"
 #include "daemon/node/local/private.h"
+#include "daemon/node/local/probation.h"
 #include "daemon/sched/condition.h"
 #include "daemon/sched/history.h"
 #include "lib/fnv.h"
@@ -28,7 +29,7 @@ struct proof proofs_of(const struct node *node, uint32_t member, const char *res
 {
     HF_CLEANUP(hf_freep) char *hash = proofs_hash(check);
     const char *value = proofs_value(node, member, resource);
-    struct proof proof = {.ready_ms = PROOF_UNTIMED};
+    struct proof proof = {.ready_ms = PROBATION_UNTIMED};
     int64_t seconds;
 
     proof.exists = value != NULL && strncmp(value, hash, strlen(hash)) == 0;
@@ -83,7 +84,7 @@ static bool proofs_is_sick(const xmlNode *state, const char *resource)
 int64_t proofs_ready_elsewhere(const struct node *node, const char *resource, const char *check,
                                int64_t started)
 {
-    int64_t longest = PROOF_UNTIMED;
+    int64_t longest = PROBATION_UNTIMED;
 
     for (size_t i = 0; i < node->n_members; i++) {
         int64_t ready_ms = proofs_of(node, node->members[i].id, resource, check).ready_ms;
@@ -118,7 +119,7 @@ void proofs_add(struct node *node, const char *resource, const char *check, int6
 
     if (seconds < own.ready_ms / 2000)
         seconds = own.ready_ms / 2000;
-    if (ready_ms != PROOF_UNTIMED && seconds * 1000 != own.ready_ms)
+    if (ready_ms != PROBATION_UNTIMED && seconds * 1000 != own.ready_ms)
         timed = hf_asprintf("%s %" PRId64, hash, seconds);
     if (timed != NULL || !own.exists)
         proofs_publish(node, resource, timed != NULL ? timed : hash);

@@ -1,34 +1,20 @@
-/* checks.c - acts on the protocol checks that resources have in their meta attribute `check'.
+/* checks.c - runs the protocol checks that resources have in their meta attribute `check', and acts on them.
  *
  * The shell has holdfast-checkd run the list of node_checks(), which has the checks of the resources that run
- * here.  A check that has passed and then fails is a failure of the resource's monitor.  A service that
- * follows a VIP then moves at once, because a restart in place may not help.
+ * here.  probation.h decides what a failure leads to.  This file gives it the facts, and records its remedy
+ * as a failure of the resource's monitor.
  *
- * A new instance has the time of its start timeout to pass.  If it does not, the check may be wrong, or the
- * service may lack something that no restart provides.  It is then tried on each node once, and is left
- * running on the last one unless it hangs.  If the check has ever passed, the other nodes are tried again
- * later, or else the instance is restarted.  Each restart allows it more time, because it may be recovering.
- *
- * An edited check may be wrong, so the former one continues until the new one
- * has passed on some node.  While the former one passes, the new one is only reported.  The resource has
- * failed if both fail.
- *
- * The wait is shorter if the service has just left a node where it works, as for a preferred node.  That node
- * knows how long a start takes (check_proofs.c).  The same time limits a restart of the unit by hand. */
+ * An edited check may be wrong, so the former one continues until the new one has passed on some node.  While
+ * the former one passes, the new one is only reported.  The resource has failed if both fail. */
 #include "daemon/cib/colocated.h"
 #include "daemon/cib/query.h"
 #include "daemon/node/local/private.h"
+#include "daemon/node/local/probation.h"
 #include "daemon/sched/history.h"
 
 enum {
     PATIENCE_MS = 20000, /* if the start timeout is unknown */
-    GRACE_MS = 3000,     /* a start is overdue after this time, plus SLOWNESS times its usual duration */
-    SLOWNESS = 3,
-    STOP_GRACE_MS = 2000, /* a restart by hand gets this in addition */
-    ROAM_LOOK_MS = 5000,
-    PROOF_LOOK_MS = 1000, /* between looks for a node where a new check has passed */
-    RESTART_MS = 75000,   /* more than the wait for another node's turn */
-    RESTART_DOUBLINGS = 4,
+    LOOK_MS = 1000,      /* between looks at the other nodes, while a check fails */
     DOUBT_MS = 90000,    /* an instance that follows a failed one so soon is reported until it passes */
     RECOVERY_MS = 3000,  /* when a common cause ends, the checks of all nodes pass within this time */
     SHARED_MS = 1200,    /* when a common cause begins, they all fail within this time */
@@ -41,24 +27,13 @@ struct check {
     char *resource, *text;
     bool is_configured;
     bool is_inherited; /* the previous daemon may have seen it pass */
-    bool is_untested;  /* it was added or changed while the resource was running */
-    bool is_timed;     /* `since' is about the present instance, so that a probe gives it no more time */
-    bool has_served;   /* the instance has passed, possibly in a run before a probe or a maintenance */
-    uint64_t run;  /* tells the reports about one instance from those about the next; 0: none is running */
-    int64_t since; /* ms: when that run began */
-    int64_t due;   /* ms: when to look again */
-    int64_t started_at;    /* ms: when the cluster began to start an instance that has yet to pass, or 0 */
-    int64_t restarted_at;  /* ms: likewise, when someone else stopped the unit */
-    int64_t failing_since; /* ms: no instance has passed since it failed then, or 0 */
-    int64_t outage_at;     /* epoch seconds: the first start since the check last passed, or 0 */
-    int64_t doubt_until;   /* ms: an instance has failed, so its successor is reported until it passes */
-    int64_t trusted_at;    /* ms: a clone that has recovered attracts no VIP until then */
-    int64_t spared_until;  /* ms: a clone that has failed keeps its VIP until then */
-    int restarts;          /* of instances that have never passed, since the last one that has */
-    int departures;        /* likewise, the moves of such instances */
-    int64_t stays_until;   /* ms: the next one of those does not take working services along before then */
-    bool may_return;       /* the instance came from a node that was healthy at that time */
-    bool owes_move;        /* its predecessor was restarted only because no other node was eligible */
+    struct probation probation;
+    uint64_t run;         /* tells the reports about one instance from those about the next; 0: none runs */
+    int64_t due;          /* ms: when to look again */
+    int64_t outage_at;    /* epoch seconds: the first start since the check last passed, or 0 */
+    int64_t doubt_until;  /* ms: an instance has failed, so its successor is reported until it passes */
+    int64_t trusted_at;   /* ms: a clone that has recovered attracts no VIP until then */
+    int64_t spared_until; /* ms: a clone that has failed keeps its VIP until then */
     struct {
         char *text; /* NULL: there is none */
         uint64_t run;
@@ -66,7 +41,6 @@ struct check {
     } former;
     enum check_verdict verdict;
     char *reason;
-    bool has_passed;            /* in this run */
     enum check_failure failure; /* it has been recorded in this run */
     bool is_reported, has_news; /* the latter: its reason has changed since */
 };
@@ -122,6 +96,19 @@ static bool checks_is_proven(const struct node *node, const struct check *check)
     return proofs_exist(node, check->resource, check->text);
 }
 
+static bool checks_is_in(const struct check *check, enum probation_phase phase)
+{
+    return check->probation.phase == phase;
+}
+
+/* Also arranges a look at that time. */
+static bool checks_is_past(const struct node *node, struct check *check, int64_t time)
+{
+    if (node->now < time && time < check->due)
+        check->due = time;
+    return node->now >= time;
+}
+
 /* --- problems --- */
 
 /* Whether a failing instance of a clone is an outage depends on where its VIP is, which status knows. */
@@ -148,10 +135,20 @@ static void checks_report(struct node *node, struct check *check, bool is_failin
                        : check->verdict == CHECK_PENDING ? "has yet to pass"
                                                          : "fails",
                        check->reason, check->resource);
-    is_outage = is_usable && (checks_is_proven(node, check) ||
-                              (!check->is_untested && !evictions_is_cloned(node, check->resource)));
+    is_outage = is_usable && (checks_is_proven(node, check) || (!checks_is_in(check, PROBATION_UNTESTED) &&
+                                                                !evictions_is_cloned(node, check->resource)));
     problems_take(node, is_outage ? outage : other, text);
     problems_take(node, is_outage ? other : outage, NULL);
+}
+
+static bool checks_is_worth_reporting(const struct node *node, struct check *check)
+{
+    if (check->verdict == CHECK_PASSES)
+        check->doubt_until = 0;
+    if (check->verdict == CHECK_UNUSABLE || node->now < check->doubt_until)
+        return true;
+    return checks_is_failing(check) && (checks_is_in(check, PROBATION_PROVEN) ||
+                                        checks_is_past(node, check, check->probation.runs_since + REPORT_MS));
 }
 
 /* --- the configuration --- */
@@ -172,8 +169,11 @@ bool checks_configure(struct node *node, const xmlNode *primitive)
     check->is_configured = true;
     if (check->text != NULL && strcmp(check->text, text) == 0)
         return true;
-    check->is_untested = checks->was_configured && conditions_is_running(node, id) &&
-                         (check->text == NULL || check->is_untested || check->has_served);
+    probation_new_check(&check->probation,
+                        checks->was_configured && conditions_is_running(node, id) &&
+                            (check->text == NULL || checks_is_in(check, PROBATION_UNTESTED) ||
+                             checks_is_in(check, PROBATION_PROVEN)),
+                        node->now);
     if (check->text != NULL && checks_is_proven(node, check)) {
         free(check->former.text);
         check->former.text = HF_STEAL(check->text);
@@ -183,8 +183,6 @@ bool checks_configure(struct node *node, const xmlNode *primitive)
     free(check->text);
     check->text = hf_strdup(text);
     check->run = 0;
-    check->has_served = check->is_timed = false;
-    check->started_at = check->restarted_at = check->failing_since = 0;
     check->is_inherited = !checks->was_configured;
     return true;
 }
@@ -241,11 +239,16 @@ void checks_note_failure(const struct node *node, const char *resource)
         check->doubt_until = node->now + DOUBT_MS;
 }
 
-static void checks_await_verdict(struct check *check)
+static bool checks_was_started(const struct node *node, const struct check *check)
+{
+    return probation_start_age(&check->probation, node->now) != PROBATION_UNTIMED;
+}
+
+static void checks_await_verdict(const struct node *node, struct check *check)
 {
     check->verdict = CHECK_PENDING;
     free(check->reason);
-    check->reason = hf_strdup(check->started_at != 0
+    check->reason = hf_strdup(checks_was_started(node, check)
                                   ? "the previous instance has failed, and the new one has not answered yet"
                                   : "it has not answered since it last failed");
 }
@@ -253,22 +256,65 @@ static void checks_await_verdict(struct check *check)
 void checks_note_call(const struct node *node, const struct operation *call)
 {
     struct check *check = checks_find(node, call->resource);
-    bool is_start = strcmp(call->task, "start") == 0;
 
-    if (check == NULL || (!is_start && strcmp(call->task, "stop") != 0))
+    if (check != NULL && strcmp(call->task, "stop") == 0)
+        probation_stop(&check->probation);
+    if (check == NULL || strcmp(call->task, "start") != 0)
         return;
-    check->has_served = check->has_served && !is_start; /* a stop may be lost with the runner */
-    check->started_at = is_start ? node->now : 0;
-    check->restarted_at = 0;
-    if (!is_start)
-        return;
-    check->is_timed = false;
-    check->may_return =
-        proofs_ready_elsewhere(node, check->resource, check->text, node->wall) != PROOF_UNTIMED;
+    probation_start(&check->probation,
+                    proofs_ready_elsewhere(node, check->resource, check->text, node->wall) !=
+                        PROBATION_UNTIMED,
+                    node->now);
     check->outage_at = check->outage_at != 0 ? check->outage_at : node->wall;
-    checks_await_verdict(check);
+    checks_await_verdict(node, check);
     if (evictions_has_just_left(node, call->resource))
         check->doubt_until = node->now + DOUBT_MS;
+}
+
+/* An instance that follows a failure may have been waiting for a repair, so its time is not the usual one. */
+static void checks_take_pass(struct node *node, struct check *check)
+{
+    bool is_timed = proofs_of(node, node->self, check->resource, check->text).ready_ms != PROBATION_UNTIMED;
+
+    proofs_add(node, check->resource, check->text,
+               is_timed && check->doubt_until > check->probation.began_at
+                   ? PROBATION_UNTIMED
+                   : probation_start_age(&check->probation, node->now));
+    if (checks_is_failing(check) && evictions_is_cloned(node, check->resource))
+        check->trusted_at = node->now + RECOVERY_MS;
+    probation_passes(&check->probation);
+    free(HF_STEAL(check->former.text));
+    check->failure = FAILURE_NONE;
+    check->outage_at = 0;
+}
+
+static void checks_take_verdict(struct node *node, struct check *check, const struct check_report *report)
+{
+    if (report->verdict == check->verdict && check->reason != NULL &&
+        strcmp(report->reason, check->reason) == 0)
+        return;
+    if (report->verdict == CHECK_PASSES)
+        checks_take_pass(node, check);
+    else
+        probation_fails(&check->probation, node->now);
+    if (check->verdict == CHECK_PASSES && evictions_is_cloned(node, check->resource))
+        check->spared_until = node->now + SHARED_MS;
+    check->verdict = report->verdict;
+    check->has_news = true;
+    free(check->reason);
+    check->reason = hf_strdup(report->reason);
+    conditions_stir(node);
+}
+
+static void checks_take_former(struct node *node, struct check *check, enum check_verdict verdict)
+{
+    check->former.fails = verdict == CHECK_FAILS || verdict == CHECK_TIMES_OUT;
+    if (verdict == CHECK_PASSES && !checks_is_in(check, PROBATION_UNTESTED) &&
+        check->failure == FAILURE_NONE) {
+        probation_former_check(&check->probation, false, node->now);
+        check->has_news = true;
+    }
+    conditions_stir(node);
 }
 
 /* The program is restarted when the list changes, which must not erase the verdicts of the other checks. */
@@ -276,56 +322,33 @@ void checks_take(struct node *node, const struct check_report *report)
 {
     uint64_t run = strtoull(report->name, NULL, 10);
 
+    if (report->verdict == CHECK_PENDING)
+        return;
     for (struct check *check = node->local->checks->list; check != NULL; check = check->next) {
-        if (check->former.text != NULL && check->former.run == run && report->verdict != CHECK_PENDING) {
-            check->former.fails = report->verdict == CHECK_FAILS || report->verdict == CHECK_TIMES_OUT;
-            if (report->verdict == CHECK_PASSES && !check->is_untested && check->failure == FAILURE_NONE)
-                check->is_untested = check->has_news = true;
-            conditions_stir(node);
-        }
-        if (check->run != run || report->verdict == CHECK_PENDING ||
-            (report->verdict == check->verdict && check->reason != NULL &&
-             strcmp(report->reason, check->reason) == 0))
-            continue;
-        if (report->verdict == CHECK_PASSES)
-            proofs_add(node, check->resource, check->text,
-                       check->started_at != 0 ? node->now - check->started_at : PROOF_UNTIMED);
-        if (report->verdict == CHECK_PASSES && checks_is_failing(check) &&
-            evictions_is_cloned(node, check->resource))
-            check->trusted_at = node->now + RECOVERY_MS;
-        if (check->verdict == CHECK_PASSES && evictions_is_cloned(node, check->resource))
-            check->spared_until = node->now + SHARED_MS;
-        check->verdict = report->verdict;
-        check->has_news = true;
-        free(check->reason);
-        check->reason = hf_strdup(report->reason);
-        if (report->verdict == CHECK_PASSES) {
-            check->has_passed = check->has_served = true;
-            check->is_untested = false;
-            free(HF_STEAL(check->former.text));
-            check->failure = FAILURE_NONE;
-            check->started_at = check->restarted_at = check->failing_since = check->outage_at = 0;
-            check->restarts = check->departures = 0;
-            check->stays_until = 0;
-            check->owes_move = false;
-        } else if (check->has_passed && check->failing_since == 0) {
-            check->failing_since = node->now;
-        }
-        conditions_stir(node);
+        if (check->former.text != NULL && check->former.run == run)
+            checks_take_former(node, check, report->verdict);
+        if (check->run == run)
+            checks_take_verdict(node, check, report);
     }
 }
 
-static bool checks_is_past(const struct node *node, struct check *check, int64_t time)
+static void checks_consult_former(const struct node *node, struct check *check)
 {
-    if (node->now < time && time < check->due)
-        check->due = time;
-    return node->now >= time;
+    bool is_untested = checks_is_in(check, PROBATION_UNTESTED);
+
+    if (check->former.text != NULL && !is_untested && checks_is_proven(node, check))
+        free(HF_STEAL(check->former.text));
+    if (check->former.text == NULL)
+        return;
+    if (check->former.run == 0)
+        check->former.run = ++node->local->checks->runs;
+    if (is_untested && check->former.fails && checks_is_failing(check)) {
+        probation_former_check(&check->probation, true, node->now);
+        check->has_news = true;
+    }
 }
 
-static bool checks_has_come(const struct node *node, struct check *check, int64_t after_ms)
-{
-    return checks_is_past(node, check, check->since + after_ms);
-}
+/* --- remedies --- */
 
 static int64_t checks_start_timeout(const struct node *node, const struct check *check)
 {
@@ -337,138 +360,73 @@ static int64_t checks_start_timeout(const struct node *node, const struct check 
     return start->timeout_ms;
 }
 
-/* Whether a start has taken much longer than on a healthy node that the service has just left. */
-static bool checks_start_is_slow(const struct node *node, struct check *check)
+static enum refuge checks_find_refuge(const struct node *node, const struct check *check)
 {
-    int64_t ready_ms = proofs_ready_elsewhere(node, check->resource, check->text,
-                                              node->wall - (node->now - check->started_at) / 1000);
-    int64_t own_ms = proofs_of(node, node->self, check->resource, check->text).ready_ms;
-
-    return check->started_at != 0 && check->may_return && ready_ms != PROOF_UNTIMED &&
-           checks_has_come(node, check, GRACE_MS + SLOWNESS * (own_ms > ready_ms ? own_ms : ready_ms)) &&
-           evictions_may_move(node, check->resource, false);
+    if (!evictions_may_move(node, check->resource, true))
+        return REFUGE_NONE;
+    if (evictions_may_move(node, check->resource, false))
+        return REFUGE_UNTRIED;
+    if (evictions_may_roam(node, check->resource) ||
+        evictions_has_untried_node(node, check->resource, check->outage_at))
+        return REFUGE_RETRY;
+    return REFUGE_FAILED;
 }
 
-static bool checks_restart_is_slow(const struct node *node, struct check *check)
+static struct circumstances checks_survey(const struct node *node, const struct check *check)
 {
-    int64_t ready_ms = proofs_of(node, node->self, check->resource, check->text).ready_ms;
-    int64_t limit_ms =
-        ready_ms != PROOF_UNTIMED ? GRACE_MS + SLOWNESS * ready_ms : checks_start_timeout(node, check);
+    const char *resource = check->resource;
+    int64_t started = node->wall - (node->now - check->probation.began_at) / 1000;
+    bool is_proxy = conditions_is_proxy(node, resource) && evictions_is_cloned(node, resource);
 
-    return check->restarted_at != 0 &&
-           checks_is_past(node, check, check->restarted_at + STOP_GRACE_MS + limit_ms);
+    return (struct circumstances){
+        .refuge = checks_find_refuge(node, check),
+        .start_timeout_ms = checks_start_timeout(node, check),
+        .ready_here_ms = proofs_of(node, node->self, resource, check->text).ready_ms,
+        .ready_there_ms = proofs_ready_elsewhere(node, resource, check->text, started),
+        .is_check_proven = checks_is_proven(node, check),
+        .is_silent = check->verdict == CHECK_TIMES_OUT,
+        .is_proxy = is_proxy,
+        .cannot_start = is_proxy && conditions_cannot_start(node, resource),
+        .has_threshold = evictions_has_threshold(node, resource),
+        .has_neighbours = evictions_has_neighbour(node, resource),
+    };
 }
 
-static bool checks_record(struct node *node, struct check *check, enum check_failure failure, bool moves)
+static char *checks_explain(const struct node *node, const struct check *check)
 {
-    HF_CLEANUP(hf_freep)
-    char *reason =
-        failure == FAILURE_RESTART
-            ? hf_strdup("its unit was restarted outside the cluster, and did not come back in time")
-        : check->has_passed ? hf_asprintf("its check has failed: %s", check->reason)
-                            : hf_asprintf("its check has not passed within %" PRId64 " s: %s",
-                                          (node->now - check->since) / 1000, check->reason);
+    if (check->run == 0)
+        return hf_strdup("its unit was restarted outside the cluster, and did not come back in time");
+    if (checks_is_in(check, PROBATION_PROVEN))
+        return hf_asprintf("its check has failed: %s", check->reason);
+    return hf_asprintf("its check has not passed within %" PRId64 " s: %s",
+                       (node->now - check->probation.runs_since) / 1000, check->reason);
+}
 
-    check->failure = failure; /* evictions_note() asks for it */
-    if (!evictions_fail_monitor(node, check->resource, reason, moves)) {
-        check->failure = FAILURE_NONE;
-        return false;
+/* Returns whether the instance is late.  Nothing tells this node when another one becomes eligible. */
+static bool checks_act(struct node *node, struct check *check)
+{
+    HF_CLEANUP(hf_freep) char *reason = NULL;
+    struct circumstances seen = checks_survey(node, check);
+    enum remedy remedy = probation_remedy(&check->probation, &seen, node->now);
+    bool is_late = checks_is_past(node, check, probation_late_at(&check->probation, &seen));
+
+    checks_is_past(node, check, node->now + LOOK_MS);
+    if (remedy == REMEDY_NONE || check->failure != FAILURE_NONE)
+        return is_late;
+    reason = checks_explain(node, check);
+    check->failure = check->run == 0 ? FAILURE_RESTART : seen.is_silent ? FAILURE_SILENCE : FAILURE_ANSWER;
+    if (!evictions_fail_monitor(node, check->resource, reason, remedy == REMEDY_MOVE)) {
+        check->failure = FAILURE_NONE; /* evictions_note() asks for it during that call */
+        return is_late;
     }
-    check->doubt_until = node->now + DOUBT_MS;
-    return true;
-}
-
-/* A proxy's wrong answers usually come from its servers.  It will serve again when they do, unless a restart
- * has failed in the meantime.  Its VIP leaves without a restart. */
-static bool checks_spares_proxy(const struct node *node, struct check *check)
-{
-    return conditions_is_proxy(node, check->resource) && evictions_is_cloned(node, check->resource) &&
-           (conditions_cannot_start(node, check->resource) ||
-            (check->verdict == CHECK_FAILS && check->has_passed &&
-             !checks_is_past(node, check, check->failing_since + RESTART_MS)));
-}
-
-/* Whether a new instance has had its time, although its start timeout has not passed. */
-static bool checks_is_cut_short(const struct node *node, struct check *check)
-{
-    if (check->owes_move) /* Nothing tells this node when another one becomes eligible. */
-        checks_is_past(node, check, node->now + PROOF_LOOK_MS);
-    return checks_start_is_slow(node, check) ||
-           ((checks_restart_is_slow(node, check) ||
-             (check->owes_move && checks_has_come(node, check, GRACE_MS))) &&
-            evictions_may_move(node, check->resource, false));
-}
-
-/* If each node fails another service of the VIP, they would take turns for ever. */
-static bool checks_stays_for_neighbours(const struct node *node, struct check *check)
-{
-    return !checks_is_past(node, check, check->stays_until) && evictions_has_neighbour(node, check->resource);
-}
-
-static void checks_note_departure(struct node *node, struct check *check)
-{
-    if (check->has_passed) {
+    if (remedy == REMEDY_MOVE && checks_is_in(check, PROBATION_PROVEN))
         evictions_note_untried(node, check->resource);
-        return;
-    }
-    check->stays_until = node->now + ((int64_t)RESTART_MS << check->departures);
-    check->departures += check->departures < RESTART_DOUBLINGS;
+    check->doubt_until = node->now + DOUBT_MS;
+    probation_remedied(&check->probation, &seen, remedy, node->now);
+    return is_late;
 }
 
-static void checks_act(struct node *node, struct check *check)
-{
-    bool moves, is_cut_short, is_overdue = false;
-
-    if (check->failure != FAILURE_NONE || check->is_untested || checks_spares_proxy(node, check))
-        return;
-    is_cut_short = !check->has_passed && checks_is_cut_short(node, check);
-    if (!check->has_passed && !is_cut_short &&
-        !checks_has_come(node, check, checks_start_timeout(node, check)))
-        return;
-    moves = evictions_may_move(node, check->resource, check->has_passed) &&
-            !(check->has_passed && evictions_has_threshold(node, check->resource));
-    if (!moves && !check->has_passed && checks_is_proven(node, check)) {
-        moves = evictions_may_roam(node, check->resource) ||
-                evictions_has_untried_node(node, check->resource, check->outage_at);
-        check->due = node->now + ROAM_LOOK_MS;
-        is_overdue = checks_has_come(node, check, (int64_t)RESTART_MS << check->restarts);
-    }
-    moves = moves && (check->has_passed || is_cut_short || !checks_stays_for_neighbours(node, check));
-    if (!moves && !is_overdue && !check->has_passed && check->verdict != CHECK_TIMES_OUT)
-        return;
-    if (!checks_record(node, check, check->verdict == CHECK_TIMES_OUT ? FAILURE_SILENCE : FAILURE_ANSWER,
-                       moves))
-        return;
-    if (is_overdue && check->restarts < RESTART_DOUBLINGS)
-        check->restarts++;
-    check->owes_move = !moves && (check->owes_move ||
-                                  (check->has_passed && !evictions_has_threshold(node, check->resource)));
-    if (moves)
-        checks_note_departure(node, check);
-}
-
-/* The unit is down although the cluster has not stopped it.  The monitor would wait for systemd for minutes.
- */
-static enum condition_state checks_await_restart(struct node *node, struct check *check)
-{
-    if (check->has_served)
-        check->restarted_at = node->now;
-    check->has_served = false;
-    if (!checks_restart_is_slow(node, check))
-        return CONDITION_UNPROVEN;
-    if (check->failure == FAILURE_NONE && evictions_may_move(node, check->resource, false))
-        checks_record(node, check, FAILURE_RESTART, true);
-    return CONDITION_DOWN;
-}
-
-static bool checks_is_worth_reporting(const struct node *node, struct check *check)
-{
-    if (check->verdict == CHECK_PASSES)
-        check->doubt_until = 0;
-    if (check->verdict == CHECK_UNUSABLE || node->now < check->doubt_until)
-        return true;
-    return checks_is_failing(check) && (check->has_passed || checks_has_come(node, check, REPORT_MS));
-}
+/* --- looks --- */
 
 /* The instance has ended, or is only being probed.  A report about it lasts until its end has been recorded,
  * and one about its successor begins with the start.  Otherwise, status would be healthy for a moment. */
@@ -476,33 +434,21 @@ static enum condition_state checks_suspend(struct node *node, struct check *chec
 {
     const xmlNode *last = history_last(executor_history_of(node, check->resource));
     bool is_stopped = history_shown_state(last) == OPERATION_STOPPED;
-    bool is_starting = check->started_at != 0 && !check->is_timed && check->doubt_until > node->now;
+    bool is_expected = conditions_is_running(node, check->resource);
+    bool is_starting = checks_is_in(check, PROBATION_STARTING) && checks_was_started(node, check) &&
+                       check->doubt_until > node->now;
 
-    if (check->is_reported && !check->has_passed)
+    if (check->is_reported && !checks_is_in(check, PROBATION_PROVEN))
         check->doubt_until = node->now + DOUBT_MS;
     check->run = check->former.run = 0;
-    check->is_untested = check->former.fails = false;
+    check->former.fails = false;
     checks_report(node, check, is_starting || (check->is_reported && !is_stopped));
     if (is_stopped || units_is_down(node, check->resource))
-        check->is_timed = false;
-    if (conditions_is_running(node, check->resource))
-        return checks_await_restart(node, check);
-    check->has_served = check->has_served && !is_stopped && !units_is_down(node, check->resource);
+        probation_ended(&check->probation, is_expected, node->now);
+    /* The monitor of a unit that someone is restarting would wait for systemd for minutes. */
+    if (is_expected && check->probation.cause == CAUSE_BY_HAND && checks_act(node, check))
+        return CONDITION_DOWN;
     return CONDITION_UNPROVEN;
-}
-
-static void checks_consult_former(const struct node *node, struct check *check)
-{
-    if (check->former.text != NULL && !check->is_untested && checks_is_proven(node, check))
-        free(HF_STEAL(check->former.text));
-    if (check->former.text == NULL)
-        return;
-    if (check->former.run == 0)
-        check->former.run = ++node->local->checks->runs;
-    if (check->is_untested && check->former.fails && checks_is_failing(check)) {
-        check->is_untested = false;
-        check->has_passed = check->has_news = true;
-    }
 }
 
 /* How long the instance has been running, at least. */
@@ -514,6 +460,19 @@ static int64_t checks_age_ms(const struct node *node, const char *resource)
     return started > 0 && started < node->wall ? (node->wall - started) * 1000 : 0;
 }
 
+static void checks_begin_run(const struct node *node, struct check *check, enum condition_state published)
+{
+    check->run = ++node->local->checks->runs;
+    check->failure = FAILURE_NONE;
+    probation_runs(&check->probation,
+                   node->now - (check->is_inherited ? checks_age_ms(node, check->resource) : 0));
+    checks_await_verdict(node, check);
+    if (check->is_inherited && published == CONDITION_UP) {
+        check->verdict = CHECK_PASSES;
+        probation_passes(&check->probation);
+    }
+}
+
 enum condition_state checks_look(struct node *node, const char *resource, enum condition_state published)
 {
     struct check *check = checks_find(node, resource);
@@ -523,39 +482,28 @@ enum condition_state checks_look(struct node *node, const char *resource, enum c
         return CONDITION_UNKNOWN;
     is_running = conditions_is_running(node, resource) && !units_is_down(node, resource);
     check->due = INT64_MAX;
-    if (is_running && check->run == 0) {
-        check->run = ++node->local->checks->runs;
-        if (!check->is_timed)
-            check->since = node->now - (check->is_inherited ? checks_age_ms(node, resource) : 0);
-        check->is_timed = true;
-        checks_await_verdict(check);
-        if (check->is_inherited && published == CONDITION_UP)
-            check->verdict = CHECK_PASSES;
-        check->has_served = check->has_served || check->verdict == CHECK_PASSES;
-        check->has_passed = check->has_served;
-        check->failure = FAILURE_NONE;
-    }
+    if (is_running && check->run == 0)
+        checks_begin_run(node, check, published);
     check->is_inherited = false;
     if (!is_running)
         return checks_suspend(node, check);
     checks_consult_former(node, check);
-    if (checks_is_failing(check) && !checks_has_come(node, check, check->spared_until - check->since))
+    if (checks_is_failing(check) && !checks_is_past(node, check, check->spared_until))
         return CONDITION_UNPROVEN;
     checks_report(node, check, checks_is_worth_reporting(node, check));
     if (checks_is_failing(check)) {
         checks_act(node, check);
-        if (checks_is_proven(node, check))
-            return CONDITION_DOWN;
         /* A wrong check must not make this node look as bad as one where the resource has died. */
-        checks_is_past(node, check, node->now + PROOF_LOOK_MS);
-        return CONDITION_UNKNOWN;
+        return checks_is_proven(node, check) ? CONDITION_DOWN : CONDITION_UNKNOWN;
     }
-    if (!checks_has_come(node, check, check->trusted_at - check->since))
+    if (!checks_is_past(node, check, check->trusted_at))
         return CONDITION_UNPROVEN;
     return check->verdict == CHECK_PASSES    ? CONDITION_UP
            : check->verdict == CHECK_PENDING ? CONDITION_UNPROVEN
                                              : CONDITION_UNKNOWN;
 }
+
+/* --- questions --- */
 
 enum check_failure checks_failure(const struct node *node, const char *resource)
 {
@@ -568,16 +516,18 @@ bool checks_fails(const struct node *node, const char *resource)
 {
     const struct check *check = checks_find(node, resource);
 
-    return check != NULL && check->run != 0 && check->has_passed && checks_is_failing(check);
+    return check != NULL && check->run != 0 && checks_is_in(check, PROBATION_PROVEN) &&
+           checks_is_failing(check);
 }
 
 /* An offer of quorum restarts the service even if the other node is dead.  That must happen only once for
  * each failure, or a long recovery would never end. */
 static bool checks_is_hopeless(const struct node *node, const struct check *check)
 {
-    int64_t overdue_ms = node->now - check->failing_since - checks_start_timeout(node, check);
+    int64_t since = check->probation.outage.since;
+    int64_t overdue_ms = node->now - since - checks_start_timeout(node, check);
 
-    return check->run != 0 && check->failing_since != 0 && overdue_ms >= 0 && overdue_ms < HOPELESS_MS;
+    return check->run != 0 && since != 0 && overdue_ms >= 0 && overdue_ms < HOPELESS_MS;
 }
 
 size_t checks_count_hopeless(const struct node *node)
@@ -601,7 +551,8 @@ bool checks_awaits_first_pass(const struct node *node, const char *resource)
 {
     const struct check *check = checks_find(node, resource);
 
-    return check != NULL && !check->has_passed && checks_is_proven(node, check);
+    return check != NULL && !checks_is_in(check, PROBATION_PROVEN) && !checks_is_in(check, PROBATION_AWAY) &&
+           checks_is_proven(node, check);
 }
 
 int64_t checks_deadline(const struct node *node)

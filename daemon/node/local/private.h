@@ -103,18 +103,16 @@ bool audit_differs(struct node *node, const struct operation_result *entries, si
 
 /* --- check_proofs.c --- */
 
-enum { PROOF_UNTIMED = -1 };
-
 struct proof {
     bool exists;
-    int64_t ready_ms; /* from the beginning of a start to the first pass, or PROOF_UNTIMED */
+    int64_t ready_ms; /* from the beginning of a start to the first pass, or PROBATION_UNTIMED */
 };
 
 /* `check' is the text of the resource's check. */
 struct proof proofs_of(const struct node *node, uint32_t member, const char *resource, const char *check);
 bool proofs_exist(const struct node *node, const char *resource, const char *check);
-/* The time that the resource has needed on the node that it has left for a start here, or PROOF_UNTIMED. That
- * node must be healthy, and able to take it back.  started is in epoch seconds. */
+/* The time that the resource has needed on the node that it has left for a start here, or PROBATION_UNTIMED.
+ * That node must be healthy, and able to take it back.  started is in epoch seconds. */
 int64_t proofs_ready_elsewhere(const struct node *node, const char *resource, const char *check,
                                int64_t started);
 void proofs_add(struct node *node, const char *resource, const char *check, int64_t ready_ms);

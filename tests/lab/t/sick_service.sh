@@ -175,6 +175,15 @@ on n2 systemctl kill --signal=STOP shop
 within 8 "n1 serves" is_served_by n1
 check "the slip is corrected" hf n1 --wait=60 resource meta shop set check "http / port 80"
 
+story "its check is mistyped, and a cleanup follows"
+start_over
+check "the slip" hf n1 resource meta shop set check "http / port 8"
+check "the cleanup" hf n1 resource cleanup shop
+moved=$(moves)
+sleep 24
+equal "the VIP has not moved" "$moved" "$(moves)"
+check "the slip is corrected" hf n1 --wait=60 resource meta shop set check "http / port 80"
+
 story "it has a migration threshold, and fails its check again after the restart"
 start_over
 check "the threshold" hf n1 --wait=60 resource meta shop set migration-threshold 3

@@ -1,0 +1,174 @@
+/* probation.c - see probation.h. */
+#include "daemon/node/local/probation.h"
+
+#include <string.h>
+
+enum {
+    GRACE_MS = 3000, /* a start is late after this time, plus SLOWNESS times its usual duration */
+    SLOWNESS = 3,
+    STOP_GRACE_MS = 2000, /* a restart by hand gets this in addition */
+    RESTART_MS = 75000,   /* more than the wait for another node's turn */
+    DOUBLINGS = 4,
+};
+
+/* --- events --- */
+
+static void probation_begin(struct probation *probation, enum probation_phase phase,
+                            enum probation_cause cause, int64_t now)
+{
+    probation->phase = phase;
+    probation->cause = cause;
+    probation->began_at = now;
+}
+
+void probation_start(struct probation *probation, bool has_left_healthy_node, int64_t now)
+{
+    enum probation_cause cause = has_left_healthy_node         ? CAUSE_MOVE
+                                 : probation->outage.owes_move ? CAUSE_NO_REFUGE
+                                                               : CAUSE_START;
+
+    probation_begin(probation, PROBATION_STARTING, cause, now);
+}
+
+void probation_stop(struct probation *probation)
+{
+    probation->cause = CAUSE_UNKNOWN;
+    if (probation->phase == PROBATION_STARTING || probation->phase == PROBATION_AWAY)
+        probation->phase = PROBATION_ABSENT;
+}
+
+void probation_runs(struct probation *probation, int64_t since)
+{
+    if (probation->phase != PROBATION_ABSENT && probation->phase != PROBATION_STARTING &&
+        probation->phase != PROBATION_AWAY)
+        return;
+    probation->phase = PROBATION_NEW;
+    probation->runs_since = since;
+}
+
+void probation_ended(struct probation *probation, bool is_unexpected, int64_t now)
+{
+    if (probation->phase == PROBATION_PROVEN && is_unexpected)
+        probation_begin(probation, PROBATION_AWAY, CAUSE_BY_HAND, now);
+    else if (probation->phase != PROBATION_AWAY)
+        probation->phase = probation->cause != CAUSE_UNKNOWN ? PROBATION_STARTING : PROBATION_ABSENT;
+}
+
+void probation_new_check(struct probation *probation, bool was_serving, int64_t now)
+{
+    probation_begin(probation, was_serving ? PROBATION_UNTESTED : PROBATION_ABSENT, CAUSE_UNKNOWN, now);
+    probation->runs_since = now;
+    probation->outage.since = 0;
+}
+
+void probation_passes(struct probation *probation)
+{
+    probation->phase = PROBATION_PROVEN;
+    probation->cause = CAUSE_UNKNOWN;
+    memset(&probation->outage, 0, sizeof(probation->outage));
+}
+
+void probation_fails(struct probation *probation, int64_t now)
+{
+    if (probation->phase == PROBATION_PROVEN && probation->outage.since == 0)
+        probation->outage.since = now;
+}
+
+void probation_former_check(struct probation *probation, bool fails, int64_t now)
+{
+    if (!fails) {
+        probation_passes(probation);
+        probation->phase = PROBATION_UNTESTED;
+    } else if (probation->phase == PROBATION_UNTESTED) {
+        probation->phase = PROBATION_PROVEN;
+        probation_fails(probation, now);
+    }
+}
+
+int64_t probation_start_age(const struct probation *probation, int64_t now)
+{
+    if (probation->cause == CAUSE_UNKNOWN || probation->cause == CAUSE_BY_HAND)
+        return PROBATION_UNTIMED;
+    return now - probation->began_at;
+}
+
+/* --- remedies --- */
+
+static int64_t probation_allowance(int64_t usual_ms, const struct circumstances *seen)
+{
+    return usual_ms != PROBATION_UNTIMED ? GRACE_MS + SLOWNESS * usual_ms : seen->start_timeout_ms;
+}
+
+int64_t probation_late_at(const struct probation *probation, const struct circumstances *seen)
+{
+    int64_t longer_ms =
+        seen->ready_here_ms > seen->ready_there_ms ? seen->ready_here_ms : seen->ready_there_ms;
+
+    if (probation->cause == CAUSE_MOVE && seen->ready_there_ms != PROBATION_UNTIMED)
+        return probation->runs_since + probation_allowance(longer_ms, seen);
+    if (probation->cause == CAUSE_NO_REFUGE)
+        return probation->runs_since + GRACE_MS;
+    if (probation->cause == CAUSE_BY_HAND)
+        return probation->began_at + STOP_GRACE_MS + probation_allowance(seen->ready_here_ms, seen);
+    return INT64_MAX;
+}
+
+static bool probation_is_due_for_restart(const struct probation *probation, const struct circumstances *seen,
+                                         int64_t now)
+{
+    return seen->is_check_proven &&
+           now >= probation->runs_since + ((int64_t)RESTART_MS << probation->outage.restarts);
+}
+
+/* A proxy's wrong answers usually come from its servers.  It will serve again when they do, unless a restart
+ * has failed in the meantime.  Its VIP leaves without a restart. */
+static enum remedy probation_remedy_proven(const struct probation *probation,
+                                           const struct circumstances *seen, int64_t now)
+{
+    if (seen->is_proxy && !seen->is_silent && now < probation->outage.since + RESTART_MS)
+        return REMEDY_NONE;
+    return seen->refuge != REFUGE_NONE && !seen->has_threshold ? REMEDY_MOVE : REMEDY_RESTART;
+}
+
+/* If each node fails another service of the VIP, they must not take turns for ever. */
+static enum remedy probation_remedy_new(const struct probation *probation, const struct circumstances *seen,
+                                        int64_t now)
+{
+    bool has_refuge =
+        seen->refuge == REFUGE_UNTRIED || (seen->refuge == REFUGE_RETRY && seen->is_check_proven);
+
+    if (now < probation->runs_since + seen->start_timeout_ms)
+        return REMEDY_NONE;
+    if (has_refuge && (!seen->has_neighbours || now >= probation->outage.stays_until))
+        return REMEDY_MOVE;
+    return seen->is_silent || probation_is_due_for_restart(probation, seen, now) ? REMEDY_RESTART
+                                                                                 : REMEDY_NONE;
+}
+
+enum remedy probation_remedy(const struct probation *probation, const struct circumstances *seen, int64_t now)
+{
+    if (seen->cannot_start)
+        return REMEDY_NONE;
+    if (seen->refuge == REFUGE_UNTRIED && now >= probation_late_at(probation, seen))
+        return REMEDY_MOVE;
+    if (probation->phase == PROBATION_PROVEN)
+        return probation_remedy_proven(probation, seen, now);
+    return probation->phase == PROBATION_NEW ? probation_remedy_new(probation, seen, now) : REMEDY_NONE;
+}
+
+void probation_remedied(struct probation *probation, const struct circumstances *seen, enum remedy remedy,
+                        int64_t now)
+{
+    bool is_denied_move = probation->phase == PROBATION_PROVEN && !seen->has_threshold;
+
+    probation->outage.owes_move = remedy == REMEDY_RESTART && (probation->outage.owes_move || is_denied_move);
+    if (probation->phase != PROBATION_NEW)
+        return;
+    if (probation_is_due_for_restart(probation, seen, now) && probation->outage.restarts < DOUBLINGS)
+        probation->outage.restarts++;
+    if (remedy != REMEDY_MOVE)
+        return;
+    probation->outage.stays_until = now + ((int64_t)RESTART_MS << probation->outage.moves);
+    if (probation->outage.moves < DOUBLINGS)
+        probation->outage.moves++;
+}

@@ -1,0 +1,183 @@
+/* test_probation.c - how long an instance has to pass its check, and what its failure leads to. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <cmocka.h>
+
+#include "daemon/node/local/probation.h"
+
+enum { BEGIN = 1000000, TIMEOUT = 20000, DAY = 86400000, STEP = 100, NEVER = -1 };
+
+static struct circumstances with(enum refuge refuge)
+{
+    return (struct circumstances){.refuge = refuge,
+                                  .start_timeout_ms = TIMEOUT,
+                                  .ready_here_ms = 1000,
+                                  .ready_there_ms = PROBATION_UNTIMED,
+                                  .is_check_proven = true};
+}
+
+static void restart(struct probation *probation, bool has_left_healthy_node)
+{
+    probation_stop(probation);
+    probation_ended(probation, false, BEGIN);
+    probation_start(probation, has_left_healthy_node, BEGIN);
+    probation_ended(probation, false, BEGIN);
+    probation_runs(probation, BEGIN);
+}
+
+static struct probation started(bool has_left_healthy_node)
+{
+    struct probation probation = {0};
+
+    restart(&probation, has_left_healthy_node);
+    return probation;
+}
+
+static struct probation failing(void)
+{
+    struct probation probation = started(false);
+
+    probation_passes(&probation);
+    probation_fails(&probation, BEGIN);
+    return probation;
+}
+
+/* Applies the first remedy, which must be the expected one, and returns how long it took to come. */
+static int64_t wait_for(enum remedy expected, struct probation *probation, struct circumstances seen)
+{
+    for (int64_t waited = 0; waited < DAY; waited += STEP) {
+        enum remedy remedy = probation_remedy(probation, &seen, BEGIN + waited);
+
+        if (remedy == REMEDY_NONE)
+            continue;
+        assert_int_equal(remedy, expected);
+        probation_remedied(probation, &seen, remedy, BEGIN + waited);
+        return waited;
+    }
+    return NEVER;
+}
+
+static void a_proven_instance_moves_at_once_unless_it_has_a_threshold(void **state)
+{
+    struct probation first = failing(), second = failing();
+    struct circumstances seen = with(REFUGE_FAILED);
+
+    assert_int_equal(wait_for(REMEDY_MOVE, &first, seen), 0);
+    seen.has_threshold = true;
+    assert_int_equal(wait_for(REMEDY_RESTART, &second, seen), 0);
+    restart(&second, false);
+    assert_int_equal(wait_for(REMEDY_MOVE, &second, with(REFUGE_UNTRIED)), TIMEOUT);
+}
+
+static void a_move_is_owed_until_a_node_is_eligible(void **state)
+{
+    struct probation probation = failing();
+
+    assert_int_equal(wait_for(REMEDY_RESTART, &probation, with(REFUGE_NONE)), 0);
+    restart(&probation, false);
+    assert_int_equal(wait_for(REMEDY_MOVE, &probation, with(REFUGE_UNTRIED)), 3000);
+    restart(&probation, false);
+    assert_int_equal(wait_for(REMEDY_MOVE, &probation, with(REFUGE_UNTRIED)), TIMEOUT);
+}
+
+static void a_move_from_a_healthy_node_is_undone_early(void **state)
+{
+    struct probation first = started(true), second = started(true);
+    struct circumstances seen = with(REFUGE_UNTRIED);
+
+    assert_int_equal(wait_for(REMEDY_MOVE, &first, seen), TIMEOUT); /* that node has fallen sick */
+    seen.ready_there_ms = 2000;
+    assert_int_equal(wait_for(REMEDY_MOVE, &second, seen), 9000);
+}
+
+static void a_restart_by_hand_has_a_limit(void **state)
+{
+    struct probation away = started(false), back, stopped;
+
+    probation_passes(&away);
+    probation_ended(&away, true, BEGIN);
+    probation_ended(&away, true, BEGIN + 500);
+    back = stopped = away;
+    assert_int_equal(wait_for(REMEDY_MOVE, &away, with(REFUGE_UNTRIED)), 8000);
+    probation_runs(&back, BEGIN + 1000);
+    assert_int_equal(probation_start_age(&back, BEGIN + 2000), PROBATION_UNTIMED);
+    assert_int_equal(wait_for(REMEDY_MOVE, &back, with(REFUGE_UNTRIED)), 8000);
+    probation_stop(&stopped);
+    assert_int_equal(wait_for(REMEDY_NONE, &stopped, with(REFUGE_UNTRIED)), NEVER);
+}
+
+static void restarts_become_rarer(void **state)
+{
+    static const int64_t seconds[] = {75, 150, 300, 600, 1200, 1200};
+    struct probation probation = {0};
+
+    for (size_t i = 0; i < sizeof(seconds) / sizeof(*seconds); i++) {
+        restart(&probation, false);
+        assert_int_equal(wait_for(REMEDY_RESTART, &probation, with(REFUGE_FAILED)), seconds[i] * 1000);
+    }
+}
+
+static void a_check_that_has_never_passed_restarts_only_what_hangs(void **state)
+{
+    struct probation probation = started(false);
+    struct circumstances seen = with(REFUGE_RETRY);
+
+    seen.is_check_proven = false;
+    assert_int_equal(wait_for(REMEDY_NONE, &probation, seen), NEVER);
+    seen.is_silent = true;
+    assert_int_equal(wait_for(REMEDY_RESTART, &probation, seen), TIMEOUT);
+}
+
+static void neighbours_are_not_dragged_back_and_forth(void **state)
+{
+    struct probation probation = started(false);
+    struct circumstances seen = with(REFUGE_UNTRIED);
+
+    seen.has_neighbours = true;
+    seen.is_check_proven = false;
+    assert_int_equal(wait_for(REMEDY_MOVE, &probation, seen), TIMEOUT);
+    restart(&probation, false);
+    assert_int_equal(wait_for(REMEDY_MOVE, &probation, seen), TIMEOUT + 75000);
+}
+
+static void a_new_check_is_only_reported_even_after_a_probe(void **state)
+{
+    struct probation probation = failing();
+
+    probation_new_check(&probation, true, BEGIN);
+    probation_runs(&probation, BEGIN);
+    assert_int_equal(wait_for(REMEDY_NONE, &probation, with(REFUGE_UNTRIED)), NEVER);
+    probation_former_check(&probation, true, BEGIN);
+    assert_int_equal(wait_for(REMEDY_MOVE, &probation, with(REFUGE_UNTRIED)), 0);
+}
+
+static void a_proxy_is_spared_for_wrong_answers(void **state)
+{
+    struct probation probation = failing();
+    struct circumstances seen = with(REFUGE_NONE);
+
+    seen.is_proxy = true;
+    assert_int_equal(wait_for(REMEDY_RESTART, &probation, seen), 75000);
+    seen.is_silent = true;
+    assert_int_equal(wait_for(REMEDY_RESTART, &probation, seen), 0);
+    seen.cannot_start = true;
+    assert_int_equal(wait_for(REMEDY_NONE, &probation, seen), NEVER);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(a_proven_instance_moves_at_once_unless_it_has_a_threshold),
+        cmocka_unit_test(a_move_is_owed_until_a_node_is_eligible),
+        cmocka_unit_test(a_move_from_a_healthy_node_is_undone_early),
+        cmocka_unit_test(a_restart_by_hand_has_a_limit),
+        cmocka_unit_test(restarts_become_rarer),
+        cmocka_unit_test(a_check_that_has_never_passed_restarts_only_what_hangs),
+        cmocka_unit_test(neighbours_are_not_dragged_back_and_forth),
+        cmocka_unit_test(a_new_check_is_only_reported_even_after_a_probe),
+        cmocka_unit_test(a_proxy_is_spared_for_wrong_answers),
+    };
+
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
