@@ -339,7 +339,8 @@ stop() { # [SECONDS for open connections]
     patience=2000
     if is_number "${OCF_RESKEY_CRM_meta_kill_after:-}"; then graceful=0 patience=$OCF_RESKEY_CRM_meta_kill_after; fi
     # The graceful signal closes the listeners and lets connections finish.  SIGTERM exits cleanly at once.
-    if [ "$graceful" -gt 0 ] && kill -s "$graceful_signal" "$group" 2>/dev/null && all_gone_within "$graceful"; then
+    master=$(pgrep -o -g "$group" -x "$program_name") || master=$group # they differ after a binary upgrade of nginx
+    if [ "$graceful" -gt 0 ] && kill -s "$graceful_signal" "$master" 2>/dev/null && all_gone_within "$graceful"; then
         :
     elif kill -s TERM -- "-$group" 2>/dev/null && all_gone_within "$patience"; then
         log_info "connections were still open after $graceful ms and have been closed"

@@ -129,15 +129,21 @@ static bool has_any_of(long pid, const char *sockets)
     return found;
 }
 
-static bool children_have_any_of(long pid, const char *sockets)
+/* After a binary upgrade of nginx, the group has lost its leader. */
+static bool members_have_any_of(int group, const char *sockets)
 {
-    HF_CLEANUP(hf_freep) char *children = read_proc(pid, "children");
-    char *rest = children;
+    DIR *processes = opendir("/proc");
+    bool found = false;
 
-    for (long child; (child = strtol(rest, &rest, 10)) > 0;)
-        if (has_any_of(child, sockets))
-            return true;
-    return false;
+    if (processes == NULL)
+        return true;
+    for (const struct dirent *entry; !found && (entry = readdir(processes)) != NULL;) {
+        long pid = strtol(entry->d_name, NULL, 10);
+
+        found = pid > 0 && getpgid((pid_t)pid) == group && has_any_of(pid, sockets);
+    }
+    closedir(processes);
+    return found;
 }
 
 /* An error is no evidence against the proxy. */
@@ -150,5 +156,5 @@ bool proxy_process_listens(int group)
                                                sizeof(body), add_listener, &sockets}) != 0)
         return true;
     return has_any_of(newest_child(group), hf_buf_text(&sockets)) ||
-           has_any_of(group, hf_buf_text(&sockets)) || children_have_any_of(group, hf_buf_text(&sockets));
+           members_have_any_of(group, hf_buf_text(&sockets));
 }

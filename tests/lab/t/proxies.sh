@@ -147,6 +147,13 @@ has_new_nginx_worker() { nginx_workers | grep -vxF "$old"; }
 old=$(nginx_workers)
 check "resource reload, without a change" hf n2 resource reload webs
 within 30 "replaces the workers on the other node" has_new_nginx_worker
+old=$(on n1 cat /run/nginx.pid)
+on n1 kill -s USR2 "$old"
+within 10 "a binary upgrade starts a second master" eval "on n1 grep -vx $old /run/nginx.pid"
+on n1 kill -s QUIT "$old"
+old=$(on n1 cat /run/nginx.pid)
+sleep 6
+equal "which is left running when the first one has ended" "$old" "$(on n1 cat /run/nginx.pid)"
 check "a command that is not there is refused" says "no program 'kilall'" hf n2 --wait=30 resource param front set track_script "weight=2 kilall -0 nginx"
 check "the address stays" has n1 $second
 on n1 sh -c 'echo "nonsense on;" >>/etc/nginx/nginx.conf; pkill -x nginx'
