@@ -90,7 +90,7 @@ int64_t proofs_ready_elsewhere(const struct node *node, const char *resource, co
         int64_t ready_ms = proofs_of(node, node->members[i].id, resource, check).ready_ms;
         const xmlNode *state = node_cib_state(node, node->members[i].id);
 
-        if (ready_ms > longest && evictions_is_replacement(node, node->members[i].id, resource, 0) &&
+        if (ready_ms > longest && node->members[i].id != node->self &&
             proofs_has_stopped_since(state, resource, started - MOVE_S) && !proofs_is_sick(state, resource))
             longest = ready_ms;
     }

@@ -100,7 +100,11 @@ bool evictions_has_just_left(const struct node *node, const char *resource)
     return false;
 }
 
-bool evictions_is_replacement(const struct node *node, uint32_t member, const char *resource, int64_t since)
+/* Whether that member could run the resource instead of this node.  It does not count if the resource has
+ * failed there for good since this time, in epoch seconds.  With 0, even a failure that no restart has
+ * followed counts. */
+static bool evictions_is_replacement(const struct node *node, uint32_t member, const char *resource,
+                                     int64_t since)
 {
     return member != node->self && !modes_in_standby(node, member) && !modes_in_maintenance(node, member) &&
            !evictions_has_failed_on(node, member, resource, since);

@@ -112,7 +112,7 @@ struct proof {
 struct proof proofs_of(const struct node *node, uint32_t member, const char *resource, const char *check);
 bool proofs_exist(const struct node *node, const char *resource, const char *check);
 /* The time that the resource has needed on the node that it has left for a start here, or PROBATION_UNTIMED.
- * That node must be healthy, and able to take it back.  started is in epoch seconds. */
+ * That node must be healthy, but may be in standby.  started is in epoch seconds. */
 int64_t proofs_ready_elsewhere(const struct node *node, const char *resource, const char *check,
                                int64_t started);
 void proofs_add(struct node *node, const char *resource, const char *check, int64_t ready_ms);
@@ -182,10 +182,6 @@ bool evictions_has_neighbour(const struct node *node, const char *resource);
 /* Whether a resource that is not cloned has failed for good on some node during the present outage. */
 bool evictions_has_just_left(const struct node *node, const char *resource);
 bool evictions_is_cloned(const struct node *node, const char *resource);
-/* Whether that member could run the resource instead of this node.  It does not count if the resource has
- * failed there for good since this time, in epoch seconds.  With 0, even a failure that no restart has
- * followed counts. */
-bool evictions_is_replacement(const struct node *node, uint32_t member, const char *resource, int64_t since);
 /* Whether the resource follows a VIP, and another node could run it.  Unless may_have_failed is true, a node
  * that it has had to leave does not count. */
 bool evictions_may_move(const struct node *node, const char *resource, bool may_have_failed);

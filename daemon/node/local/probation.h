@@ -80,7 +80,7 @@ struct circumstances {
     enum refuge refuge;
     int64_t start_timeout_ms;
     int64_t ready_here_ms;  /* the usual time from a start to the first pass, or PROBATION_UNTIMED */
-    int64_t ready_there_ms; /* likewise on the node that it has left, if that can take it back */
+    int64_t ready_there_ms; /* likewise on the node that it has left, if that is healthy */
     bool is_check_proven;   /* on any node */
     bool is_silent;         /* the check gets no answer, rather than a wrong one */
     bool is_proxy, cannot_start;

@@ -523,6 +523,16 @@ check "n2 returns" hf n1 node online n2
 within 7 "n2 serves" is_served_by n2
 on n1 rm /run/sick
 
+story "a standby takes it to a node where it fails its check, and is undone"
+start_over
+on n2 touch /run/sick
+check "the standby" hf n1 node standby n1
+within 10 "n2 has the VIP" has_vip n2
+sleep 2
+check "n1 returns" hf n1 node online n1
+within 9 "n1 serves" is_served_by n1
+on n2 rm /run/sick
+
 story "a cleanup comes while it is warming up on the healthy node"
 start_over
 override n2 ExecStart= 'ExecStart=sh -c "sleep 10; exec socat TCP-LISTEN:80,fork,reuseaddr EXEC:/usr/local/bin/page"'
