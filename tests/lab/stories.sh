@@ -93,6 +93,10 @@ same_configuration() { # NODE...: all members have the same configuration, byte 
     for n in "$@"; do cmp "$scratch/$1.xml" "$scratch/$n.xml" || return 1; done
 }
 
+# The timeline forgets its oldest events, so they are counted from a mark.
+mark() { sleep 1; marked=$EPOCHSECONDS; }
+since_mark() { hf n1 history story since="@$marked" >"$scratch/story" && grep -ci "$1" "$scratch/story"; } # PATTERN
+
 # --- a service: address, haproxy, two web servers (service/) ---
 
 service_up() {

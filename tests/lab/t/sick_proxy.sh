@@ -8,7 +8,7 @@ need haproxy nft curl python3
 is_served_by() { has_vip "$1" && served; } # NODE
 is_well() { hf n1 status --nagios; }
 status_has() { hf "$1" status --brief | grep -E -- "$2"; } # NODE PATTERN
-moves() { hf n1 history story | grep -c 'moved from'; }
+moves() { since_mark 'moved from'; }
 last_move_is_recorded() { ! hf n1 history story | grep 'moved from' | tail -1 | grep 'to n2'; }
 signal_proxy() { on "$1" pkill "-$2" -f "$serving_haproxy"; } # NODE SIGNAL
 break_proxy() { on "$1" sh -c 'echo "  misspelt keyword" >>/etc/haproxy/shop.cfg' && signal_proxy "$1" KILL; }
@@ -40,10 +40,10 @@ within 30 "n1 serves" is_served_by n1
 [ "$failed" = 0 ] || finish
 
 story "all nodes lose their servers"
-before=$(moves)
+mark
 block_servers n1 && block_servers n2
 within 20 "status reports it" status_has n1 'all backend servers'
-equal "nothing has moved" "$before" "$(moves)"
+equal "nothing has moved" 0 "$(moves)"
 
 story "only the owner lacks them"
 unblock_servers n2
@@ -80,13 +80,13 @@ lab heal
 
 story "the preferred owner loses the lock servers"
 start_over
-before=$(moves)
+mark
 on n1 nft 'add table inet locks; add chain inet locks out { type filter hook output priority 0; }
     add rule inet locks out oifname != lo tcp dport 7433 drop'
 within 10 "n2 serves" is_served_by n2
 sleep 6
 check "and still does" is_served_by n2
-equal "the VIP has moved once" $((before + 1)) "$(moves)"
+equal "the VIP has moved once" 1 "$(moves)"
 on n1 nft delete table inet locks
 
 story "the proxy dies once, and the other node has no guard"
@@ -187,11 +187,11 @@ equal "the new instance is not reported" "$before" "$(lab log n1 | grep -c 'prob
 story "a changed file has a port that is in use"
 start_over
 on n1 sh -c 'setsid socat TCP-LISTEN:8404 - >/dev/null 2>&1 </dev/null &'
-before=$(moves)
+mark
 on n1 sh -c 'printf "frontend taken # misspelt\n  bind :8404 # misspelt\n" >>/etc/haproxy/shop.cfg'
 within 40 "status reports it" eval "hf n1 status | grep 'cannot listen on .*8404.*socat'"
 check "n1 still serves" is_served_by n1
-equal "nothing has moved" "$before" "$(moves)"
+equal "nothing has moved" 0 "$(moves)"
 
 story "the owner has only a backup server left"
 start_over
@@ -282,11 +282,11 @@ on client touch /tmp/site/flag
 check "it is added" hf n1 --wait=60 resource meta haproxy set check "http /flag at 10.77.0.250 port 8080"
 within 10 "it passes" eval "on n1 /usr/libexec/holdfast/compat/cibadmin -Q | grep 'proven-haproxy'"
 sleep 2
-before=$(moves)
+mark
 on client rm /tmp/site/flag
 sleep 6
 within 20 "the verdict is down" exits 2 hf n1 status --nagios
-equal "nothing has moved" "$before" "$(moves)"
+equal "nothing has moved" 0 "$(moves)"
 check "the check is removed" hf n1 --wait=60 resource meta haproxy delete check
 
 story "a check fails while the proxies refuse their files"
@@ -340,20 +340,20 @@ start_over
 on n2 sh -c 'cp /etc/haproxy/shop.cfg /root/good.cfg && : >/etc/haproxy/shop.cfg'
 within 20 "status reports the file" status_has n1 'would serve no clients'
 sleep 12 # until that proxy has been restarted
-before=$(moves)
+mark
 signal_proxy n1 KILL
 sleep 1
 within 5 "n1 serves again" is_served_by n1
-equal "nothing has moved" "$before" "$(moves)"
+equal "nothing has moved" 0 "$(moves)"
 on n2 cp /root/good.cfg /etc/haproxy/shop.cfg
 
 story "an edit on the owner adds a backend that is not deployed yet"
 start_over
-before=$(moves)
+mark
 on n1 sh -c 'printf "backend new # misspelt\n  server new 10.77.0.250:8099 check # misspelt\n" >>/etc/haproxy/shop.cfg'
 within 20 "status reports it" status_has n1 'servers of haproxy/new'
 sleep 3
-equal "nothing has moved" "$before" "$(moves)"
+equal "nothing has moved" 0 "$(moves)"
 
 story "the proxy runs out of file descriptors"
 start_over
@@ -377,10 +377,10 @@ check "stickiness is off" hf n1 configure rsc_defaults resource-stickiness=0
 block_servers n1
 within 8 "n2 serves" is_served_by n2
 sleep 1 # the move is recorded a little later
-before=$(moves)
+mark
 check "they are restarted" hf n1 --wait=60 resource restart haproxy-clone
 sleep 5
-equal "nothing has moved" "$before" "$(moves)"
+equal "nothing has moved" 0 "$(moves)"
 unblock_servers n1
 check "stickiness is on again" hf n1 configure rsc_defaults resource-stickiness=50000
 

@@ -8,8 +8,7 @@ need socat curl haproxy
 is_served_by() { [ "$(served)" = "$1" ]; } # NODE
 has_passed() { on n1 /usr/libexec/holdfast/compat/cibadmin -Q | grep 'condition-shop" value="up'; }
 is_well() { hf n1 status --nagios && status_has 'ready to take over' && has_passed; }
-moves() { hf n1 history story | grep -c 'moved from'; }
-timeouts() { hf n1 history story | grep -ci 'did not complete'; }
+moves() { since_mark 'moved from'; }
 are_served_by() { for port in $ports; do [ "$(on client socat -T1 -u "TCP:$vip:$port,connect-timeout=1" -)" = "$1" ] || return; done; }
 never_healthy() { on n1 timeout "$1" sh -c 'until holdfast status --nagios; do sleep 0.05; done' | tail -1 | grep -v OK; } # SECONDS
 start_over() {
@@ -179,9 +178,9 @@ story "its check is mistyped, and a cleanup follows"
 start_over
 check "the slip" hf n1 resource meta shop set check "http / port 8"
 check "the cleanup" hf n1 resource cleanup shop
-moved=$(moves)
+mark
 sleep 24
-equal "the VIP has not moved" "$moved" "$(moves)"
+equal "the VIP has not moved" 0 "$(moves)"
 check "the slip is corrected" hf n1 --wait=60 resource meta shop set check "http / port 80"
 
 story "it has a migration threshold, and fails its check again after the restart"
@@ -253,10 +252,10 @@ check "the maintenance ends" hf n1 --wait=60 resource maintenance shop off
 
 story "a restart by hand hangs"
 start_over
-before=$(moves)
+mark
 on n1 systemctl restart shop
 sleep 8
-equal "an ordinary restart moves nothing" "$before" "$(moves)"
+equal "an ordinary restart moves nothing" 0 "$(moves)"
 override n1 'ExecStartPre=sleep 1000'
 on n1 systemctl restart --no-block shop
 within 12 "n2 serves" is_served_by n2
@@ -384,9 +383,9 @@ within 15 "n2 serves" is_served_by n2
 within 10 "it passes its check" has_passed
 on n2 systemctl kill --signal=STOP shop
 within 60 "n2 serves again" is_served_by n2
-before=$(moves)
+mark
 sleep 40
-equal "nothing has moved since" "$before" "$(moves)"
+equal "nothing has moved since" 0 "$(moves)"
 on n1 rm /run/sick
 check "the preference is deleted" hf n1 configure delete liked
 
@@ -424,10 +423,10 @@ story "a second service can start nowhere"
 start_over
 printf '[Service]\nExecStartPre=test ! -e /mnt/broken\nExecStart=sleep 1000\n' | put_unit worker.service
 check "it is configured" hf n1 --wait=60 configure service worker with vip gated=false stop-timeout=3s
-before=$(moves)
+mark
 on n1 sh -c 'touch /mnt/broken; systemctl kill worker'
 sleep 45
-check "the VIP has moved at most twice" test "$(moves)" -le $((before + 2))
+check "the VIP has moved at most twice" test "$(moves)" -le 2
 check "the healthy service is served" served
 on n1 rm /mnt/broken
 within 90 "the second service recovers by itself" status_has 'worker.*Started'
@@ -496,9 +495,10 @@ check "the neighbour" hf n1 --wait=60 configure service neighbour with vip
 for node in n1 n2; do on $node touch /run/sick; done
 within 10 "the VIP tries n2" has_vip n2
 within 10 "and so does the service" on n2 systemctl is-active shop
-before=$(moves) instance=$(invocation n2 shop)
+mark
+instance=$(invocation n2 shop)
 within 100 "the service is restarted in place" eval "invocation n2 shop | grep . | grep -vx $instance"
-equal "the VIP has stayed" "$before" "$(moves)"
+equal "the VIP has stayed" 0 "$(moves)"
 for node in n1 n2; do on $node rm /run/sick; done
 check "the neighbour is deleted" hf n1 --wait=60 configure delete neighbour
 
@@ -554,9 +554,9 @@ check "that service" hf n1 --wait=60 configure service tardy with vip check="tcp
 on n2 touch /run/cold
 on n1 touch /run/sick
 sleep 36 # each node has had its turn
-before=$(moves)
+mark
 sleep 30
-equal "the VIP has come to rest" "$before" "$(moves)"
+equal "the VIP has come to rest" 0 "$(moves)"
 on n1 rm /run/sick && on n2 rm /run/cold
 check "that service is deleted" hf n1 --wait=60 configure delete tardy
 
@@ -603,10 +603,10 @@ ports=$(seq 8081 8085)
 for port in $ports; do
     check "echo@$port" hf n1 --wait=60 configure service "echo@$port" with vip gated=false start-timeout=4s stop-timeout=4s
 done
-before=$(timeouts)
+mark
 slow_generator n1 5 && slow_generator n2 5
 on n1 sh -c 'systemctl kill echo@8081; sleep 2' # Its restart begins a reload.
 check "n1 goes to standby" hf n1 node standby n1
 within 90 "n2 serves them all" are_served_by n2
-equal "nothing has timed out" "$before" "$(timeouts)"
+equal "nothing has timed out" 0 "$(since_mark 'did not complete')"
 finish
