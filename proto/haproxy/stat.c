@@ -78,6 +78,7 @@ char *haproxy_stat_reason(const char *const row[STAT_COLUMNS])
                                               {"L7TOUT", "the answer did not come in time"},
                                               {"L7RSP", "the answer was invalid"},
                                               {"L7STS", "the answer had an error status"},
+                                              {"HANA", "too many requests of clients have failed"},
                                               {"PROCERR", "the check's command failed"},
                                               {"PROCTOUT", "the check's command timed out"},
                                               {"L4OK", "it has just begun to answer"},
@@ -188,6 +189,9 @@ static enum stat_health stat_health_of(const char *const row[STAT_COLUMNS])
 
     if (strcmp(status, "MAINT (resolution)") == 0)
         return HEALTH_FAILED;
+    /* With `observe', the errors of clients count.  A node without clients would always look better. */
+    if (strcmp(row[STAT_CHECK], "HANA") == 0 && strcmp(state, "maintenance") != 0)
+        return HEALTH_DOUBTFUL;
     if (strcmp(state, "down") == 0)
         return *slash == '/' ? HEALTH_DOUBTFUL : HEALTH_FAILED;
     if (strcmp(state, "checking") == 0)

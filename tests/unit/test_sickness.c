@@ -80,6 +80,8 @@ static void backends_without_a_server_are_counted(void **state)
         {"web,a,UP 1/3,1,L4CON\n", 1, 1},
         {"web,a,UP 1/3,1,L4OK\n", 0, 0},
         {"web,a,no check,1,\n", 0, 0},
+        {"web,a,DOWN,1,HANA\n", 0, 1},
+        {"web,a,UP 1/3,1,* HANA\n", 0, 1},
         {"web,a,MAINT,1,\nweb,b,DRAIN,0,L4OK\n", 1, 1},
         {"spare,a,MAINT,1,\nweb,b,UP,1,L4OK\n", 0, 0},
         {"web,a,MAINT,1,\nweb,b,DOWN,1,L4CON\n", 1, 1},
