@@ -113,7 +113,10 @@ static void write_promotion(struct hf_writer *writer, const xmlNode *cib, const 
             hf_buf_printf(&others, "%s%s", others.length > 0 ? ", " : "", clone->nodes[i]);
     hf_write_string(writer, "promoted", NULL, promoted.length > 0 ? hf_buf_text(&promoted) : NULL);
     hf_write_line(writer, "  now: promoted %s%s%s%s%s",
-                  promoted.length > 0 ? "on " : scope != NULL ? scope : "nowhere", hf_buf_text(&promoted),
+                  promoted.length > 0 ? "on "
+                  : scope != NULL     ? scope
+                                      : "nowhere",
+                  hf_buf_text(&promoted),
                   promoted.length > 0 && is_vip(clone) ? ", which has the address" : "",
                   others.length > 0 ? "; unpromoted on " : "", hf_buf_text(&others));
 }
@@ -152,6 +155,26 @@ static const char *caveat_of(const struct status_resource *rsc)
     return caveat;
 }
 
+/* Adds the nodes of every instance.  Returns false if one of them is offline. */
+static bool add_nodes(struct hf_writer *writer, const struct status_model *model,
+                      const struct status_resource *list, int n, const char *resource, struct hf_buf *nodes)
+{
+    bool is_certain = true;
+
+    for (const struct status_resource *rsc = list; rsc < list + n; rsc++) {
+        if (!is_about(rsc->id, resource)) {
+            is_certain &= add_nodes(writer, model, rsc->children, rsc->n_children, resource, nodes);
+            continue;
+        }
+        for (int i = 0; i < rsc->n_nodes; i++) {
+            hf_write_string(writer, NULL, NULL, rsc->nodes[i]);
+            hf_buf_printf(nodes, "%s%s", nodes->length > 0 ? ", " : "", rsc->nodes[i]);
+            is_certain = is_certain && is_online(model, rsc->nodes[i]);
+        }
+    }
+    return is_certain;
+}
+
 /* Where it is now. */
 static void write_state(struct hf_writer *writer, const xmlNode *cib, const struct status_model *model,
                         const char *resource)
@@ -159,19 +182,18 @@ static void write_state(struct hf_writer *writer, const xmlNode *cib, const stru
     const struct status_resource *rsc = find(model->resources, model->n_resources, resource);
     const struct status_resource *clone = promotable(model, resource);
     HF_CLEANUP(hf_buf_free) struct hf_buf nodes = {0};
-    bool is_certain = true;
+    bool is_certain;
 
     if (clone != NULL)
         write_promotion(writer, cib, clone);
     hf_write_list(writer, "nodes");
-    for (int i = 0; rsc != NULL && i < rsc->n_nodes; i++) {
-        hf_write_string(writer, NULL, NULL, rsc->nodes[i]);
-        hf_buf_printf(&nodes, "%s%s", i > 0 ? ", " : "", rsc->nodes[i]);
-        is_certain = is_certain && is_online(model, rsc->nodes[i]);
-    }
+    is_certain = add_nodes(writer, model, model->resources, model->n_resources, resource, &nodes);
     hf_write_end(writer);
     if (clone == NULL && nodes.length > 0)
-        hf_write_line(writer, "  now: %s on %s", !is_certain ? "may run" : doubtful_state(rsc) != NULL ? doubtful_state(rsc) : "runs",
+        hf_write_line(writer, "  now: %s on %s",
+                      !is_certain                   ? "may run"
+                      : doubtful_state(rsc) != NULL ? doubtful_state(rsc)
+                                                    : "runs",
                       hf_buf_text(&nodes));
     else if (clone == NULL && caveat_of(rsc) == NULL)
         hf_write_line(writer, "  now: stopped%s", status_is_partial(cib) ? " in this partition" : "");
