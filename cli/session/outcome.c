@@ -351,8 +351,13 @@ static struct hf_error *await_reports(struct session *session, const struct view
     const struct request request = now->request;
     struct hf_error *error = NULL;
 
-    while (error == NULL && hf_monotonic_ms() - start < session->wait_ms &&
-           may_improve(before, now, named, hf_monotonic_ms() - start)) {
+    /* An instance that has just failed is no longer awaited, and the next look finds its successor. */
+    for (bool was_awaited = false; error == NULL && hf_monotonic_ms() - start < session->wait_ms;) {
+        bool is_awaited = may_improve(before, now, named, hf_monotonic_ms() - start);
+
+        if (!is_awaited && !was_awaited)
+            break;
+        was_awaited = is_awaited;
         view_clear(now);
         xmlFreeDoc(HF_STEAL(*cib));
         hf_sleep_ms(LOOK_MS);
