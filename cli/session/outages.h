@@ -1,6 +1,7 @@
-/* outages.h - finds changes that stop no resource, but leave its clients without service.
+/* outages.h - finds changes that are meant to keep a resource running, but leave its clients without service.
  *
- * A script may be about to start the servers or to add the network, so these are never refused. */
+ * A script may be about to start the servers, or to add the network or the file, so these are never refused.
+ */
 #ifndef HF_CLI_SESSION_OUTAGES_H
 #define HF_CLI_SESSION_OUTAGES_H
 
