@@ -333,6 +333,8 @@ stop() { # [SECONDS for open connections]
     # Reserve five seconds for SIGTERM and SIGKILL.
     longest=$((timeout > 5 ? (timeout - 5) * 1000 : 0))
     [ "$graceful" -le $longest ] || graceful=$longest
+    # The cluster sets this limit if new clients are refused until the proxy has been restarted.
+    if is_number "${OCF_RESKEY_CRM_meta_drain:-}" && [ "$graceful" -gt "$OCF_RESKEY_CRM_meta_drain" ]; then graceful=$OCF_RESKEY_CRM_meta_drain; fi
     # A hung proxy finishes no connection, and new clients would wait with it.
     [ ! -e "$dir/hung" ] || graceful=0
     # The cluster sets this limit if it has found the proxy hung or failing.

@@ -10,11 +10,8 @@ enum { BEGIN = 1000000, TIMEOUT = 20000, DAY = 86400000, STEP = 100, NEVER = -1 
 
 static struct circumstances with(enum refuge refuge)
 {
-    return (struct circumstances){.refuge = refuge,
-                                  .start_timeout_ms = TIMEOUT,
-                                  .ready_here_ms = 1000,
-                                  .ready_there_ms = PROBATION_UNTIMED,
-                                  .is_check_proven = true};
+    return (struct circumstances){
+        .refuge = refuge, .start_timeout_ms = TIMEOUT, .usual_ms = 1000, .is_check_proven = true};
 }
 
 static void restart(struct probation *probation, bool has_left_healthy_node)
@@ -87,7 +84,8 @@ static void a_move_from_a_healthy_node_is_undone_early(void **state)
     struct circumstances seen = with(REFUGE_UNTRIED);
 
     assert_int_equal(wait_for(REMEDY_MOVE, &first, seen), TIMEOUT); /* that node has fallen sick */
-    seen.ready_there_ms = 2000;
+    seen.is_origin_healthy = true;
+    seen.usual_ms = 2000;
     assert_int_equal(wait_for(REMEDY_MOVE, &second, seen), 9000);
 }
 
@@ -105,6 +103,19 @@ static void a_restart_by_hand_has_a_limit(void **state)
     assert_int_equal(wait_for(REMEDY_MOVE, &back, with(REFUGE_UNTRIED)), 8000);
     probation_stop(&stopped);
     assert_int_equal(wait_for(REMEDY_NONE, &stopped, with(REFUGE_UNTRIED)), NEVER);
+}
+
+static void an_instance_of_the_previous_daemon_is_not_new(void **state)
+{
+    struct probation found = {0}, absent;
+
+    probation_inherit(&found, BEGIN);
+    absent = found;
+    probation_runs(&found, BEGIN);
+    assert_int_equal(wait_for(REMEDY_MOVE, &found, with(REFUGE_UNTRIED)), 6000);
+    probation_ended(&absent, false, BEGIN);
+    probation_runs(&absent, BEGIN);
+    assert_int_equal(wait_for(REMEDY_MOVE, &absent, with(REFUGE_UNTRIED)), TIMEOUT);
 }
 
 static void restarts_become_rarer(void **state)
@@ -172,6 +183,7 @@ int main(void)
         cmocka_unit_test(a_move_is_owed_until_a_node_is_eligible),
         cmocka_unit_test(a_move_from_a_healthy_node_is_undone_early),
         cmocka_unit_test(a_restart_by_hand_has_a_limit),
+        cmocka_unit_test(an_instance_of_the_previous_daemon_is_not_new),
         cmocka_unit_test(restarts_become_rarer),
         cmocka_unit_test(a_check_that_has_never_passed_restarts_only_what_hangs),
         cmocka_unit_test(neighbours_are_not_dragged_back_and_forth),

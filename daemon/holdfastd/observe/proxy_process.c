@@ -90,6 +90,17 @@ enum node_proxy_state proxy_process_state(int group, bool look_for_hang)
     return PROXY_RUNS;
 }
 
+bool proxy_process_has_ready_workers(int group)
+{
+    HF_CLEANUP(hf_freep) char *children = read_proc(group, "children");
+    char *rest = children;
+
+    for (long child; (child = strtol(rest, &rest, 10)) > 0;)
+        if (is_stuck(child) || lacks_descriptors(child))
+            return false;
+    return rest != children;
+}
+
 /* --- listening sockets --- */
 
 static bool is_on_loopback(const struct inet_diag_msg *socket)

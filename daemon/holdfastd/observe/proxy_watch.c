@@ -110,6 +110,8 @@ static void round_look(struct round *round, const char *pid_file)
         look.state = proxy_process_state(look.group, false);
     if (is_haproxy && !round->asks && look.state == PROXY_RUNS)
         look.state = PROXY_UNSEEN;
+    look.has_ready_workers =
+        !is_haproxy && round->seeks_listeners && proxy_process_has_ready_workers(look.group);
     look.has_listened = round->seeks_listeners && proxy_process_listens(look.group);
     hf_grow(&round->looks.at, &round->looks.capacity, round->looks.count + 1, sizeof(look));
     round->looks.at[round->looks.count++] = look;
@@ -149,6 +151,8 @@ static void proxy_watch_report(struct proxy_watch *watch, const struct round *ro
     const struct node_proxy *last = looks_find(&watch->reported, look->resource);
 
     proxy_watch_find_closed(watch, round, look, last);
+    if (!round->seeks_listeners && last != NULL)
+        look->has_ready_workers = last->has_ready_workers;
     if (look->state == PROXY_UNSEEN && last != NULL) { /* it was not asked in this round */
         look->state = last->state == PROXY_CLOSED ? PROXY_RUNS : last->state;
         look->has_server = last->has_server;
@@ -162,7 +166,8 @@ static void proxy_watch_report(struct proxy_watch *watch, const struct round *ro
     if (last == NULL || watch->repeats || last->state != look->state || last->group != look->group ||
         last->has_server != look->has_server || last->failed != look->failed ||
         last->doubtful != look->doubtful || last->paused != look->paused || last->bare != look->bare ||
-        last->stripped != look->stripped || last->backends != look->backends)
+        last->stripped != look->stripped || last->backends != look->backends ||
+        last->has_ready_workers != look->has_ready_workers)
         watch->step(watch->context, &(struct node_event){.type = NODE_PROXY, .proxy = look});
 }
 

@@ -25,7 +25,13 @@ static const char *proofs_value(const struct node *node, uint32_t member, const 
     return cib_transient(node_cib_state(node, member), name);
 }
 
-struct proof proofs_of(const struct node *node, uint32_t member, const char *resource, const char *check)
+struct proof {
+    bool exists;
+    int64_t ready_ms; /* from the beginning of a start to the first pass, or PROBATION_UNTIMED */
+};
+
+static struct proof proofs_of(const struct node *node, uint32_t member, const char *resource,
+                              const char *check)
 {
     HF_CLEANUP(hf_freep) char *hash = proofs_hash(check);
     const char *value = proofs_value(node, member, resource);
@@ -47,14 +53,31 @@ bool proofs_exist(const struct node *node, const char *resource, const char *che
     return false;
 }
 
-static bool proofs_has_stopped_since(const xmlNode *state, const char *resource, int64_t time)
+int64_t proofs_longest(const struct node *node, const char *resource, const char *check)
+{
+    int64_t longest = PROBATION_UNTIMED;
+
+    for (size_t i = 0; i < node->n_members; i++) {
+        int64_t ready_ms = proofs_of(node, node->members[i].id, resource, check).ready_ms;
+
+        longest = ready_ms > longest ? ready_ms : longest;
+    }
+    return longest;
+}
+
+/* When the last operation ended, in epoch seconds, if that was a stop; or 0.  A probe is no sign of a move.
+ */
+static int64_t proofs_stopped_at(const xmlNode *state, const char *resource)
 {
     const xmlNode *last = history_last(history_resource(state, resource));
     int64_t began = 0, took_ms = 0;
 
+    if (strcmp(hf_xml_get_or(last, "operation", ""), "stop") != 0 ||
+        history_shown_state(last) != OPERATION_STOPPED)
+        return 0;
     hf_parse_int64(hf_xml_get(last, "last-rc-change"), &began);
     hf_parse_int64(hf_xml_get(last, "exec-time"), &took_ms);
-    return history_shown_state(last) == OPERATION_STOPPED && began + took_ms / 1000 >= time;
+    return began + took_ms / 1000;
 }
 
 /* Whether the resource's VIP, or anything else that belongs with it, is known not to work on that node. */
@@ -81,20 +104,33 @@ static bool proofs_is_sick(const xmlNode *state, const char *resource)
     return false;
 }
 
-int64_t proofs_ready_elsewhere(const struct node *node, const char *resource, const char *check,
-                               int64_t started)
+static bool proofs_is_healthy(const struct node *node, uint32_t member, const char *resource,
+                              const char *check)
 {
-    int64_t longest = PROBATION_UNTIMED;
+    return member != node->self && proofs_of(node, member, resource, check).ready_ms != PROBATION_UNTIMED &&
+           !proofs_is_sick(node_cib_state(node, member), resource);
+}
+
+bool proofs_has_healthy_node(const struct node *node, const char *resource, const char *check)
+{
+    for (size_t i = 0; i < node->n_members; i++)
+        if (proofs_is_healthy(node, node->members[i].id, resource, check))
+            return true;
+    return false;
+}
+
+bool proofs_has_left_healthy_node(const struct node *node, const char *resource, const char *check)
+{
+    int64_t stopped_here = proofs_stopped_at(node_cib_state(node, node->self), resource);
 
     for (size_t i = 0; i < node->n_members; i++) {
-        int64_t ready_ms = proofs_of(node, node->members[i].id, resource, check).ready_ms;
-        const xmlNode *state = node_cib_state(node, node->members[i].id);
+        int64_t stopped_at = proofs_stopped_at(node_cib_state(node, node->members[i].id), resource);
 
-        if (ready_ms > longest && node->members[i].id != node->self &&
-            proofs_has_stopped_since(state, resource, started - MOVE_S) && !proofs_is_sick(state, resource))
-            longest = ready_ms;
+        if (stopped_at > stopped_here && stopped_at >= node->wall - MOVE_S &&
+            proofs_is_healthy(node, node->members[i].id, resource, check))
+            return true;
     }
-    return longest;
+    return false;
 }
 
 static void proofs_publish(struct node *node, const char *resource, const char *value)

@@ -184,6 +184,8 @@ bool checks_configure(struct node *node, const xmlNode *primitive)
     check->text = hf_strdup(text);
     check->run = 0;
     check->is_inherited = !checks->was_configured;
+    if (check->is_inherited)
+        probation_inherit(&check->probation, node->now);
     return true;
 }
 
@@ -261,9 +263,7 @@ void checks_note_call(const struct node *node, const struct operation *call)
         probation_stop(&check->probation);
     if (check == NULL || strcmp(call->task, "start") != 0)
         return;
-    probation_start(&check->probation,
-                    proofs_ready_elsewhere(node, check->resource, check->text, node->wall) !=
-                        PROBATION_UNTIMED,
+    probation_start(&check->probation, proofs_has_left_healthy_node(node, check->resource, check->text),
                     node->now);
     check->outage_at = check->outage_at != 0 ? check->outage_at : node->wall;
     checks_await_verdict(node, check);
@@ -271,15 +271,9 @@ void checks_note_call(const struct node *node, const struct operation *call)
         check->doubt_until = node->now + DOUBT_MS;
 }
 
-/* An instance that follows a failure may have been waiting for a repair, so its time is not the usual one. */
 static void checks_take_pass(struct node *node, struct check *check)
 {
-    bool is_timed = proofs_of(node, node->self, check->resource, check->text).ready_ms != PROBATION_UNTIMED;
-
-    proofs_add(node, check->resource, check->text,
-               is_timed && check->doubt_until > check->probation.began_at
-                   ? PROBATION_UNTIMED
-                   : probation_start_age(&check->probation, node->now));
+    proofs_add(node, check->resource, check->text, probation_start_age(&check->probation, node->now));
     if (checks_is_failing(check) && evictions_is_cloned(node, check->resource))
         check->trusted_at = node->now + RECOVERY_MS;
     probation_passes(&check->probation);
@@ -375,16 +369,15 @@ static enum refuge checks_find_refuge(const struct node *node, const struct chec
 static struct circumstances checks_survey(const struct node *node, const struct check *check)
 {
     const char *resource = check->resource;
-    int64_t started = node->wall - (node->now - check->probation.began_at) / 1000;
     bool is_proxy = conditions_is_proxy(node, resource) && evictions_is_cloned(node, resource);
 
     return (struct circumstances){
         .refuge = checks_find_refuge(node, check),
         .start_timeout_ms = checks_start_timeout(node, check),
-        .ready_here_ms = proofs_of(node, node->self, resource, check->text).ready_ms,
-        .ready_there_ms = proofs_ready_elsewhere(node, resource, check->text, started),
+        .usual_ms = proofs_longest(node, resource, check->text),
+        .is_origin_healthy = proofs_has_healthy_node(node, resource, check->text),
         .is_check_proven = checks_is_proven(node, check),
-        .is_silent = check->verdict == CHECK_TIMES_OUT,
+        .is_silent = check->verdict == CHECK_TIMES_OUT && !(is_proxy && conditions_is_alive(node, resource)),
         .is_proxy = is_proxy,
         .cannot_start = is_proxy && conditions_cannot_start(node, resource),
         .has_threshold = evictions_has_threshold(node, resource),

@@ -21,6 +21,7 @@ enum {
     CLOSED_MS = 3000,   /* HAProxy pauses for 2 s during a reload that cannot bind a port */
     KILL_HUNG_MS = 300, /* how long a stop waits before it kills */
     KILL_FAILING_MS = 5000,
+    DRAIN_MS = 1000,     /* for the connections of a proxy that new clients are waiting for */
     DOUBT_MS = 1500,     /* the other nodes share a doubt within this time, if they have the same cause */
     FAILED_MS = 500,     /* one more look, for checks with a longer interval */
     RELAPSE_MS = 600000, /* a second outage within this time is a relapse */
@@ -138,7 +139,7 @@ static void conditions_report_pause(struct node *node, struct watched *watched, 
     problems_take(node, name, is_paused ? text : NULL);
 }
 
-/* No monitor reports this during a maintenance, or without the agent runner. */
+/* No monitor reports this during a maintenance or a probe, or without the agent runner. */
 static void conditions_report_outage(struct node *node, struct watched *watched, bool is_down)
 {
     HF_CLEANUP(hf_freep) char *name = NULL, *text = NULL;
@@ -147,9 +148,9 @@ static void conditions_report_outage(struct node *node, struct watched *watched,
         return;
     watched->is_outage_reported = is_down;
     name = hf_asprintf(NODE_INACTIVE_TROUBLE "%s", watched->resource);
-    text = hf_asprintf("%s has exited, or does not answer\nhint: the cluster restarts it when %s",
-                       watched->resource,
-                       executor_is_attached(node) ? "the maintenance has ended" : "holdfast-runner is back");
+    text = hf_asprintf(
+        "%s has exited, or does not answer\nhint: the cluster restarts it when %s", watched->resource,
+        !executor_is_attached(node) ? "holdfast-runner is back" : "its maintenance or probe has ended");
     problems_take(node, name, is_down ? text : NULL);
 }
 
@@ -337,6 +338,13 @@ bool conditions_is_proxy(const struct node *node, const char *resource)
     return watched != NULL && watched->is_proxy;
 }
 
+bool conditions_is_alive(const struct node *node, const char *proxy)
+{
+    const struct watched *watched = *conditions_find(&node->local->conditions->list, proxy);
+
+    return watched != NULL && (watched->look.state == PROXY_ANSWERS || watched->look.has_ready_workers);
+}
+
 bool conditions_cannot_start(const struct node *node, const char *proxy)
 {
     return facts_proxy_cannot_start(conditions_proxy_facts(node), proxy);
@@ -364,11 +372,22 @@ static struct condition conditions_of_backends(struct node *node, const struct w
     return now;
 }
 
+static bool conditions_awaits_probe(const struct node *node, const char *resource)
+{
+    return started_is_probed(node, resource) || history_last(executor_history_of(node, resource)) == NULL;
+}
+
 static struct condition conditions_of_proxy(struct node *node, struct watched *watched)
 {
     enum node_proxy_state state = watched->look.state;
     bool is_running = conditions_is_running(node, watched->resource);
 
+    /* The probe of a hung proxy takes several seconds, and the history may be empty until it begins. */
+    if (!is_running && conditions_is_mute(state) && conditions_awaits_probe(node, watched->resource)) {
+        conditions_look_by(node, watched->stuck_at);
+        return (struct condition){.state =
+                                      node->now >= watched->stuck_at ? CONDITION_DOWN : CONDITION_UNPROVEN};
+    }
     /* A look during a stop or start does not describe the next instance. */
     if (!is_running && (state == PROXY_GONE || conditions_is_mute(state)))
         watched->look = (struct node_proxy){.state = PROXY_UNSEEN};
@@ -449,8 +468,10 @@ static void conditions_look(struct node *node, struct watched *watched, const ch
         modes_is_unmonitored(node, cib_document_find(cib_replica_document(node->replica), watched->resource));
     bool differs;
 
-    conditions_report_outage(node, watched,
-                             (is_left_alone || !executor_is_attached(node)) && now.state == CONDITION_DOWN);
+    conditions_report_outage(
+        node, watched,
+        (is_left_alone || !executor_is_attached(node) || conditions_awaits_probe(node, watched->resource)) &&
+            now.state == CONDITION_DOWN);
     if (is_left_alone) {
         now = (struct condition){.doubtful = watched->has_backends ? CONDITION_ALL : 0};
         checked = checked == CONDITION_UNKNOWN ? checked : CONDITION_UNPROVEN;
@@ -503,6 +524,30 @@ void conditions_settle(struct node *node)
     node_status_update(node, &update, 0);
 }
 
+/* Whether the stop belongs to the restart or replacement of a proxy that a VIP on this node follows. */
+static bool conditions_keeps_clients_waiting(const struct node *node, const char *stopped)
+{
+    const struct cib_document *document = cib_replica_document(node->replica);
+    HF_CLEANUP(colocated_freep) struct colocated *sets = NULL;
+
+    for (const struct watched *each = node->local->conditions->list; each != NULL; each = each->next) {
+        const char *role =
+            each->is_proxy ? cib_meta(cib_document_find(document, each->resource), "target-role") : "Stopped";
+        bool replaces =
+            cib_document_find(document, stopped) == NULL && !conditions_is_running(node, each->resource);
+        size_t at = 0;
+
+        if ((role != NULL && strcasecmp(role, "Stopped") == 0) ||
+            (!replaces && strcmp(each->resource, stopped) != 0))
+            continue;
+        sets = sets != NULL ? sets : colocated_new(node_cib(node));
+        for (const char *vip; (vip = vip_next_owned(node, &at)) != NULL;)
+            if (colocated_with(sets, each->resource, vip))
+                return true;
+    }
+    return false;
+}
+
 /* A hung program would ignore its stop until the timeout, and clients would wait for all that time.  A unit
  * that someone is restarting may still be shutting down in good order. */
 void conditions_limit_stop(const struct node *node, struct operation *call)
@@ -512,8 +557,14 @@ void conditions_limit_stop(const struct node *node, struct operation *call)
         watched != NULL && watched->is_hung ? FAILURE_SILENCE : checks_failure(node, call->resource);
     char text[12];
 
-    if (failure == FAILURE_NONE || strcmp(call->task, "stop") != 0 ||
-        operation_param(call, UNIT_KILL_PARAM) != NULL)
+    if (strcmp(call->task, "stop") != 0 || operation_param(call, UNIT_KILL_PARAM) != NULL)
+        return;
+    if (call->provider != NULL && strcmp(call->provider, "holdfast") == 0 &&
+        conditions_keeps_clients_waiting(node, call->resource)) {
+        snprintf(text, sizeof(text), "%d", DRAIN_MS);
+        operation_add_param(call, "CRM_meta_drain", text);
+    }
+    if (failure == FAILURE_NONE)
         return;
     snprintf(text, sizeof(text), "%d",
              failure == FAILURE_SILENCE  ? KILL_HUNG_MS

@@ -103,18 +103,15 @@ bool audit_differs(struct node *node, const struct operation_result *entries, si
 
 /* --- check_proofs.c --- */
 
-struct proof {
-    bool exists;
-    int64_t ready_ms; /* from the beginning of a start to the first pass, or PROBATION_UNTIMED */
-};
-
 /* `check' is the text of the resource's check. */
-struct proof proofs_of(const struct node *node, uint32_t member, const char *resource, const char *check);
 bool proofs_exist(const struct node *node, const char *resource, const char *check);
-/* The time that the resource has needed on the node that it has left for a start here, or PROBATION_UNTIMED.
- * That node must be healthy, but may be in standby.  started is in epoch seconds. */
-int64_t proofs_ready_elsewhere(const struct node *node, const char *resource, const char *check,
-                               int64_t started);
+/* The longest time that any node needs from a start to the first pass, or PROBATION_UNTIMED. */
+int64_t proofs_longest(const struct node *node, const char *resource, const char *check);
+/* Whether the resource has passed on another node, and nothing of its VIP is known to fail there.  That node
+ * may be in standby. */
+bool proofs_has_healthy_node(const struct node *node, const char *resource, const char *check);
+/* Whether its latest stop was on such a node, a moment ago. */
+bool proofs_has_left_healthy_node(const struct node *node, const char *resource, const char *check);
 void proofs_add(struct node *node, const char *resource, const char *check, int64_t ready_ms);
 void proofs_withdraw(struct node *node, const char *resource);
 
@@ -158,7 +155,8 @@ struct conditions *conditions_new(void);
 void conditions_free(struct conditions *conditions);
 /* Has the conditions and checks examined at the end of this step. */
 void conditions_stir(struct node *node);
-/* Shortens the stop of a unit or proxy that hangs, or whose check has failed. */
+/* Shortens the stop of a unit or proxy that hangs or whose check has failed, and of a proxy that a VIP is
+ * waiting for. */
 void conditions_limit_stop(const struct node *node, struct operation *call);
 /* Whether a clone that is colocated with the VIP is down here, or has no working server at all. */
 bool conditions_fail_vip(const struct node *node, struct colocated *sets, const char *vip);
@@ -168,6 +166,9 @@ void conditions_note_failure(struct node *node, const char *resource);
 bool conditions_is_running(const struct node *node, const char *resource);
 /* Whether the resource has the agent ocf:holdfast:haproxy or nginx. */
 bool conditions_is_proxy(const struct node *node, const char *resource);
+/* Whether the proxy is known not to hang, so that its servers must be the cause if it does not answer a
+ * check. */
+bool conditions_is_alive(const struct node *node, const char *proxy);
 /* Whether this node knows that the proxy's next start would fail. */
 bool conditions_cannot_start(const struct node *node, const char *proxy);
 

@@ -21,6 +21,11 @@ static void probation_begin(struct probation *probation, enum probation_phase ph
     probation->began_at = now;
 }
 
+void probation_inherit(struct probation *probation, int64_t now)
+{
+    probation_begin(probation, PROBATION_ABSENT, CAUSE_INHERITED, now);
+}
+
 void probation_start(struct probation *probation, bool has_left_healthy_node, int64_t now)
 {
     enum probation_cause cause = has_left_healthy_node         ? CAUSE_MOVE
@@ -48,6 +53,8 @@ void probation_runs(struct probation *probation, int64_t since)
 
 void probation_ended(struct probation *probation, bool is_unexpected, int64_t now)
 {
+    if (probation->cause == CAUSE_INHERITED)
+        probation->cause = CAUSE_UNKNOWN;
     if (probation->phase == PROBATION_PROVEN && is_unexpected)
         probation_begin(probation, PROBATION_AWAY, CAUSE_BY_HAND, now);
     else if (probation->phase != PROBATION_AWAY)
@@ -87,29 +94,25 @@ void probation_former_check(struct probation *probation, bool fails, int64_t now
 
 int64_t probation_start_age(const struct probation *probation, int64_t now)
 {
-    if (probation->cause == CAUSE_UNKNOWN || probation->cause == CAUSE_BY_HAND)
+    if (probation->cause != CAUSE_START && probation->cause != CAUSE_MOVE &&
+        probation->cause != CAUSE_NO_REFUGE)
         return PROBATION_UNTIMED;
     return now - probation->began_at;
 }
 
 /* --- remedies --- */
 
-static int64_t probation_allowance(int64_t usual_ms, const struct circumstances *seen)
-{
-    return usual_ms != PROBATION_UNTIMED ? GRACE_MS + SLOWNESS * usual_ms : seen->start_timeout_ms;
-}
-
 int64_t probation_late_at(const struct probation *probation, const struct circumstances *seen)
 {
-    int64_t longer_ms =
-        seen->ready_here_ms > seen->ready_there_ms ? seen->ready_here_ms : seen->ready_there_ms;
+    int64_t allowed_ms =
+        seen->usual_ms != PROBATION_UNTIMED ? GRACE_MS + SLOWNESS * seen->usual_ms : seen->start_timeout_ms;
 
-    if (probation->cause == CAUSE_MOVE && seen->ready_there_ms != PROBATION_UNTIMED)
-        return probation->runs_since + probation_allowance(longer_ms, seen);
+    if ((probation->cause == CAUSE_MOVE && seen->is_origin_healthy) || probation->cause == CAUSE_INHERITED)
+        return probation->runs_since + allowed_ms;
     if (probation->cause == CAUSE_NO_REFUGE)
         return probation->runs_since + GRACE_MS;
     if (probation->cause == CAUSE_BY_HAND)
-        return probation->began_at + STOP_GRACE_MS + probation_allowance(seen->ready_here_ms, seen);
+        return probation->began_at + STOP_GRACE_MS + allowed_ms;
     return INT64_MAX;
 }
 

@@ -37,6 +37,7 @@ enum probation_cause {
     CAUSE_MOVE,      /* it has left a healthy node */
     CAUSE_NO_REFUGE, /* its predecessor has failed, and would have moved if another node had been eligible */
     CAUSE_BY_HAND,   /* someone has restarted the unit */
+    CAUSE_INHERITED, /* before this daemon, so it has probably passed */
 };
 
 struct probation {
@@ -52,6 +53,7 @@ struct probation {
     } outage;
 };
 
+void probation_inherit(struct probation *probation, int64_t now);
 void probation_start(struct probation *probation, bool has_left_healthy_node, int64_t now);
 /* The instance may keep running, because a stop can be lost with the runner. */
 void probation_stop(struct probation *probation);
@@ -79,10 +81,10 @@ enum refuge {
 struct circumstances {
     enum refuge refuge;
     int64_t start_timeout_ms;
-    int64_t ready_here_ms;  /* the usual time from a start to the first pass, or PROBATION_UNTIMED */
-    int64_t ready_there_ms; /* likewise on the node that it has left, if that is healthy */
+    int64_t usual_ms;       /* from a start to the first pass on the slowest node, or PROBATION_UNTIMED */
+    bool is_origin_healthy; /* the node that it has left */
     bool is_check_proven;   /* on any node */
-    bool is_silent;         /* the check gets no answer, rather than a wrong one */
+    bool is_silent;         /* the check gets no answer, and nothing else shows that the program is alive */
     bool is_proxy, cannot_start;
     bool has_threshold;  /* migration-threshold */
     bool has_neighbours; /* other services of its VIP run here */

@@ -147,6 +147,20 @@ has_new_nginx_worker() { nginx_workers | grep -vxF "$old"; }
 old=$(nginx_workers)
 check "resource reload, without a change" hf n2 resource reload webs
 within 30 "replaces the workers on the other node" has_new_nginx_worker
+if [ -n "${HOLDFAST_FULL:-}" ]; then
+    on client sh -c 'setsid python3 -m http.server 8099 >/dev/null 2>&1 </dev/null &'
+    check "a check that depends on a server" hf n2 --wait=30 resource meta web set check "http / at 10.77.0.250 port 8099"
+    within 10 "passes" eval "on n1 /usr/libexec/holdfast/compat/cibadmin -Q | grep 'proven-web'"
+    old=$(on n1 cat /run/nginx.pid)
+    on client pkill -STOP -f 'http.server 8099'
+    sleep 6
+    equal "nginx is not restarted when that server hangs" "$old" "$(on n1 cat /run/nginx.pid)"
+    on n1 pkill -STOP -f '^nginx: worker'
+    within 10 "but it is when its worker hangs" eval "on n1 grep -vx $old /run/nginx.pid"
+    check "the check is removed" hf n2 --wait=30 resource meta web delete check
+    check "and so is the failure" hf n2 --wait=30 resource cleanup
+    check "the VIP returns" hf n2 --wait=30 resource move front n1
+fi
 old=$(on n1 cat /run/nginx.pid)
 on n1 kill -s USR2 "$old"
 within 10 "a binary upgrade starts a second master" eval "on n1 grep -vx $old /run/nginx.pid"

@@ -121,6 +121,8 @@ signal_proxy n1 STOP
 within 10 "status names the maintenance" status_has n1 'haproxy has exited, or does not answer.*because it is in maintenance'
 check "the VIP stays" has_vip n1
 check "the maintenance ends" hf n1 resource maintenance haproxy-clone off
+sleep 1
+check "status is not healthy while it is probed" eval "! hf n1 status --nagios"
 within 8 "n2 serves" is_served_by n2
 
 story "the proxy hangs while it is not managed"
@@ -288,6 +290,46 @@ sleep 6
 within 20 "the verdict is down" exits 2 hf n1 status --nagios
 equal "nothing has moved" 0 "$(moves)"
 check "the check is removed" hf n1 --wait=60 resource meta haproxy delete check
+
+story "a server hangs behind the check of both proxies"
+start_over
+on client sh -c 'cd /tmp/site && setsid python3 -m http.server 8081 >/dev/null 2>&1 </dev/null &'
+check "the check is added" hf n1 --wait=60 resource meta haproxy set check "http / at 10.77.0.250 port 8081"
+within 10 "it passes" eval "on n1 /usr/libexec/holdfast/compat/cibadmin -Q | grep 'proven-haproxy'"
+sleep 2
+before=$(identity n1)
+on client pkill -STOP -f 'http.server 8081'
+within 10 "status reports the check" status_has n1 'the check of haproxy fails'
+sleep 3
+equal "the proxy is not restarted" "${before:-none}" "$(identity n1)"
+on client pkill -KILL -f 'http.server 8081'
+check "the check is removed" hf n1 --wait=60 resource meta haproxy delete check
+
+story "a server fails only the requests of clients, and HAProxy observes them"
+start_over
+on client sh -c 'setsid socat TCP-LISTEN:8082,fork,reuseaddr "SYSTEM:read line; echo HTTP/1.0 500 Sick; echo" >/dev/null 2>&1 </dev/null &'
+for node in n1 n2; do
+    on $node sh -c 'printf "%s # misspelt\n" "listen api" "  mode http" "  bind :81" \
+        "  server a 10.77.0.250:8082 check observe layer7 error-limit 3 on-error mark-down" >>/etc/haproxy/shop.cfg'
+done
+for node in n1 n2; do within 40 "$node has loaded that" listens $node :81; done
+sleep 3
+mark
+on client timeout 12 sh -c "while :; do curl -s -m 1 http://$vip:81/; sleep 0.1; done" >"$scratch/answers"
+check "the server was marked down" grep -q 503 "$scratch/answers"
+equal "nothing has moved" 0 "$(moves)"
+on client pkill -x socat
+
+story "a change restarts the proxies while a client is slow"
+start_over
+on client sh -c "setsid timeout 12 sh -c '(printf \"GET / HTTP/1.1\\r\\n\"; sleep 12) | socat - TCP:$vip:80' >/dev/null 2>&1 &"
+within 5 "that client is connected" eval "on n1 ss -Htn state established src $vip:80 | grep ."
+check "the change" hf n1 resource param haproxy set options "-L lb"
+within 5 "n1 has a new proxy" runs n1 'haproxy .*-L lb'
+check "explain names both instances" eval "hf n1 --wait=60 cluster settle && hf n1 explain haproxy | grep -E 'now: runs on n., n.'"
+check "a file that is missing draws a warning" eval "hf n1 --dry-run resource param haproxy set config /etc/haproxy/none.cfg 2>&1 |
+    grep 'cannot start again.*does not exist'"
+check "the change is undone" hf n1 --wait=60 resource param haproxy delete options
 
 story "a check fails while the proxies refuse their files"
 start_over

@@ -213,6 +213,11 @@ within 60 "the cluster is well again" is_well
 on n1 systemctl kill --signal=STOP shop
 within 8 "n2 serves" is_served_by n2
 
+story "it hangs just before the daemons restart"
+start_over
+on n1 sh -c 'systemctl kill --signal=STOP shop; /usr/libexec/holdfast/restart'
+within 10 "n2 serves" is_served_by n2
+
 story "it hangs during a maintenance, and is probed afterwards"
 start_over
 within 10 "it passes its check" eval "on n1 /usr/libexec/holdfast/compat/cibadmin -Q | grep 'shop.*value=\"up '"
@@ -532,6 +537,15 @@ sleep 2
 check "n1 returns" hf n1 node online n1
 within 9 "n1 serves" is_served_by n1
 on n2 rm /run/sick
+
+story "it is restarted right after a cleanup, and has become slow"
+start_over
+override n1 ExecStart= 'ExecStart=sh -c "sleep 9; exec socat TCP-LISTEN:80,fork,reuseaddr EXEC:/usr/local/bin/page"'
+check "the cleanup" hf n1 --wait=60 resource cleanup
+check "the restart" hf n1 --wait=60 resource restart shop
+check "n1 serves" is_served_by n1
+override n1
+check "a new check has no history" hf n1 --wait=60 resource meta shop set check "http / port 80 timeout 950ms"
 
 story "a cleanup comes while it is warming up on the healthy node"
 start_over
