@@ -154,7 +154,9 @@ static const char *sickness_of(const xmlNode *state, const char *proxy, struct c
     const char *facts = cib_transient(state, facts_attribute(FACTS_PROXIES));
 
     if (condition.state == CONDITION_DOWN && !facts_proxy_is_useless(facts, proxy))
-        return "failed";
+        return history_shown_state(history_last(history_resource(state, proxy))) == OPERATION_RUNNING
+                   ? "failed"
+                   : "was not ready";
     if (condition.state == CONDITION_DOWN || facts_count_missed_vips(facts, proxy) > 0)
         return "had no frontend for a VIP";
     return cib_transient(state, pause) != NULL ? "had a disabled frontend"

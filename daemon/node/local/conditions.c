@@ -14,14 +14,11 @@
 #include "daemon/node/base/modes.h"
 #include "daemon/node/local/private.h"
 #include "daemon/sched/history.h"
-#include "proto/systemd/unit.h"
 
 enum {
-    STUCK_MS = 1500,    /* after the first query that has timed out */
-    CLOSED_MS = 3000,   /* HAProxy pauses for 2 s during a reload that cannot bind a port */
-    KILL_HUNG_MS = 300, /* how long a stop waits before it kills */
-    KILL_FAILING_MS = 5000,
-    DRAIN_MS = 1000,     /* for the connections of a proxy that new clients are waiting for */
+    STUCK_MS = 1500,     /* after the first query that has timed out */
+    START_MS = 1500,     /* for the start of a proxy that clients are waiting for */
+    CLOSED_MS = 3000,    /* HAProxy pauses for 2 s during a reload that cannot bind a port */
     DOUBT_MS = 1500,     /* the other nodes share a doubt within this time, if they have the same cause */
     FAILED_MS = 500,     /* one more look, for checks with a longer interval */
     RELAPSE_MS = 600000, /* a second outage within this time is a relapse */
@@ -38,7 +35,9 @@ struct watched {
     struct node_proxy look;     /* the last one, without its resource */
     int64_t stuck_at, empty_at; /* ms: when the look becomes conclusive */
     int64_t paused_at;          /* ms: likewise for a paused frontend */
-    bool is_pause_reported, is_outage_reported;
+    bool is_pause_reported;
+    const char *reported_outage;
+    int64_t late_at;     /* ms: a start that is under way counts as an outage then; or 0 */
     int64_t doubt_until; /* ms: the doubt about backends that were empty lasts until then */
     int64_t leave_at;    /* ms: it is down, and its VIPs should have left by then; or 0 */
     bool is_hung;        /* that has been recorded as a failure */
@@ -139,19 +138,17 @@ static void conditions_report_pause(struct node *node, struct watched *watched, 
     problems_take(node, name, is_paused ? text : NULL);
 }
 
-/* No monitor reports this during a maintenance or a probe, or without the agent runner. */
-static void conditions_report_outage(struct node *node, struct watched *watched, bool is_down)
+/* For the outages that no monitor reports.  `outage' is a constant that follows the name, or NULL. */
+static void conditions_report_outage(struct node *node, struct watched *watched, const char *outage)
 {
     HF_CLEANUP(hf_freep) char *name = NULL, *text = NULL;
 
-    if (watched->is_outage_reported == is_down)
+    if (watched->reported_outage == outage)
         return;
-    watched->is_outage_reported = is_down;
+    watched->reported_outage = outage;
     name = hf_asprintf(NODE_INACTIVE_TROUBLE "%s", watched->resource);
-    text = hf_asprintf(
-        "%s has exited, or does not answer\nhint: the cluster restarts it when %s", watched->resource,
-        !executor_is_attached(node) ? "holdfast-runner is back" : "its maintenance or probe has ended");
-    problems_take(node, name, is_down ? text : NULL);
+    text = outage != NULL ? hf_asprintf("%s %s", watched->resource, outage) : NULL;
+    problems_take(node, name, text);
 }
 
 /* --- the configuration --- */
@@ -215,7 +212,7 @@ static struct cib_digest conditions_collect_all(struct node *node)
     conditions->plain_count = count;
     for (struct watched *each = old; each != NULL; each = each->next) {
         conditions_report_pause(node, each, false);
-        conditions_report_outage(node, each, false);
+        conditions_report_outage(node, each, NULL);
     }
     conditions_free_list(old);
     return inheritable;
@@ -458,6 +455,43 @@ static void conditions_announce(struct node *node, struct watched *watched, stru
         node_hurry(node, watched->resource);
 }
 
+/* Returns NULL if the proxy's monitor will report it. */
+static const char *conditions_describe_outage(const struct node *node, const struct watched *watched,
+                                              bool is_left_alone)
+{
+    if (!executor_is_attached(node))
+        return "has exited, or does not answer\nhint: the cluster restarts it when holdfast-runner is back";
+    if (is_left_alone)
+        return "has exited, or does not answer\nhint: the cluster restarts it when the maintenance has ended";
+    return conditions_awaits_probe(node, watched->resource) ? "does not answer, and is being probed" : NULL;
+}
+
+/* Whether the proxy is meant to run, and a VIP on this node follows it. */
+static bool conditions_is_awaited(const struct node *node, const struct watched *watched)
+{
+    const xmlNode *primitive = cib_document_find(cib_replica_document(node->replica), watched->resource);
+    const char *role = primitive != NULL ? cib_meta(primitive, "target-role") : NULL;
+    HF_CLEANUP(colocated_freep) struct colocated *sets = NULL;
+    size_t at = 0;
+
+    if (!watched->is_proxy || (role != NULL && strcasecmp(role, "Stopped") == 0))
+        return false;
+    sets = colocated_new(node_cib(node));
+    for (const char *vip; (vip = vip_next_owned(node, &at)) != NULL;)
+        if (colocated_with(sets, watched->resource, vip))
+            return true;
+    return false;
+}
+
+/* The scheduler lets a VIP wait for a planned restart of its proxy, which is usually quick. */
+static bool conditions_is_late(struct node *node, struct watched *watched)
+{
+    if (conditions_is_running(node, watched->resource))
+        watched->late_at = 0;
+    conditions_look_by(node, watched->late_at);
+    return watched->late_at != 0 && node->now >= watched->late_at && conditions_is_awaited(node, watched);
+}
+
 static void conditions_look(struct node *node, struct watched *watched, const char *id, struct hf_buf *update)
 {
     HF_CLEANUP(hf_freep) char *name = hf_asprintf(HISTORY_CONDITION "%s", watched->resource), *text = NULL;
@@ -466,12 +500,13 @@ static void conditions_look(struct node *node, struct watched *watched, const ch
     struct condition now = watched->is_proxy ? conditions_of_proxy(node, watched) : (struct condition){0};
     bool is_left_alone =
         modes_is_unmonitored(node, cib_document_find(cib_replica_document(node->replica), watched->resource));
-    bool differs;
+    bool is_late = conditions_is_late(node, watched), differs;
 
-    conditions_report_outage(
-        node, watched,
-        (is_left_alone || !executor_is_attached(node) || conditions_awaits_probe(node, watched->resource)) &&
-            now.state == CONDITION_DOWN);
+    conditions_report_outage(node, watched,
+                             is_late ? "is still starting"
+                             : now.state == CONDITION_DOWN
+                                 ? conditions_describe_outage(node, watched, is_left_alone)
+                                 : NULL);
     if (is_left_alone) {
         now = (struct condition){.doubtful = watched->has_backends ? CONDITION_ALL : 0};
         checked = checked == CONDITION_UNKNOWN ? checked : CONDITION_UNPROVEN;
@@ -481,6 +516,8 @@ static void conditions_look(struct node *node, struct watched *watched, const ch
     conditions_report_pause(node, watched, conditions_count_paused(node, watched) > 0);
     if (checked > now.state)
         now.state = checked;
+    if (is_late)
+        now.state = CONDITION_DOWN;
     /* A restart would not help such a proxy, so only its VIPs need to know. */
     if (watched->is_proxy && !is_left_alone && conditions_is_running(node, watched->resource) &&
         facts_proxy_is_useless(conditions_proxy_facts(node), watched->resource))
@@ -524,53 +561,35 @@ void conditions_settle(struct node *node)
     node_status_update(node, &update, 0);
 }
 
-/* Whether the stop belongs to the restart or replacement of a proxy that a VIP on this node follows. */
-static bool conditions_keeps_clients_waiting(const struct node *node, const char *stopped)
+void conditions_note_call(const struct node *node, const struct operation *call)
 {
-    const struct cib_document *document = cib_replica_document(node->replica);
-    HF_CLEANUP(colocated_freep) struct colocated *sets = NULL;
+    struct watched *watched = *conditions_find(&node->local->conditions->list, call->resource);
+    bool is_start = strcmp(call->task, "start") == 0;
 
-    for (const struct watched *each = node->local->conditions->list; each != NULL; each = each->next) {
-        const char *role =
-            each->is_proxy ? cib_meta(cib_document_find(document, each->resource), "target-role") : "Stopped";
-        bool replaces =
-            cib_document_find(document, stopped) == NULL && !conditions_is_running(node, each->resource);
-        size_t at = 0;
-
-        if ((role != NULL && strcasecmp(role, "Stopped") == 0) ||
-            (!replaces && strcmp(each->resource, stopped) != 0))
-            continue;
-        sets = sets != NULL ? sets : colocated_new(node_cib(node));
-        for (const char *vip; (vip = vip_next_owned(node, &at)) != NULL;)
-            if (colocated_with(sets, each->resource, vip))
-                return true;
-    }
-    return false;
+    checks_note_call(node, call);
+    if (watched == NULL || (!is_start && strcmp(call->task, "stop") != 0))
+        return;
+    watched->late_at = is_start && watched->is_proxy ? node->now + START_MS : 0;
+    node->local->conditions->look_at = 0;
 }
 
-/* A hung program would ignore its stop until the timeout, and clients would wait for all that time.  A unit
- * that someone is restarting may still be shutting down in good order. */
-void conditions_limit_stop(const struct node *node, struct operation *call)
+bool conditions_is_hung(const struct node *node, const char *proxy)
 {
-    const struct watched *watched = *conditions_find(&node->local->conditions->list, call->resource);
-    enum check_failure failure =
-        watched != NULL && watched->is_hung ? FAILURE_SILENCE : checks_failure(node, call->resource);
-    char text[12];
+    const struct watched *watched = *conditions_find(&node->local->conditions->list, proxy);
 
-    if (strcmp(call->task, "stop") != 0 || operation_param(call, UNIT_KILL_PARAM) != NULL)
-        return;
-    if (call->provider != NULL && strcmp(call->provider, "holdfast") == 0 &&
-        conditions_keeps_clients_waiting(node, call->resource)) {
-        snprintf(text, sizeof(text), "%d", DRAIN_MS);
-        operation_add_param(call, "CRM_meta_drain", text);
-    }
-    if (failure == FAILURE_NONE)
-        return;
-    snprintf(text, sizeof(text), "%d",
-             failure == FAILURE_SILENCE  ? KILL_HUNG_MS
-             : failure == FAILURE_ANSWER ? KILL_FAILING_MS
-                                         : (int)(call->timeout_ms / 4 * 3));
-    operation_add_param(call, UNIT_KILL_PARAM, text);
+    return watched != NULL && watched->is_hung;
+}
+
+bool conditions_keeps_clients_waiting(const struct node *node, const char *stopped)
+{
+    bool is_deleted = cib_document_find(cib_replica_document(node->replica), stopped) == NULL;
+
+    for (const struct watched *each = node->local->conditions->list; each != NULL; each = each->next)
+        if ((is_deleted ? !conditions_is_running(node, each->resource)
+                        : strcmp(each->resource, stopped) == 0) &&
+            conditions_is_awaited(node, each))
+            return true;
+    return false;
 }
 
 int64_t conditions_deadline(const struct node *node)

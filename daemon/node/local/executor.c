@@ -107,7 +107,8 @@ static int64_t failed_at(const struct node *node, const struct operation_result 
 }
 
 /* resources may be NULL; see struct history_place. */
-static void record(struct node *node, xmlDoc *scratch, xmlHashTable *resources, const struct operation_result *result)
+static void record(struct node *node, xmlDoc *scratch, xmlHashTable *resources,
+                   const struct operation_result *result)
 {
     char id[12];
     const struct operation *op = &result->op;
@@ -138,13 +139,14 @@ static bool is_refused_reload(const struct operation_result *result)
     return is_reload(result) && result->status == RUNNER_DONE && result->rc == RUNNER_OCF_UNIMPLEMENTED;
 }
 
-/* What died with its runner is no failure of the resource, and nobody knows what became of it: this node's state
- * is published anew without it, so that the coordinator looks and decides again. */
+/* What died with its runner is no failure of the resource, and nobody knows what became of it: this node's
+ * state is published anew without it, so that the coordinator looks and decides again. */
 bool executor_records(const struct operation_result *result)
 {
     if (is_refused_reload(result) || result->status == RUNNER_NOT_CONNECTED)
         return false;
-    /* A pending reload would replace the start in the history, and the resource would appear to be stopped. */
+    /* A pending reload would replace the start in the history, and the resource would appear to be stopped.
+     */
     if (is_reload(result) && result->status == RUNNER_PENDING)
         return false;
     if (result->status == RUNNER_PENDING && stray_is_stop(&result->op))
@@ -195,8 +197,9 @@ void executor_record_term(struct node *node, const xmlNode *lrm_resource, const 
     node_status_update(node, &update, 0);
 }
 
-/* Without this, a failure from before the start would look current again once the role changes.  The probe of a
- * deleted resource needs it too, because only the order of the starts says which resource must stop first. */
+/* Without this, a failure from before the start would look current again once the role changes.  The probe of
+ * a deleted resource needs it too, because only the order of the starts says which resource must stop first.
+ */
 static void add_start_call(const struct node *node, struct operation *op)
 {
     const struct operation *start = started_with(node, op->resource);
@@ -342,8 +345,10 @@ static void end_unrecorded(struct node *node, const struct operation_result *res
     leases_result(node, result);
     if (is_refused_reload(result))
         metadata_restart(node, &result->op);
-    /* Nothing recovers from a failed notification, so it would be repeated for ever, and block what follows it. */
-    if (strcmp(result->op.task, "notify") == 0 && status != RUNNER_NOT_CONNECTED && status != RUNNER_CANCELLED) {
+    /* Nothing recovers from a failed notification, so it would be repeated for ever, and block what follows
+     * it. */
+    if (strcmp(result->op.task, "notify") == 0 && status != RUNNER_NOT_CONNECTED &&
+        status != RUNNER_CANCELLED) {
         rc = RUNNER_OCF_OK;
         status = RUNNER_DONE;
     }
@@ -374,7 +379,8 @@ static void end_result(struct node *node, const struct operation_result *result)
     node_hurry_group(node, result);
     if (!executor_records(result) || is_overtaken(node, result)) {
         end_unrecorded(node, result, result->rc, result->status);
-        if (result->status == RUNNER_NOT_CONNECTED && result->sequence != 0) /* the runner found no node lease */
+        if (result->status == RUNNER_NOT_CONNECTED &&
+            result->sequence != 0) /* the runner found no node lease */
             executor_publish_again(node);
         return;
     }
@@ -385,7 +391,8 @@ static void end_result(struct node *node, const struct operation_result *result)
     cleanup_note_result(node, result);
 }
 
-/* With other digests, the scheduler would take the failure for that of an earlier configuration, and clear it. */
+/* With other digests, the scheduler would take the failure for that of an earlier configuration, and clear
+ * it. */
 void executor_record_failure(struct node *node, const struct operation *monitor, const xmlNode *entry,
                              const char *reason)
 {
@@ -411,7 +418,8 @@ static void outdated(struct node *node, const struct operation_result *result)
 /* The coordinator learns that the promotion did not happen; it is no failure of the resource. */
 static void lost_race(struct node *node, const struct operation_result *result)
 {
-    node_log(node, LOG_NOTICE, "%s of %s did not take place: another node owns the VIP, or this node has a fault",
+    node_log(node, LOG_NOTICE,
+             "%s of %s did not take place: another node owns the VIP, or this node has a fault",
              result->op.task, result->op.resource);
     end_unrecorded(node, result, result->rc, result->status);
     executor_forget(node, result->op.resource); /* the runner's history would bring it back as a failure */
@@ -498,7 +506,8 @@ static void take_result(struct node *node, struct operation_result *result)
 }
 
 /* Copies a result of the runner, and decodes what the runner has only passed on. */
-static void unpack_result(const struct node *node, struct operation_result *own, const struct operation_result *result)
+static void unpack_result(const struct node *node, struct operation_result *own,
+                          const struct operation_result *result)
 {
     operation_result_copy(own, result);
     userdata_unpack(&own->op);
@@ -535,12 +544,13 @@ static void end_listing(struct executor *executor)
     executor->n_unlisted = executor->unlisted_capacity = 0;
 }
 
-/* A slow runner's history can be much older than the status that it replaces.  A start that is missing from it
- * would be ordered again, on another node. */
+/* A slow runner's history can be much older than the status that it replaces.  A start that is missing from
+ * it would be ordered again, on another node. */
 static void note_unlisted(struct node *node, const struct operation *call)
 {
     struct executor *executor = &node->local->executor;
-    struct operation_result pending = operation_result_of(call, RUNNER_OCF_PENDING, RUNNER_PENDING, node->wall);
+    struct operation_result pending =
+        operation_result_of(call, RUNNER_OCF_PENDING, RUNNER_PENDING, node->wall);
 
     if (!executor->listing)
         return;
@@ -641,9 +651,10 @@ static int by_call(const void *one, const void *other)
     return (a->op.call_id > b->op.call_id) - (a->op.call_id < b->op.call_id);
 }
 
-/* The runner's entries and the unlisted calls, in the order in which they were made: a resource's last failure
- * comes behind what was done since. They are unpacked copies, the caller's. */
-static struct operation_result *in_order(const struct node *node, const struct operation_result *entries, size_t *count)
+/* The runner's entries and the unlisted calls, in the order in which they were made: a resource's last
+ * failure comes behind what was done since. They are unpacked copies, the caller's. */
+static struct operation_result *in_order(const struct node *node, const struct operation_result *entries,
+                                         size_t *count)
 {
     const struct executor *executor = &node->local->executor;
     struct operation_result *order = hf_calloc(*count + executor->n_unlisted + 1, sizeof(*order));
@@ -745,7 +756,8 @@ static void put_remembered(struct node *node, struct hf_buf *update)
             strcmp(name, HISTORY_STANDBY) != 0 && strcmp(name, HISTORY_LEASE_AWAITED) != 0 &&
             strncmp(name, HISTORY_CLEARED, strlen(HISTORY_CLEARED)) != 0 &&
             strncmp(name, HISTORY_GATED, strlen(HISTORY_GATED)) != 0 &&
-            strcmp(name, HISTORY_SEARCHING) != 0 && strcmp(name, NODE_TROUBLE_ATTRIBUTE NODE_ALONE_TROUBLE) != 0)
+            strcmp(name, HISTORY_SEARCHING) != 0 &&
+            strcmp(name, NODE_TROUBLE_ATTRIBUTE NODE_ALONE_TROUBLE) != 0)
             cib_status_set_attribute(update, id, name, pair.value);
     }
 }
@@ -858,7 +870,8 @@ void executor_cancel(struct node *node, const struct operation *op)
     node_effect_add(node, NODE_CANCEL)->call = operation_dup(op);
 }
 
-/* A VIP's move must not wait for a runner that hangs.  The runner obeys in order, and a new one has no monitors. */
+/* A VIP's move must not wait for a runner that hangs.  The runner obeys in order, and a new one has no
+ * monitors. */
 static void cancel_unanswered(struct node *node, const struct operation *recurring)
 {
     struct hf_buf update = {0};
@@ -920,8 +933,8 @@ static struct operation *complete(struct node *node, struct operation op, const 
         operation_add_param(call, HISTORY_STOPS_PROMOTED, "true");
     add_start_call(node, call);
     own_lease_limit_stop(node, call);
-    conditions_limit_stop(node, call);
-    checks_note_call(node, call);
+    stop_limits_add(node, call);
+    conditions_note_call(node, call);
     add_digests(node, call, of);
     userdata_pack(call);
     return call;

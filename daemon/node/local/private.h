@@ -127,7 +127,6 @@ void checks_drop_unconfigured(struct node *node);
 /* Acts on the verdict of the resource's check, if it has one.  `published' is the resource's state in the
  * CIB. */
 enum condition_state checks_look(struct node *node, const char *resource, enum condition_state published);
-/* Call this for each operation that is sent to the runner. */
 void checks_note_call(const struct node *node, const struct operation *call);
 void checks_note_failure(const struct node *node, const char *resource);
 /* Call this after checks_look(). */
@@ -155,9 +154,12 @@ struct conditions *conditions_new(void);
 void conditions_free(struct conditions *conditions);
 /* Has the conditions and checks examined at the end of this step. */
 void conditions_stir(struct node *node);
-/* Shortens the stop of a unit or proxy that hangs or whose check has failed, and of a proxy that a VIP is
- * waiting for. */
-void conditions_limit_stop(const struct node *node, struct operation *call);
+/* Call this for each operation that is sent to the runner. */
+void conditions_note_call(const struct node *node, const struct operation *call);
+/* Whether a hang has been recorded as the failure of the proxy. */
+bool conditions_is_hung(const struct node *node, const char *proxy);
+/* Whether a stop belongs to the restart or replacement of a proxy that a VIP on this node follows. */
+bool conditions_keeps_clients_waiting(const struct node *node, const char *stopped);
 /* Whether a clone that is colocated with the VIP is down here, or has no working server at all. */
 bool conditions_fail_vip(const struct node *node, struct colocated *sets, const char *vip);
 /* A recurring monitor has failed. */
@@ -434,6 +436,11 @@ void started_forgotten(struct node *node, const char *resource);
 /* Lets the next search drop the record of a deleted resource even if its agent is missing. */
 void started_confirm_stopped(struct node *node, const char *resource);
 void started_free(struct node *node);
+
+/* --- stop_limits.c --- */
+
+/* Adds them to a call that is about to be sent to the runner. */
+void stop_limits_add(const struct node *node, struct operation *call);
 
 /* --- units.c --- */
 

@@ -331,6 +331,23 @@ check "a file that is missing draws a warning" eval "hf n1 --dry-run resource pa
     grep 'cannot start again.*does not exist'"
 check "the change is undone" hf n1 --wait=60 resource param haproxy delete options
 
+story "a change restarts the proxies, and the owner's is slow to start"
+start_over
+for node in n1 n2; do
+    printf '#!/bin/sh\ncase " $* " in *" -c "*) ;; *) [ ! -e /run/slow ] || sleep 5 ;; esac\nexec /usr/sbin/haproxy "$@"\n' |
+        on $node install -D /dev/stdin /usr/local/lib/haproxy
+done
+on n1 touch /run/slow
+check "the change" hf n1 resource param haproxy set binary /usr/local/lib/haproxy
+within 7 "n2 serves" is_served_by n2
+within 5 "the timeline has the reason" eval "hf n1 history story | grep 'to n2 (haproxy was not ready on n1)'"
+on n2 touch /run/slow
+check "the cluster settles" settled n1
+check "another change" hf n1 resource param haproxy set options "-L lb"
+within 6 "status reports that nothing serves" eval "exits 2 hf n1 status --nagios && status_has n1 'haproxy is still starting'"
+for node in n1 n2; do on $node rm /run/slow; done
+for name in binary options; do check "$name is removed" hf n1 --wait=60 resource param haproxy delete $name; done
+
 story "a check fails while the proxies refuse their files"
 start_over
 on client touch /tmp/site/flag
