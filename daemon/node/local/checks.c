@@ -459,6 +459,8 @@ static void checks_begin_run(const struct node *node, struct check *check, enum 
     check->failure = FAILURE_NONE;
     probation_runs(&check->probation,
                    node->now - (check->is_inherited ? checks_age_ms(node, check->resource) : 0));
+    if (check->probation.cause == CAUSE_INHERITED && !checks_is_proven(node, check))
+        probation_new_check(&check->probation, true, node->now);
     checks_await_verdict(node, check);
     if (check->is_inherited && published == CONDITION_UP) {
         check->verdict = CHECK_PASSES;

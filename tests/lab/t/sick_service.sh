@@ -174,13 +174,16 @@ on n2 systemctl kill --signal=STOP shop
 within 8 "n1 serves" is_served_by n1
 check "the slip is corrected" hf n1 --wait=60 resource meta shop set check "http / port 80"
 
-story "its check is mistyped, and a cleanup follows"
+story "its check is mistyped, and a cleanup and an upgrade follow"
 start_over
 check "the slip" hf n1 resource meta shop set check "http / port 8"
 check "the cleanup" hf n1 resource cleanup shop
 mark
 sleep 24
 equal "the VIP has not moved" 0 "$(moves)"
+check "the daemons restart" on n1 /usr/libexec/holdfast/restart
+sleep 24
+equal "it has still not moved" 0 "$(moves)"
 check "the slip is corrected" hf n1 --wait=60 resource meta shop set check "http / port 80"
 
 story "it has a migration threshold, and fails its check again after the restart"
