@@ -137,6 +137,7 @@ static void proxy_check_listeners(struct survey *survey, const struct strings *f
     const char *config = cib_parameter(primitive, "config"), *id = hf_xml_get_or(primitive, "id", "");
     const char *path = config != NULL ? config : "/etc/haproxy/haproxy.cfg";
     struct coverage coverage = {.proxy = primitive};
+    int missed;
     HF_CLEANUP(hf_freep) char *stray = NULL, *reason = NULL;
 
     if (!resource_is_own(primitive, "haproxy") || cib_parameter(primitive, "servers") != NULL)
@@ -148,9 +149,12 @@ static void proxy_check_listeners(struct survey *survey, const struct strings *f
         haproxy_clients_add(&coverage.clients, hf_buf_text(&text));
     }
     cib_each_followed_proxy(primitive, coverage_count, &coverage);
-    /* To miss only some may be intended, as on a gateway.  It counts only in comparison with other nodes. */
-    if (coverage.missed > 0)
-        SURVEY_FACT(survey, FACT_VIPS_MISSED, id, FACT_NUMBER(coverage.missed));
+    /* To miss only some may be intended, as on a gateway, and so may a proxy behind another program.  That
+     * counts only in comparison with other nodes. */
+    missed = coverage.missed +
+             (cib_listeners_are_local(hf_buf_text(&coverage.clients.listeners)) ? coverage.served : 0);
+    if (missed > 0)
+        SURVEY_FACT(survey, FACT_VIPS_MISSED, id, FACT_NUMBER(missed));
     if (coverage.missed > 0 && coverage.served == 0) {
         SURVEY_FACT(survey, FACT_PROXY_REFUSED, path,
                     coverage.clients.lacks_backend ? "a frontend has no backend"
@@ -161,7 +165,7 @@ static void proxy_check_listeners(struct survey *survey, const struct strings *f
         reason = hf_asprintf("it binds %s, but neither a VIP nor this node has that address", stray);
         SURVEY_FACT(survey, FACT_PROXY_REFUSED, path, reason, id, "useless", "stray");
     }
-    hf_buf_free(&coverage.clients.listeners);
+    haproxy_clients_clear(&coverage.clients);
 }
 
 /* A push tries its files in place, and takes back those that a proxy refuses. */

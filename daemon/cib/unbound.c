@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "daemon/cib/query.h"
+#include "proto/haproxy/listeners.h"
 
 #define SEPARATORS " \t\n,"
 
@@ -57,14 +58,42 @@ bool cib_listener_is_specific(const char *listener)
     return !IN6_IS_ADDR_UNSPECIFIED(&address) && !IN6_IS_ADDR_LOOPBACK(&address);
 }
 
+static bool is_ipv4_wildcard(const char *listener)
+{
+    return strncmp(listener, "*:", 2) == 0 || strncmp(listener, "0.0.0.0:", strlen("0.0.0.0:")) == 0 ||
+           strrchr(listener, ':') == listener;
+}
+
+static bool may_accept(const char *listener, const char *address)
+{
+    if (strncmp(listener, HAPROXY_ANY_IPV6, strlen(HAPROXY_ANY_IPV6)) == 0)
+        return strchr(address, ':') != NULL;
+    if (is_ipv4_wildcard(listener))
+        return strchr(address, ':') == NULL;
+    return cib_binds_address(listener, address) || !cib_listener_is_specific(listener);
+}
+
 static bool may_serve(const char *listener, const xmlNode *vip)
 {
     HF_CLEANUP(hf_freep) char *list = hf_strdup(cib_parameter(vip, "ip"));
 
     for (char *rest = list, *word; (word = strsep(&rest, SEPARATORS)) != NULL;)
-        if (cib_binds_address(listener, word))
+        if (*word != '\0' && may_accept(listener, word))
             return true;
-    return list == NULL || !cib_listener_is_specific(listener);
+    return list == NULL;
+}
+
+bool cib_listeners_are_local(const char *listeners)
+{
+    HF_CLEANUP(hf_freep) char *list = hf_strdup(listeners);
+    bool has_any = false;
+
+    for (char *rest = list, *word; (word = strsep(&rest, SEPARATORS)) != NULL;) {
+        if (*word != '\0' && !is_loopback(word))
+            return false;
+        has_any = has_any || *word != '\0';
+    }
+    return has_any;
 }
 
 bool cib_listeners_miss(const char *listeners, const xmlNode *vip)

@@ -12,7 +12,9 @@ typedef void cib_proxy_visitor(void *context, const xmlNode *vip, const xmlNode 
 void cib_each_followed_proxy(const xmlNode *cib, cib_proxy_visitor *visit, void *context);
 /* Whether a list of HOST:PORT, which may be NULL, plainly has none of the VIP's addresses. */
 bool cib_listeners_miss(const char *listeners, const xmlNode *vip);
-/* The same for the parameter `bind' of a proxy whose configuration is generated. */
+/* Whether such a list has only loopback addresses, which clients can reach only through another program. */
+bool cib_listeners_are_local(const char *listeners);
+/* Like cib_listeners_miss(), for the parameter `bind' of a proxy whose configuration is generated. */
 bool cib_is_unbound(const xmlNode *vip, const xmlNode *proxy);
 /* Whether a proxy with a generated configuration listens on this port, such as "80". */
 bool cib_binds_port(const xmlNode *proxy, const char *port);

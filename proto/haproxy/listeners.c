@@ -48,6 +48,33 @@ static bool has_route(const char *section)
         section, (const char *const[]){"default_backend", "use_backend", "server", "server-template", NULL});
 }
 
+/* Returns the word that follows the first one on the line.  The caller frees the result. */
+static char *argument_of(const char *line)
+{
+    line += strcspn(line, BLANKS "\r\n");
+    line += strspn(line, BLANKS);
+    return hf_strndup(line, strcspn(line, BLANKS "\r\n"));
+}
+
+/* `disabled' has the names of such backends, each between blanks. */
+static bool has_only_disabled_backends(const char *section, const char *disabled)
+{
+    bool has_any = false;
+
+    for (const char *line = section; *line != '\0'; line = next_line(line)) {
+        HF_CLEANUP(hf_freep) char *name = NULL, *word = NULL;
+
+        if (!begins_with_any(line, (const char *const[]){"default_backend", "use_backend", NULL}))
+            continue;
+        name = argument_of(line);
+        word = hf_asprintf(" %s ", name);
+        if (strstr(disabled, word) == NULL)
+            return false;
+        has_any = true;
+    }
+    return has_any;
+}
+
 /* In doubt, a frontend counts as one that answers. */
 static bool may_answer_itself(const char *section)
 {
@@ -60,14 +87,40 @@ static bool may_answer_itself(const char *section)
     return false;
 }
 
+static void add_listeners(struct hf_buf *list, const char *section)
+{
+    for (const char *line = section; *line != '\0'; line = next_line(line)) {
+        HF_CLEANUP(hf_freep)
+        char *copy = hf_strndup(line, strcspn(line, "#\n")), *address = argument_of(copy);
+
+        if (strstr(copy, "v6only") != NULL && begins_with_any(copy, (const char *const[]){"bind", NULL}) &&
+            strchr(address, ',') == NULL &&
+            (strncmp(address, ":::", 3) == 0 || strncmp(address, "[::]:", 5) == 0))
+            hf_buf_printf(list, HAPROXY_ANY_IPV6 "%s ", strrchr(address, ':') + 1);
+        else
+            haproxy_listeners_add(list, copy);
+    }
+}
+
+static void note_disabled(struct haproxy_clients *clients, const char *section)
+{
+    HF_CLEANUP(hf_freep) char *name = argument_of(section);
+
+    if (begins_with_any(section, (const char *const[]){"backend", NULL}) &&
+        has_line(section, (const char *const[]){"disabled", NULL}))
+        hf_buf_printf(&clients->disabled, " %s ", name);
+}
+
 static void add_section(struct haproxy_clients *clients, const char *section)
 {
     bool is_frontend = begins_with_any(section, (const char *const[]){"frontend", NULL});
     bool is_proxy = is_frontend || begins_with_any(section, (const char *const[]){"listen", NULL});
     bool is_page = strstr(section, "prometheus-exporter") != NULL ||
                    has_line(section, (const char *const[]){"stats", NULL});
-    bool lacks_backend = is_frontend && !is_page && !has_route(section) && !clients->inherits_route &&
-                         !may_answer_itself(section);
+    bool is_routed =
+        has_route(section) && !has_only_disabled_backends(section, hf_buf_text(&clients->disabled));
+    bool lacks_backend =
+        is_frontend && !is_page && !is_routed && !clients->inherits_route && !may_answer_itself(section);
 
     if (begins_with_any(section, (const char *const[]){"defaults", NULL}))
         clients->inherits_route |= has_route(section);
@@ -76,10 +129,11 @@ static void add_section(struct haproxy_clients *clients, const char *section)
                      has_line(section, (const char *const[]){"disabled", NULL})))
         clients->left_out++;
     else
-        haproxy_listeners_add(&clients->listeners, section);
+        add_listeners(&clients->listeners, section);
 }
 
-void haproxy_clients_add(struct haproxy_clients *clients, const char *configuration)
+static void each_section(struct haproxy_clients *clients, const char *configuration,
+                         void (*visit)(struct haproxy_clients *clients, const char *section))
 {
     static const char *const heads[] = {"frontend", "listen", "backend", "defaults", "global", "peers", NULL};
 
@@ -89,6 +143,18 @@ void haproxy_clients_add(struct haproxy_clients *clients, const char *configurat
         for (end = next_line(at); *end != '\0' && !begins_with_any(end, heads);)
             end = next_line(end);
         section = hf_strndup(at, (size_t)(end - at));
-        add_section(clients, section);
+        visit(clients, section);
     }
+}
+
+void haproxy_clients_add(struct haproxy_clients *clients, const char *configuration)
+{
+    each_section(clients, configuration, note_disabled);
+    each_section(clients, configuration, add_section);
+}
+
+void haproxy_clients_clear(struct haproxy_clients *clients)
+{
+    hf_buf_free(&clients->listeners);
+    hf_buf_free(&clients->disabled);
 }

@@ -9,9 +9,13 @@
 /* Appends the first argument of each `bind' line, followed by a space. */
 void haproxy_listeners_add(struct hf_buf *list, const char *configuration);
 
-/* Where clients are served.  Begin with zeros, and free the buffer. */
+/* With a port appended, this stands for an IPv6 wildcard that accepts no IPv4 connection. */
+#define HAPROXY_ANY_IPV6 "v6only:"
+
+/* Where clients are served.  Begin with zeros. */
 struct haproxy_clients {
     struct hf_buf listeners; /* as above */
+    struct hf_buf disabled;  /* the names of such backends */
     int left_out;            /* sections that are disabled, serve only statistics, or have no backend */
     bool lacks_backend;      /* one of them is of the last kind */
     bool inherits_route;     /* a `defaults' section tells the frontends what to do with requests */
@@ -19,5 +23,6 @@ struct haproxy_clients {
 
 /* Adds one of the configuration's files. */
 void haproxy_clients_add(struct haproxy_clients *clients, const char *configuration);
+void haproxy_clients_clear(struct haproxy_clients *clients);
 
 #endif

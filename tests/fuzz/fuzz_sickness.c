@@ -33,7 +33,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     free(known_hosts_apply(text, "judge.example:7433"));
     haproxy_count_empty(table, &failed, &doubtful);
     haproxy_clients_add(&clients, text);
-    hf_buf_free(&clients.listeners);
+    haproxy_clients_clear(&clients);
     haproxy_count_backends(text, &known);
     backends = haproxy_count_backends(text, &known);
     if (backends.bare < backends.stripped || failed > doubtful || condition.empty < 0 ||

@@ -211,7 +211,8 @@ within 15 "n2 serves" is_served_by n2
 within 10 "the timeline names the cause" eval "hf n1 history story | grep '(haproxy had no frontend for a VIP on n1)'"
 on n1 cp /root/good.cfg /etc/haproxy/shop.cfg
 
-for edit in '/^ *server /d' '/default_backend/d' 's/^frontend clients/&\n  disabled/'; do
+for edit in '/^ *server /d' '/default_backend/d' 's/^frontend clients/&\n  disabled/' 's/^backend .*/&\n  disabled/' \
+    's/bind [^ ]*:80$/bind 127.0.0.1:80/' 's/bind [^ ]*:80$/bind :::80 v6only/'; do
     story "an edit on the owner leaves a valid file that serves nobody: $edit"
     start_over
     within 20 "the file is loaded again" eval "! listens n1 10.77.0.109:80"
