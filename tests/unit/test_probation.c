@@ -14,26 +14,26 @@ static struct circumstances with(enum refuge refuge)
         .refuge = refuge, .start_timeout_ms = TIMEOUT, .usual_ms = 1000, .is_check_proven = true};
 }
 
-static void restart(struct probation *probation, bool has_left_healthy_node)
+static void restart(struct probation *probation, enum probation_origin origin)
 {
     probation_stop(probation);
     probation_ended(probation, false, BEGIN);
-    probation_start(probation, has_left_healthy_node, BEGIN);
+    probation_start(probation, origin, BEGIN);
     probation_ended(probation, false, BEGIN);
     probation_runs(probation, BEGIN);
 }
 
-static struct probation started(bool has_left_healthy_node)
+static struct probation started(enum probation_origin origin)
 {
     struct probation probation = {0};
 
-    restart(&probation, has_left_healthy_node);
+    restart(&probation, origin);
     return probation;
 }
 
 static struct probation failing(void)
 {
-    struct probation probation = started(false);
+    struct probation probation = started(ORIGIN_HERE);
 
     probation_passes(&probation);
     probation_fails(&probation, BEGIN);
@@ -63,7 +63,7 @@ static void a_proven_instance_moves_at_once_unless_it_has_a_threshold(void **sta
     assert_int_equal(wait_for(REMEDY_MOVE, &first, seen), 0);
     seen.has_threshold = true;
     assert_int_equal(wait_for(REMEDY_RESTART, &second, seen), 0);
-    restart(&second, false);
+    restart(&second, ORIGIN_HERE);
     assert_int_equal(wait_for(REMEDY_MOVE, &second, with(REFUGE_UNTRIED)), TIMEOUT);
 }
 
@@ -72,15 +72,29 @@ static void a_move_is_owed_until_a_node_is_eligible(void **state)
     struct probation probation = failing();
 
     assert_int_equal(wait_for(REMEDY_RESTART, &probation, with(REFUGE_NONE)), 0);
-    restart(&probation, false);
+    restart(&probation, ORIGIN_HERE);
     assert_int_equal(wait_for(REMEDY_MOVE, &probation, with(REFUGE_UNTRIED)), 3000);
-    restart(&probation, false);
+    restart(&probation, ORIGIN_ELSEWHERE);
     assert_int_equal(wait_for(REMEDY_MOVE, &probation, with(REFUGE_UNTRIED)), TIMEOUT);
+}
+
+static void a_move_that_has_led_back_is_repeated_only_after_a_change(void **state)
+{
+    struct probation probation = failing();
+    struct circumstances seen = with(REFUGE_UNTRIED);
+
+    assert_int_equal(wait_for(REMEDY_MOVE, &probation, seen), 0);
+    restart(&probation, ORIGIN_HERE);
+    seen.is_move_futile = true;
+    assert_int_equal(wait_for(REMEDY_MOVE, &probation, seen), TIMEOUT);
+    restart(&probation, ORIGIN_HERE);
+    seen.is_move_futile = false;
+    assert_int_equal(wait_for(REMEDY_MOVE, &probation, seen), 3000);
 }
 
 static void a_move_from_a_healthy_node_is_undone_early(void **state)
 {
-    struct probation first = started(true), second = started(true);
+    struct probation first = started(ORIGIN_HEALTHY_NODE), second = started(ORIGIN_HEALTHY_NODE);
     struct circumstances seen = with(REFUGE_UNTRIED);
 
     assert_int_equal(wait_for(REMEDY_MOVE, &first, seen), TIMEOUT); /* that node has fallen sick */
@@ -91,7 +105,7 @@ static void a_move_from_a_healthy_node_is_undone_early(void **state)
 
 static void a_restart_by_hand_has_a_limit(void **state)
 {
-    struct probation away = started(false), back, stopped;
+    struct probation away = started(ORIGIN_HERE), back, stopped;
 
     probation_passes(&away);
     probation_ended(&away, true, BEGIN);
@@ -124,14 +138,14 @@ static void restarts_become_rarer(void **state)
     struct probation probation = {0};
 
     for (size_t i = 0; i < sizeof(seconds) / sizeof(*seconds); i++) {
-        restart(&probation, false);
+        restart(&probation, ORIGIN_HERE);
         assert_int_equal(wait_for(REMEDY_RESTART, &probation, with(REFUGE_FAILED)), seconds[i] * 1000);
     }
 }
 
 static void a_check_that_has_never_passed_restarts_only_what_hangs(void **state)
 {
-    struct probation probation = started(false);
+    struct probation probation = started(ORIGIN_HERE);
     struct circumstances seen = with(REFUGE_RETRY);
 
     seen.is_check_proven = false;
@@ -142,13 +156,13 @@ static void a_check_that_has_never_passed_restarts_only_what_hangs(void **state)
 
 static void neighbours_are_not_dragged_back_and_forth(void **state)
 {
-    struct probation probation = started(false);
+    struct probation probation = started(ORIGIN_HERE);
     struct circumstances seen = with(REFUGE_UNTRIED);
 
     seen.has_neighbours = true;
     seen.is_check_proven = false;
     assert_int_equal(wait_for(REMEDY_MOVE, &probation, seen), TIMEOUT);
-    restart(&probation, false);
+    restart(&probation, ORIGIN_HERE);
     assert_int_equal(wait_for(REMEDY_MOVE, &probation, seen), TIMEOUT + 75000);
 }
 
@@ -181,6 +195,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_proven_instance_moves_at_once_unless_it_has_a_threshold),
         cmocka_unit_test(a_move_is_owed_until_a_node_is_eligible),
+        cmocka_unit_test(a_move_that_has_led_back_is_repeated_only_after_a_change),
         cmocka_unit_test(a_move_from_a_healthy_node_is_undone_early),
         cmocka_unit_test(a_restart_by_hand_has_a_limit),
         cmocka_unit_test(an_instance_of_the_previous_daemon_is_not_new),

@@ -6,7 +6,6 @@
 #include "daemon/cib/colocated.h"
 #include "daemon/cib/query.h"
 #include "daemon/node/local/private.h"
-#include "daemon/node/local/probation.h"
 #include "daemon/sched/condition.h"
 #include "daemon/sched/history.h"
 #include "lib/fnv.h"
@@ -119,18 +118,24 @@ bool proofs_has_healthy_node(const struct node *node, const char *resource, cons
     return false;
 }
 
-bool proofs_has_left_healthy_node(const struct node *node, const char *resource, const char *check)
+enum probation_origin proofs_origin(const struct node *node, const char *resource, const char *check)
 {
-    int64_t stopped_here = proofs_stopped_at(node_cib_state(node, node->self), resource);
+    int64_t latest = proofs_stopped_at(node_cib_state(node, node->self), resource);
+    uint32_t origin = node->self;
 
     for (size_t i = 0; i < node->n_members; i++) {
         int64_t stopped_at = proofs_stopped_at(node_cib_state(node, node->members[i].id), resource);
 
-        if (stopped_at > stopped_here && stopped_at >= node->wall - MOVE_S &&
-            proofs_is_healthy(node, node->members[i].id, resource, check))
-            return true;
+        if (stopped_at > latest) {
+            latest = stopped_at;
+            origin = node->members[i].id;
+        }
     }
-    return false;
+    if (origin == node->self)
+        return ORIGIN_HERE;
+    return latest >= node->wall - MOVE_S && proofs_is_healthy(node, origin, resource, check)
+               ? ORIGIN_HEALTHY_NODE
+               : ORIGIN_ELSEWHERE;
 }
 
 static void proofs_publish(struct node *node, const char *resource, const char *value)

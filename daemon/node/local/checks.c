@@ -9,7 +9,6 @@
 #include "daemon/cib/colocated.h"
 #include "daemon/cib/query.h"
 #include "daemon/node/local/private.h"
-#include "daemon/node/local/probation.h"
 #include "daemon/sched/history.h"
 
 enum {
@@ -20,6 +19,12 @@ enum {
     SHARED_MS = 1200,    /* when a common cause begins, they all fail within this time */
     HOPELESS_MS = 30000, /* less than the time between two offers of quorum */
     REPORT_MS = 3000,    /* a new instance that fails its check for this long is reported */
+};
+
+/* Only the scheduler knows whether another node is eligible, but this is what usually decides it. */
+struct prospects {
+    struct cib_digest configuration;
+    size_t leased_nodes;
 };
 
 struct check {
@@ -34,6 +39,7 @@ struct check {
     int64_t doubt_until;  /* ms: an instance has failed, so its successor is reported until it passes */
     int64_t trusted_at;   /* ms: a clone that has recovered attracts no VIP until then */
     int64_t spared_until; /* ms: a clone that has failed keeps its VIP until then */
+    struct prospects refused; /* when the last instance was to move */
     struct {
         char *text; /* NULL: there is none */
         uint64_t run;
@@ -96,6 +102,12 @@ static bool checks_is_proven(const struct node *node, const struct check *check)
     return proofs_exist(node, check->resource, check->text);
 }
 
+/* Whether a failure is known not to be the check's own fault. */
+static bool checks_is_credible(const struct node *node, const struct check *check)
+{
+    return (check->former.text != NULL && check->former.fails) || checks_is_proven(node, check);
+}
+
 static bool checks_is_in(const struct check *check, enum probation_phase phase)
 {
     return check->probation.phase == phase;
@@ -135,8 +147,9 @@ static void checks_report(struct node *node, struct check *check, bool is_failin
                        : check->verdict == CHECK_PENDING ? "has yet to pass"
                                                          : "fails",
                        check->reason, check->resource);
-    is_outage = is_usable && (checks_is_proven(node, check) || (!checks_is_in(check, PROBATION_UNTESTED) &&
-                                                                !evictions_is_cloned(node, check->resource)));
+    is_outage = is_usable &&
+                (checks_is_credible(node, check) ||
+                 (!checks_is_in(check, PROBATION_UNTESTED) && !evictions_is_cloned(node, check->resource)));
     problems_take(node, is_outage ? outage : other, text);
     problems_take(node, is_outage ? other : outage, NULL);
 }
@@ -263,8 +276,7 @@ void checks_note_call(const struct node *node, const struct operation *call)
         probation_stop(&check->probation);
     if (check == NULL || strcmp(call->task, "start") != 0)
         return;
-    probation_start(&check->probation, proofs_has_left_healthy_node(node, check->resource, check->text),
-                    node->now);
+    probation_start(&check->probation, proofs_origin(node, check->resource, check->text), node->now);
     check->outage_at = check->outage_at != 0 ? check->outage_at : node->wall;
     checks_await_verdict(node, check);
     if (evictions_has_just_left(node, call->resource))
@@ -366,9 +378,20 @@ static enum refuge checks_find_refuge(const struct node *node, const struct chec
     return REFUGE_FAILED;
 }
 
+static struct prospects checks_prospects(const struct node *node)
+{
+    struct prospects prospects = {cib_document_configuration_digest(cib_replica_document(node->replica)), 0};
+
+    for (size_t i = 0; i < node->n_members; i++)
+        prospects.leased_nodes +=
+            hf_xml_get(node_cib_state(node, node->members[i].id), NODE_LEASE_TOKEN) != NULL;
+    return prospects;
+}
+
 static struct circumstances checks_survey(const struct node *node, const struct check *check)
 {
     const char *resource = check->resource;
+    struct prospects prospects = checks_prospects(node);
     bool is_proxy = conditions_is_proxy(node, resource) && evictions_is_cloned(node, resource);
 
     return (struct circumstances){
@@ -376,8 +399,10 @@ static struct circumstances checks_survey(const struct node *node, const struct 
         .start_timeout_ms = checks_start_timeout(node, check),
         .usual_ms = proofs_longest(node, resource, check->text),
         .is_origin_healthy = proofs_has_healthy_node(node, resource, check->text),
-        .is_check_proven = checks_is_proven(node, check),
+        .is_check_proven = checks_is_credible(node, check),
         .is_silent = check->verdict == CHECK_TIMES_OUT && !(is_proxy && conditions_is_alive(node, resource)),
+        .is_move_futile = cib_digest_equal(prospects.configuration, check->refused.configuration) &&
+                          prospects.leased_nodes <= check->refused.leased_nodes,
         .is_proxy = is_proxy,
         .cannot_start = is_proxy && conditions_cannot_start(node, resource),
         .has_threshold = evictions_has_threshold(node, resource),
@@ -414,6 +439,7 @@ static bool checks_act(struct node *node, struct check *check)
     }
     if (remedy == REMEDY_MOVE && checks_is_in(check, PROBATION_PROVEN))
         evictions_note_untried(node, check->resource);
+    check->refused = remedy == REMEDY_MOVE ? checks_prospects(node) : (struct prospects){0};
     check->doubt_until = node->now + DOUBT_MS;
     probation_remedied(&check->probation, &seen, remedy, node->now);
     return is_late;
@@ -489,7 +515,7 @@ enum condition_state checks_look(struct node *node, const char *resource, enum c
     if (checks_is_failing(check)) {
         checks_act(node, check);
         /* A wrong check must not make this node look as bad as one where the resource has died. */
-        return checks_is_proven(node, check) ? CONDITION_DOWN : CONDITION_UNKNOWN;
+        return checks_is_credible(node, check) ? CONDITION_DOWN : CONDITION_UNKNOWN;
     }
     if (!checks_is_past(node, check, check->trusted_at))
         return CONDITION_UNPROVEN;

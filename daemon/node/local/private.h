@@ -8,6 +8,7 @@
 #include "daemon/node/local/agents.h"
 #include "daemon/node/local/batching.h"
 #include "daemon/node/local/local.h"
+#include "daemon/node/local/probation.h"
 #include "daemon/node/quorum/quorum.h"
 #include "daemon/sched/condition.h"
 
@@ -110,8 +111,8 @@ int64_t proofs_longest(const struct node *node, const char *resource, const char
 /* Whether the resource has passed on another node, and nothing of its VIP is known to fail there.  That node
  * may be in standby. */
 bool proofs_has_healthy_node(const struct node *node, const char *resource, const char *check);
-/* Whether its latest stop was on such a node, a moment ago. */
-bool proofs_has_left_healthy_node(const struct node *node, const char *resource, const char *check);
+/* For a start that is about to begin. */
+enum probation_origin proofs_origin(const struct node *node, const char *resource, const char *check);
 void proofs_add(struct node *node, const char *resource, const char *check, int64_t ready_ms);
 void proofs_withdraw(struct node *node, const char *resource);
 

@@ -26,13 +26,13 @@ void probation_inherit(struct probation *probation, int64_t now)
     probation_begin(probation, PROBATION_ABSENT, CAUSE_INHERITED, now);
 }
 
-void probation_start(struct probation *probation, bool has_left_healthy_node, int64_t now)
+void probation_start(struct probation *probation, enum probation_origin origin, int64_t now)
 {
-    enum probation_cause cause = has_left_healthy_node         ? CAUSE_MOVE
-                                 : probation->outage.owes_move ? CAUSE_NO_REFUGE
-                                                               : CAUSE_START;
+    enum probation_cause cause = origin == ORIGIN_HEALTHY_NODE ? CAUSE_MOVE : CAUSE_START;
 
-    probation_begin(probation, PROBATION_STARTING, cause, now);
+    probation->outage.owes_move &= origin == ORIGIN_HERE;
+    probation_begin(probation, PROBATION_STARTING, probation->outage.owes_move ? CAUSE_NO_REFUGE : cause,
+                    now);
 }
 
 void probation_stop(struct probation *probation)
@@ -63,7 +63,10 @@ void probation_ended(struct probation *probation, bool is_unexpected, int64_t no
 
 void probation_new_check(struct probation *probation, bool was_serving, int64_t now)
 {
-    probation_begin(probation, was_serving ? PROBATION_UNTESTED : PROBATION_ABSENT, CAUSE_UNKNOWN, now);
+    bool owes_move = probation->cause == CAUSE_NO_REFUGE;
+
+    probation_begin(probation, was_serving ? PROBATION_UNTESTED : PROBATION_ABSENT,
+                    owes_move ? CAUSE_NO_REFUGE : CAUSE_UNKNOWN, now);
     probation->runs_since = now;
     probation->outage.since = 0;
 }
@@ -109,7 +112,7 @@ int64_t probation_late_at(const struct probation *probation, const struct circum
 
     if ((probation->cause == CAUSE_MOVE && seen->is_origin_healthy) || probation->cause == CAUSE_INHERITED)
         return probation->runs_since + allowed_ms;
-    if (probation->cause == CAUSE_NO_REFUGE)
+    if (probation->cause == CAUSE_NO_REFUGE && !seen->is_move_futile)
         return probation->runs_since + GRACE_MS;
     if (probation->cause == CAUSE_BY_HAND)
         return probation->began_at + STOP_GRACE_MS + allowed_ms;
@@ -162,9 +165,7 @@ enum remedy probation_remedy(const struct probation *probation, const struct cir
 void probation_remedied(struct probation *probation, const struct circumstances *seen, enum remedy remedy,
                         int64_t now)
 {
-    bool is_denied_move = probation->phase == PROBATION_PROVEN && !seen->has_threshold;
-
-    probation->outage.owes_move = remedy == REMEDY_RESTART && (probation->outage.owes_move || is_denied_move);
+    probation->outage.owes_move |= probation->phase == PROBATION_PROVEN && !seen->has_threshold;
     if (probation->phase != PROBATION_NEW)
         return;
     if (probation_is_due_for_restart(probation, seen, now) && probation->outage.restarts < DOUBLINGS)

@@ -40,6 +40,9 @@ enum probation_cause {
     CAUSE_INHERITED, /* before this daemon, so it has probably passed */
 };
 
+/* Where the previous instance has run. */
+enum probation_origin { ORIGIN_HERE, ORIGIN_ELSEWHERE, ORIGIN_HEALTHY_NODE };
+
 struct probation {
     enum probation_phase phase;
     enum probation_cause cause;
@@ -54,7 +57,7 @@ struct probation {
 };
 
 void probation_inherit(struct probation *probation, int64_t now);
-void probation_start(struct probation *probation, bool has_left_healthy_node, int64_t now);
+void probation_start(struct probation *probation, enum probation_origin origin, int64_t now);
 /* The instance may keep running, because a stop can be lost with the runner. */
 void probation_stop(struct probation *probation);
 /* The instance is known to have been running since that time. */
@@ -85,6 +88,7 @@ struct circumstances {
     bool is_origin_healthy; /* the node that it has left */
     bool is_check_proven;   /* on any node */
     bool is_silent;         /* the check gets no answer, and nothing else shows that the program is alive */
+    bool is_move_futile;    /* the last attempt has led back here, and nothing has changed since */
     bool is_proxy, cannot_start;
     bool has_threshold;  /* migration-threshold */
     bool has_neighbours; /* other services of its VIP run here */

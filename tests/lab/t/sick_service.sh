@@ -383,6 +383,15 @@ on n1 rm /run/sick
 within 90 "n1 serves" is_served_by n1
 on n2 rm /run/sick
 
+story "likewise, but its check is edited meanwhile"
+start_over
+for node in n1 n2; do on $node touch /run/sick; done
+within 10 "n2 has the VIP" has_vip n2
+check "the edit" hf n1 resource meta shop set check "http / port 80 timeout 1100ms"
+on n1 rm /run/sick
+within 80 "n1 serves" is_served_by n1
+on n2 rm /run/sick
+
 story "a recovery does not return it to a preferred node where it has failed"
 start_over
 check "n1 is preferred" hf n1 configure location liked vip-clone role=Promoted 100: n1
@@ -529,6 +538,19 @@ on n1 touch /run/sick
 sleep 4
 check "n2 returns" hf n1 node online n2
 within 7 "n2 serves" is_served_by n2
+on n1 rm /run/sick
+
+story "it fails its check while it is banned from the other node, and the ban is lifted"
+start_over
+check "the ban" hf n1 --wait=60 resource ban shop n2
+before=$(invocation n1 shop)
+on n1 touch /run/sick
+within 15 "it is restarted in place" eval "invocation n1 shop | grep . | grep -vx $before"
+before=$(invocation n1 shop)
+sleep 6
+equal "that instance gets its time" "$before" "$(invocation n1 shop)"
+check "the ban is lifted" hf n1 resource clear shop
+within 5 "n2 serves" is_served_by n2
 on n1 rm /run/sick
 
 story "a standby takes it to a node where it fails its check, and is undone"
