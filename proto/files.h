@@ -8,6 +8,9 @@
 #include <string.h>
 
 #define FILES_STORE HF_STATEDIR "/files"
+#define FILES_RUN HF_RUNDIR "/files"
+/* Holds the phase of a push. While it exists, the monitors in agents/proxy.sh do not load changed files. */
+#define FILES_PHASE FILES_RUN "/changing"
 /* The cluster property with the current stamp. */
 #define FILES_PROPERTY "holdfast-files"
 /* The transient attribute with a node's stamp. During a push, a space and a second word follow. */

@@ -17,6 +17,7 @@
 #include "lib/file.h"
 #include "lib/ini.h"
 #include "lib/secret.h"
+#include "proto/haproxy/client.h"
 #include "proto/haproxy/listeners.h"
 
 enum {
@@ -113,65 +114,50 @@ static void proxy_add_files(struct survey *survey, const struct strings *files, 
         survey_certificate(survey, files->item[i], primitive);
 }
 
-struct coverage {
-    const xmlNode *proxy;
-    struct haproxy_clients clients;
-    int served, missed; /* of the VIPs that follow the proxy */
-};
-
-static void coverage_count(void *context, const xmlNode *vip, const xmlNode *proxy)
+/* A push tries its files in place, and takes back those that a proxy refuses. */
+static bool is_in_trial(void)
 {
-    struct coverage *coverage = context;
-    bool is_missed = coverage->clients.listeners.length > 0
-                         ? cib_listeners_miss(coverage->clients.listeners.data, vip)
-                         : coverage->clients.left_out > 0;
-
-    if (proxy == coverage->proxy)
-        *(is_missed ? &coverage->missed : &coverage->served) += 1;
+    return access(FILES_PHASE, F_OK) == 0;
 }
 
-/* Status judges a generated configuration by the parameters. */
+/* The files count only if the agent has kept no copy of what the running proxy has loaded. */
+static void proxy_read_clients(struct survey *survey, const struct strings *files, const char *id,
+                               struct haproxy_clients *clients)
+{
+    HF_CLEANUP(hf_freep) char *copy = haproxy_loaded_path(id);
+
+    survey_watch(survey, copy);
+    if (haproxy_clients_read(clients, copy))
+        return;
+    for (size_t i = 0; i < files->count; i++)
+        haproxy_clients_read(clients, files->item[i]);
+}
+
+/* Status judges a generated configuration by the parameters.  To miss only some VIPs may be intended, as on a
+ * gateway. */
 static void proxy_check_listeners(struct survey *survey, const struct strings *files,
                                   const xmlNode *primitive)
 {
     const char *config = cib_parameter(primitive, "config"), *id = hf_xml_get_or(primitive, "id", "");
     const char *path = config != NULL ? config : "/etc/haproxy/haproxy.cfg";
-    struct coverage coverage = {.proxy = primitive};
-    int missed;
+    HF_CLEANUP(haproxy_clients_clear) struct haproxy_clients clients = {0};
     HF_CLEANUP(hf_freep) char *stray = NULL, *reason = NULL;
+    struct cib_coverage coverage;
 
     if (!resource_is_own(primitive, "haproxy") || cib_parameter(primitive, "servers") != NULL)
         return;
-    for (size_t i = 0; i < files->count; i++) {
-        HF_CLEANUP(hf_buf_free) struct hf_buf text = {0};
-
-        hf_read_file(files->item[i], OUTPUT_LIMIT, &text);
-        haproxy_clients_add(&coverage.clients, hf_buf_text(&text));
-    }
-    cib_each_followed_proxy(primitive, coverage_count, &coverage);
-    /* To miss only some may be intended, as on a gateway, and so may a proxy behind another program.  That
-     * counts only in comparison with other nodes. */
-    missed = coverage.missed +
-             (cib_listeners_are_local(hf_buf_text(&coverage.clients.listeners)) ? coverage.served : 0);
-    if (missed > 0)
-        SURVEY_FACT(survey, FACT_VIPS_MISSED, id, FACT_NUMBER(missed));
+    proxy_read_clients(survey, files, id, &clients);
+    coverage = cib_coverage_of(primitive, &clients);
     if (coverage.missed > 0 && coverage.served == 0) {
         SURVEY_FACT(survey, FACT_PROXY_REFUSED, path,
-                    coverage.clients.lacks_backend ? "a frontend has no backend"
-                                                   : "no bind line has the address of its VIP",
+                    clients.lacks_backend ? "a frontend has no backend"
+                                          : "no bind line has the address of its VIP",
                     id, "useless", "unbound");
     } else if (coverage.served > 0 &&
-               (stray = stray_listener_find(hf_buf_text(&coverage.clients.listeners), primitive)) != NULL) {
+               (stray = stray_listener_find(hf_buf_text(&clients.listeners), primitive)) != NULL) {
         reason = hf_asprintf("it binds %s, but neither a VIP nor this node has that address", stray);
         SURVEY_FACT(survey, FACT_PROXY_REFUSED, path, reason, id, "useless", "stray");
     }
-    haproxy_clients_clear(&coverage.clients);
-}
-
-/* A push tries its files in place, and takes back those that a proxy refuses. */
-static bool is_in_trial(void)
-{
-    return access(FILES_PHASE, F_OK) == 0;
 }
 
 static void proxy_add_facts(struct survey *survey, const xmlNode *primitive, const struct facts *found,

@@ -9,10 +9,7 @@
 #include <stdbool.h>
 
 #include "cli/files/manifest.h"
-
-#define FILES_RUN HF_RUNDIR "/files"
-/* Holds the phase of a push. While it exists, the monitors in agents/proxy.sh do not load changed files. */
-#define FILES_PHASE FILES_RUN "/changing"
+#include "proto/files.h"
 
 /* A command that shows no sign of life for this long counts as dead. */
 enum { FILES_SILENCE_S = 90 };

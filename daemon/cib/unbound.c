@@ -83,7 +83,7 @@ static bool may_serve(const char *listener, const xmlNode *vip)
     return list == NULL;
 }
 
-bool cib_listeners_are_local(const char *listeners)
+static bool are_local(const char *listeners)
 {
     HF_CLEANUP(hf_freep) char *list = hf_strdup(listeners);
     bool has_any = false;
@@ -160,4 +160,33 @@ void cib_each_followed_proxy(const xmlNode *cib, cib_proxy_visitor *visit, void 
     }
     xmlHashFree(vips, NULL);
     xmlHashFree(proxies, NULL);
+}
+
+struct counting {
+    const xmlNode *proxy;
+    const struct haproxy_clients *clients;
+    struct cib_coverage coverage;
+};
+
+static void count_vip(void *context, const xmlNode *vip, const xmlNode *proxy)
+{
+    struct counting *counting = context;
+    const char *listeners = hf_buf_text(&counting->clients->listeners);
+
+    if (proxy != counting->proxy)
+        return;
+    if (*listeners != '\0' ? cib_listeners_miss(listeners, vip) : counting->clients->left_out > 0)
+        counting->coverage.missed++;
+    else if (are_local(listeners))
+        counting->coverage.indirect++;
+    else
+        counting->coverage.served++;
+}
+
+struct cib_coverage cib_coverage_of(const xmlNode *proxy, const struct haproxy_clients *clients)
+{
+    struct counting counting = {proxy, clients, {0}};
+
+    cib_each_followed_proxy(proxy, count_vip, &counting);
+    return counting.coverage;
 }

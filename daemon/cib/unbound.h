@@ -12,9 +12,7 @@ typedef void cib_proxy_visitor(void *context, const xmlNode *vip, const xmlNode 
 void cib_each_followed_proxy(const xmlNode *cib, cib_proxy_visitor *visit, void *context);
 /* Whether a list of HOST:PORT, which may be NULL, plainly has none of the VIP's addresses. */
 bool cib_listeners_miss(const char *listeners, const xmlNode *vip);
-/* Whether such a list has only loopback addresses, which clients can reach only through another program. */
-bool cib_listeners_are_local(const char *listeners);
-/* Like cib_listeners_miss(), for the parameter `bind' of a proxy whose configuration is generated. */
+/* The same for the parameter `bind' of a proxy whose configuration is generated. */
 bool cib_is_unbound(const xmlNode *vip, const xmlNode *proxy);
 /* Whether a proxy with a generated configuration listens on this port, such as "80". */
 bool cib_binds_port(const xmlNode *proxy, const char *port);
@@ -23,5 +21,14 @@ bool cib_binds_port(const xmlNode *proxy, const char *port);
 bool cib_listener_is_specific(const char *listener);
 /* Whether a word of `bind', HOST:PORT, has the address of a word of `ip', ADDRESS[/PREFIX]. */
 bool cib_binds_address(const char *listener, const char *address);
+
+/* Counts the VIPs that follow an HAProxy. */
+struct cib_coverage {
+    int served, missed;
+    int indirect; /* it has only loopback addresses, which clients can reach only through another program */
+};
+
+struct haproxy_clients;
+struct cib_coverage cib_coverage_of(const xmlNode *proxy, const struct haproxy_clients *clients);
 
 #endif

@@ -202,6 +202,9 @@ struct node_proxy {
     int failed, doubtful; /* PROXY_ANSWERS: its backends, as haproxy_count_empty() counts them */
     int bare, stripped;   /* PROXY_ANSWERS: as haproxy_count_bare() counts them */
     int backends; /* see struct condition */
+    int64_t loaded_at;    /* HAProxy: identifies the configuration in use, or 0 */
+    bool is_pushing;      /* a push of files is under way, and the nodes reload in turn */
+    const struct haproxy_clients *clients; /* of that configuration, if it or the CIB's has changed; or NULL */
     int paused;           /* PROXY_ANSWERS: its frontends that accept no clients */
 };
 

@@ -1,6 +1,8 @@
 /* condition.c - see condition.h.
  *
- * The text is "STATE EMPTY DOUBTFUL RELAPSED BARE STRIPPED BACKENDS", such as "up 0 1 0 0 0 2". */
+ * The text is "STATE EMPTY DOUBTFUL RELAPSED BARE STRIPPED BACKENDS LACKS-ALL UNBOUND", such as "up 0 1 0 0 0
+ * 2 0 0".
+ */
 #include "daemon/sched/condition.h"
 
 #include <stdlib.h>
@@ -17,9 +19,9 @@ char *condition_text(struct condition condition)
 {
     if (condition.state == CONDITION_UNKNOWN && condition.doubtful == 0 && !condition.has_relapsed)
         return NULL;
-    return hf_asprintf("%s %d %d %d %d %d %d", state_words[condition.state], condition.empty,
+    return hf_asprintf("%s %d %d %d %d %d %d %d %d", state_words[condition.state], condition.empty,
                        condition.doubtful, condition.has_relapsed, condition.bare, condition.stripped,
-                       condition.backends);
+                       condition.backends, condition.lacks_all_servers, condition.unbound);
 }
 
 static int take_count(const char **text)
@@ -46,6 +48,8 @@ struct condition condition_parse(const char *text)
         condition.bare = take_count(&text);
         condition.stripped = take_count(&text);
         condition.backends = take_count(&text);
+        condition.lacks_all_servers = take_count(&text) != 0;
+        condition.unbound = take_count(&text);
         return condition;
     }
     return (struct condition){.doubtful = CONDITION_ALL};

@@ -24,6 +24,8 @@ struct condition {
     int bare;          /* backends without any server line, which may be intended */
     int stripped;      /* those of them that had servers earlier */
     int backends;      /* those that have servers, or had them */
+    bool lacks_all_servers; /* it has empty backends, and no other */
+    int unbound;            /* VIPs that it does not listen for, which count as empty backends */
 };
 
 /* Returns NULL if there is nothing to publish.  The caller frees the result. */

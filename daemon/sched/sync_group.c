@@ -7,6 +7,7 @@
  * The instances of all members are assigned first.  The roles follow when the last member has its nodes. */
 #include <limits.h>
 
+#include "daemon/sched/explain.h"
 #include "daemon/sched/gateway.h"
 #include "daemon/sched/history.h"
 #include "daemon/sched/model.h"
@@ -464,6 +465,20 @@ static int owners_empty(const struct sync_group *group)
     return group->owner == NULL ? 0 : group->nodes[group->owner->index].company.empty;
 }
 
+/* A proxy without any server is no reason to leave one that is about to be restarted. */
+static void avoid_serverless_nodes(struct run *run, struct sync_group *group)
+{
+    const struct candidate *owner = group->owner == NULL ? NULL : &group->nodes[group->owner->index];
+
+    if (owner == NULL || !owner->company.lacks_proxy || owner->company.missing > 1 ||
+        !sc_will_be_on(owner->company.first, group->owner))
+        return;
+    for (int n = 0; n < run->nodes.n; n++)
+        if (group->nodes[n].company.lacks_all_servers && !group->nodes[n].owns &&
+            group->nodes[n].lack <= owner->lack)
+            group->nodes[n].lack = owner->lack + 1;
+}
+
 static void compare_company(struct run *run, struct sync_group *group)
 {
     bool is_needed = needs_company(run, group);
@@ -478,6 +493,7 @@ static void compare_company(struct run *run, struct sync_group *group)
                            &group->nodes[n].company);
     for (int n = 0; n < run->nodes.n; n++)
         group->nodes[n].lack = sc_vip_lack(&group->nodes[n].company, owners_empty(group));
+    avoid_serverless_nodes(run, group);
     overrule_moves(run, group);
     avoid_ailing_proxies(run, group);
     avoid_barred_followers(run, group);

@@ -135,6 +135,7 @@ static bool company_examine(struct search *search, const struct resource *rsc)
     company->doubtful += condition.doubtful + company_count_absent(search->run, name, condition);
     company->suspect += text != NULL ? condition.doubtful : 0;
     company->has_relapsed |= condition.has_relapsed;
+    company->lacks_all_servers |= condition.lacks_all_servers;
     if (!serves || condition.empty > 0) {
         company->sick = rsc;
         company->has_failure = true;

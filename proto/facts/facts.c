@@ -121,16 +121,6 @@ int64_t fact_number(const struct fact *fact, size_t field)
     return *end == '\0' && number > 0 ? number : 0;
 }
 
-int facts_count_missed_vips(const char *text, const char *resource)
-{
-    HF_CLEANUP(facts_clear) struct facts facts = {0};
-    const struct fact *fact;
-
-    facts_parse(&facts, text);
-    fact = facts_find(&facts, FACT_VIPS_MISSED, resource, NULL);
-    return fact != NULL ? (int)(fact_number(fact, 1) & INT16_MAX) : 0;
-}
-
 bool facts_proxy_is_useless(const char *text, const char *resource)
 {
     HF_CLEANUP(facts_clear) struct facts facts = {0};

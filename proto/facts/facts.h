@@ -88,7 +88,6 @@ enum fact_source {
     X(UNREAD, "unread", 0)                                                                                   \
     X(VERSION, "version", 0)                                                                                 \
     X(VIP_REFUSES, "vip-refuses", 1)                                                                         \
-    X(VIPS_MISSED, "vips-missed", 0)                                                                         \
     X(WATCH, "watch", 0)                                                                                     \
     X(WATCHDOG, "watchdog", 0)                                                                               \
     X(WATCHDOG_DEVICE, "watchdog-device", 0)                                                                 \
@@ -118,8 +117,6 @@ const char *facts_attribute(enum fact_source source);
 
 /* Returns the ocf:holdfast agent that can inspect a resource of this type, or NULL if it is not a proxy. */
 const char *facts_proxy_agent(const char *type);
-/* The number of the proxy's VIPs where it serves no clients, according to a node's FACTS_PROXIES or NULL. */
-int facts_count_missed_vips(const char *text, const char *resource);
 /* Whether those facts say that the proxy's file serves no clients at all. */
 bool facts_proxy_is_useless(const char *text, const char *resource);
 /* Whether those facts say that the proxy's next start would fail. */

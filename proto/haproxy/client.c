@@ -8,7 +8,9 @@
 #include <unistd.h>
 
 #include "lib/buf.h"
+#include "lib/file.h"
 #include "lib/socket.h"
+#include "proto/haproxy/listeners.h"
 #include "proto/haproxy/stat.h"
 
 /* The resource's id is appended; see agents/agent.sh. */
@@ -51,4 +53,20 @@ bool haproxy_ask_all(int timeout_ms, haproxy_visitor *visit, void *context)
     }
     globfree(&found);
     return complete;
+}
+
+char *haproxy_loaded_path(const char *resource)
+{
+    return hf_asprintf(STATE_DIRECTORY "%s/loaded.cfg", resource);
+}
+
+bool haproxy_clients_read(struct haproxy_clients *clients, const char *path)
+{
+    enum { FILE_MAX = 16 * 1024 * 1024 };
+    HF_CLEANUP(hf_buf_free) struct hf_buf text = {0};
+
+    if (hf_read_file(path, FILE_MAX, &text) != 0)
+        return false;
+    haproxy_clients_add(clients, hf_buf_text(&text));
+    return true;
 }

@@ -14,5 +14,10 @@ typedef void haproxy_visitor(void *context, const char *resource, const char *st
 bool haproxy_ask(const char *resource, int timeout_ms, struct hf_buf *stat);
 /* Passes each reply to HAPROXY_STAT_REQUEST to the visitor. Returns false if a process did not answer. */
 bool haproxy_ask_all(int timeout_ms, haproxy_visitor *visit, void *context);
+/* The agent's copy of the configuration that the resource has loaded.  The caller frees the result. */
+char *haproxy_loaded_path(const char *resource);
+struct haproxy_clients;
+/* Returns false if the file cannot be read. */
+bool haproxy_clients_read(struct haproxy_clients *clients, const char *path);
 
 #endif

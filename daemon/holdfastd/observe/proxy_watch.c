@@ -4,12 +4,16 @@
 #include <glob.h>
 #include <libxml/hash.h>
 #include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
 #include "daemon/holdfastd/observe/proxy_process.h"
 #include "daemon/holdfastd/timer.h"
 #include "lib/clock.h"
 #include "lib/worker.h"
+#include "proto/files.h"
 #include "proto/haproxy/client.h"
+#include "proto/haproxy/listeners.h"
 
 /* The agent's name and the resource's id follow; see agents/agent.sh. */
 #define STATE_DIRECTORY "/run/resource-agents/holdfast-"
@@ -95,6 +99,16 @@ static void round_ask_haproxy(struct round *round, struct node_proxy *look)
     round->bytes += stat.length;
 }
 
+static void round_date_configuration(struct node_proxy *look)
+{
+    HF_CLEANUP(hf_freep) char *path = haproxy_loaded_path(look->resource);
+    struct stat status;
+
+    if (stat(path, &status) == 0)
+        look->loaded_at = (int64_t)status.st_mtim.tv_sec * 1000000000 + status.st_mtim.tv_nsec;
+    look->is_pushing = access(FILES_PHASE, F_OK) == 0;
+}
+
 static void round_look(struct round *round, const char *pid_file)
 {
     const char *agent = pid_file + strlen(STATE_DIRECTORY), *id = strchr(agent, '-') + 1;
@@ -104,6 +118,8 @@ static void round_look(struct round *round, const char *pid_file)
     if (look.group == 0)
         return;
     look.resource = hf_strndup(id, strcspn(id, "/"));
+    if (is_haproxy)
+        round_date_configuration(&look);
     if (is_haproxy && round->asks)
         round_ask_haproxy(round, &look);
     else
@@ -149,7 +165,12 @@ static void proxy_watch_find_closed(struct proxy_watch *watch, const struct roun
 static void proxy_watch_report(struct proxy_watch *watch, const struct round *round, struct node_proxy *look)
 {
     const struct node_proxy *last = looks_find(&watch->reported, look->resource);
+    HF_CLEANUP(haproxy_clients_clear) struct haproxy_clients clients = {0};
+    HF_CLEANUP(hf_freep) char *path = NULL;
 
+    if (look->loaded_at != 0 && (last == NULL || watch->repeats || last->loaded_at != look->loaded_at))
+        path = haproxy_loaded_path(look->resource);
+    look->clients = path != NULL && haproxy_clients_read(&clients, path) ? &clients : NULL;
     proxy_watch_find_closed(watch, round, look, last);
     if (!round->seeks_listeners && last != NULL)
         look->has_ready_workers = last->has_ready_workers;
@@ -163,12 +184,13 @@ static void proxy_watch_report(struct proxy_watch *watch, const struct round *ro
         look->stripped = last->stripped;
         look->backends = last->backends;
     }
-    if (last == NULL || watch->repeats || last->state != look->state || last->group != look->group ||
-        last->has_server != look->has_server || last->failed != look->failed ||
-        last->doubtful != look->doubtful || last->paused != look->paused || last->bare != look->bare ||
-        last->stripped != look->stripped || last->backends != look->backends ||
+    if (last == NULL || watch->repeats || look->clients != NULL || last->is_pushing != look->is_pushing ||
+        last->state != look->state || last->group != look->group || last->has_server != look->has_server ||
+        last->failed != look->failed || last->doubtful != look->doubtful || last->paused != look->paused ||
+        last->bare != look->bare || last->stripped != look->stripped || last->backends != look->backends ||
         last->has_ready_workers != look->has_ready_workers)
         watch->step(watch->context, &(struct node_event){.type = NODE_PROXY, .proxy = look});
+    look->clients = NULL;
 }
 
 /* After a reload, HAProxy calls every server up until its first check.  That must not look like a recovery.

@@ -157,7 +157,7 @@ static const char *sickness_of(const xmlNode *state, const char *proxy, struct c
         return history_shown_state(history_last(history_resource(state, proxy))) == OPERATION_RUNNING
                    ? "failed"
                    : "was not ready";
-    if (condition.state == CONDITION_DOWN || facts_count_missed_vips(facts, proxy) > 0)
+    if (condition.state == CONDITION_DOWN || condition.unbound > 0)
         return "had no frontend for a VIP";
     return cib_transient(state, pause) != NULL ? "had a disabled frontend"
                                                : "had a backend without working servers";

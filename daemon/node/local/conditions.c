@@ -11,6 +11,7 @@
  * During a maintenance, what the node sees is reported as a problem, but moves nothing. */
 #include "daemon/cib/colocated.h"
 #include "daemon/cib/query.h"
+#include "daemon/cib/unbound.h"
 #include "daemon/node/base/modes.h"
 #include "daemon/node/local/private.h"
 #include "daemon/sched/history.h"
@@ -35,6 +36,7 @@ struct watched {
     struct node_proxy look;     /* the last one, without its resource */
     int64_t stuck_at, empty_at; /* ms: when the look becomes conclusive */
     int64_t paused_at;          /* ms: likewise for a paused frontend */
+    int unbound, next_unbound;  /* the VIPs that it does not listen for; the same after a push */
     bool is_pause_reported;
     const char *reported_outage;
     int64_t late_at;     /* ms: a start that is under way counts as an outage then; or 0 */
@@ -280,6 +282,27 @@ static void conditions_release_vips(struct node *node)
     }
 }
 
+/* All nodes usually get the same file, but each loads it at a different moment. */
+static void conditions_take_clients(const struct node *node, struct watched *watched,
+                                    const struct node_proxy *look)
+{
+    const xmlNode *primitive = cib_document_find(cib_replica_document(node->replica), watched->resource);
+
+    if (look->clients != NULL && primitive != NULL) {
+        struct cib_coverage coverage = cib_coverage_of(primitive, look->clients);
+
+        watched->next_unbound =
+            cib_parameter(primitive, "servers") == NULL ? coverage.missed + coverage.indirect : 0;
+    }
+    if (look->is_pushing || watched->next_unbound == watched->unbound)
+        return;
+    if (watched->next_unbound > watched->unbound)
+        watched->empty_at = node->now + DOUBT_MS;
+    else
+        watched->doubt_until = node->now + DOUBT_MS;
+    watched->unbound = watched->next_unbound;
+}
+
 void conditions_take_proxy(struct node *node, const struct node_proxy *look)
 {
     struct watched *watched;
@@ -299,6 +322,7 @@ void conditions_take_proxy(struct node *node, const struct node_proxy *look)
         watched->empty_at = node->now + FAILED_MS;
     if (look->doubtful < watched->look.doubtful && watched->ill_at != 0)
         watched->doubt_until = node->now + DOUBT_MS;
+    conditions_take_clients(node, watched, look);
     conditions_await_move(node, watched, look->state);
     /* A backend has failed until a server passes its checks.  A reload only makes HAProxy forget the
      * failures. */
@@ -307,6 +331,7 @@ void conditions_take_proxy(struct node *node, const struct node_proxy *look)
     if (look->failed < still_failed)
         watched->look.failed = still_failed;
     watched->look.resource = NULL;
+    watched->look.clients = NULL;
     conditions_stir(node);
 }
 
@@ -351,19 +376,27 @@ bool conditions_cannot_start(const struct node *node, const char *proxy)
 static struct condition conditions_of_backends(struct node *node, const struct watched *watched)
 {
     const struct node_proxy *look = &watched->look;
-    struct condition before = watched->condition, now = {CONDITION_UP, look->failed,   look->doubtful, false,
-                                                         look->bare,   look->stripped, look->backends};
+    struct condition before = watched->condition;
+    struct condition now = {.state = CONDITION_UP,
+                            .empty = look->failed,
+                            .doubtful = look->doubtful,
+                            .bare = look->bare,
+                            .stripped = look->stripped,
+                            .backends = look->backends};
     int paused = conditions_count_paused(node, watched);
-    int unbound = facts_count_missed_vips(conditions_proxy_facts(node), watched->resource);
 
+    if (now.empty < watched->unbound)
+        now.empty = watched->unbound;
     if (node->now < watched->empty_at && before.empty < now.empty)
         now.empty = before.empty;
     if (node->now < watched->doubt_until && before.doubtful > now.doubtful)
         now.doubtful = before.doubtful;
-    if (now.empty < paused + unbound)
-        now.empty = paused + unbound;
-    if (now.doubtful < look->paused + unbound)
-        now.doubtful = look->paused + unbound;
+    if (paused > 0 && now.empty < paused + watched->unbound)
+        now.empty = paused + watched->unbound;
+    if (now.doubtful < look->paused + watched->unbound)
+        now.doubtful = look->paused + watched->unbound;
+    now.unbound = watched->unbound;
+    now.lacks_all_servers = now.empty > 0 && look->failed > 0 && !look->has_server;
     conditions_look_by(node, watched->empty_at);
     conditions_look_by(node, watched->doubt_until);
     return now;
@@ -377,6 +410,7 @@ static bool conditions_awaits_probe(const struct node *node, const char *resourc
 static struct condition conditions_of_proxy(struct node *node, struct watched *watched)
 {
     enum node_proxy_state state = watched->look.state;
+    struct condition kept = watched->condition;
     bool is_running = conditions_is_running(node, watched->resource);
 
     /* The probe of a hung proxy takes several seconds, and the history may be empty until it begins. */
@@ -397,13 +431,9 @@ static struct condition conditions_of_proxy(struct node *node, struct watched *w
     if (state == PROXY_ANSWERS)
         return conditions_of_backends(node, watched);
     conditions_look_by(node, watched->stuck_at);
-    return (struct condition){conditions_is_mute(state) ? CONDITION_UNPROVEN : CONDITION_UNKNOWN,
-                              watched->condition.empty,
-                              watched->condition.empty,
-                              false,
-                              watched->condition.bare,
-                              watched->condition.stripped,
-                              watched->condition.backends};
+    kept.state = conditions_is_mute(state) ? CONDITION_UNPROVEN : CONDITION_UNKNOWN;
+    kept.doubtful = kept.empty;
+    return kept;
 }
 
 /* --- the attribute --- */

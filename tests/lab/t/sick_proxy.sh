@@ -226,6 +226,28 @@ for edit in '/^ *server /d' '/default_backend/d' 's/^frontend clients/&\n  disab
     check "the proxies are reloaded" hf n1 resource reload haproxy
 done
 
+story "an edit on the owner has a misspelt keyword, so it is not loaded"
+start_over
+within 20 "n1 serves" is_served_by n1
+mark
+on n1 sed -i.good 's/default_backend/default_backed/' /etc/haproxy/shop.cfg
+within 20 "status reports it" status_has n1 'refuses its configuration'
+sleep 2
+equal "nothing has moved" 0 "$(moves)"
+on n1 mv /etc/haproxy/shop.cfg.good /etc/haproxy/shop.cfg
+
+story "the proxy dies, and the other one has no server"
+start_over
+block_servers n2
+within 20 "status reports that" status_has n1 'all backend servers'
+sleep 3
+mark
+signal_proxy n1 KILL
+sleep 0.5
+within 3 "n1 serves again" is_served_by n1
+equal "nothing has moved" 0 "$(moves)"
+unblock_servers n2
+
 story "the servers return on a node that a move has asked for"
 start_over
 within 20 "the file is loaded again" eval "! listens n1 10.77.0.109:80"
@@ -381,6 +403,17 @@ check "and is on n1" hf n1 --wait=60 resource move second n1
 within 20 "the cluster is well, although no node binds it" is_well
 on n2 sed -i 's/^frontend clients/&\n  bind 10.77.0.101:80 # misspelt/' /etc/haproxy/shop.cfg
 within 20 "it moves to the node that does" eval "hf n1 resource locate second | grep -x n2"
+on n2 sed -i /misspelt/d /etc/haproxy/shop.cfg
+check "the file becomes a managed one" hf n1 file add /etc/haproxy/shop.cfg
+on n1 sh -c 'cp /etc/haproxy/shop.cfg /root/one.cfg && sed "s/^frontend clients/&\n  bind 10.77.0.101:80/" /root/one.cfg >/root/two.cfg'
+sleep 5
+mark
+for version in two one two one; do
+    check "$version.cfg is pushed" hf n1 file push /etc/haproxy/shop.cfg --from /root/$version.cfg
+    sleep 3
+done
+equal "nothing has moved" 0 "$(moves)"
+check "the file is no longer managed" hf n1 file remove /etc/haproxy/shop.cfg
 check "it is deleted" hf n1 --wait=60 configure delete proxied second-clone second
 
 story "the owner loses its servers, and is reloaded again and again"
