@@ -537,7 +537,7 @@ inspect() { # [next-start]: ignores an earlier failure to reload
     "$dir"/*) (use_scratch_directory; prepare >/dev/null; list_files) ;; # a generated file may be missing or outdated
     *) list_files ;;
     esac
-    printf 'watch\t%s\n' "$dir/refused"
+    printf 'watch\t%s\n' "$dir/refused" "$dir/pid"
     if [ -s "$dir/refused" ] && [ "$(head -1 "$dir/refused")" = "$(digest)" ]; then unloaded=$(tail -1 "$dir/refused"); fi
     [ "${1:-}" != next-start ] || unloaded=
     ! has_program "$OCF_RESKEY_binary" || test_next_start
