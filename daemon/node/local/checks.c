@@ -404,7 +404,7 @@ static struct circumstances checks_survey(const struct node *node, const struct 
         .is_move_futile = cib_digest_equal(prospects.configuration, check->refused.configuration) &&
                           prospects.leased_nodes <= check->refused.leased_nodes,
         .is_proxy = is_proxy,
-        .cannot_start = is_proxy && conditions_cannot_start(node, resource),
+        .cannot_start = is_proxy && proxy_health_cannot_start(node, resource),
         .has_threshold = evictions_has_threshold(node, resource),
         .has_neighbours = evictions_has_neighbour(node, resource),
     };

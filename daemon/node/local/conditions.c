@@ -1,54 +1,19 @@
 /* conditions.c - publishes whether the proxies and the checked resources on this node can serve clients.
  *
- * A monitor runs every few seconds, and a failure of it leads to a restart.  That is too slow for a proxy
- * that has died or hangs, and useless for one that has lost its servers.  The shell therefore looks at the
- * proxies twice a second (NODE_PROXY), and checks.c has the verdicts of protocol checks.  Both become the
- * attribute HISTORY_CONDITION, with which the scheduler takes a VIP to a node that does better.
- *
- * When all nodes lose the same servers, each notices at a different time.  A node therefore reports its doubt
- * at the first failed check, but calls a backend empty only when the others must have noticed too.
+ * The verdicts of proxy_health.c and checks.c become the attribute HISTORY_CONDITION, with which the
+ * scheduler takes a VIP to a node that does better.
  *
  * During a maintenance, what the node sees is reported as a problem, but moves nothing. */
 #include "daemon/cib/colocated.h"
 #include "daemon/cib/query.h"
-#include "daemon/cib/unbound.h"
 #include "daemon/node/base/modes.h"
-#include "daemon/node/local/private.h"
+#include "daemon/node/local/watched.h"
 #include "daemon/sched/history.h"
 
 enum {
-    STUCK_MS = 1500,     /* after the first query that has timed out */
-    START_MS = 1500,     /* for the start of a proxy that clients are waiting for */
-    CLOSED_MS = 3000,    /* HAProxy pauses for 2 s during a reload that cannot bind a port */
-    DOUBT_MS = 1500,     /* the other nodes share a doubt within this time, if they have the same cause */
-    FAILED_MS = 500,     /* one more look, for checks with a longer interval */
     RELAPSE_MS = 600000, /* a second outage within this time is a relapse */
-    ORPHANED_MS = 4000,  /* for the coordinator to move a VIP away from a proxy that is down */
     STEADY_MS = 60000,   /* after which a resource must be up for this long to attract a VIP */
     TRIAL_MS = 3000,     /* or for this long, if the VIP's node does not serve */
-};
-
-struct watched {
-    struct watched *next;
-    char *resource;
-    bool is_proxy;              /* ocf:holdfast:haproxy or nginx */
-    bool has_backends;          /* HAProxy */
-    struct node_proxy look;     /* the last one, without its resource */
-    int64_t stuck_at, empty_at; /* ms: when the look becomes conclusive */
-    int64_t paused_at;          /* ms: likewise for a paused frontend */
-    int unbound, next_unbound;  /* the VIPs that it does not listen for; the same after a push */
-    bool is_pause_reported;
-    const char *reported_outage;
-    int64_t late_at;     /* ms: a start that is under way counts as an outage then; or 0 */
-    int64_t doubt_until; /* ms: the doubt about backends that were empty lasts until then */
-    int64_t leave_at;    /* ms: it is down, and its VIPs should have left by then; or 0 */
-    bool is_hung;        /* that has been recorded as a failure */
-    struct condition condition;
-    bool is_ill, has_failed; /* the latter: since the last look */
-    int64_t trusted_at;      /* ms: when its trial after a relapse ends */
-    int64_t ill_at,
-        steady_at; /* ms: when it was last down or had an empty backend, or 0; the end of a relapse */
-    bool is_dirty; /* an update is on its way, so the CIB does not show what was last published */
 };
 
 struct conditions {
@@ -88,7 +53,7 @@ static struct watched **conditions_find(struct watched **link, const char *resou
     return link;
 }
 
-static void conditions_look_by(struct node *node, int64_t time)
+void conditions_look_by(struct node *node, int64_t time)
 {
     if (time > node->now && time < node->local->conditions->look_at)
         node->local->conditions->look_at = time;
@@ -123,34 +88,6 @@ void conditions_note_failure(struct node *node, const char *resource)
         watched->has_failed = true;
     checks_note_failure(node, resource);
     conditions_stir(node);
-}
-
-static void conditions_report_pause(struct node *node, struct watched *watched, bool is_paused)
-{
-    HF_CLEANUP(hf_freep) char *name = NULL, *text = NULL;
-
-    if (watched->is_pause_reported == is_paused)
-        return;
-    watched->is_pause_reported = is_paused;
-    name = hf_asprintf(NODE_PAUSED_TROUBLE "%s", watched->resource);
-    text = hf_asprintf("a frontend of %s is disabled, and refuses its clients\n"
-                       "hint: send 'enable frontend NAME' to HAProxy's stats socket on that node, or restart "
-                       "%s if the frontend was shut down or has a maxconn of 0",
-                       watched->resource, watched->resource);
-    problems_take(node, name, is_paused ? text : NULL);
-}
-
-/* For the outages that no monitor reports.  `outage' is a constant that follows the name, or NULL. */
-static void conditions_report_outage(struct node *node, struct watched *watched, const char *outage)
-{
-    HF_CLEANUP(hf_freep) char *name = NULL, *text = NULL;
-
-    if (watched->reported_outage == outage)
-        return;
-    watched->reported_outage = outage;
-    name = hf_asprintf(NODE_INACTIVE_TROUBLE "%s", watched->resource);
-    text = outage != NULL ? hf_asprintf("%s %s", watched->resource, outage) : NULL;
-    problems_take(node, name, text);
 }
 
 /* --- the configuration --- */
@@ -212,10 +149,8 @@ static struct cib_digest conditions_collect_all(struct node *node)
             inheritable = cib_digest_add(inheritable, digest);
     }
     conditions->plain_count = count;
-    for (struct watched *each = old; each != NULL; each = each->next) {
-        conditions_report_pause(node, each, false);
-        conditions_report_outage(node, each, NULL);
-    }
+    for (struct watched *each = old; each != NULL; each = each->next)
+        proxy_health_withdraw(node, each);
     conditions_free_list(old);
     return inheritable;
 }
@@ -237,26 +172,6 @@ static void conditions_refresh(struct node *node)
 }
 
 /* --- proxies --- */
-
-static bool conditions_is_mute(enum node_proxy_state state)
-{
-    return state == PROXY_STUCK || state == PROXY_CLOSED;
-}
-
-/* Returns how long a look must last before it counts. */
-static int64_t conditions_patience(enum node_proxy_state state)
-{
-    return state == PROXY_STUCK ? STUCK_MS : state == PROXY_CLOSED ? CLOSED_MS : 0;
-}
-
-/* The coordinator may be unable to hear this node or to reach it, or may be waiting for a dead runner. */
-static void conditions_await_move(struct node *node, struct watched *watched, enum node_proxy_state state)
-{
-    if (state != PROXY_GONE && !conditions_is_mute(state))
-        watched->leave_at = 0;
-    else if (watched->leave_at == 0)
-        watched->leave_at = node->now + ORPHANED_MS + conditions_patience(state);
-}
 
 static int64_t conditions_next_leave(const struct node *node)
 {
@@ -282,75 +197,16 @@ static void conditions_release_vips(struct node *node)
     }
 }
 
-/* All nodes usually get the same file, but each loads it at a different moment. */
-static void conditions_take_clients(const struct node *node, struct watched *watched,
-                                    const struct node_proxy *look)
-{
-    const xmlNode *primitive = cib_document_find(cib_replica_document(node->replica), watched->resource);
-
-    if (look->clients != NULL && primitive != NULL) {
-        struct cib_coverage coverage = cib_coverage_of(primitive, look->clients);
-
-        watched->next_unbound =
-            cib_parameter(primitive, "servers") == NULL ? coverage.missed + coverage.indirect : 0;
-    }
-    if (look->is_pushing || watched->next_unbound == watched->unbound)
-        return;
-    if (watched->next_unbound > watched->unbound)
-        watched->empty_at = node->now + DOUBT_MS;
-    else
-        watched->doubt_until = node->now + DOUBT_MS;
-    watched->unbound = watched->next_unbound;
-}
-
 void conditions_take_proxy(struct node *node, const struct node_proxy *look)
 {
     struct watched *watched;
-    int still_failed;
 
     conditions_refresh(node);
     watched = *conditions_find(&node->local->conditions->list, look->resource);
     if (watched == NULL)
         return;
-    if (conditions_is_mute(look->state) && !conditions_is_mute(watched->look.state))
-        watched->stuck_at = node->now + conditions_patience(look->state);
-    if (look->paused > 0 && watched->look.paused == 0)
-        watched->paused_at = node->now + CLOSED_MS;
-    if (look->doubtful > watched->look.doubtful)
-        watched->empty_at = node->now + DOUBT_MS;
-    if (look->failed > watched->look.failed && watched->empty_at < node->now + FAILED_MS)
-        watched->empty_at = node->now + FAILED_MS;
-    if (look->doubtful < watched->look.doubtful && watched->ill_at != 0)
-        watched->doubt_until = node->now + DOUBT_MS;
-    conditions_take_clients(node, watched, look);
-    conditions_await_move(node, watched, look->state);
-    /* A backend has failed until a server passes its checks.  A reload only makes HAProxy forget the
-     * failures. */
-    still_failed = watched->look.failed < look->doubtful ? watched->look.failed : look->doubtful;
-    watched->look = *look;
-    if (look->failed < still_failed)
-        watched->look.failed = still_failed;
-    watched->look.resource = NULL;
-    watched->look.clients = NULL;
+    proxy_health_take(node, watched, look);
     conditions_stir(node);
-}
-
-/* Returns the number of frontends that have been paused for longer than a reload takes. */
-static int conditions_count_paused(struct node *node, const struct watched *watched)
-{
-    if (watched->look.paused == 0 || watched->look.state != PROXY_ANSWERS ||
-        !conditions_is_running(node, watched->resource))
-        return 0;
-    conditions_look_by(node, watched->paused_at);
-    return node->now >= watched->paused_at ? watched->look.paused : 0;
-}
-
-static const char *conditions_proxy_facts(const struct node *node)
-{
-    char id[12];
-
-    return cib_document_attribute(cib_replica_document(node->replica), node_id_text(node->self, id),
-                                  facts_attribute(FACTS_PROXIES));
 }
 
 bool conditions_is_proxy(const struct node *node, const char *resource)
@@ -365,75 +221,6 @@ bool conditions_is_alive(const struct node *node, const char *proxy)
     const struct watched *watched = *conditions_find(&node->local->conditions->list, proxy);
 
     return watched != NULL && (watched->look.state == PROXY_ANSWERS || watched->look.has_ready_workers);
-}
-
-bool conditions_cannot_start(const struct node *node, const char *proxy)
-{
-    return facts_proxy_cannot_start(conditions_proxy_facts(node), proxy);
-}
-
-/* A paused frontend counts like a backend without a server, and so does a VIP that the file does not bind. */
-static struct condition conditions_of_backends(struct node *node, const struct watched *watched)
-{
-    const struct node_proxy *look = &watched->look;
-    struct condition before = watched->condition;
-    struct condition now = {.state = CONDITION_UP,
-                            .empty = look->failed,
-                            .doubtful = look->doubtful,
-                            .bare = look->bare,
-                            .stripped = look->stripped,
-                            .backends = look->backends};
-    int paused = conditions_count_paused(node, watched);
-
-    if (now.empty < watched->unbound)
-        now.empty = watched->unbound;
-    if (node->now < watched->empty_at && before.empty < now.empty)
-        now.empty = before.empty;
-    if (node->now < watched->doubt_until && before.doubtful > now.doubtful)
-        now.doubtful = before.doubtful;
-    if (paused > 0 && now.empty < paused + watched->unbound)
-        now.empty = paused + watched->unbound;
-    if (now.doubtful < look->paused + watched->unbound)
-        now.doubtful = look->paused + watched->unbound;
-    now.unbound = watched->unbound;
-    now.lacks_all_servers = now.empty > 0 && look->failed > 0 && !look->has_server;
-    conditions_look_by(node, watched->empty_at);
-    conditions_look_by(node, watched->doubt_until);
-    return now;
-}
-
-static bool conditions_awaits_probe(const struct node *node, const char *resource)
-{
-    return started_is_probed(node, resource) || history_last(executor_history_of(node, resource)) == NULL;
-}
-
-static struct condition conditions_of_proxy(struct node *node, struct watched *watched)
-{
-    enum node_proxy_state state = watched->look.state;
-    struct condition kept = watched->condition;
-    bool is_running = conditions_is_running(node, watched->resource);
-
-    /* The probe of a hung proxy takes several seconds, and the history may be empty until it begins. */
-    if (!is_running && conditions_is_mute(state) && conditions_awaits_probe(node, watched->resource)) {
-        conditions_look_by(node, watched->stuck_at);
-        return (struct condition){.state =
-                                      node->now >= watched->stuck_at ? CONDITION_DOWN : CONDITION_UNPROVEN};
-    }
-    /* A look during a stop or start does not describe the next instance. */
-    if (!is_running && (state == PROXY_GONE || conditions_is_mute(state)))
-        watched->look = (struct node_proxy){.state = PROXY_UNSEEN};
-    if (history_shown_state(history_last(executor_history_of(node, watched->resource))) == OPERATION_STOPPED)
-        watched->look.paused = 0;
-    if (!is_running || state == PROXY_UNSEEN)
-        return (struct condition){.doubtful = watched->has_backends ? CONDITION_ALL : 0};
-    if (state == PROXY_GONE || (conditions_is_mute(state) && node->now >= watched->stuck_at))
-        return (struct condition){.state = CONDITION_DOWN};
-    if (state == PROXY_ANSWERS)
-        return conditions_of_backends(node, watched);
-    conditions_look_by(node, watched->stuck_at);
-    kept.state = conditions_is_mute(state) ? CONDITION_UNPROVEN : CONDITION_UNKNOWN;
-    kept.doubtful = kept.empty;
-    return kept;
 }
 
 /* --- the attribute --- */
@@ -466,92 +253,21 @@ static void conditions_count_outage(struct node *node, struct watched *watched, 
     }
 }
 
-/* The monitor of a hung proxy would need several seconds more to come to the same result. */
-static void conditions_announce(struct node *node, struct watched *watched, struct condition now)
-{
-    const char *reason = watched->look.state == PROXY_CLOSED ? "it has stopped listening for clients"
-                                                             : "HAProxy does not answer on its stats socket";
-
-    if (now.empty > watched->condition.empty && now.empty <= watched->look.failed)
-        node_log(node, LOG_WARNING, "%s: a backend has no working server, or only backup servers",
-                 watched->resource);
-    watched->is_hung = watched->is_hung && now.state != CONDITION_UP;
-    if (now.state != CONDITION_DOWN || watched->condition.state == CONDITION_DOWN)
-        return;
-    node_log(node, LOG_WARNING, "%s does not serve clients on this node", watched->resource);
-    watched->is_hung = conditions_is_mute(watched->look.state) &&
-                       evictions_fail_monitor(node, watched->resource, reason, false);
-    if (!watched->is_hung)
-        node_hurry(node, watched->resource);
-}
-
-/* Returns NULL if the proxy's monitor will report it. */
-static const char *conditions_describe_outage(const struct node *node, const struct watched *watched,
-                                              bool is_left_alone)
-{
-    if (!executor_is_attached(node))
-        return "has exited, or does not answer\nhint: the cluster restarts it when holdfast-runner is back";
-    if (is_left_alone)
-        return "has exited, or does not answer\nhint: the cluster restarts it when the maintenance has ended";
-    return conditions_awaits_probe(node, watched->resource) ? "does not answer, and is being probed" : NULL;
-}
-
-/* Whether the proxy is meant to run, and a VIP on this node follows it. */
-static bool conditions_is_awaited(const struct node *node, const struct watched *watched)
-{
-    const xmlNode *primitive = cib_document_find(cib_replica_document(node->replica), watched->resource);
-    const char *role = primitive != NULL ? cib_meta(primitive, "target-role") : NULL;
-    HF_CLEANUP(colocated_freep) struct colocated *sets = NULL;
-    size_t at = 0;
-
-    if (!watched->is_proxy || (role != NULL && strcasecmp(role, "Stopped") == 0))
-        return false;
-    sets = colocated_new(node_cib(node));
-    for (const char *vip; (vip = vip_next_owned(node, &at)) != NULL;)
-        if (colocated_with(sets, watched->resource, vip))
-            return true;
-    return false;
-}
-
-/* The scheduler lets a VIP wait for a planned restart of its proxy, which is usually quick. */
-static bool conditions_is_late(struct node *node, struct watched *watched)
-{
-    if (conditions_is_running(node, watched->resource))
-        watched->late_at = 0;
-    conditions_look_by(node, watched->late_at);
-    return watched->late_at != 0 && node->now >= watched->late_at && conditions_is_awaited(node, watched);
-}
-
 static void conditions_look(struct node *node, struct watched *watched, const char *id, struct hf_buf *update)
 {
     HF_CLEANUP(hf_freep) char *name = hf_asprintf(HISTORY_CONDITION "%s", watched->resource), *text = NULL;
     const char *shown = cib_document_attribute(cib_replica_document(node->replica), id, name);
     enum condition_state checked = checks_look(node, watched->resource, condition_parse(shown).state);
-    struct condition now = watched->is_proxy ? conditions_of_proxy(node, watched) : (struct condition){0};
     bool is_left_alone =
         modes_is_unmonitored(node, cib_document_find(cib_replica_document(node->replica), watched->resource));
-    bool is_late = conditions_is_late(node, watched), differs;
+    struct condition now =
+        watched->is_proxy ? proxy_health_judge(node, watched, is_left_alone) : (struct condition){0};
+    bool differs;
 
-    conditions_report_outage(node, watched,
-                             is_late ? "is still starting"
-                             : now.state == CONDITION_DOWN
-                                 ? conditions_describe_outage(node, watched, is_left_alone)
-                                 : NULL);
-    if (is_left_alone) {
-        now = (struct condition){.doubtful = watched->has_backends ? CONDITION_ALL : 0};
-        checked = checked == CONDITION_UNKNOWN ? checked : CONDITION_UNPROVEN;
-    }
-    if (watched->is_proxy)
-        conditions_announce(node, watched, now);
-    conditions_report_pause(node, watched, conditions_count_paused(node, watched) > 0);
+    if (is_left_alone && checked != CONDITION_UNKNOWN)
+        checked = CONDITION_UNPROVEN;
     if (checked > now.state)
         now.state = checked;
-    if (is_late)
-        now.state = CONDITION_DOWN;
-    /* A restart would not help such a proxy, so only its VIPs need to know. */
-    if (watched->is_proxy && !is_left_alone && conditions_is_running(node, watched->resource) &&
-        facts_proxy_is_useless(conditions_proxy_facts(node), watched->resource))
-        now.state = CONDITION_DOWN;
     conditions_count_outage(node, watched, &now);
     watched->condition = now;
     text = condition_text(now);
@@ -597,9 +313,9 @@ void conditions_note_call(const struct node *node, const struct operation *call)
     bool is_start = strcmp(call->task, "start") == 0;
 
     checks_note_call(node, call);
-    if (watched == NULL || (!is_start && strcmp(call->task, "stop") != 0))
+    if (watched == NULL || !watched->is_proxy || (!is_start && strcmp(call->task, "stop") != 0))
         return;
-    watched->late_at = is_start && watched->is_proxy ? node->now + START_MS : 0;
+    proxy_health_note_call(node, watched, is_start);
     node->local->conditions->look_at = 0;
 }
 
@@ -617,7 +333,7 @@ bool conditions_keeps_clients_waiting(const struct node *node, const char *stopp
     for (const struct watched *each = node->local->conditions->list; each != NULL; each = each->next)
         if ((is_deleted ? !conditions_is_running(node, each->resource)
                         : strcmp(each->resource, stopped) == 0) &&
-            conditions_is_awaited(node, each))
+            proxy_health_is_awaited(node, each))
             return true;
     return false;
 }

@@ -172,8 +172,6 @@ bool conditions_is_proxy(const struct node *node, const char *resource);
 /* Whether the proxy is known not to hang, so that its servers must be the cause if it does not answer a
  * check. */
 bool conditions_is_alive(const struct node *node, const char *proxy);
-/* Whether this node knows that the proxy's next start would fail. */
-bool conditions_cannot_start(const struct node *node, const char *proxy);
 
 /* --- evictions.c --- */
 
@@ -437,6 +435,11 @@ void started_forgotten(struct node *node, const char *resource);
 /* Lets the next search drop the record of a deleted resource even if its agent is missing. */
 void started_confirm_stopped(struct node *node, const char *resource);
 void started_free(struct node *node);
+
+/* --- proxy_health.c --- */
+
+/* Whether this node knows that the proxy's next start would fail. */
+bool proxy_health_cannot_start(const struct node *node, const char *proxy);
 
 /* --- stop_limits.c --- */
 
