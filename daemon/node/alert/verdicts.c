@@ -240,6 +240,11 @@ void verdicts_reported(struct node *node, const struct findings *findings)
     verdicts->built_at = node->now;
     if (findings == NULL || !is_active(node))
         return;
+    /* While corosync delivers nothing, the report knows nothing new about the other nodes. */
+    if (findings_verdict(findings) == VERDICT_HEALTHY && silence_is_delayed(node)) {
+        verdicts_touch(node);
+        return;
+    }
     health_observe(&verdicts->health, findings, node->now);
     if (announcement_due(verdicts) <= node->now)
         announce(node, verdicts);
