@@ -23,7 +23,7 @@ enum {
     LISTENERS_MS = 1400, /* every third round */
     ANSWER_MS = 1000,
     INCONCLUSIVE_MS = 3500,
-    BYTES_PER_SECOND = 128 * 1024, /* about 400 servers; a larger HAProxy is asked less often */
+    BYTES_PER_SECOND = 1024 * 1024, /* about 3,000 servers; a larger HAProxy is asked less often */
 };
 
 /* The looks own their resource names. */
