@@ -209,11 +209,11 @@ static bool has_exclusive(const struct run *run, const struct resource *rsc, boo
 
 /* A machine that has just rebooted must wait until the lock of its previous boot has expired.  Without a
  * guard, a lease that is still valid is about to lapse. */
-static bool lacks_lease(const struct node *node)
+bool sched_lacks_node_lease(const xmlNode *state)
 {
-    const char *token = hf_xml_get(node->state, NODE_LEASE_TOKEN);
+    const char *token = hf_xml_get(state, NODE_LEASE_TOKEN);
 
-    return token != NULL && (sc_eq(token, "0") || sched_lacks_guard(node->state));
+    return token != NULL && (sc_eq(token, "0") || sched_lacks_guard(state));
 }
 
 void sc_apply_node_leases(struct run *run)
@@ -221,7 +221,7 @@ void sc_apply_node_leases(struct run *run)
     for (int n = 0; run->quorate && n < run->nodes.n; n++) {
         struct node *node = run->nodes.at[n];
 
-        if (!node->online || !lacks_lease(node))
+        if (!node->online || !sched_lacks_node_lease(node->state))
             continue;
         for (int r = 0; r < run->resources.n; r++) {
             struct resource *rsc = run->resources.at[r];

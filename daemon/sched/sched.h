@@ -250,6 +250,8 @@ char *sched_stop_order(const struct sched_output *output);
 bool sched_lacks_guard(const xmlNode *state);
 /* The same for a guard that cannot use a majority of the lock servers. */
 bool sched_lacks_lock_servers(const xmlNode *state);
+/* Whether the node needs a node lease to run a service, and does not have it. */
+bool sched_lacks_node_lease(const xmlNode *state);
 /* Whether something is not started elsewhere because it may still run on node, which is lost. */
 enum sched_hold sched_holds(const struct sched_output *output, const char *node);
 /* Epoch seconds at which to run again even if nothing happens (rules, failure-timeout), 0 for none. */

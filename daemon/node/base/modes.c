@@ -94,3 +94,13 @@ bool modes_is_unmanaged(const struct node *node, const xmlNode *primitive)
 {
     return modes_resource_has(node, primitive, "is-managed", false) || modes_is_unmonitored(node, primitive);
 }
+
+size_t modes_count_expired_locations(const struct node *node)
+{
+    size_t count = 0;
+
+    HF_XML_EACH (location, cib_section(node_cib(node), "constraints"), "rsc_location")
+        HF_XML_EACH (rule, location, "rule")
+            count += !modes_may_hold(node, rule);
+    return count;
+}

@@ -118,9 +118,10 @@ bool proofs_has_healthy_node(const struct node *node, const char *resource, cons
     return false;
 }
 
-enum probation_origin proofs_origin(const struct node *node, const char *resource, const char *check)
+enum probation_origin proofs_origin(const struct node *node, const char *resource, const char *check,
+                                    int64_t stopped_here)
 {
-    int64_t latest = proofs_stopped_at(node_cib_state(node, node->self), resource);
+    int64_t latest = stopped_here;
     uint32_t origin = node->self;
 
     for (size_t i = 0; i < node->n_members; i++) {

@@ -8,6 +8,7 @@
  * the former one passes, the new one is only reported.  The resource has failed if both fail. */
 #include "daemon/cib/colocated.h"
 #include "daemon/cib/query.h"
+#include "daemon/node/base/modes.h"
 #include "daemon/node/local/private.h"
 #include "daemon/sched/history.h"
 
@@ -21,12 +22,6 @@ enum {
     REPORT_MS = 3000,    /* a new instance that fails its check for this long is reported */
 };
 
-/* Only the scheduler knows whether another node is eligible, but this is what usually decides it. */
-struct prospects {
-    struct cib_digest configuration;
-    size_t leased_nodes;
-};
-
 struct check {
     struct check *next;
     char *resource, *text;
@@ -35,11 +30,12 @@ struct check {
     struct probation probation;
     uint64_t run;         /* tells the reports about one instance from those about the next; 0: none runs */
     int64_t due;          /* ms: when to look again */
+    int64_t stopped_at;   /* epoch seconds, or 0; a cleanup erases this from the history */
     int64_t outage_at;    /* epoch seconds: the first start since the check last passed, or 0 */
     int64_t doubt_until;  /* ms: an instance has failed, so its successor is reported until it passes */
     int64_t trusted_at;   /* ms: a clone that has recovered attracts no VIP until then */
     int64_t spared_until; /* ms: a clone that has failed keeps its VIP until then */
-    struct prospects refused; /* when the last instance was to move */
+    struct cib_digest refused; /* the configuration when the last instance was to move */
     struct {
         char *text; /* NULL: there is none */
         uint64_t run;
@@ -272,11 +268,14 @@ void checks_note_call(const struct node *node, const struct operation *call)
 {
     struct check *check = checks_find(node, call->resource);
 
-    if (check != NULL && strcmp(call->task, "stop") == 0)
+    if (check != NULL && strcmp(call->task, "stop") == 0) {
         probation_stop(&check->probation);
+        check->stopped_at = node->wall;
+    }
     if (check == NULL || strcmp(call->task, "start") != 0)
         return;
-    probation_start(&check->probation, proofs_origin(node, check->resource, check->text), node->now);
+    probation_start(&check->probation, proofs_origin(node, check->resource, check->text, check->stopped_at),
+                    node->now);
     check->outage_at = check->outage_at != 0 ? check->outage_at : node->wall;
     checks_await_verdict(node, check);
     if (evictions_has_just_left(node, call->resource))
@@ -378,20 +377,17 @@ static enum refuge checks_find_refuge(const struct node *node, const struct chec
     return REFUGE_FAILED;
 }
 
-static struct prospects checks_prospects(const struct node *node)
+/* Only the scheduler knows whether a constraint bars the other nodes.  This changes when the answer may have.
+ */
+static struct cib_digest checks_configuration(const struct node *node)
 {
-    struct prospects prospects = {cib_document_configuration_digest(cib_replica_document(node->replica)), 0};
-
-    for (size_t i = 0; i < node->n_members; i++)
-        prospects.leased_nodes +=
-            hf_xml_get(node_cib_state(node, node->members[i].id), NODE_LEASE_TOKEN) != NULL;
-    return prospects;
+    return cib_digest_add(cib_document_configuration_digest(cib_replica_document(node->replica)),
+                          (struct cib_digest){modes_count_expired_locations(node), 0});
 }
 
 static struct circumstances checks_survey(const struct node *node, const struct check *check)
 {
     const char *resource = check->resource;
-    struct prospects prospects = checks_prospects(node);
     bool is_proxy = conditions_is_proxy(node, resource) && evictions_is_cloned(node, resource);
 
     return (struct circumstances){
@@ -401,8 +397,7 @@ static struct circumstances checks_survey(const struct node *node, const struct 
         .is_origin_healthy = proofs_has_healthy_node(node, resource, check->text),
         .is_check_proven = checks_is_credible(node, check),
         .is_silent = check->verdict == CHECK_TIMES_OUT && !(is_proxy && conditions_is_alive(node, resource)),
-        .is_move_futile = cib_digest_equal(prospects.configuration, check->refused.configuration) &&
-                          prospects.leased_nodes <= check->refused.leased_nodes,
+        .is_move_futile = cib_digest_equal(checks_configuration(node), check->refused),
         .is_proxy = is_proxy,
         .cannot_start = is_proxy && proxy_health_cannot_start(node, resource),
         .has_threshold = evictions_has_threshold(node, resource),
@@ -439,7 +434,7 @@ static bool checks_act(struct node *node, struct check *check)
     }
     if (remedy == REMEDY_MOVE && checks_is_in(check, PROBATION_PROVEN))
         evictions_note_untried(node, check->resource);
-    check->refused = remedy == REMEDY_MOVE ? checks_prospects(node) : (struct prospects){0};
+    check->refused = remedy == REMEDY_MOVE ? checks_configuration(node) : (struct cib_digest){0};
     check->doubt_until = node->now + DOUBT_MS;
     probation_remedied(&check->probation, &seen, remedy, node->now);
     return is_late;

@@ -10,6 +10,7 @@
 #include "daemon/node/base/modes.h"
 #include "daemon/node/local/private.h"
 #include "daemon/sched/history.h"
+#include "daemon/sched/sched.h"
 
 enum {
     ROAM_S = 60,
@@ -107,6 +108,7 @@ static bool evictions_is_replacement(const struct node *node, uint32_t member, c
                                      int64_t since)
 {
     return member != node->self && !modes_in_standby(node, member) && !modes_in_maintenance(node, member) &&
+           !sched_lacks_node_lease(node_cib_state(node, member)) &&
            !evictions_has_failed_on(node, member, resource, since);
 }
 

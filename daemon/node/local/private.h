@@ -111,8 +111,9 @@ int64_t proofs_longest(const struct node *node, const char *resource, const char
 /* Whether the resource has passed on another node, and nothing of its VIP is known to fail there.  That node
  * may be in standby. */
 bool proofs_has_healthy_node(const struct node *node, const char *resource, const char *check);
-/* For a start that is about to begin. */
-enum probation_origin proofs_origin(const struct node *node, const char *resource, const char *check);
+/* For a start that is about to begin.  stopped_here is in epoch seconds, or 0. */
+enum probation_origin proofs_origin(const struct node *node, const char *resource, const char *check,
+                                    int64_t stopped_here);
 void proofs_add(struct node *node, const char *resource, const char *check, int64_t ready_ms);
 void proofs_withdraw(struct node *node, const char *resource);
 

@@ -337,6 +337,28 @@ check "it has kept quorum" exits 1 eval "lab log n1 | grep 'offering the lock'"
 check "n2 boots" lab on n2
 within 90 "both nodes are members" online n1 n1 n2
 
+story "it fails its check while the other node waits for its lease"
+within 10 "n2 has none" status_has 'does not have its node lease'
+sleep 12
+on n1 touch /run/sick
+within 60 "n2 gets its lease" eval "on n2 holdfast-guard --status --json | jq -e '.locks[] | select(.lock == \"node/2\" and .state == \"owning\")'"
+within 5 "n2 serves" is_served_by n2
+on n1 rm /run/sick
+
+story "the owner loses power right after a cleanup"
+start_over
+on n1 touch /run/sick
+within 8 "n2 serves" is_served_by n2
+on n1 rm /run/sick
+within 30 "the cluster is called degraded" eval "hf n1 history story | grep -E 'HEALTHY|DEGRADED|DOWN' | tail -1 | grep DEGRADED"
+mark
+check "the cleanup" hf n1 resource cleanup
+lab off n2
+within 20 "n1 is alone" online n1 n1
+equal "no recovery was announced" 0 "$(since_mark 'has recovered')"
+check "n2 boots" lab on n2
+within 90 "both nodes are members" online n1 n1 n2
+
 story "it dies while the journals hang"
 start_over
 for node in n1 n2; do on $node sh -c 'pkill -STOP -x systemd-journal; for _ in 1 2 3 4 5; do timeout 0.2 logger -f /etc/services; done'; done
@@ -552,6 +574,14 @@ equal "that instance gets its time" "$before" "$(invocation n1 shop)"
 check "the ban is lifted" hf n1 resource clear shop
 within 5 "n2 serves" is_served_by n2
 on n1 rm /run/sick
+
+story "likewise, but the ban expires"
+start_over
+check "the ban" hf n1 resource ban vip n2 --for 8s
+on n1 touch /run/sick
+within 13 "n2 serves" is_served_by n2
+on n1 rm /run/sick
+check "the ban is removed" hf n1 resource clear vip
 
 story "a standby takes it to a node where it fails its check, and is undone"
 start_over
