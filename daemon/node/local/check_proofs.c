@@ -127,7 +127,7 @@ enum probation_origin proofs_origin(const struct node *node, const char *resourc
     for (size_t i = 0; i < node->n_members; i++) {
         int64_t stopped_at = proofs_stopped_at(node_cib_state(node, node->members[i].id), resource);
 
-        if (stopped_at > latest) {
+        if (stopped_at != 0 && stopped_at >= latest && node->members[i].id != node->self) {
             latest = stopped_at;
             origin = node->members[i].id;
         }

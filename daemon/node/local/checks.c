@@ -282,9 +282,14 @@ void checks_note_call(const struct node *node, const struct operation *call)
         check->doubt_until = node->now + DOUBT_MS;
 }
 
+/* The start itself counts towards the usual time, but the wait for a lock does not. */
 static void checks_take_pass(struct node *node, struct check *check)
 {
-    proofs_add(node, check->resource, check->text, probation_start_age(&check->probation, node->now));
+    int64_t age_ms = probation_start_age(&check->probation, node->now), start_ms = 0;
+
+    hf_parse_int64(hf_xml_get(history_last(executor_history_of(node, check->resource)), "exec-time"),
+                   &start_ms);
+    proofs_add(node, check->resource, check->text, age_ms != PROBATION_UNTIMED ? start_ms + age_ms : age_ms);
     if (checks_is_failing(check) && evictions_is_cloned(node, check->resource))
         check->trusted_at = node->now + RECOVERY_MS;
     probation_passes(&check->probation);

@@ -100,7 +100,7 @@ int64_t probation_start_age(const struct probation *probation, int64_t now)
     if (probation->cause != CAUSE_START && probation->cause != CAUSE_MOVE &&
         probation->cause != CAUSE_NO_REFUGE)
         return PROBATION_UNTIMED;
-    return now - probation->began_at;
+    return probation->phase == PROBATION_NEW ? now - probation->runs_since : 0;
 }
 
 /* --- remedies --- */

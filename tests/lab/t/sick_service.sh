@@ -326,6 +326,9 @@ check "the timeout is restored" hf n1 --wait=60 configure set shop.stop.timeout 
 
 story "the owner loses power, and the survivor has an old failure"
 start_over
+check "a new check has no history" hf n1 --wait=60 resource meta shop set check "http / port 80 timeout 980ms"
+within 10 "it has passed" has_passed
+sleep 1
 on n1 touch /run/sick
 within 8 "n2 serves" is_served_by n2
 on n1 rm /run/sick
@@ -333,6 +336,8 @@ within 10 "status expects a late takeover" eval "hf n1 status all | grep '6\.. s
 within 10 "and relies on the gate" eval "hf n1 status all | grep 'detection by corosync.*shop'"
 lab off n2
 within 20 "n1 serves" is_served_by n1
+within 10 "the wait for the lock is not taken for a slow start" eval "on n1 /usr/libexec/holdfast/compat/cibadmin -Q |
+    grep -E 'id=.status-1-.*proven-shop. value=.[0-9a-f]+ [01]\"'"
 check "it has kept quorum" exits 1 eval "lab log n1 | grep 'offering the lock'"
 check "n2 boots" lab on n2
 within 90 "both nodes are members" online n1 n1 n2
