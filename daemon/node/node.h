@@ -206,6 +206,7 @@ struct node_proxy {
     bool is_pushing;      /* a push of files is under way, and the nodes reload in turn */
     const struct haproxy_clients *clients; /* of that configuration, if it or the CIB's has changed; or NULL */
     int paused;           /* PROXY_ANSWERS: its frontends that accept no clients */
+    bool is_shut;         /* PROXY_ANSWERS: those are all that it has for clients */
 };
 
 /* What became of a NODE_FENCE effect; run and requester are the effect's ticket and client. */

@@ -126,10 +126,14 @@ static void add_section(struct haproxy_clients *clients, const char *section)
         clients->inherits_route |= has_route(section);
     clients->lacks_backend |= lacks_backend;
     if (is_proxy && (lacks_backend || (is_page && !has_route(section)) ||
-                     has_line(section, (const char *const[]){"disabled", NULL})))
+                     has_line(section, (const char *const[]){"disabled", NULL}))) {
+        HF_CLEANUP(hf_freep) char *name = argument_of(section);
+
         clients->left_out++;
-    else
+        hf_buf_printf(&clients->left_out_names, " %s ", name);
+    } else {
         add_listeners(&clients->listeners, section);
+    }
 }
 
 static void each_section(struct haproxy_clients *clients, const char *configuration,
@@ -157,4 +161,5 @@ void haproxy_clients_clear(struct haproxy_clients *clients)
 {
     hf_buf_free(&clients->listeners);
     hf_buf_free(&clients->disabled);
+    hf_buf_free(&clients->left_out_names);
 }

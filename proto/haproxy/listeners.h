@@ -14,11 +14,12 @@ void haproxy_listeners_add(struct hf_buf *list, const char *configuration);
 
 /* Where clients are served.  Begin with zeros. */
 struct haproxy_clients {
-    struct hf_buf listeners; /* as above */
-    struct hf_buf disabled;  /* the names of such backends */
-    int left_out;            /* sections that are disabled, serve only statistics, or have no backend */
-    bool lacks_backend;      /* one of them is of the last kind */
-    bool inherits_route;     /* a `defaults' section tells the frontends what to do with requests */
+    struct hf_buf listeners;      /* as above */
+    struct hf_buf disabled;       /* the names of such backends */
+    int left_out;                 /* sections that are disabled, serve only statistics, or have no backend */
+    struct hf_buf left_out_names; /* each between blanks */
+    bool lacks_backend;           /* one of them is of the last kind */
+    bool inherits_route;          /* a `defaults' section tells the frontends what to do with requests */
 };
 
 /* Adds one of the configuration's files. */

@@ -114,6 +114,17 @@ static bool stat_is_backend(const char *const row[STAT_COLUMNS])
     return strcmp(row[STAT_SERVER], "BACKEND") == 0;
 }
 
+static void stat_count_frontend(struct haproxy_stat *stat, const char *const row[STAT_COLUMNS])
+{
+    HF_CLEANUP(hf_freep) char *name = stat->ignored != NULL ? hf_asprintf(" %s ", row[STAT_BACKEND]) : NULL;
+
+    if (name != NULL && strstr(stat->ignored, name) != NULL)
+        return;
+    stat->frontends.all++;
+    stat->frontends.paused += strcmp(row[STAT_STATUS], "PAUSED") == 0 ||
+                              strcmp(row[STAT_STATUS], "STOP") == 0 || strcmp(row[STAT_LIMIT], "0") == 0;
+}
+
 /* Reads the next server or backend.  A backend follows its servers. */
 static bool stat_next_row(struct haproxy_stat *stat, const char *row[STAT_COLUMNS])
 {
@@ -125,8 +136,7 @@ static bool stat_next_row(struct haproxy_stat *stat, const char *row[STAT_COLUMN
             row[column] = stat->places[column] < count ? fields[stat->places[column]] : "";
         row[STAT_CHECK] += strspn(row[STAT_CHECK], "* "); /* '*' marks a check in progress */
         if (strcmp(row[STAT_SERVER], "FRONTEND") == 0)
-            stat->paused += strcmp(row[STAT_STATUS], "PAUSED") == 0 ||
-                            strcmp(row[STAT_STATUS], "STOP") == 0 || strcmp(row[STAT_LIMIT], "0") == 0;
+            stat_count_frontend(stat, row);
         else if (*row[STAT_SERVER] != '\0' && *row[STAT_BACKEND] != '\0')
             return true;
     }
@@ -164,15 +174,16 @@ struct haproxy_backends haproxy_count_backends(const char *text, char **known)
     return count;
 }
 
-int haproxy_count_paused(const char *text)
+struct haproxy_frontends haproxy_count_frontends(const char *text, const char *ignored)
 {
     HF_CLEANUP(hf_freep) char *copy = hf_strdup(text);
     struct haproxy_stat reader = haproxy_stat_begin(copy);
     const char *row[STAT_COLUMNS];
 
+    reader.ignored = ignored;
     while (haproxy_stat_next(&reader, row))
         continue;
-    return reader.paused;
+    return reader.frontends;
 }
 
 /* --- backends without a working server --- */

@@ -23,10 +23,16 @@ enum stat_column {
     STAT_COLUMNS
 };
 
+struct haproxy_frontends {
+    int all;
+    int paused; /* those that accept no clients */
+};
+
 struct haproxy_stat {
     char *rest;
     size_t places[STAT_COLUMNS];
-    int paused; /* frontends so far that accept no clients */
+    const char *ignored;                /* see haproxy_count_frontends() */
+    struct haproxy_frontends frontends; /* so far */
 };
 
 /* The text is split in place, and the rows point into it. */
@@ -35,8 +41,8 @@ struct haproxy_stat haproxy_stat_begin(char *text);
 bool haproxy_stat_next(struct haproxy_stat *stat, const char *row[STAT_COLUMNS]);
 /* Returns the state in holdfast-checkd's terms: "up", "down", "checking", "draining" or "maintenance". */
 const char *haproxy_stat_state(const char *const row[STAT_COLUMNS]);
-/* Counts the frontends that are disabled, shut down, limited to no connections, or paused for a reload. */
-int haproxy_count_paused(const char *text);
+/* Leaves out the frontends in `ignored', which has each name between blanks, or is NULL. */
+struct haproxy_frontends haproxy_count_frontends(const char *text, const char *ignored);
 
 struct haproxy_backends {
     int all;

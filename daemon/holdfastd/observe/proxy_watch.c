@@ -76,6 +76,19 @@ static const struct node_proxy *looks_find(const struct looks *looks, const char
 
 /* --- in the thread --- */
 
+/* A statistics page serves no client. */
+static void round_count_paused(struct node_proxy *look, const char *stat)
+{
+    HF_CLEANUP(haproxy_clients_clear) struct haproxy_clients clients = {0};
+    HF_CLEANUP(hf_freep) char *path = haproxy_loaded_path(look->resource);
+    struct haproxy_frontends frontends;
+
+    haproxy_clients_read(&clients, path);
+    frontends = haproxy_count_frontends(stat, hf_buf_text(&clients.left_out_names));
+    look->paused = frontends.paused;
+    look->is_shut = frontends.paused > 0 && frontends.paused == frontends.all;
+}
+
 static void round_ask_haproxy(struct round *round, struct node_proxy *look)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf stat = {0};
@@ -89,7 +102,8 @@ static void round_ask_haproxy(struct round *round, struct node_proxy *look)
     }
     look->state = PROXY_ANSWERS;
     backend_facts_add_haproxy(&round->facts, look->resource, stat.data);
-    look->paused = haproxy_count_paused(stat.data);
+    if (haproxy_count_frontends(stat.data, NULL).paused > 0)
+        round_count_paused(look, stat.data);
     backends = haproxy_count_backends(stat.data, &known);
     look->bare = backends.bare;
     look->stripped = backends.stripped;
@@ -180,6 +194,7 @@ static void proxy_watch_report(struct proxy_watch *watch, const struct round *ro
         look->failed = last->failed;
         look->doubtful = last->doubtful;
         look->paused = last->paused;
+        look->is_shut = last->is_shut;
         look->bare = last->bare;
         look->stripped = last->stripped;
         look->backends = last->backends;

@@ -194,6 +194,8 @@ static struct condition proxy_health_of_backends(struct node *node, const struct
         now.doubtful = before.doubtful;
     if (paused > 0 && now.empty < paused + watched->unbound)
         now.empty = paused + watched->unbound;
+    if (paused > 0 && look->is_shut) /* That is worse than any lack of servers. */
+        now.empty = now.doubtful = CONDITION_ALL;
     if (now.doubtful < look->paused + watched->unbound)
         now.doubtful = look->paused + watched->unbound;
     now.unbound = watched->unbound;

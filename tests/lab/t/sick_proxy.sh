@@ -168,6 +168,18 @@ within 10 "n2 serves" is_served_by n2
 check "status names the cause" eval "hf n1 status | grep 'a frontend of haproxy is disabled'"
 on n1 sh -c 'echo "enable frontend clients" | socat - /run/resource-agents/holdfast-haproxy-haproxy/stats.sock'
 
+story "it is disabled, and the other node lacks the servers of a minor backend"
+start_over
+for node in n1 n2; do
+    on $node sh -c 'printf "%s # misspelt\n" "frontend stats" "  bind :8405" "  stats enable" "backend minor" \
+        "  server a 127.0.0.1:8083 check inter 500" >>/etc/haproxy/shop.cfg'
+done
+on n1 sh -c 'setsid timeout 40 socat TCP-LISTEN:8083,fork,reuseaddr /dev/null >/dev/null 2>&1 </dev/null &'
+within 20 "status reports that backend" status_has n1 'haproxy/minor.*from n2'
+on n1 sh -c 'echo "disable frontend clients" | socat - /run/resource-agents/holdfast-haproxy-haproxy/stats.sock'
+within 10 "n2 serves" is_served_by n2
+on n1 sh -c 'echo "enable frontend clients" | socat - /run/resource-agents/holdfast-haproxy-haproxy/stats.sock; pkill -x socat'
+
 story "that frontend is shut down"
 start_over
 on n1 sh -c 'printf "frontend stats # misspelt\n  bind :8405 # misspelt\n" >>/etc/haproxy/shop.cfg'
