@@ -96,7 +96,7 @@ bool proxy_process_has_ready_workers(int group)
     char *rest = children;
 
     for (long child; (child = strtol(rest, &rest, 10)) > 0;)
-        if (is_stuck(child) || lacks_descriptors(child))
+        if (state_of(child) == 'Z' || is_stuck(child) || lacks_descriptors(child))
             return false;
     return rest != children;
 }

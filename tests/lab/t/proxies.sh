@@ -157,6 +157,12 @@ if [ -n "${HOLDFAST_FULL:-}" ]; then
     equal "nginx is not restarted when that server hangs" "$old" "$(on n1 cat /run/nginx.pid)"
     on n1 pkill -STOP -f '^nginx: worker'
     within 10 "but it is when its worker hangs" eval "on n1 grep -vx $old /run/nginx.pid"
+    on client pkill -CONT -f 'http.server 8099'
+    within 20 "the new instance passes" eval "! hf n1 status | grep 'the check of web'"
+    old=$(on n1 cat /run/nginx.pid)
+    on client pkill -STOP -f 'http.server 8099'
+    on n1 sh -c "kill -s STOP $old && pkill -KILL -P $old"
+    within 20 "and when its master hangs, and its worker is dead" eval "on n1 grep -vx $old /run/nginx.pid"
     check "the check is removed" hf n2 --wait=30 resource meta web delete check
     check "and so is the failure" hf n2 --wait=30 resource cleanup
     check "the VIP returns" hf n2 --wait=30 resource move front n1
