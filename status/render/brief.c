@@ -109,6 +109,9 @@ static struct hf_buf *list_for(const struct status_report *report, const struct 
         return &places->ineligible;
     if (vip != NULL && (vip->ineligible || vip->guard_down || vip->is_deposed))
         return &places->ineligible;
+    if (status_vips_find(&report->vips, resource->id) != NULL &&
+        sched_lacks_lock_servers(cib_node_state(report->root, node)))
+        return &places->ineligible;
     return places->is_promotable && host != NULL && evidence_is_stale(report, host) ? &places->stale
                                                                                     : &places->other;
 }

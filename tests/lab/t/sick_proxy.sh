@@ -72,6 +72,7 @@ lab cut n2 arb
 on n2 nft 'add table inet locks; add chain inet locks out { type filter hook output priority 0; }
     add rule inet locks out ip daddr 10.77.0.1 tcp dport 7433 drop'
 within 30 "the cause is known" eval "hf n1 explain vip-clone@n2 | grep 'majority of the lock servers'"
+check "status does not call n2 ready" status_has n1 'promoted on n1, not ready on n2'
 signal_proxy n1 KILL
 sleep 1
 within 10 "n1 serves again" is_served_by n1
