@@ -140,7 +140,7 @@ static bool is_refused_reload(const struct operation_result *result)
 }
 
 /* What died with its runner is no failure of the resource, and nobody knows what became of it: this node's
- * state is published anew without it, so that the coordinator looks and decides again. */
+ * state is published again without it, so that the coordinator looks and decides again. */
 bool executor_records(const struct operation_result *result)
 {
     if (is_refused_reload(result) || result->status == RUNNER_NOT_CONNECTED)

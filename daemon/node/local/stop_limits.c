@@ -18,7 +18,7 @@ static void stop_limits_set(struct operation *call, const char *name, uint32_t l
     operation_add_param(call, name, text);
 }
 
-/* A unit that someone is restarting may still be shutting down in good order. */
+/* A unit that someone is restarting may still be shutting down cleanly. */
 void stop_limits_add(const struct node *node, struct operation *call)
 {
     enum check_failure failure;
