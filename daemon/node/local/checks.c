@@ -44,6 +44,7 @@ struct check {
     enum check_verdict verdict;
     char *reason;
     enum check_failure failure; /* it has been recorded in this run */
+    bool has_crashed;           /* the monitor has failed in this run, for a reason of its own */
     bool is_reported, has_news; /* the latter: its reason has changed since */
 };
 
@@ -246,8 +247,10 @@ void checks_note_failure(const struct node *node, const char *resource)
 {
     struct check *check = checks_find(node, resource);
 
-    if (check != NULL)
-        check->doubt_until = node->now + DOUBT_MS;
+    if (check == NULL)
+        return;
+    check->doubt_until = node->now + DOUBT_MS;
+    check->has_crashed = check->failure == FAILURE_NONE;
 }
 
 static bool checks_was_started(const struct node *node, const struct check *check)
@@ -464,6 +467,8 @@ static enum condition_state checks_suspend(struct node *node, struct check *chec
     checks_report(node, check, is_starting || (check->is_reported && !is_stopped));
     if (is_stopped || units_is_down(node, check->resource))
         probation_ended(&check->probation, is_expected, node->now);
+    if (check->has_crashed && checks_is_in(check, PROBATION_AWAY))
+        probation_stop(&check->probation);
     /* The monitor of a unit that someone is restarting would wait for systemd for minutes. */
     if (is_expected && check->probation.cause == CAUSE_BY_HAND && checks_act(node, check))
         return CONDITION_DOWN;
@@ -483,6 +488,7 @@ static void checks_begin_run(const struct node *node, struct check *check, enum 
 {
     check->run = ++node->local->checks->runs;
     check->failure = FAILURE_NONE;
+    check->has_crashed = false;
     probation_runs(&check->probation,
                    node->now - (check->is_inherited ? checks_age_ms(node, check->resource) : 0));
     if (check->probation.cause == CAUSE_INHERITED && !checks_is_proven(node, check))
