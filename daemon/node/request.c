@@ -120,7 +120,7 @@ static void query_node(struct node *node, uint64_t client)
     if (alerts_group_is_stalled(node))
         hf_buf_puts(&text, " stalled=\"true\"");
     if (silence_is_delayed(node)) /* an alert would only anticipate the one about the lost node */
-        hf_buf_puts(&text, " delayed=\"true\"");
+        hf_buf_printf(&text, " delayed=\"%s\"", silence_is_held_up(node) ? "long" : "true");
     silence_describe(node, &text);
     if (problems_text(node, NODE_LARGE_PACKETS_TROUBLE) != NULL) {
         hf_buf_puts(&text, " " NODE_LARGE_PACKETS_TROUBLE "=\"");

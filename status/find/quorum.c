@@ -109,6 +109,7 @@ static bool guard_contradicts_cib(const struct status_report *report)
 static bool view_is_stale(const struct status_report *report)
 {
     return hf_xml_get(report->input.node, "stale") != NULL ||
+           strcmp(hf_xml_get_or(report->input.node, "delayed", ""), "long") == 0 ||
            (hf_xml_get(report->input.node, "delayed") != NULL && guard_contradicts_cib(report));
 }
 

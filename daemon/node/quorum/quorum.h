@@ -162,6 +162,8 @@ void silence_ring(struct node *node);
 void silence_pinged(struct node *node);
 /* Whether a message has been waiting for longer than a ring that works needs. */
 bool silence_is_delayed(const struct node *node);
+/* The same for longer than a busy machine explains. */
+bool silence_is_held_up(const struct node *node);
 /* Appends attributes of <node> with what this node knows of corosync, but may be unable to put in the CIB. */
 void silence_describe(const struct node *node, struct hf_buf *text);
 /* At the end of each step, after all other messages. */

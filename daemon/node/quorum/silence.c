@@ -26,6 +26,7 @@ enum {
     SECOND_LOOK_MS = 100,
     PING_AFTER_MS = 500,
     DELAYED_MS = 250,
+    HELD_UP_MS = 1000,
     PATIENCE_MS = 60000,                     /* before the serving node of a pair offers the lock */
     PING_IDLE_MS = CIB_RELAXED_MS / 2 + 100, /* once between two messages */
 };
@@ -92,6 +93,11 @@ bool silence_is_delayed(const struct node *node)
     const struct silence *silence = &node->quorum->silence;
 
     return silence_is_waiting(silence) && node->now > silence->sent_at + DELAYED_MS;
+}
+
+bool silence_is_held_up(const struct node *node)
+{
+    return silence_is_delayed(node) && node->now > node->quorum->silence.sent_at + HELD_UP_MS;
 }
 
 /* Whether corosync's last ring cannot have quorum, whoever holds the lock. */
