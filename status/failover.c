@@ -163,6 +163,9 @@ static struct failover without_fencing(const struct failover_context *context,
     if (timing->drains && (stop == SCHED_NO_WAIT || ms == status_timing_drain(timing)))
         return (struct failover){.wait = FAILOVER_DRAIN,
                                  .ms = timing->hold > 0 ? ms : status_timing_drain(timing)};
+    /* After the loss of a node without a claim, the coordinator decides nothing for a lease. */
+    if (stop == SCHED_NO_WAIT && timing->hold == 0 && timing->short_hold > 0)
+        return (struct failover){.wait = FAILOVER_LEASE, .ms = timing->detection + timing->lease};
     if (stop == SCHED_NO_WAIT && resource->is_gated && timing->lease > timing->detection)
         return (struct failover){.wait = FAILOVER_LEASE, .ms = timing->lease};
     if (stop == SCHED_NO_WAIT)

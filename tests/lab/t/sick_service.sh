@@ -324,6 +324,16 @@ on n1 rm /run/hold && override n1
 within 40 "the report ends" status_lacks 'could not be stopped yet'
 check "the timeout is restored" hf n1 --wait=60 configure set shop.stop.timeout 20s
 
+story "the other node has an old failure, and the owner needs more than max-hold"
+start_over
+on n1 touch /run/sick
+within 8 "n2 serves" is_served_by n2
+on n1 rm /run/sick
+check "a resource that stops slowly" hf n1 --wait=60 configure primitive slow ocf:heartbeat:Dummy op stop timeout=60s
+check "on the owner" hf n1 --wait=60 resource move slow n2
+within 20 "status adds a lease to the detection" eval "hf n1 status all | grep '9\.6 s (lease).*shop'"
+check "it is deleted" hf n1 --wait=60 configure delete slow cli-prefer-slow
+
 story "the owner loses power, and the survivor has an old failure"
 start_over
 check "a new check has no history" hf n1 --wait=60 resource meta shop set check "http / port 80 timeout 980ms"
@@ -338,7 +348,7 @@ lab off n2
 within 20 "n1 serves" is_served_by n1
 within 10 "the wait for the lock is not taken for a slow start" eval "on n1 /usr/libexec/holdfast/compat/cibadmin -Q |
     grep -E 'id=.status-1-.*proven-shop. value=.[0-9a-f]+ [01]\"'"
-check "it has kept quorum" exits 1 eval "lab log n1 | grep 'offering the lock'"
+check "it has kept quorum since it was alone" exits 1 eval "logs_of n1 | tac | sed '/n2 left/q' | grep 'offering the lock'"
 check "n2 boots" lab on n2
 within 90 "both nodes are members" online n1 n1 n2
 
@@ -362,6 +372,19 @@ lab off n2
 within 20 "n1 is alone" online n1 n1
 equal "no recovery was announced" 0 "$(since_mark 'has recovered')"
 check "n2 boots" lab on n2
+within 90 "both nodes are members" online n1 n1 n2
+
+story "it dies just after the backup's corosync has begun to hang"
+start_over
+mark
+on n2 systemctl kill --signal=STOP corosync
+on n1 systemctl kill --signal=KILL shop
+sleep 1.5
+check "status is not healthy" never_healthy 3
+within 40 "it is served again" served
+equal "the crash is not taken for a restart by hand" 0 "$(since_mark 'restarted outside')"
+check "n1 has restarted it" is_served_by n1
+on n2 systemctl kill --signal=CONT corosync
 within 90 "both nodes are members" online n1 n1 n2
 
 story "it dies while the journals hang"
