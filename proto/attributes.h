@@ -22,8 +22,10 @@
 #define NODE_INACTIVE_TROUBLE "inactive-"
 /* The same for a resource that does not pass its check, and runs on no other node. */
 #define NODE_UNSERVED_TROUBLE "unserved-"
-/* Likewise for an HAProxy with a frontend that accepts no clients. */
+/* Likewise for an HAProxy whose frontends for a VIP all accept no clients. */
 #define NODE_PAUSED_TROUBLE "paused-"
+/* The same if only some of them do not. */
+#define NODE_FRONTEND_TROUBLE "frontend-"
 /* The same for any other problem with a resource's check. */
 #define NODE_CHECK_TROUBLE "check-"
 /* The same for a gated resource that counts as stopped because its gate is closed. */

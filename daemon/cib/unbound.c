@@ -111,6 +111,25 @@ bool cib_listeners_miss(const char *listeners, const xmlNode *vip)
     return has_any;
 }
 
+bool cib_listeners_may_serve(const char *listeners, const void *vip)
+{
+    HF_CLEANUP(hf_freep) char *list = hf_strdup(listeners);
+
+    for (char *rest = list, *word; (word = strsep(&rest, SEPARATORS)) != NULL;)
+        if (*word != '\0' && may_serve(word, vip))
+            return true;
+    return *listeners == '\0';
+}
+
+enum cib_binding cib_binding_of(const xmlNode *vip, const struct haproxy_clients *clients)
+{
+    const char *listeners = hf_buf_text(&clients->listeners);
+
+    if (*listeners != '\0' ? cib_listeners_miss(listeners, vip) : clients->left_out > 0)
+        return BINDING_MISSED;
+    return are_local(listeners) ? BINDING_INDIRECT : BINDING_SERVED;
+}
+
 bool cib_is_unbound(const xmlNode *vip, const xmlNode *proxy)
 {
     return cib_parameter(proxy, "servers") != NULL && cib_listeners_miss(cib_parameter(proxy, "bind"), vip);
@@ -171,16 +190,13 @@ struct counting {
 static void count_vip(void *context, const xmlNode *vip, const xmlNode *proxy)
 {
     struct counting *counting = context;
-    const char *listeners = hf_buf_text(&counting->clients->listeners);
+    enum cib_binding binding;
 
     if (proxy != counting->proxy)
         return;
-    if (*listeners != '\0' ? cib_listeners_miss(listeners, vip) : counting->clients->left_out > 0)
-        counting->coverage.missed++;
-    else if (are_local(listeners))
-        counting->coverage.indirect++;
-    else
-        counting->coverage.served++;
+    binding = cib_binding_of(vip, counting->clients);
+    counting->coverage.served += binding == BINDING_SERVED;
+    counting->coverage.missed += binding == BINDING_MISSED;
 }
 
 struct cib_coverage cib_coverage_of(const xmlNode *proxy, const struct haproxy_clients *clients)

@@ -14,6 +14,9 @@ void cib_each_followed_proxy(const xmlNode *cib, cib_proxy_visitor *visit, void 
 bool cib_listeners_miss(const char *listeners, const xmlNode *vip);
 /* The same for the parameter `bind' of a proxy whose configuration is generated. */
 bool cib_is_unbound(const xmlNode *vip, const xmlNode *proxy);
+/* Whether a client of the VIP may arrive at one of those, if only through another frontend.  This is a
+ * haproxy_chooser. */
+bool cib_listeners_may_serve(const char *listeners, const void *vip);
 /* Whether a proxy with a generated configuration listens on this port, such as "80". */
 bool cib_binds_port(const xmlNode *proxy, const char *port);
 /* Whether HOST:PORT names one address.  Clients may also arrive by a wildcard, a name, a socket, or another
@@ -22,13 +25,21 @@ bool cib_listener_is_specific(const char *listener);
 /* Whether a word of `bind', HOST:PORT, has the address of a word of `ip', ADDRESS[/PREFIX]. */
 bool cib_binds_address(const char *listener, const char *address);
 
-/* Counts the VIPs that follow an HAProxy. */
-struct cib_coverage {
-    int served, missed;
-    int indirect; /* it has only loopback addresses, which clients can reach only through another program */
+enum cib_binding {
+    BINDING_SERVED,
+    BINDING_MISSED,
+    BINDING_INDIRECT, /* it has only loopback addresses, which clients can reach only through another program
+                       */
 };
 
 struct haproxy_clients;
+enum cib_binding cib_binding_of(const xmlNode *vip, const struct haproxy_clients *clients);
+
+/* Counts the VIPs that follow an HAProxy. */
+struct cib_coverage {
+    int served, missed;
+};
+
 struct cib_coverage cib_coverage_of(const xmlNode *proxy, const struct haproxy_clients *clients);
 
 #endif

@@ -188,7 +188,6 @@ struct node_list {
 struct node_proxy {
     const char *resource;
     int group; /* its process group */
-    bool has_server; /* in any backend */
     bool has_listened; /* on a TCP port, since that group was started */
     bool has_ready_workers; /* nginx: none of them is dead, stopped, blocked or out of descriptors */
     enum node_proxy_state {
@@ -199,14 +198,9 @@ struct node_proxy {
         PROXY_CLOSED,  /* it has been paused or is shutting down, and no longer listens for clients */
         PROXY_GONE,
     } state;
-    int failed, doubtful; /* PROXY_ANSWERS: its backends, as haproxy_count_empty() counts them */
-    int bare, stripped;   /* PROXY_ANSWERS: as haproxy_count_bare() counts them */
-    int backends; /* see struct condition */
-    int64_t loaded_at;    /* HAProxy: identifies the configuration in use, or 0 */
-    bool is_pushing;      /* a push of files is under way, and the nodes reload in turn */
-    const struct haproxy_clients *clients; /* of that configuration, if it or the CIB's has changed; or NULL */
-    int paused;           /* PROXY_ANSWERS: its frontends that accept no clients */
-    bool is_shut;         /* PROXY_ANSWERS: those are all that it has for clients */
+    bool is_pushing; /* a push of files is under way, and the nodes reload in turn */
+    const struct haproxy_clients *clients; /* of the configuration that HAProxy has loaded; NULL for nginx */
+    const struct haproxy_health *health;   /* valid with PROXY_ANSWERS */
 };
 
 /* What became of a NODE_FENCE effect; run and requester are the effect's ticket and client. */

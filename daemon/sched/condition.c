@@ -1,8 +1,7 @@
 /* condition.c - see condition.h.
  *
- * The text is "STATE EMPTY DOUBTFUL RELAPSED BARE STRIPPED BACKENDS LACKS-ALL UNBOUND", such as "up 0 1 0 0 0
- * 2 0 0".
- */
+ * The text is "STATE EMPTY DOUBTFUL RELAPSED BARE STRIPPED BACKENDS LACKS-ALL UNBOUND PAUSED", such as "up 0
+ * 4 0 0 0 2 0 0 0".  Each view follows as ";VIP" with the same numbers. */
 #include "daemon/sched/condition.h"
 
 #include <stdlib.h>
@@ -15,13 +14,29 @@ static const char *const state_words[] = {[CONDITION_UNKNOWN] = "unknown",
                                           [CONDITION_UNPROVEN] = "unproven",
                                           [CONDITION_DOWN] = "down"};
 
-char *condition_text(struct condition condition)
+static char *condition_numbers(struct condition condition)
 {
-    if (condition.state == CONDITION_UNKNOWN && condition.doubtful == 0 && !condition.has_relapsed)
-        return NULL;
-    return hf_asprintf("%s %d %d %d %d %d %d %d %d", state_words[condition.state], condition.empty,
-                       condition.doubtful, condition.has_relapsed, condition.bare, condition.stripped,
-                       condition.backends, condition.lacks_all_servers, condition.unbound);
+    return hf_asprintf(" %d %d %d %d %d %d %d %d %d", condition.empty, condition.doubtful,
+                       condition.has_relapsed, condition.bare, condition.stripped, condition.backends,
+                       condition.lacks_all_servers, condition.is_unbound, condition.paused);
+}
+
+void condition_print(struct hf_buf *text, struct condition condition)
+{
+    HF_CLEANUP(hf_freep) char *numbers = condition_numbers(condition);
+
+    if (condition.state != CONDITION_UNKNOWN || condition.doubtful > 0 || condition.has_relapsed)
+        hf_buf_printf(text, "%s%s", state_words[condition.state], numbers);
+}
+
+void condition_print_view(struct hf_buf *text, struct condition whole, const char *vip, struct condition view)
+{
+    HF_CLEANUP(hf_freep) char *usual = condition_numbers(whole), *own = NULL;
+
+    view.has_relapsed = whole.has_relapsed;
+    own = condition_numbers(view);
+    if (text->length > 0 && strcmp(own, usual) != 0)
+        hf_buf_printf(text, ";%s%s", vip, own);
 }
 
 static int take_count(const char **text)
@@ -33,24 +48,41 @@ static int take_count(const char **text)
     return count < 0 ? 0 : count > CONDITION_ALL ? CONDITION_ALL : (int)count;
 }
 
+static struct condition condition_read(enum condition_state state, const char *numbers)
+{
+    struct condition condition = {.state = state};
+
+    condition.empty = take_count(&numbers);
+    condition.doubtful = take_count(&numbers);
+    condition.has_relapsed = take_count(&numbers) != 0;
+    condition.bare = take_count(&numbers);
+    condition.stripped = take_count(&numbers);
+    condition.backends = take_count(&numbers);
+    condition.lacks_all_servers = take_count(&numbers) != 0;
+    condition.is_unbound = take_count(&numbers) != 0;
+    condition.paused = take_count(&numbers);
+    return condition;
+}
+
+static bool begins_with_word(const char *text, const char *word)
+{
+    return strncmp(text, word, strlen(word)) == 0 && text[strlen(word)] == ' ';
+}
+
 struct condition condition_parse(const char *text)
 {
-    for (size_t i = 0; text != NULL && i < HF_ARRAY_LENGTH(state_words); i++) {
-        struct condition condition = {.state = (enum condition_state)i};
-        size_t length = strlen(state_words[i]);
-
-        if (strncmp(text, state_words[i], length) != 0 || text[length] != ' ')
-            continue;
-        text += length;
-        condition.empty = take_count(&text);
-        condition.doubtful = take_count(&text);
-        condition.has_relapsed = take_count(&text) != 0;
-        condition.bare = take_count(&text);
-        condition.stripped = take_count(&text);
-        condition.backends = take_count(&text);
-        condition.lacks_all_servers = take_count(&text) != 0;
-        condition.unbound = take_count(&text);
-        return condition;
-    }
+    for (size_t i = 0; text != NULL && i < HF_ARRAY_LENGTH(state_words); i++)
+        if (begins_with_word(text, state_words[i]))
+            return condition_read((enum condition_state)i, text + strlen(state_words[i]));
     return (struct condition){.doubtful = CONDITION_ALL};
+}
+
+struct condition condition_parse_view(const char *text, const char *vip)
+{
+    struct condition whole = condition_parse(text);
+
+    while (text != NULL && (text = strchr(text, ';')) != NULL)
+        if (begins_with_word(++text, vip))
+            return condition_read(whole.state, text + strlen(vip));
+    return whole;
 }

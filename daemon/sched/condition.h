@@ -7,6 +7,8 @@
 
 #include <stdbool.h>
 
+#include "lib/buf.h"
+
 enum condition_state {
     CONDITION_UNKNOWN,
     CONDITION_UP,
@@ -14,23 +16,33 @@ enum condition_state {
     CONDITION_DOWN,
 };
 
-enum { CONDITION_ALL = 999 }; /* the largest number of backends that is told apart */
+/* What a proxy lacks is counted in points. */
+enum {
+    CONDITION_BACKEND = 4, /* for a backend without a working server */
+    CONDITION_ALL = 9999,  /* the largest number that is told apart */
+};
 
 struct condition {
     enum condition_state state;
-    int empty;         /* backends of a proxy that have no working server */
-    int doubtful;      /* those, and the backends whose servers have all failed or missed their last check */
-    bool has_relapsed; /* it was down more than once, and has not been up for long */
-    int bare;          /* backends without any server line, which may be intended */
-    int stripped;      /* those of them that had servers earlier */
-    int backends;      /* those that have servers, or had them */
+    int empty;              /* the points for what a proxy is known to lack */
+    int doubtful;           /* those, and the points for what it may lack */
+    bool has_relapsed;      /* it was down more than once, and has not been up for long */
+    int bare;               /* backends without a server line or an enabled server, which may be intended */
+    int stripped;           /* those of them that have or had servers */
+    int backends;           /* all that have or had servers */
     bool lacks_all_servers; /* it has empty backends, and no other */
-    int unbound;            /* VIPs that it does not listen for, which count as empty backends */
+    bool is_unbound;        /* no frontend listens for the VIP */
+    int paused;             /* frontends that accept no clients */
 };
 
-/* Returns NULL if there is nothing to publish.  The caller frees the result. */
-char *condition_text(struct condition condition);
+/* Prints nothing if there is nothing to publish. */
+void condition_print(struct hf_buf *text, struct condition condition);
+/* Appends how a proxy looks to the clients of one VIP, if that differs from the whole. */
+void condition_print_view(struct hf_buf *text, struct condition whole, const char *vip,
+                          struct condition view);
 /* NULL or a text in an unknown format gives CONDITION_UNKNOWN, with all backends in doubt. */
 struct condition condition_parse(const char *text);
+/* Likewise for the clients of the VIP with this primitive. */
+struct condition condition_parse_view(const char *text, const char *vip);
 
 #endif

@@ -659,7 +659,7 @@ struct vip_company {
     bool strands;                 /* an unmanaged service would have to stay on another node */
     int proxies, followers;       /* how many the VIP has */
     int silenced;                 /* followers that their gate silences when their lock is given up */
-    int empty, doubtful;          /* backends of its proxies (condition.h) */
+    int empty, doubtful;          /* the points of its proxies (condition.h) */
     int suspect;                  /* those of the doubtful ones that the node has reported */
     bool has_relapsed;            /* one of its proxies */
     bool lacks_all_servers;       /* likewise */

@@ -13,7 +13,8 @@ enum { STARTED_S = 3 }; /* how soon to look again at a proxy that is starting */
 struct search {
     struct run *run;
     const struct node *node;
-    bool owns; /* the VIP is on the node now */
+    bool owns;       /* the VIP is on the node now */
+    const char *vip; /* the primitive whose proxies are being examined */
     struct resources seen;
     struct vip_company *company;
 };
@@ -36,6 +37,11 @@ static void company_lacks(struct search *search, const struct resource *rsc)
 static bool company_is_vip(const struct resource *rsc)
 {
     return rsc->children.n > 0 ? company_is_vip(rsc->children.at[0]) : sc_is_vip(rsc);
+}
+
+static const char *company_primitive(const struct resource *rsc)
+{
+    return rsc->children.n > 0 ? company_primitive(rsc->children.at[0]) : rsc->xml_id;
 }
 
 /* --- services that follow the VIP --- */
@@ -89,15 +95,22 @@ static void company_add_followers(struct search *search, struct resource *rsc)
 
 /* --- proxies that the VIP follows --- */
 
-/* A backend whose server lines were removed is empty, unless that has happened on all nodes. */
-static int company_count_stripped(const struct run *run, const char *name, struct condition own)
+static struct condition company_condition(const struct search *search, const char *name,
+                                          const struct node *node)
 {
+    return condition_parse_view(sc_node_attr(node, name, NULL, false), search->vip);
+}
+
+/* A backend whose servers were removed or disabled is empty, unless that has happened on all nodes. */
+static int company_count_stripped(const struct search *search, const char *name, struct condition own)
+{
+    const struct nodes *nodes = &search->run->nodes;
     int most = 0;
 
-    for (int i = 0; own.stripped > 0 && i < run->nodes.n; i++) {
-        struct condition other = condition_parse(sc_node_attr(run->nodes.at[i], name, NULL, false));
+    for (int i = 0; own.stripped > 0 && i < nodes->n; i++) {
+        struct condition other = company_condition(search, name, nodes->at[i]);
 
-        if (run->nodes.at[i]->online && other.state == CONDITION_UP && own.bare - other.bare > most)
+        if (nodes->at[i]->online && other.state == CONDITION_UP && own.bare - other.bare > most)
             most = own.bare - other.bare;
     }
     return most < own.stripped ? most : own.stripped;
@@ -105,14 +118,15 @@ static int company_count_stripped(const struct run *run, const char *name, struc
 
 /* A node with another file is no better for lacking the backend that has failed elsewhere.  It is no worse
  * either, or the VIP would move while a new file is loaded on one node after another. */
-static int company_count_absent(const struct run *run, const char *name, struct condition own)
+static int company_count_absent(const struct search *search, const char *name, struct condition own)
 {
+    const struct nodes *nodes = &search->run->nodes;
     int most = own.backends;
 
-    for (int i = 0; own.state == CONDITION_UP && i < run->nodes.n; i++) {
-        struct condition other = condition_parse(sc_node_attr(run->nodes.at[i], name, NULL, false));
+    for (int i = 0; own.state == CONDITION_UP && !own.is_unbound && i < nodes->n; i++) {
+        struct condition other = company_condition(search, name, nodes->at[i]);
 
-        if (run->nodes.at[i]->online && other.backends > most)
+        if (nodes->at[i]->online && other.backends > most)
             most = other.backends;
     }
     return most - own.backends;
@@ -123,8 +137,8 @@ static bool company_examine(struct search *search, const struct resource *rsc)
 {
     const char *name = hf_arena_printf(search->run->arena, HISTORY_CONDITION "%s", rsc->xml_id);
     const char *text = sc_node_attr(search->node, name, NULL, false);
-    struct condition condition = condition_parse(text);
-    int stripped = company_count_stripped(search->run, name, condition);
+    struct condition condition = condition_parse_view(text, search->vip);
+    int stripped = CONDITION_BACKEND * company_count_stripped(search, name, condition);
     struct vip_company *company = search->company;
     bool serves =
         condition.state != CONDITION_DOWN && (condition.state != CONDITION_UNPROVEN || search->owns);
@@ -132,7 +146,8 @@ static bool company_examine(struct search *search, const struct resource *rsc)
     condition.empty += stripped;
     condition.doubtful += stripped;
     company->empty += condition.empty;
-    company->doubtful += condition.doubtful + company_count_absent(search->run, name, condition);
+    company->doubtful +=
+        condition.doubtful + CONDITION_BACKEND * company_count_absent(search, name, condition);
     company->suspect += text != NULL ? condition.doubtful : 0;
     company->has_relapsed |= condition.has_relapsed;
     company->lacks_all_servers |= condition.lacks_all_servers;
@@ -190,6 +205,7 @@ static void company_add_proxies(struct search *search, struct resource *clone)
 {
     struct colocations list = sc_this_with(search->run, clone);
 
+    search->vip = company_primitive(clone);
     for (int i = 0; i < list.n; i++) {
         const struct colocation *with = list.at[i];
         bool promoted = with->primary_role == ROLE_PROMOTED;
@@ -228,7 +244,8 @@ const struct resource *sc_vip_ailing_proxy(struct run *run, struct resource *clo
     for (int i = 0; i < list.n; i++) {
         const struct colocation *with = list.at[i];
         struct vip_company company = {0};
-        struct search search = {.run = run, .node = node, .company = &company};
+        struct search search = {
+            .run = run, .node = node, .vip = company_primitive(clone), .company = &company};
         bool has_failed;
 
         if (!sc_is_with_cloned_proxy(with))
@@ -316,7 +333,7 @@ bool sc_vip_can_leave_alone(const struct vip_company *company)
 
 bool sc_vip_serves_nobody(const struct vip_company *company)
 {
-    int down = company->missing + (company->empty > 0);
+    int down = company->missing + (company->empty >= CONDITION_BACKEND);
 
     return down > 0 && down >= company->proxies + company->followers;
 }

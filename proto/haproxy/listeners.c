@@ -1,6 +1,7 @@
 /* listeners.c - see listeners.h. */
 #include "proto/haproxy/listeners.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "lib/alloc.h"
@@ -111,6 +112,37 @@ static void note_disabled(struct haproxy_clients *clients, const char *section)
         hf_buf_printf(&clients->disabled, " %s ", name);
 }
 
+static void add_backends(struct hf_buf *list, const char *section)
+{
+    for (const char *line = section; *line != '\0'; line = next_line(line)) {
+        HF_CLEANUP(hf_freep) char *name = NULL;
+
+        if (!begins_with_any(line, (const char *const[]){"default_backend", "use_backend", "listen", NULL}))
+            continue;
+        name = argument_of(line);
+        hf_buf_printf(list, "%s ", name);
+    }
+}
+
+/* A filter or a script can use a backend too, and a name can have an expression or a variable. */
+static void add_route(struct haproxy_clients *clients, const char *section, bool is_left_out)
+{
+    HF_CLEANUP(hf_buf_free) struct hf_buf listeners = {0}, backends = {0};
+
+    add_listeners(&listeners, section);
+    add_backends(&backends, section);
+    if (!has_line(section, (const char *const[]){"default_backend", "listen", NULL}))
+        hf_buf_puts(&backends, hf_buf_text(&clients->inherited));
+    hf_grow(&clients->routes, &clients->routes_capacity, clients->n_routes + 1, sizeof(*clients->routes));
+    clients->routes[clients->n_routes++] = (struct haproxy_route){
+        .name = argument_of(section),
+        .listeners = hf_strdup(hf_buf_text(&listeners)),
+        .backends = hf_strdup(hf_buf_text(&backends)),
+        .is_computed = strpbrk(hf_buf_text(&backends), "%$\"'#") != NULL || strstr(section, "spoe") != NULL ||
+                       strstr(section, "lua.") != NULL,
+        .is_left_out = is_left_out};
+}
+
 static void add_section(struct haproxy_clients *clients, const char *section)
 {
     bool is_frontend = begins_with_any(section, (const char *const[]){"frontend", NULL});
@@ -121,25 +153,26 @@ static void add_section(struct haproxy_clients *clients, const char *section)
         has_route(section) && !has_only_disabled_backends(section, hf_buf_text(&clients->disabled));
     bool lacks_backend =
         is_frontend && !is_page && !is_routed && !clients->inherits_route && !may_answer_itself(section);
+    bool is_left_out = is_proxy && (lacks_backend || (is_page && !has_route(section)) ||
+                                    has_line(section, (const char *const[]){"disabled", NULL}));
 
-    if (begins_with_any(section, (const char *const[]){"defaults", NULL}))
+    if (begins_with_any(section, (const char *const[]){"defaults", NULL})) {
         clients->inherits_route |= has_route(section);
-    clients->lacks_backend |= lacks_backend;
-    if (is_proxy && (lacks_backend || (is_page && !has_route(section)) ||
-                     has_line(section, (const char *const[]){"disabled", NULL}))) {
-        HF_CLEANUP(hf_freep) char *name = argument_of(section);
-
-        clients->left_out++;
-        hf_buf_printf(&clients->left_out_names, " %s ", name);
-    } else {
-        add_listeners(&clients->listeners, section);
+        add_backends(&clients->inherited, section);
     }
+    clients->lacks_backend |= lacks_backend;
+    clients->left_out += is_left_out;
+    if (is_proxy)
+        add_route(clients, section, is_left_out);
+    if (!is_left_out)
+        add_listeners(&clients->listeners, section);
 }
 
 static void each_section(struct haproxy_clients *clients, const char *configuration,
                          void (*visit)(struct haproxy_clients *clients, const char *section))
 {
-    static const char *const heads[] = {"frontend", "listen", "backend", "defaults", "global", "peers", NULL};
+    static const char *const heads[] = {"frontend", "listen", "backend",     "defaults", "global",
+                                        "peers",    "ring",   "log-forward", NULL};
 
     for (const char *at = configuration + strspn(configuration, BLANKS "\r\n"), *end; *at != '\0'; at = end) {
         HF_CLEANUP(hf_freep) char *section = NULL;
@@ -151,15 +184,43 @@ static void each_section(struct haproxy_clients *clients, const char *configurat
     }
 }
 
+static int route_compare(const void *one, const void *other)
+{
+    return strcmp(((const struct haproxy_route *)one)->name, ((const struct haproxy_route *)other)->name);
+}
+
 void haproxy_clients_add(struct haproxy_clients *clients, const char *configuration)
 {
     each_section(clients, configuration, note_disabled);
     each_section(clients, configuration, add_section);
+    if (clients->n_routes > 0)
+        qsort(clients->routes, clients->n_routes, sizeof(*clients->routes), route_compare);
+}
+
+/* A name can occur in several branches of an `.if', and the file does not tell which one HAProxy has taken.
+ */
+const struct haproxy_route *haproxy_clients_route(const struct haproxy_clients *clients, const char *name)
+{
+    const struct haproxy_route key = {.name = (char *)name}, *route = NULL;
+
+    if (clients->n_routes > 0)
+        route = bsearch(&key, clients->routes, clients->n_routes, sizeof(key), route_compare);
+    if (route == NULL || (route > clients->routes && route_compare(route - 1, route) == 0) ||
+        (route + 1 < clients->routes + clients->n_routes && route_compare(route + 1, route) == 0))
+        return NULL;
+    return route;
 }
 
 void haproxy_clients_clear(struct haproxy_clients *clients)
 {
+    for (size_t i = 0; i < clients->n_routes; i++) {
+        free(clients->routes[i].name);
+        free(clients->routes[i].listeners);
+        free(clients->routes[i].backends);
+    }
+    free(clients->routes);
     hf_buf_free(&clients->listeners);
     hf_buf_free(&clients->disabled);
-    hf_buf_free(&clients->left_out_names);
+    hf_buf_free(&clients->inherited);
+    *clients = (struct haproxy_clients){0};
 }

@@ -1,4 +1,4 @@
-/* listeners.h - finds where a configuration of HAProxy listens. */
+/* listeners.h - finds where a configuration of HAProxy listens, and which backends its frontends use. */
 #ifndef HF_PROTO_HAPROXY_LISTENERS_H
 #define HF_PROTO_HAPROXY_LISTENERS_H
 
@@ -12,18 +12,31 @@ void haproxy_listeners_add(struct hf_buf *list, const char *configuration);
 /* With a port appended, this stands for an IPv6 wildcard that accepts no IPv4 connection. */
 #define HAPROXY_ANY_IPV6 "v6only:"
 
+/* A `frontend' or `listen' section. */
+struct haproxy_route {
+    char *name;
+    char *listeners;  /* as above */
+    char *backends;   /* those that it names, separated by blanks */
+    bool is_computed; /* it may also use any other backend */
+    bool is_left_out; /* it is disabled, serves only statistics, or has no backend */
+};
+
 /* Where clients are served.  Begin with zeros. */
 struct haproxy_clients {
-    struct hf_buf listeners;      /* as above */
-    struct hf_buf disabled;       /* the names of such backends */
-    int left_out;                 /* sections that are disabled, serve only statistics, or have no backend */
-    struct hf_buf left_out_names; /* each between blanks */
-    bool lacks_backend;           /* one of them is of the last kind */
-    bool inherits_route;          /* a `defaults' section tells the frontends what to do with requests */
+    struct haproxy_route *routes; /* sorted by name */
+    size_t n_routes, routes_capacity;
+    struct hf_buf listeners; /* of all sections that are not left out */
+    int left_out;
+    bool lacks_backend;      /* one of them is left out for that reason */
+    struct hf_buf disabled;  /* the names of such backends, each between blanks */
+    struct hf_buf inherited; /* the backends that `defaults' sections name */
+    bool inherits_route;     /* such a section tells the frontends what to do with requests */
 };
 
 /* Adds one of the configuration's files. */
 void haproxy_clients_add(struct haproxy_clients *clients, const char *configuration);
+/* Returns NULL if the files do not show such a frontend. */
+const struct haproxy_route *haproxy_clients_route(const struct haproxy_clients *clients, const char *name);
 void haproxy_clients_clear(struct haproxy_clients *clients);
 
 #endif

@@ -1,11 +1,9 @@
 /* stat.c - see stat.h. */
 #include "proto/haproxy/stat.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "lib/alloc.h"
-#include "lib/buf.h"
 #include "proto/phrases.h"
 
 enum { FIELDS_MOST = 512 };
@@ -109,24 +107,7 @@ struct haproxy_stat haproxy_stat_begin(char *text)
     return stat;
 }
 
-static bool stat_is_backend(const char *const row[STAT_COLUMNS])
-{
-    return strcmp(row[STAT_SERVER], "BACKEND") == 0;
-}
-
-static void stat_count_frontend(struct haproxy_stat *stat, const char *const row[STAT_COLUMNS])
-{
-    HF_CLEANUP(hf_freep) char *name = stat->ignored != NULL ? hf_asprintf(" %s ", row[STAT_BACKEND]) : NULL;
-
-    if (name != NULL && strstr(stat->ignored, name) != NULL)
-        return;
-    stat->frontends.all++;
-    stat->frontends.paused += strcmp(row[STAT_STATUS], "PAUSED") == 0 ||
-                              strcmp(row[STAT_STATUS], "STOP") == 0 || strcmp(row[STAT_LIMIT], "0") == 0;
-}
-
-/* Reads the next server or backend.  A backend follows its servers. */
-static bool stat_next_row(struct haproxy_stat *stat, const char *row[STAT_COLUMNS])
+enum stat_row haproxy_stat_next_row(struct haproxy_stat *stat, const char *row[STAT_COLUMNS])
 {
     for (char *line; (line = strsep(&stat->rest, "\n")) != NULL;) {
         const char *fields[FIELDS_MOST];
@@ -135,117 +116,19 @@ static bool stat_next_row(struct haproxy_stat *stat, const char *row[STAT_COLUMN
         for (enum stat_column column = 0; column < STAT_COLUMNS; column++)
             row[column] = stat->places[column] < count ? fields[stat->places[column]] : "";
         row[STAT_CHECK] += strspn(row[STAT_CHECK], "* "); /* '*' marks a check in progress */
+        if (*row[STAT_SERVER] == '\0' || *row[STAT_BACKEND] == '\0')
+            continue;
         if (strcmp(row[STAT_SERVER], "FRONTEND") == 0)
-            stat_count_frontend(stat, row);
-        else if (*row[STAT_SERVER] != '\0' && *row[STAT_BACKEND] != '\0')
-            return true;
+            return STAT_ROW_FRONTEND;
+        return strcmp(row[STAT_SERVER], "BACKEND") == 0 ? STAT_ROW_BACKEND : STAT_ROW_SERVER;
     }
-    return false;
+    return STAT_ROW_NONE;
 }
 
 bool haproxy_stat_next(struct haproxy_stat *stat, const char *row[STAT_COLUMNS])
 {
-    while (stat_next_row(stat, row))
-        if (!stat_is_backend(row))
+    for (enum stat_row kind; (kind = haproxy_stat_next_row(stat, row)) != STAT_ROW_NONE;)
+        if (kind == STAT_ROW_SERVER)
             return true;
     return false;
-}
-
-struct haproxy_backends haproxy_count_backends(const char *text, char **known)
-{
-    HF_CLEANUP(hf_freep) char *copy = hf_strdup(text), *before = *known;
-    HF_CLEANUP(hf_buf_free) struct hf_buf names = {0};
-    struct haproxy_stat reader = haproxy_stat_begin(copy);
-    const char *row[STAT_COLUMNS];
-    struct haproxy_backends count = {0};
-
-    for (bool has_server = false; stat_next_row(&reader, row); has_server = !stat_is_backend(row)) {
-        HF_CLEANUP(hf_freep)
-        char *name = stat_is_backend(row) ? hf_asprintf(" %s ", row[STAT_BACKEND]) : NULL;
-        bool is_stripped = name != NULL && !has_server && before != NULL && strstr(before, name) != NULL;
-
-        count.all += name != NULL;
-        count.bare += name != NULL && !has_server;
-        count.stripped += is_stripped;
-        if (name != NULL && (has_server || is_stripped))
-            hf_buf_puts(&names, name);
-    }
-    *known = hf_strdup(hf_buf_text(&names));
-    return count;
-}
-
-struct haproxy_frontends haproxy_count_frontends(const char *text, const char *ignored)
-{
-    HF_CLEANUP(hf_freep) char *copy = hf_strdup(text);
-    struct haproxy_stat reader = haproxy_stat_begin(copy);
-    const char *row[STAT_COLUMNS];
-
-    reader.ignored = ignored;
-    while (haproxy_stat_next(&reader, row))
-        continue;
-    return reader.frontends;
-}
-
-/* --- backends without a working server --- */
-
-enum stat_health { HEALTH_IGNORED, HEALTH_FAILED, HEALTH_DOUBTFUL, HEALTH_WORKING };
-
-/* "UP 2/3" has two of three failures left before it is down, and "DOWN 1/2" has passed one of two checks. */
-static enum stat_health stat_health_of(const char *const row[STAT_COLUMNS])
-{
-    const char *state = haproxy_stat_state(row), *status = row[STAT_STATUS];
-    char *slash;
-    long left = strtol(status + strcspn(status, " "), &slash, 10);
-    long failures = *slash == '/' ? strtol(slash + 1, NULL, 10) - left : 0;
-
-    if (strcmp(status, "MAINT (resolution)") == 0)
-        return HEALTH_FAILED;
-    /* With `observe', the errors of clients count.  A node without clients would always look better. */
-    if (strcmp(row[STAT_CHECK], "HANA") == 0 && strcmp(state, "maintenance") != 0)
-        return HEALTH_DOUBTFUL;
-    if (strcmp(state, "down") == 0)
-        return *slash == '/' ? HEALTH_DOUBTFUL : HEALTH_FAILED;
-    if (strcmp(state, "checking") == 0)
-        return HEALTH_DOUBTFUL;
-    if (strcmp(state, "up") != 0 || strcmp(row[STAT_WEIGHT], "0") == 0)
-        return HEALTH_IGNORED;
-    /* A server that passes its first check after a start or a recovery is still short of full health. */
-    if (failures == 0 || strstr(row[STAT_CHECK], "OK") != NULL)
-        return HEALTH_WORKING;
-    return failures == 1 ? HEALTH_DOUBTFUL : HEALTH_FAILED;
-}
-
-static void stat_count(enum stat_health health, int *failed, int *doubtful)
-{
-    *failed += health == HEALTH_FAILED;
-    *doubtful += health == HEALTH_FAILED || health == HEALTH_DOUBTFUL;
-}
-
-int haproxy_count_empty(char *text, int *failed, int *doubtful)
-{
-    struct haproxy_stat reader = haproxy_stat_begin(text);
-    const char *row[STAT_COLUMNS];
-    bool more = haproxy_stat_next(&reader, row);
-    int working = 0, disabled = 0;
-
-    *failed = *doubtful = 0;
-    while (more) {
-        const char *backend = row[STAT_BACKEND];
-        enum stat_health regular = HEALTH_IGNORED, backup = HEALTH_IGNORED, best;
-
-        for (; more && strcmp(backend, row[STAT_BACKEND]) == 0; more = haproxy_stat_next(&reader, row)) {
-            enum stat_health *tier = strcmp(row[STAT_BACKUP], "1") == 0 ? &backup : &regular;
-
-            *tier = stat_health_of(row) > *tier ? stat_health_of(row) : *tier;
-        }
-        best = regular > backup ? regular : backup;
-        stat_count(best, failed, doubtful);
-        if (backup != HEALTH_IGNORED)
-            stat_count(regular, failed, doubtful);
-        working += best == HEALTH_WORKING;
-        disabled += best == HEALTH_IGNORED;
-    }
-    *failed += working == 0 ? disabled : 0;
-    *doubtful += working == 0 ? disabled : 0;
-    return working;
 }

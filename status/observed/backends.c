@@ -4,16 +4,19 @@
  * the clients sees it so. If only a standby node does, the outage would come with the next failover. */
 #include <inttypes.h>
 
+#include "daemon/cib/query.h"
+#include "daemon/sched/condition.h"
+#include "daemon/sched/history.h"
 #include "status/observed/observed.h"
 #include "status/observed/private.h"
 
 /* The fields of FACT_BACKEND. */
 enum { RESOURCE, BACKEND, USABLE, DOWN, DRAINED, MODE };
 
-enum condition { SOME_DRAINED, SOME_DOWN, NONE_USABLE };
+enum shortage { SOME_DRAINED, SOME_DOWN, NONE_USABLE };
 
 /* An HAProxy backend whose servers were all disabled on purpose is not an outage while others serve. */
-static enum condition condition_of(const struct machine *machine, const struct fact *fact)
+static enum shortage shortage_of(const struct machine *machine, const struct fact *fact)
 {
     const struct fact *balancer = facts_find(&machine->facts, FACT_BALANCER, fact->field[RESOURCE], NULL);
     bool failed = fact_number(fact, DOWN) > 0,
@@ -31,12 +34,28 @@ struct address_search {
     const xmlNode *balancer;
     const char *node;
     bool any_here, colocated, colocated_here;
+    bool is_hurt; /* an address here may need a backend that has no server */
 };
 
 static bool is_served_address(const struct status_resource *resource)
 {
     return resource->agent != NULL && resource->n_nodes > 0 && resource->role != STATUS_UNPROMOTED &&
            (strcmp(resource->agent, "ocf:holdfast:VIP") == 0 || strstr(resource->agent, ":IPaddr") != NULL);
+}
+
+static bool may_lack_backend(const struct address_search *search, const char *vip)
+{
+    HF_CLEANUP(hf_freep)
+    char *name = hf_asprintf(HISTORY_CONDITION "%s", hf_xml_get_or(search->balancer, "id", ""));
+
+    HF_XML_EACH (state, hf_xml_child(search->observed->cib, "status"), "node_state") {
+        struct condition condition = condition_parse_view(cib_transient(state, name), vip);
+
+        if (strcmp(hf_xml_get_or(state, "uname", ""), search->node) == 0)
+            return condition.state != CONDITION_UP || condition.doubtful >= CONDITION_BACKEND ||
+                   condition.stripped > 0;
+    }
+    return true;
 }
 
 static void search_addresses(struct address_search *search, const struct status_resource *resources,
@@ -54,6 +73,7 @@ static void search_addresses(struct address_search *search, const struct status_
         search->any_here = search->any_here || here;
         search->colocated = search->colocated || colocated;
         search->colocated_here = search->colocated_here || (colocated && here);
+        search->is_hurt = search->is_hurt || (colocated && here && may_lack_backend(search, resources[i].id));
     }
 }
 
@@ -73,6 +93,14 @@ static bool receives_clients(const struct observed *observed, const char *resour
     struct address_search search = search_on(observed, resource, node);
 
     return search.colocated ? search.colocated_here : search.any_here;
+}
+
+/* HAProxy may have the backend for a VIP that is on another node. */
+static bool fails_clients(const struct observed *observed, const char *resource, const char *node)
+{
+    struct address_search search = search_on(observed, resource, node);
+
+    return search.colocated ? search.is_hurt : search.any_here;
 }
 
 bool observed_has_its_address(const struct status_report *report, const char *resource, const char *node)
@@ -116,30 +144,32 @@ static void add_backend(const struct observed *observed, const struct machine *f
     HF_CLEANUP(hf_freep)
     char *subject = hf_asprintf("%s%s%s", resource, *backend != '\0' ? "/" : "", backend);
     HF_CLEANUP(hf_buf_free) struct hf_buf nodes = {0}, text = {0};
-    enum condition condition = condition_of(first, fact);
-    enum finding_severity severity = condition == SOME_DRAINED ? SEVERITY_INFO : SEVERITY_DEGRADED;
+    enum shortage shortage = shortage_of(first, fact);
+    enum finding_severity severity = shortage == SOME_DRAINED ? SEVERITY_INFO : SEVERITY_DEGRADED;
     bool unanimous = true;
     struct finding *finding;
 
-    if (findings_find(observed->findings, codes[condition], subject, NULL) != NULL)
+    if (findings_find(observed->findings, codes[shortage], subject, NULL) != NULL)
         return;
     EACH_MACHINE (machine, observed) {
         const struct fact *same = facts_find(&machine->facts, FACT_BACKEND, resource, backend);
 
-        if (same == NULL || condition_of(machine, same) != condition) {
+        if (same == NULL || shortage_of(machine, same) != shortage) {
             unanimous = unanimous && facts_find(&machine->facts, FACT_BALANCER, resource, NULL) == NULL;
             continue;
         }
         observed_list(&nodes, machine->name);
-        if (condition == NONE_USABLE && receives_clients(observed, resource, machine->name))
+        if (shortage == NONE_USABLE && fails_clients(observed, resource, machine->name))
             severity = SEVERITY_DOWN;
     }
-    if (condition == NONE_USABLE && unanimous)
+    if (shortage == NONE_USABLE && unanimous)
         severity = SEVERITY_DOWN;
+    if (shortage == SOME_DRAINED && !unanimous && fact_number(fact, USABLE) == 0)
+        severity = SEVERITY_DEGRADED;
     describe(&text, first, fact, subject);
     if (!unanimous)
         hf_buf_printf(&text, ", as seen from %s", hf_buf_text(&nodes));
-    finding = findings_add(observed->findings, codes[condition], severity, subject, NULL, "%s", text.data);
+    finding = findings_add(observed->findings, codes[shortage], severity, subject, NULL, "%s", text.data);
     finding->nodes = hf_buf_take(&nodes);
     finding_set_remedy(finding, "run 'holdfast %s status' on %s for details",
                        *backend != '\0' ? "haproxy" : "ipvs", first->name);

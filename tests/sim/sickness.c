@@ -5,6 +5,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "proto/haproxy/health.h"
 #include "tests/sim/machine.h"
 #include "tests/sim/one_resource.h"
 
@@ -58,14 +59,21 @@ static bool site_runs(const struct site *site, unsigned node)
 
 static void site_report_proxy(struct site *site, unsigned node)
 {
-    struct node_proxy look = {.resource = "proxy", .group = 2, .state = PROXY_ANSWERS};
+    struct haproxy_backend backend = {
+        .name = (char *)"servers", .regular = SERVERS_WORKING, .had_servers = true};
+    struct haproxy_health health = {&(struct haproxy_frontend){.name = (char *)"clients"}, &backend, 1, 1};
+    struct node_proxy look = {.resource = "proxy",
+                              .group = 2,
+                              .state = PROXY_ANSWERS,
+                              .clients = &(struct haproxy_clients){0},
+                              .health = &health};
 
     if (!site_runs(site, node))
         look.state = PROXY_GONE;
     else if (site->ill[node] == HANGS)
         look.state = PROXY_STUCK;
-    look.doubtful = site->ill[node] == NO_SERVERS;
-    look.failed = look.doubtful && site->now >= site->ill_since[node] + POLL_MS;
+    if (site->ill[node] == NO_SERVERS)
+        backend.regular = site->now >= site->ill_since[node] + POLL_MS ? SERVERS_FAILED : SERVERS_DOUBTFUL;
     daemon_step(&site->cluster->machines[node], &(struct node_event){.type = NODE_PROXY, .proxy = &look});
 }
 

@@ -10,7 +10,6 @@
 #include "daemon/checkd/check/local.h"
 #include "lib/crash_loop.h"
 #include "proto/checkd/watch.h"
-#include "proto/haproxy/stat.h"
 
 static void a_local_check_has_defaults_and_options(void **state)
 {
@@ -68,41 +67,6 @@ static void a_reason_cannot_forge_a_report(void **state)
     assert_int_equal(report.lag_ms, 1200);
 }
 
-static void backends_without_a_server_are_counted(void **state)
-{
-    static const struct {
-        const char *servers;
-        int failed, doubtful;
-    } cases[] = {
-        {"web,a,UP,1,L4OK\nweb,b,DOWN,1,L4CON\n", 0, 0},
-        {"web,a,DOWN,1,L4CON\nweb,b,DOWN,1,L4CON\napi,a,UP,1,L4OK\n", 1, 1},
-        {"web,a,UP 2/3,1,L4CON\n", 0, 1},
-        {"web,a,UP 1/3,1,L4CON\n", 1, 1},
-        {"web,a,UP 1/3,1,L4OK\n", 0, 0},
-        {"web,a,no check,1,\n", 0, 0},
-        {"web,a,DOWN,1,HANA\n", 0, 1},
-        {"web,a,UP 1/3,1,* HANA\n", 0, 1},
-        {"web,a,MAINT,1,\nweb,b,DRAIN,0,L4OK\n", 1, 1},
-        {"spare,a,MAINT,1,\nweb,b,UP,1,L4OK\n", 0, 0},
-        {"web,a,MAINT,1,\nweb,b,DOWN,1,L4CON\n", 1, 1},
-        {"web,a,MAINT (resolution),1,\n", 1, 1},
-        {"web,a,UP,1,L4OK,0\nweb,sorry,DOWN,1,L4CON,1\n", 0, 0},
-        {"web,a,DOWN,1,L4CON,0\nweb,sorry,no check,1,,1\n", 1, 1},
-        {"web,a,DOWN,1,L4CON,0\nweb,sorry,DOWN,1,L4CON,1\n", 2, 2},
-        {"web,a,MAINT,1,,0\nweb,sorry,no check,1,,1\n", 0, 0},
-    };
-
-    for (size_t i = 0; i < HF_ARRAY_LENGTH(cases); i++) {
-        HF_CLEANUP(hf_freep)
-        char *text = hf_asprintf("# pxname,svname,status,weight,check_status,bck\n%s", cases[i].servers);
-        int failed, doubtful;
-
-        haproxy_count_empty(text, &failed, &doubtful);
-        assert_int_equal(failed, cases[i].failed);
-        assert_int_equal(doubtful, cases[i].doubtful);
-    }
-}
-
 static void only_a_crash_loop_is_paused(void **state)
 {
     struct hf_starts starts = {.last = 1000};
@@ -130,7 +94,6 @@ int main(void)
         cmocka_unit_test(a_local_check_has_defaults_and_options),
         cmocka_unit_test(a_local_check_runs_no_command),
         cmocka_unit_test(a_reason_cannot_forge_a_report),
-        cmocka_unit_test(backends_without_a_server_are_counted),
         cmocka_unit_test(only_a_crash_loop_is_paused),
     };
 

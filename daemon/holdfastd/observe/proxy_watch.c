@@ -13,7 +13,7 @@
 #include "lib/worker.h"
 #include "proto/files.h"
 #include "proto/haproxy/client.h"
-#include "proto/haproxy/listeners.h"
+#include "proto/haproxy/health.h"
 
 /* The agent's name and the resource's id follow; see agents/agent.sh. */
 #define STATE_DIRECTORY "/run/resource-agents/holdfast-"
@@ -32,13 +32,21 @@ struct looks {
     size_t count, capacity;
 };
 
+/* What is remembered about an HAProxy, also across its restarts. */
+struct memo {
+    int64_t loaded_at; /* identifies the configuration in use, or 0 */
+    struct haproxy_clients clients;
+    struct haproxy_health health;
+    bool has_news; /* since the last report */
+};
+
 /* The thread's results of one round. */
 struct round {
     struct hf_job head;
     bool asks; /* HAProxy is asked for its servers; otherwise only the processes are examined */
     bool seeks_listeners;
     struct looks looks;
-    xmlHashTable *backends; /* the watch's, which only the thread uses during a round */
+    xmlHashTable *memos; /* the watch's, which only the thread uses during a round */
     struct backend_facts facts;
     size_t bytes;
     bool is_incomplete;
@@ -53,7 +61,7 @@ struct proxy_watch {
     bool is_needed, is_busy;
     bool repeats; /* the next looks are reported even if they have not changed */
     struct looks reported;
-    xmlHashTable *backends; /* by resource: the list of haproxy_count_backends() */
+    xmlHashTable *memos; /* by resource */
     struct backend_facts facts;
     int64_t ask_at, seek_at, conclusive_at; /* ms */
 };
@@ -76,24 +84,9 @@ static const struct node_proxy *looks_find(const struct looks *looks, const char
 
 /* --- in the thread --- */
 
-/* A statistics page serves no client. */
-static void round_count_paused(struct node_proxy *look, const char *stat)
-{
-    HF_CLEANUP(haproxy_clients_clear) struct haproxy_clients clients = {0};
-    HF_CLEANUP(hf_freep) char *path = haproxy_loaded_path(look->resource);
-    struct haproxy_frontends frontends;
-
-    haproxy_clients_read(&clients, path);
-    frontends = haproxy_count_frontends(stat, hf_buf_text(&clients.left_out_names));
-    look->paused = frontends.paused;
-    look->is_shut = frontends.paused > 0 && frontends.paused == frontends.all;
-}
-
-static void round_ask_haproxy(struct round *round, struct node_proxy *look)
+static void round_ask_haproxy(struct round *round, struct memo *memo, struct node_proxy *look)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf stat = {0};
-    char *known = xmlHashLookup(round->backends, BAD_CAST look->resource);
-    struct haproxy_backends backends;
 
     if (!haproxy_ask(look->resource, ANSWER_MS, &stat)) {
         round->is_incomplete = true;
@@ -102,25 +95,41 @@ static void round_ask_haproxy(struct round *round, struct node_proxy *look)
     }
     look->state = PROXY_ANSWERS;
     backend_facts_add_haproxy(&round->facts, look->resource, stat.data);
-    if (haproxy_count_frontends(stat.data, NULL).paused > 0)
-        round_count_paused(look, stat.data);
-    backends = haproxy_count_backends(stat.data, &known);
-    look->bare = backends.bare;
-    look->stripped = backends.stripped;
-    look->backends = backends.all - backends.bare + backends.stripped;
-    xmlHashUpdateEntry(round->backends, BAD_CAST look->resource, known, NULL);
-    look->has_server = haproxy_count_empty(stat.data, &look->failed, &look->doubtful) > 0;
+    memo->has_news |= haproxy_health_update(&memo->health, stat.data);
     round->bytes += stat.length;
 }
 
-static void round_date_configuration(struct node_proxy *look)
+static void memo_read_configuration(struct memo *memo, const char *resource)
 {
-    HF_CLEANUP(hf_freep) char *path = haproxy_loaded_path(look->resource);
+    HF_CLEANUP(hf_freep) char *path = haproxy_loaded_path(resource);
     struct stat status;
+    int64_t loaded_at = 0;
 
     if (stat(path, &status) == 0)
-        look->loaded_at = (int64_t)status.st_mtim.tv_sec * 1000000000 + status.st_mtim.tv_nsec;
+        loaded_at = (int64_t)status.st_mtim.tv_sec * 1000000000 + status.st_mtim.tv_nsec;
+    if (loaded_at == 0 || loaded_at == memo->loaded_at)
+        return;
+    haproxy_clients_clear(&memo->clients);
+    memo->loaded_at = haproxy_clients_read(&memo->clients, path) ? loaded_at : 0;
+    memo->has_news = true;
+}
+
+static void round_look_at_haproxy(struct round *round, struct node_proxy *look)
+{
+    struct memo *memo = xmlHashLookup(round->memos, BAD_CAST look->resource);
+
+    if (memo == NULL) {
+        memo = hf_calloc(1, sizeof(*memo));
+        xmlHashAddEntry(round->memos, BAD_CAST look->resource, memo);
+    }
+    memo_read_configuration(memo, look->resource);
+    look->clients = &memo->clients;
+    look->health = &memo->health;
     look->is_pushing = access(FILES_PHASE, F_OK) == 0;
+    if (round->asks)
+        round_ask_haproxy(round, memo, look);
+    else if (proxy_process_state(look->group, false) == PROXY_GONE)
+        look->state = PROXY_GONE;
 }
 
 static void round_look(struct round *round, const char *pid_file)
@@ -133,13 +142,9 @@ static void round_look(struct round *round, const char *pid_file)
         return;
     look.resource = hf_strndup(id, strcspn(id, "/"));
     if (is_haproxy)
-        round_date_configuration(&look);
-    if (is_haproxy && round->asks)
-        round_ask_haproxy(round, &look);
+        round_look_at_haproxy(round, &look);
     else
         look.state = proxy_process_state(look.group, false);
-    if (is_haproxy && !round->asks && look.state == PROXY_RUNS)
-        look.state = PROXY_UNSEEN;
     look.has_ready_workers =
         !is_haproxy && round->seeks_listeners && proxy_process_has_ready_workers(look.group);
     look.has_listened = round->seeks_listeners && proxy_process_listens(look.group);
@@ -179,33 +184,19 @@ static void proxy_watch_find_closed(struct proxy_watch *watch, const struct roun
 static void proxy_watch_report(struct proxy_watch *watch, const struct round *round, struct node_proxy *look)
 {
     const struct node_proxy *last = looks_find(&watch->reported, look->resource);
-    HF_CLEANUP(haproxy_clients_clear) struct haproxy_clients clients = {0};
-    HF_CLEANUP(hf_freep) char *path = NULL;
+    struct memo *memo = xmlHashLookup(watch->memos, BAD_CAST look->resource);
 
-    if (look->loaded_at != 0 && (last == NULL || watch->repeats || last->loaded_at != look->loaded_at))
-        path = haproxy_loaded_path(look->resource);
-    look->clients = path != NULL && haproxy_clients_read(&clients, path) ? &clients : NULL;
     proxy_watch_find_closed(watch, round, look, last);
     if (!round->seeks_listeners && last != NULL)
         look->has_ready_workers = last->has_ready_workers;
-    if (look->state == PROXY_UNSEEN && last != NULL) { /* it was not asked in this round */
+    if (look->state == PROXY_UNSEEN && last != NULL) /* it was not asked in this round */
         look->state = last->state == PROXY_CLOSED ? PROXY_RUNS : last->state;
-        look->has_server = last->has_server;
-        look->failed = last->failed;
-        look->doubtful = last->doubtful;
-        look->paused = last->paused;
-        look->is_shut = last->is_shut;
-        look->bare = last->bare;
-        look->stripped = last->stripped;
-        look->backends = last->backends;
-    }
-    if (last == NULL || watch->repeats || look->clients != NULL || last->is_pushing != look->is_pushing ||
-        last->state != look->state || last->group != look->group || last->has_server != look->has_server ||
-        last->failed != look->failed || last->doubtful != look->doubtful || last->paused != look->paused ||
-        last->bare != look->bare || last->stripped != look->stripped || last->backends != look->backends ||
+    if (last == NULL || watch->repeats || (memo != NULL && memo->has_news) ||
+        last->is_pushing != look->is_pushing || last->state != look->state || last->group != look->group ||
         last->has_ready_workers != look->has_ready_workers)
         watch->step(watch->context, &(struct node_event){.type = NODE_PROXY, .proxy = look});
-    look->clients = NULL;
+    if (memo != NULL)
+        memo->has_news = false;
 }
 
 /* After a reload, HAProxy calls every server up until its first check.  That must not look like a recovery.
@@ -259,7 +250,7 @@ static void proxy_watch_on_timer(void *data)
 
     if (watch->worker == NULL)
         watch->worker = hf_worker_start(watch->loop, QB_LOOP_MED, &hooks, watch);
-    round->backends = watch->backends;
+    round->memos = watch->memos;
     round->asks = now >= watch->ask_at;
     round->seeks_listeners = now >= watch->seek_at;
     if (round->seeks_listeners)
@@ -286,15 +277,18 @@ struct proxy_watch *proxy_watch_new(qb_loop_t *loop, void (*step)(void *context,
 {
     struct proxy_watch *watch = hf_calloc(1, sizeof(*watch));
 
-    *watch =
-        (struct proxy_watch){.loop = loop, .step = step, .context = context, .backends = xmlHashCreate(0)};
+    *watch = (struct proxy_watch){.loop = loop, .step = step, .context = context, .memos = xmlHashCreate(0)};
     watch->timer = timer_new(loop, QB_LOOP_MED, proxy_watch_on_timer, watch);
     return watch;
 }
 
-static void proxy_watch_free_names(void *names, const xmlChar *resource)
+static void memo_free(void *data, const xmlChar *resource)
 {
-    free(names);
+    struct memo *memo = data;
+
+    haproxy_clients_clear(&memo->clients);
+    haproxy_health_clear(&memo->health);
+    free(memo);
 }
 
 void proxy_watch_free(struct proxy_watch *watch)
@@ -302,7 +296,7 @@ void proxy_watch_free(struct proxy_watch *watch)
     timer_free(watch->timer);
     hf_worker_stop(watch->worker, false);
     looks_clear(&watch->reported);
-    xmlHashFree(watch->backends, proxy_watch_free_names);
+    xmlHashFree(watch->memos, memo_free);
     backend_facts_clear(&watch->facts);
     free(watch);
 }

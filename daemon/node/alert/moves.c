@@ -150,17 +150,16 @@ static char *failed_companion(struct node *node, uint32_t id, const char *resour
 
 static const char *sickness_of(const xmlNode *state, const char *proxy, struct condition condition)
 {
-    HF_CLEANUP(hf_freep) char *pause = hf_asprintf(NODE_TROUBLE_ATTRIBUTE NODE_PAUSED_TROUBLE "%s", proxy);
     const char *facts = cib_transient(state, facts_attribute(FACTS_PROXIES));
 
     if (condition.state == CONDITION_DOWN && !facts_proxy_is_useless(facts, proxy))
         return history_shown_state(history_last(history_resource(state, proxy))) == OPERATION_RUNNING
                    ? "failed"
                    : "was not ready";
-    if (condition.state == CONDITION_DOWN || condition.unbound > 0)
+    if (condition.state == CONDITION_DOWN || condition.is_unbound)
         return "had no frontend for a VIP";
-    return cib_transient(state, pause) != NULL ? "had a disabled frontend"
-                                               : "had a backend without working servers";
+    return condition.paused > 0 && !condition.lacks_all_servers ? "had a disabled frontend"
+                                                                : "had a backend without working servers";
 }
 
 /* Returns what the node has reported about a proxy that the resource follows, or NULL. */
@@ -169,7 +168,7 @@ static char *sick_companion(struct node *node, uint32_t id, const char *resource
     HF_CLEANUP(colocated_freep) struct colocated *sets = NULL;
 
     CIB_EACH_TRANSIENT (pair, state_of(node, id), HISTORY_CONDITION) {
-        struct condition condition = condition_parse(pair.value);
+        struct condition condition = condition_parse_view(pair.value, resource);
 
         if ((condition.state != CONDITION_DOWN && condition.empty == 0) ||
             (only_there && condition.empty == 0 && has_failed_elsewhere(node, id, pair.suffix)))

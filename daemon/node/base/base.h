@@ -189,6 +189,7 @@ void problems_set(struct node *node, const char *name, const char *text);
 bool problems_any(const struct node *node, const char *prefix);
 /* The problem in one line, or NULL. */
 const char *problems_text(const struct node *node, const char *name);
+bool problems_would_change(const struct node *node, const char *name, const char *text);
 void problems_end_all(struct node *node, const char *prefix);
 /* This node's status in the CIB was replaced. */
 void problems_publish_again(struct node *node);

@@ -98,6 +98,14 @@ const char *problems_text(const struct node *node, const char *name)
     return problem != NULL ? problem->text : NULL;
 }
 
+bool problems_would_change(const struct node *node, const char *name, const char *text)
+{
+    const char *now = problems_text(node, name);
+    HF_CLEANUP(hf_freep) char *line = text == NULL ? NULL : hf_hints_inline(text, '\n');
+
+    return now == NULL || line == NULL ? now != line : strcmp(now, line) != 0;
+}
+
 void problems_end_all(struct node *node, const char *prefix)
 {
     for (const struct problem *problem = node->problems->list; problem != NULL; problem = problem->next)

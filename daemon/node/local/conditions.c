@@ -35,6 +35,8 @@ static void conditions_free_list(struct watched *list)
     for (struct watched *next; list != NULL; list = next) {
         next = list->next;
         free(list->resource);
+        free(list->paused);
+        proxy_views_free(list->views);
         free(list);
     }
 }
@@ -74,7 +76,7 @@ bool conditions_fail_vip(const struct node *node, struct colocated *sets, const 
 {
     for (const struct watched *each = node->local->conditions->list; each != NULL; each = each->next)
         if ((each->condition.state == CONDITION_DOWN ||
-             (each->condition.empty > 0 && !each->look.has_server)) &&
+             (each->condition.empty > 0 && proxy_views_serve_nobody(each, vip))) &&
             evictions_is_cloned(node, each->resource) && colocated_with(sets, each->resource, vip))
             return true;
     return false;
@@ -220,7 +222,7 @@ bool conditions_is_alive(const struct node *node, const char *proxy)
 {
     const struct watched *watched = *conditions_find(&node->local->conditions->list, proxy);
 
-    return watched != NULL && (watched->look.state == PROXY_ANSWERS || watched->look.has_ready_workers);
+    return watched != NULL && (watched->state == PROXY_ANSWERS || watched->has_ready_workers);
 }
 
 /* --- the attribute --- */
@@ -255,7 +257,8 @@ static void conditions_count_outage(struct node *node, struct watched *watched, 
 
 static void conditions_look(struct node *node, struct watched *watched, const char *id, struct hf_buf *update)
 {
-    HF_CLEANUP(hf_freep) char *name = hf_asprintf(HISTORY_CONDITION "%s", watched->resource), *text = NULL;
+    HF_CLEANUP(hf_freep) char *name = hf_asprintf(HISTORY_CONDITION "%s", watched->resource);
+    HF_CLEANUP(hf_buf_free) struct hf_buf text = {0};
     const char *shown = cib_document_attribute(cib_replica_document(node->replica), id, name);
     enum condition_state checked = checks_look(node, watched->resource, condition_parse(shown).state);
     bool is_left_alone =
@@ -270,10 +273,12 @@ static void conditions_look(struct node *node, struct watched *watched, const ch
         now.state = checked;
     conditions_count_outage(node, watched, &now);
     watched->condition = now;
-    text = condition_text(now);
-    differs = strcmp(text != NULL ? text : "", shown != NULL ? shown : "") != 0;
+    condition_print(&text, now);
+    if (!is_left_alone)
+        proxy_views_print(watched, &text);
+    differs = strcmp(hf_buf_text(&text), shown != NULL ? shown : "") != 0;
     if (differs || watched->is_dirty)
-        cib_status_set_attribute(update, id, name, text);
+        cib_status_set_attribute(update, id, name, text.length > 0 ? text.data : NULL);
     watched->is_dirty = differs;
 }
 

@@ -2,22 +2,15 @@
  *
  * A monitor runs every few seconds, and a failure of it leads to a restart.  That is too slow for a proxy
  * that has died or hangs, and useless for one that has lost its servers.  The shell therefore looks at the
- * proxies twice a second (NODE_PROXY).
- *
- * When all nodes lose the same servers, each notices at a different time.  A node therefore reports its doubt
- * at the first failed check, but calls a backend empty only when the others must have noticed too. */
+ * proxies twice a second (NODE_PROXY).  proxy_views.c judges HAProxy's frontends and backends. */
 #include "daemon/cib/colocated.h"
 #include "daemon/cib/query.h"
-#include "daemon/cib/unbound.h"
 #include "daemon/node/local/watched.h"
 #include "daemon/sched/history.h"
 
 enum {
     STUCK_MS = 1500,    /* after the first query that has timed out */
     START_MS = 1500,    /* for the start of a proxy that clients are waiting for */
-    CLOSED_MS = 3000,   /* HAProxy pauses for 2 s during a reload that cannot bind a port */
-    DOUBT_MS = 1500,    /* the other nodes share a doubt within this time, if they have the same cause */
-    FAILED_MS = 500,    /* one more look, for checks with a longer interval */
     ORPHANED_MS = 4000, /* for the coordinator to move a VIP away from a proxy that is down */
 };
 
@@ -31,7 +24,7 @@ static bool proxy_health_is_mute(enum node_proxy_state state)
 /* Returns how long a look must last before it counts. */
 static int64_t proxy_health_patience(enum node_proxy_state state)
 {
-    return state == PROXY_STUCK ? STUCK_MS : state == PROXY_CLOSED ? CLOSED_MS : 0;
+    return state == PROXY_STUCK ? STUCK_MS : state == PROXY_CLOSED ? PROXY_PAUSE_MS : 0;
 }
 
 /* The coordinator may be unable to hear this node or to reach it, or may be waiting for a dead runner. */
@@ -44,51 +37,21 @@ static void proxy_health_await_move(const struct node *node, struct watched *wat
         watched->leave_at = node->now + ORPHANED_MS + proxy_health_patience(state);
 }
 
-/* All nodes usually get the same file, but each loads it at a different moment. */
-static void proxy_health_take_clients(const struct node *node, struct watched *watched,
-                                      const struct node_proxy *look)
-{
-    const xmlNode *primitive = cib_document_find(cib_replica_document(node->replica), watched->resource);
-
-    if (look->clients != NULL && primitive != NULL) {
-        struct cib_coverage coverage = cib_coverage_of(primitive, look->clients);
-
-        watched->next_unbound =
-            cib_parameter(primitive, "servers") == NULL ? coverage.missed + coverage.indirect : 0;
-    }
-    if (look->is_pushing || watched->next_unbound == watched->unbound)
-        return;
-    if (watched->next_unbound > watched->unbound)
-        watched->empty_at = node->now + DOUBT_MS;
-    else
-        watched->doubt_until = node->now + DOUBT_MS;
-    watched->unbound = watched->next_unbound;
-}
-
 void proxy_health_take(const struct node *node, struct watched *watched, const struct node_proxy *look)
 {
-    int still_failed;
+    struct hf_buf paused = {0};
 
-    if (proxy_health_is_mute(look->state) && !proxy_health_is_mute(watched->look.state))
+    if (proxy_health_is_mute(look->state) && !proxy_health_is_mute(watched->state))
         watched->stuck_at = node->now + proxy_health_patience(look->state);
-    if (look->paused > 0 && watched->look.paused == 0)
-        watched->paused_at = node->now + CLOSED_MS;
-    if (look->doubtful > watched->look.doubtful)
-        watched->empty_at = node->now + DOUBT_MS;
-    if (look->failed > watched->look.failed && watched->empty_at < node->now + FAILED_MS)
-        watched->empty_at = node->now + FAILED_MS;
-    if (look->doubtful < watched->look.doubtful && watched->ill_at != 0)
-        watched->doubt_until = node->now + DOUBT_MS;
-    proxy_health_take_clients(node, watched, look);
     proxy_health_await_move(node, watched, look->state);
-    /* A backend has failed until a server passes its checks.  A reload only makes HAProxy forget the
-     * failures. */
-    still_failed = watched->look.failed < look->doubtful ? watched->look.failed : look->doubtful;
-    watched->look = *look;
-    if (look->failed < still_failed)
-        watched->look.failed = still_failed;
-    watched->look.resource = NULL;
-    watched->look.clients = NULL;
+    watched->state = look->state;
+    watched->has_ready_workers = look->has_ready_workers;
+    if (look->clients == NULL)
+        return;
+    proxy_views_take(node, watched, look);
+    haproxy_list_paused(look->health, look->clients, &paused);
+    free(watched->paused);
+    watched->paused = hf_buf_take(&paused);
 }
 
 void proxy_health_note_call(const struct node *node, struct watched *watched, bool is_start)
@@ -98,32 +61,37 @@ void proxy_health_note_call(const struct node *node, struct watched *watched, bo
 
 /* --- problems --- */
 
-static void proxy_health_report_pause(struct node *node, struct watched *watched, bool is_paused)
+static void proxy_health_report(struct node *node, const struct watched *watched, const char *kind,
+                                const char *text)
 {
-    HF_CLEANUP(hf_freep) char *name = NULL, *text = NULL;
+    HF_CLEANUP(hf_freep) char *name = hf_asprintf("%s%s", kind, watched->resource);
 
-    if (watched->is_pause_reported == is_paused)
-        return;
-    watched->is_pause_reported = is_paused;
-    name = hf_asprintf(NODE_PAUSED_TROUBLE "%s", watched->resource);
-    text = hf_asprintf("a frontend of %s is disabled, and refuses its clients\n"
-                       "hint: send 'enable frontend NAME' to HAProxy's stats socket on that node, or restart "
-                       "%s if the frontend was shut down or has a maxconn of 0",
-                       watched->resource, watched->resource);
-    problems_take(node, name, is_paused ? text : NULL);
+    if (problems_would_change(node, name, text))
+        problems_take(node, name, text);
 }
 
-/* For the outages that no monitor reports.  `outage' is a constant that follows the name, or NULL. */
-static void proxy_health_report_outage(struct node *node, struct watched *watched, const char *outage)
+/* A frontend may have been retired, so this is an outage only if a VIP has no other. */
+static void proxy_health_report_pause(struct node *node, const struct watched *watched, bool is_paused)
 {
-    HF_CLEANUP(hf_freep) char *name = NULL, *text = NULL;
+    HF_CLEANUP(hf_freep) char *text = NULL;
+    bool is_outage = is_paused && proxy_views_are_shut(node, watched);
 
-    if (watched->reported_outage == outage)
-        return;
-    watched->reported_outage = outage;
-    name = hf_asprintf(NODE_INACTIVE_TROUBLE "%s", watched->resource);
-    text = outage != NULL ? hf_asprintf("%s %s", watched->resource, outage) : NULL;
-    problems_take(node, name, text);
+    if (is_paused)
+        text = hf_asprintf(
+            "a frontend of %s is disabled, and refuses its clients (%s)\n"
+            "hint: send 'enable frontend NAME' to HAProxy's stats socket on that node, or restart "
+            "%s if the frontend was shut down or has a maxconn of 0",
+            watched->resource, watched->paused, watched->resource);
+    proxy_health_report(node, watched, NODE_PAUSED_TROUBLE, is_outage ? text : NULL);
+    proxy_health_report(node, watched, NODE_FRONTEND_TROUBLE, is_outage ? NULL : text);
+}
+
+/* For the outages that no monitor reports.  `outage' follows the name, or is NULL. */
+static void proxy_health_report_outage(struct node *node, const struct watched *watched, const char *outage)
+{
+    HF_CLEANUP(hf_freep) char *text = outage != NULL ? hf_asprintf("%s %s", watched->resource, outage) : NULL;
+
+    proxy_health_report(node, watched, NODE_INACTIVE_TROUBLE, text);
 }
 
 static bool proxy_health_awaits_probe(const struct node *node, const char *resource)
@@ -163,91 +131,56 @@ bool proxy_health_cannot_start(const struct node *node, const char *proxy)
     return facts_proxy_cannot_start(proxy_health_facts(node), proxy);
 }
 
-/* Returns the number of frontends that have been paused for longer than a reload takes. */
-static int proxy_health_count_paused(struct node *node, const struct watched *watched)
+/* For a proxy about whose backends nothing is known. */
+static struct condition proxy_health_suspend(struct watched *watched, enum condition_state state)
 {
-    if (watched->look.paused == 0 || watched->look.state != PROXY_ANSWERS ||
-        !conditions_is_running(node, watched->resource))
-        return 0;
-    conditions_look_by(node, watched->paused_at);
-    return node->now >= watched->paused_at ? watched->look.paused : 0;
-}
-
-/* A paused frontend counts like a backend without a server, and so does a VIP that the file does not bind. */
-static struct condition proxy_health_of_backends(struct node *node, const struct watched *watched)
-{
-    const struct node_proxy *look = &watched->look;
-    struct condition before = watched->condition;
-    struct condition now = {.state = CONDITION_UP,
-                            .empty = look->failed,
-                            .doubtful = look->doubtful,
-                            .bare = look->bare,
-                            .stripped = look->stripped,
-                            .backends = look->backends};
-    int paused = proxy_health_count_paused(node, watched);
-
-    if (now.empty < watched->unbound)
-        now.empty = watched->unbound;
-    if (node->now < watched->empty_at && before.empty < now.empty)
-        now.empty = before.empty;
-    if (node->now < watched->doubt_until && before.doubtful > now.doubtful)
-        now.doubtful = before.doubtful;
-    if (paused > 0 && now.empty < paused + watched->unbound)
-        now.empty = paused + watched->unbound;
-    if (paused > 0 && look->is_shut) /* That is worse than any lack of servers. */
-        now.empty = now.doubtful = CONDITION_ALL;
-    if (now.doubtful < look->paused + watched->unbound)
-        now.doubtful = look->paused + watched->unbound;
-    now.unbound = watched->unbound;
-    now.lacks_all_servers = now.empty > 0 && look->failed > 0 && !look->has_server;
-    conditions_look_by(node, watched->empty_at);
-    conditions_look_by(node, watched->doubt_until);
-    return now;
+    proxy_views_suspend(watched);
+    return (struct condition){
+        .state = state, .doubtful = watched->has_backends && state == CONDITION_UNKNOWN ? CONDITION_ALL : 0};
 }
 
 static struct condition proxy_health_observe(struct node *node, struct watched *watched)
 {
-    enum node_proxy_state state = watched->look.state;
-    struct condition kept = watched->condition;
+    enum node_proxy_state state = watched->state;
+    struct condition kept;
     bool is_running = conditions_is_running(node, watched->resource);
 
     /* The probe of a hung proxy takes several seconds, and the history may be empty until it begins. */
     if (!is_running && proxy_health_is_mute(state) && proxy_health_awaits_probe(node, watched->resource)) {
         conditions_look_by(node, watched->stuck_at);
-        return (struct condition){.state =
-                                      node->now >= watched->stuck_at ? CONDITION_DOWN : CONDITION_UNPROVEN};
+        return proxy_health_suspend(watched,
+                                    node->now >= watched->stuck_at ? CONDITION_DOWN : CONDITION_UNPROVEN);
     }
     /* A look during a stop or start does not describe the next instance. */
-    if (!is_running && (state == PROXY_GONE || proxy_health_is_mute(state)))
-        watched->look = (struct node_proxy){.state = PROXY_UNSEEN};
+    if (!is_running && (state == PROXY_GONE || proxy_health_is_mute(state))) {
+        watched->state = PROXY_UNSEEN;
+        watched->has_ready_workers = false;
+    }
     if (history_shown_state(history_last(executor_history_of(node, watched->resource))) == OPERATION_STOPPED)
-        watched->look.paused = 0;
+        proxy_views_forget_pauses(watched);
     if (!is_running || state == PROXY_UNSEEN)
-        return (struct condition){.doubtful = watched->has_backends ? CONDITION_ALL : 0};
+        return proxy_health_suspend(watched, CONDITION_UNKNOWN);
     if (state == PROXY_GONE || (proxy_health_is_mute(state) && node->now >= watched->stuck_at))
-        return (struct condition){.state = CONDITION_DOWN};
+        return proxy_health_suspend(watched, CONDITION_DOWN);
     if (state == PROXY_ANSWERS)
-        return proxy_health_of_backends(node, watched);
+        return proxy_views_judge(node, watched);
     conditions_look_by(node, watched->stuck_at);
+    kept = proxy_views_keep(watched);
     kept.state = proxy_health_is_mute(state) ? CONDITION_UNPROVEN : CONDITION_UNKNOWN;
-    kept.doubtful = kept.empty;
     return kept;
 }
 
 /* The monitor of a hung proxy would need several seconds more to come to the same result. */
 static void proxy_health_announce(struct node *node, struct watched *watched, struct condition now)
 {
-    const char *reason = watched->look.state == PROXY_CLOSED ? "it has stopped listening for clients"
-                                                             : "HAProxy does not answer on its stats socket";
+    const char *reason = watched->state == PROXY_CLOSED ? "it has stopped listening for clients"
+                                                        : "HAProxy does not answer on its stats socket";
 
-    if (now.empty > watched->condition.empty && now.empty <= watched->look.failed)
-        node_log(node, LOG_WARNING, "%s: a backend has no working server, or only backup servers",
-                 watched->resource);
     watched->is_hung = watched->is_hung && now.state != CONDITION_UP;
     if (now.state != CONDITION_DOWN || watched->condition.state == CONDITION_DOWN)
         return;
     node_log(node, LOG_WARNING, "%s does not serve clients on this node", watched->resource);
-    watched->is_hung = proxy_health_is_mute(watched->look.state) &&
+    watched->is_hung = proxy_health_is_mute(watched->state) &&
                        evictions_fail_monitor(node, watched->resource, reason, false);
     if (!watched->is_hung)
         node_hurry(node, watched->resource);
@@ -286,7 +219,7 @@ struct condition proxy_health_judge(struct node *node, struct watched *watched, 
     bool is_late = proxy_health_is_late(node, watched);
 
     proxy_health_report_outage(node, watched, is_late ? "is still starting" : outage);
-    proxy_health_report_pause(node, watched, proxy_health_count_paused(node, watched) > 0);
+    proxy_health_report_pause(node, watched, now.paused > 0 && watched->state == PROXY_ANSWERS);
     if (is_left_alone)
         now = (struct condition){.doubtful = watched->has_backends ? CONDITION_ALL : 0};
     proxy_health_announce(node, watched, now);

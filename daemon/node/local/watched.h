@@ -1,8 +1,11 @@
-/* watched.h - a proxy or a checked resource, as conditions.c and proxy_health.c know it. */
+/* watched.h - a proxy or a checked resource, as conditions.c and the files about proxies know it. */
 #ifndef HF_NODE_WATCHED_H
 #define HF_NODE_WATCHED_H
 
 #include "daemon/node/local/private.h"
+#include "proto/haproxy/health.h"
+
+enum { PROXY_PAUSE_MS = 3000 }; /* HAProxy pauses for 2 s during a reload that cannot bind a port */
 
 struct watched {
     struct watched *next;
@@ -18,16 +21,14 @@ struct watched {
     int64_t steady_at;       /* ms: when the relapse is forgotten */
 
     /* The rest is about proxies. */
-    struct node_proxy look;     /* the last one, without its pointers */
-    int64_t stuck_at, empty_at; /* ms: when the look becomes conclusive */
-    int64_t paused_at;          /* ms: likewise for a paused frontend */
-    int64_t doubt_until;        /* ms: the doubt about backends that were empty lasts until then */
-    int64_t late_at;            /* ms: a start that is under way counts as an outage then; or 0 */
-    int64_t leave_at;           /* ms: it is down, and its VIPs should have left by then; or 0 */
-    int unbound, next_unbound;  /* the VIPs that it does not listen for; the same after a push */
-    bool is_hung;               /* that has been recorded as a failure */
-    bool is_pause_reported;
-    const char *reported_outage;
+    enum node_proxy_state state; /* at the last look */
+    bool has_ready_workers;
+    struct proxy_view *views;
+    char *paused;     /* the names of such frontends, or NULL */
+    int64_t stuck_at; /* ms: when the look becomes conclusive */
+    int64_t late_at;  /* ms: a start that is under way counts as an outage then; or 0 */
+    int64_t leave_at; /* ms: it is down, and its VIPs should have left by then; or 0 */
+    bool is_hung;     /* that has been recorded as a failure */
 };
 
 /* Has the conditions examined again at that time, if it is in the future. */
@@ -42,5 +43,18 @@ struct condition proxy_health_judge(struct node *node, struct watched *watched, 
 void proxy_health_withdraw(struct node *node, struct watched *watched);
 /* Whether the proxy is meant to run, and a VIP on this node follows it. */
 bool proxy_health_is_awaited(const struct node *node, const struct watched *watched);
+
+void proxy_views_take(const struct node *node, struct watched *watched, const struct node_proxy *look);
+void proxy_views_forget_pauses(struct watched *watched);
+void proxy_views_free(struct proxy_view *views);
+/* These three set the condition of each view: from the last look, for a proxy that does not answer, and for
+ * one that does not run.  The result is that of the whole proxy. */
+struct condition proxy_views_judge(struct node *node, struct watched *watched);
+struct condition proxy_views_keep(struct watched *watched);
+void proxy_views_suspend(struct watched *watched);
+void proxy_views_print(const struct watched *watched, struct hf_buf *text);
+bool proxy_views_serve_nobody(const struct watched *watched, const char *vip);
+/* Whether all frontends are paused, or all of a VIP that this node owns. */
+bool proxy_views_are_shut(const struct node *node, const struct watched *watched);
 
 #endif

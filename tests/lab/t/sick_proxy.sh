@@ -9,12 +9,15 @@ is_served_by() { has_vip "$1" && served; } # NODE
 is_well() { hf n1 status --nagios; }
 status_has() { hf "$1" status --brief | grep -E -- "$2"; } # NODE PATTERN
 moves() { since_mark 'moved from'; }
-last_move_is_recorded() { ! hf n1 history story | grep 'moved from' | tail -1 | grep 'to n2'; }
+last_move_is_recorded() { ! hf n1 history story | grep "$vip moved from" | tail -1 | grep 'to n2'; }
 signal_proxy() { on "$1" pkill "-$2" -f "$serving_haproxy"; } # NODE SIGNAL
 break_proxy() { on "$1" sh -c 'echo "  misspelt keyword" >>/etc/haproxy/shop.cfg' && signal_proxy "$1" KILL; }
 block_servers() { on "$1" nft 'add table inet path; add chain inet path out { type filter hook output priority 0; }
     add rule inet path out tcp dport 8080 reject with tcp reset'; }
 unblock_servers() { on "$1" nft delete table inet path; }
+tell_proxy() { on "$1" socat - /run/resource-agents/holdfast-haproxy-haproxy/stats.sock <<<"$2"; } # NODE COMMAND
+add_lines() { for node in n1 n2; do printf '%s # misspelt\n' "$@" | on $node tee -a /etc/haproxy/shop.cfg >/dev/null; done; }
+both_listen() { listens n1 "$1" && listens n2 "$1"; }
 lock_token() { on "$1" holdfast-guard --status --json | jq '.locks[] | select(.lock == "vip/vip" and .state == "owning") | .token'; }
 is_prompt() { timeout $((2 * ${HOLDFAST_PATIENCE:-1})) lab exec "$1" holdfast status --brief; [ $? != 124 ]; } # NODE
 is_replaced() { on "$1" pgrep -x "$2" | grep -vx "$3"; } # NODE PROGRAM PID
@@ -164,35 +167,94 @@ story "the clients' frontend is disabled, and a statistics page remains"
 start_over
 on n1 sh -c 'printf "frontend stats # misspelt\n  bind :8405 # misspelt\n" >>/etc/haproxy/shop.cfg'
 within 40 "the page is there" listens n1 :8405
-on n1 sh -c 'echo "disable frontend clients" | socat - /run/resource-agents/holdfast-haproxy-haproxy/stats.sock'
+tell_proxy n1 'disable frontend clients'
 within 10 "n2 serves" is_served_by n2
 check "status names the cause" eval "hf n1 status | grep 'a frontend of haproxy is disabled'"
-on n1 sh -c 'echo "enable frontend clients" | socat - /run/resource-agents/holdfast-haproxy-haproxy/stats.sock'
+tell_proxy n1 'enable frontend clients'
 
 story "it is disabled, and the other node lacks the servers of a minor backend"
 start_over
-for node in n1 n2; do
-    on $node sh -c 'printf "%s # misspelt\n" "frontend stats" "  bind :8405" "  stats enable" "backend minor" \
-        "  server a 127.0.0.1:8083 check inter 500" >>/etc/haproxy/shop.cfg'
-done
+add_lines "frontend stats" "  bind :8405" "  stats enable" "backend minor" "  server a 127.0.0.1:8083 check inter 500"
 on n1 sh -c 'setsid timeout 40 socat TCP-LISTEN:8083,fork,reuseaddr /dev/null >/dev/null 2>&1 </dev/null &'
 within 20 "status reports that backend" status_has n1 'haproxy/minor.*from n2'
-on n1 sh -c 'echo "disable frontend clients" | socat - /run/resource-agents/holdfast-haproxy-haproxy/stats.sock'
+tell_proxy n1 'disable frontend clients'
 within 10 "n2 serves" is_served_by n2
 on n1 sh -c 'echo "enable frontend clients" | socat - /run/resource-agents/holdfast-haproxy-haproxy/stats.sock; pkill -x socat'
 
-story "that frontend is shut down"
+story "a retired frontend is disabled on the backup, and the owner loses its servers"
+start_over
+add_lines "frontend legacy" "  bind :8406" "  default_backend servers"
+within 40 "both proxies have it" both_listen :8406
+tell_proxy n2 'disable frontend legacy'
+within 10 "status names it" status_has n1 'n2: a frontend of haproxy is disabled.*legacy'
+block_servers n1
+within 10 "n2 serves" is_served_by n2
+unblock_servers n1
+tell_proxy n1 'disable frontend legacy'
+within 20 "status names it on both nodes" status_has n1 'n1: a frontend of haproxy is disabled'
+within 20 "the cluster is not down" exits 1 hf n1 status --nagios
+for node in n1 n2; do tell_proxy $node 'enable frontend legacy'; done
+
+story "a backend is disabled on the backup, and the owner loses a minor one"
+start_over
+on client sh -c 'setsid timeout 60 socat TCP-LISTEN:8084,fork,reuseaddr /dev/null >/dev/null 2>&1 </dev/null &'
+add_lines "frontend minor" "  bind :8407" "  default_backend minor" "backend minor" "  server a 10.77.0.250:8084 check inter 500"
+within 40 "both proxies have it" both_listen :8407
+tell_proxy n2 'disable server servers/10.77.0.250:8080'
+within 10 "the cluster is degraded" exits 1 hf n1 status --nagios
+mark
+on n1 nft 'add table inet path; add chain inet path out { type filter hook output priority 0; }
+    add rule inet path out tcp dport 8084 reject with tcp reset'
+within 20 "status reports the minor backend" status_has n1 'haproxy/minor.*from n1'
+sleep 3
+equal "nothing has moved" 0 "$(moves)"
+unblock_servers n1
+within 20 "that backend has recovered" eval "! status_has n1 haproxy/minor"
+tell_proxy n2 'enable server servers/10.77.0.250:8080'
+
+story "it is disabled on one node after the other, and later only on the owner"
+within 20 "the cluster is well" is_well
+mark
+for verb in disable enable; do
+    for node in n1 n2; do tell_proxy $node "$verb server minor/a"; done
+    sleep 3
+done
+equal "nothing has moved" 0 "$(moves)"
+tell_proxy n1 'disable server servers/10.77.0.250:8080'
+within 8 "n2 serves" is_served_by n2
+tell_proxy n1 'enable server servers/10.77.0.250:8080'
+
+story "each node lacks the servers of another VIP"
+start_over
+on client sh -c 'cd /tmp/site && setsid timeout 90 python3 -m http.server 8085 >/dev/null 2>&1 </dev/null &'
+check "that VIP" hf n1 --wait=60 configure vip 10.77.0.101/24 id=second
+check "follows the proxy" hf n1 --wait=60 configure colocation proxied 1000: second-clone:Promoted haproxy-clone
+check "and is on n1" hf n1 --wait=60 resource move second n1
+add_lines "listen second" "  bind 10.77.0.101:81" "  server a 10.77.0.250:8085 check inter 500"
+within 40 "both proxies have its frontend" both_listen :81
+block_servers n2
+on n1 nft 'add table inet path; add chain inet path out { type filter hook output priority 0; }
+    add rule inet path out tcp dport 8085 reject with tcp reset'
+within 10 "the second VIP moves to n2" eval "hf n1 resource locate second | grep -x n2"
+within 5 "it is served" on client curl -fsS -m 1 -o /dev/null http://10.77.0.101:81/
+check "n1 still serves the first" is_served_by n1
+within 10 "status reports both backends" eval "hf n1 status --brief | grep -c 'all backend servers' | grep -x 2"
+within 5 "the cluster is only degraded" exits 1 hf n1 status --nagios
+unblock_servers n1 && unblock_servers n2
+check "the VIP is deleted" hf n1 --wait=60 configure delete proxied second-clone second
+
+story "the clients' frontend is shut down"
 start_over
 on n1 sh -c 'printf "frontend stats # misspelt\n  bind :8405 # misspelt\n" >>/etc/haproxy/shop.cfg'
 within 40 "the page is there" listens n1 :8405
-on n1 sh -c 'echo "shutdown frontend clients" | socat - /run/resource-agents/holdfast-haproxy-haproxy/stats.sock'
+tell_proxy n1 'shutdown frontend clients'
 within 10 "n2 serves" is_served_by n2
 check "the proxies are restarted" hf n1 resource restart haproxy-clone
 
 story "the owner's frontend is limited to no connections"
 start_over
 within 20 "the earlier edit has been unloaded" eval "! listens n1 :8405"
-on n1 sh -c 'echo "set maxconn frontend clients 0" | socat - /run/resource-agents/holdfast-haproxy-haproxy/stats.sock'
+tell_proxy n1 'set maxconn frontend clients 0'
 within 10 "n2 serves" is_served_by n2
 within 10 "the timeline names the cause" eval "hf n1 history story | grep '(haproxy had a disabled frontend on n1)'"
 before=$(lab log n1 | grep -c 'problem on this node: a frontend')
@@ -304,9 +366,9 @@ check "nothing is tracked" hf n1 resource param vip delete track_script
 
 story "an administrator disables the servers of one node"
 start_over
-on n1 sh -c 'echo "disable server servers/10.77.0.250:8080" | socat - /run/resource-agents/holdfast-haproxy-haproxy/stats.sock'
+tell_proxy n1 'disable server servers/10.77.0.250:8080'
 within 8 "n2 serves" is_served_by n2
-on n1 sh -c 'echo "enable server servers/10.77.0.250:8080" | socat - /run/resource-agents/holdfast-haproxy-haproxy/stats.sock'
+tell_proxy n1 'enable server servers/10.77.0.250:8080'
 
 story "a timed move follows one that left no constraint"
 start_over
@@ -456,7 +518,7 @@ on n2 cp /root/good.cfg /etc/haproxy/shop.cfg
 story "an edit on the owner adds a backend that is not deployed yet"
 start_over
 mark
-on n1 sh -c 'printf "backend new # misspelt\n  server new 10.77.0.250:8099 check # misspelt\n" >>/etc/haproxy/shop.cfg'
+on n1 sh -c 'printf "listen new # misspelt\n  bind :8408 # misspelt\n  server new 10.77.0.250:8099 check # misspelt\n" >>/etc/haproxy/shop.cfg'
 within 20 "status reports it" status_has n1 'servers of haproxy/new'
 sleep 3
 equal "nothing has moved" 0 "$(moves)"

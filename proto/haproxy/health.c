@@ -1,0 +1,233 @@
+/* health.c - see health.h. */
+#include "proto/haproxy/health.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "lib/alloc.h"
+#include "proto/haproxy/stat.h"
+
+/* --- reading a reply --- */
+
+/* "UP 2/3" has two of three failures left before it is down, and "DOWN 1/2" has passed one of two checks. */
+static enum haproxy_servers server_state(const char *const row[STAT_COLUMNS])
+{
+    const char *state = haproxy_stat_state(row), *status = row[STAT_STATUS];
+    char *slash;
+    long left = strtol(status + strcspn(status, " "), &slash, 10);
+    long failures = *slash == '/' ? strtol(slash + 1, NULL, 10) - left : 0;
+
+    if (strcmp(status, "MAINT (resolution)") == 0)
+        return SERVERS_FAILED;
+    /* With `observe', the errors of clients count.  A node without clients would always look better. */
+    if (strcmp(row[STAT_CHECK], "HANA") == 0 && strcmp(state, "maintenance") != 0)
+        return SERVERS_DOUBTFUL;
+    if (strcmp(state, "down") == 0)
+        return *slash == '/' ? SERVERS_DOUBTFUL : SERVERS_FAILED;
+    if (strcmp(state, "checking") == 0)
+        return SERVERS_DOUBTFUL;
+    if (strcmp(state, "up") != 0 || strcmp(row[STAT_WEIGHT], "0") == 0)
+        return SERVERS_DISABLED;
+    /* A server that passes its first check after a start or a recovery is still short of full health. */
+    if (failures == 0 || strstr(row[STAT_CHECK], "OK") != NULL)
+        return SERVERS_WORKING;
+    return failures == 1 ? SERVERS_DOUBTFUL : SERVERS_FAILED;
+}
+
+static enum haproxy_servers better_of(enum haproxy_servers one, enum haproxy_servers other)
+{
+    return one > other ? one : other;
+}
+
+static bool frontend_is_paused(const char *const row[STAT_COLUMNS])
+{
+    return strcmp(row[STAT_STATUS], "PAUSED") == 0 || strcmp(row[STAT_STATUS], "STOP") == 0 ||
+           strcmp(row[STAT_LIMIT], "0") == 0;
+}
+
+static int backend_compare(const void *one, const void *other)
+{
+    return strcmp(((const struct haproxy_backend *)one)->name, ((const struct haproxy_backend *)other)->name);
+}
+
+static const struct haproxy_backend *health_find(const struct haproxy_health *health, const char *name)
+{
+    const struct haproxy_backend key = {.name = (char *)name};
+
+    if (health->n_backends == 0)
+        return NULL;
+    return bsearch(&key, health->backends, health->n_backends, sizeof(key), backend_compare);
+}
+
+static struct haproxy_health health_read(char *text, const struct haproxy_health *before)
+{
+    struct haproxy_stat reader = haproxy_stat_begin(text);
+    struct haproxy_health health = {0};
+    struct haproxy_backend backend = {0};
+    const char *row[STAT_COLUMNS];
+    size_t frontends_capacity = 0, backends_capacity = 0;
+
+    for (enum stat_row kind; (kind = haproxy_stat_next_row(&reader, row)) != STAT_ROW_NONE;) {
+        if (kind == STAT_ROW_FRONTEND) {
+            hf_grow(&health.frontends, &frontends_capacity, health.n_frontends + 1,
+                    sizeof(*health.frontends));
+            health.frontends[health.n_frontends++] =
+                (struct haproxy_frontend){hf_strdup(row[STAT_BACKEND]), frontend_is_paused(row)};
+        } else if (kind == STAT_ROW_SERVER) {
+            enum haproxy_servers *set =
+                strcmp(row[STAT_BACKUP], "1") == 0 ? &backend.backup : &backend.regular;
+
+            *set = better_of(*set, server_state(row));
+            backend.had_servers = true;
+        } else {
+            const struct haproxy_backend *was = health_find(before, row[STAT_BACKEND]);
+
+            backend.name = hf_strdup(row[STAT_BACKEND]);
+            backend.had_servers |= was != NULL && was->had_servers;
+            hf_grow(&health.backends, &backends_capacity, health.n_backends + 1, sizeof(backend));
+            health.backends[health.n_backends++] = backend;
+            backend = (struct haproxy_backend){0};
+        }
+    }
+    if (health.n_backends > 0)
+        qsort(health.backends, health.n_backends, sizeof(backend), backend_compare);
+    return health;
+}
+
+static bool health_equal(const struct haproxy_health *one, const struct haproxy_health *other)
+{
+    if (one->n_frontends != other->n_frontends || one->n_backends != other->n_backends)
+        return false;
+    for (size_t i = 0; i < one->n_frontends; i++)
+        if (strcmp(one->frontends[i].name, other->frontends[i].name) != 0 ||
+            one->frontends[i].is_paused != other->frontends[i].is_paused)
+            return false;
+    for (size_t i = 0; i < one->n_backends; i++)
+        if (backend_compare(&one->backends[i], &other->backends[i]) != 0 ||
+            one->backends[i].regular != other->backends[i].regular ||
+            one->backends[i].backup != other->backends[i].backup)
+            return false;
+    return true;
+}
+
+bool haproxy_health_update(struct haproxy_health *health, const char *stat)
+{
+    HF_CLEANUP(hf_freep) char *text = hf_strdup(stat);
+    HF_CLEANUP(haproxy_health_clear) struct haproxy_health before = *health;
+
+    *health = health_read(text, &before);
+    return !health_equal(health, &before);
+}
+
+void haproxy_health_clear(struct haproxy_health *health)
+{
+    for (size_t i = 0; i < health->n_frontends; i++)
+        free(health->frontends[i].name);
+    for (size_t i = 0; i < health->n_backends; i++)
+        free(health->backends[i].name);
+    free(health->frontends);
+    free(health->backends);
+    *health = (struct haproxy_health){0};
+}
+
+/* --- counting --- */
+
+/* How the chosen frontends use a backend. */
+enum {
+    USE_ANY = 1,
+    USE_OPEN = 2,  /* one of them accepts clients */
+    USE_NAMED = 4, /* one of them names it, so the use is no guess */
+};
+
+static void uses_add_all(const struct haproxy_health *health, unsigned char *uses, unsigned use)
+{
+    for (size_t i = 0; i < health->n_backends; i++)
+        uses[i] |= use;
+}
+
+/* route is NULL if the configuration does not show the frontend. */
+static void uses_add(const struct haproxy_health *health, unsigned char *uses,
+                     const struct haproxy_route *route, bool is_paused)
+{
+    HF_CLEANUP(hf_freep) char *names = route != NULL ? hf_strdup(route->backends) : NULL;
+    unsigned use = USE_ANY | (is_paused ? 0 : USE_OPEN);
+
+    if (route == NULL || route->is_computed)
+        uses_add_all(health, uses, use);
+    for (char *rest = names, *name; (name = strsep(&rest, " ")) != NULL;) {
+        const struct haproxy_backend *backend = health_find(health, name);
+
+        if (backend != NULL)
+            uses[backend - health->backends] |= use | USE_NAMED;
+    }
+}
+
+static void tally_set(struct haproxy_tally *tally, enum haproxy_servers set, unsigned use)
+{
+    tally->failed += set == SERVERS_FAILED;
+    tally->doubtful += set == SERVERS_FAILED || set == SERVERS_DOUBTFUL;
+    tally->cut_off += set > SERVERS_FAILED && !(use & USE_OPEN);
+}
+
+/* A rule that computes the name of a backend may be avoiding a disabled one, as in a blue-green deployment.
+ */
+static void tally_backends(struct haproxy_tally *tally, const struct haproxy_health *health,
+                           const unsigned char *uses)
+{
+    int disabled = 0, named = 0;
+
+    for (size_t i = 0; i < health->n_backends; i++) {
+        const struct haproxy_backend *backend = &health->backends[i];
+        enum haproxy_servers best = better_of(backend->regular, backend->backup);
+
+        if (uses[i] == 0)
+            continue;
+        tally_set(tally, best, uses[i]);
+        if (backend->backup > SERVERS_DISABLED)
+            tally_set(tally, backend->regular, uses[i]);
+        tally->has_server |= best == SERVERS_WORKING;
+        tally->backends += backend->had_servers;
+        tally->bare += best == SERVERS_NONE;
+        tally->stripped += best == SERVERS_NONE && backend->had_servers;
+        disabled += best == SERVERS_DISABLED;
+        named += best == SERVERS_DISABLED && (uses[i] & USE_NAMED);
+    }
+    tally->bare += named;
+    tally->stripped += tally->has_server ? named : 0;
+    tally->failed += tally->has_server ? 0 : disabled;
+    tally->doubtful += tally->has_server ? 0 : disabled;
+}
+
+struct haproxy_tally haproxy_tally(const struct haproxy_health *health, const struct haproxy_clients *clients,
+                                   haproxy_chooser *chooses, const void *context)
+{
+    HF_CLEANUP(hf_freep) unsigned char *uses = hf_calloc(health->n_backends + 1, sizeof(*uses));
+    struct haproxy_tally tally = {0};
+    int frontends = 0;
+
+    for (size_t i = 0; i < health->n_frontends; i++) {
+        const struct haproxy_frontend *frontend = &health->frontends[i];
+        const struct haproxy_route *route = haproxy_clients_route(clients, frontend->name);
+
+        if (route != NULL && (route->is_left_out || (chooses != NULL && !chooses(route->listeners, context))))
+            continue;
+        uses_add(health, uses, route, frontend->is_paused);
+        frontends++;
+        tally.paused += frontend->is_paused;
+    }
+    tally.is_shut = tally.paused > 0 && tally.paused == frontends;
+    tally_backends(&tally, health, uses);
+    return tally;
+}
+
+void haproxy_list_paused(const struct haproxy_health *health, const struct haproxy_clients *clients,
+                         struct hf_buf *names)
+{
+    for (size_t i = 0; i < health->n_frontends; i++) {
+        const struct haproxy_frontend *frontend = &health->frontends[i];
+        const struct haproxy_route *route = haproxy_clients_route(clients, frontend->name);
+
+        if (frontend->is_paused && (route == NULL || !route->is_left_out))
+            hf_buf_printf(names, "%s%s", names->length > 0 ? ", " : "", frontend->name);
+    }
+}

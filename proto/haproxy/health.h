@@ -1,0 +1,66 @@
+/* health.h - the state of an HAProxy's frontends and backends, and what it means for the clients of an
+ * address.  This module is pure. */
+#ifndef HF_PROTO_HAPROXY_HEALTH_H
+#define HF_PROTO_HAPROXY_HEALTH_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+#include "proto/haproxy/listeners.h"
+
+/* The state of the best server in a set. */
+enum haproxy_servers {
+    SERVERS_NONE,
+    SERVERS_DISABLED, /* taken out on purpose */
+    SERVERS_FAILED,   /* down, or has failed two checks */
+    SERVERS_DOUBTFUL, /* has not passed its last check */
+    SERVERS_WORKING,
+};
+
+struct haproxy_backend {
+    char *name;
+    enum haproxy_servers regular, backup;
+    bool had_servers; /* in this reply or an earlier one */
+};
+
+struct haproxy_frontend {
+    char *name;
+    bool is_paused; /* it accepts no clients */
+};
+
+/* Begin with zeros. */
+struct haproxy_health {
+    struct haproxy_frontend *frontends;
+    struct haproxy_backend *backends; /* sorted by name */
+    size_t n_frontends, n_backends;
+};
+
+/* Takes in a reply to HAPROXY_STAT_REQUEST, and returns whether anything has changed. */
+bool haproxy_health_update(struct haproxy_health *health, const char *stat);
+void haproxy_health_clear(struct haproxy_health *health);
+
+/* Counts the backends that some frontends use.  Backup servers often serve only an error page, so the regular
+ * servers of such a backend count once more in `failed', `doubtful' and `cut_off'. */
+struct haproxy_tally {
+    int failed;
+    int doubtful; /* includes the failed ones */
+    int cut_off;  /* those that have not failed, but that only paused frontends use */
+    int bare;     /* those that have no server lines, or only disabled servers while another backend works */
+    int stripped; /* the bare ones that have or had servers */
+    int backends; /* all that have or had servers */
+    int paused;   /* frontends */
+    bool is_shut; /* all frontends are paused */
+    bool has_server;
+};
+
+/* Chooses a frontend by its list of HOST:PORT, which may be empty. */
+typedef bool haproxy_chooser(const char *listeners, const void *context);
+
+/* With a NULL chooser, all frontends that serve clients are counted. */
+struct haproxy_tally haproxy_tally(const struct haproxy_health *health, const struct haproxy_clients *clients,
+                                   haproxy_chooser *chooses, const void *context);
+/* Appends the names of the paused frontends that serve clients, separated by commas. */
+void haproxy_list_paused(const struct haproxy_health *health, const struct haproxy_clients *clients,
+                         struct hf_buf *names);
+
+#endif

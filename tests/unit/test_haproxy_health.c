@@ -1,0 +1,149 @@
+/* test_haproxy_health.c - what HAProxy's statistics and configuration mean for the clients of an address. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+#include <string.h>
+
+#include "lib/alloc.h"
+#include "proto/haproxy/health.h"
+
+#define HEAD "# pxname,svname,status,weight,check_status,bck\n"
+#define OPEN(name) name ",FRONTEND,OPEN\n"
+#define PAUSED(name) name ",FRONTEND,PAUSED\n"
+#define END(name) name ",BACKEND\n"
+#define WORKS(name) name ",a,UP,1,L4OK\n" END(name)
+#define FAILS(name) name ",a,DOWN,1,L4CON\n" END(name)
+#define DISABLED(name) name ",a,MAINT,1,\n" END(name)
+
+static bool has_address(const char *listeners, const void *address)
+{
+    return strstr(listeners, address) != NULL;
+}
+
+static struct haproxy_tally tally_of(const char *configuration, const char *stat, const char *address)
+{
+    HF_CLEANUP(haproxy_clients_clear) struct haproxy_clients clients = {0};
+    HF_CLEANUP(haproxy_health_clear) struct haproxy_health health = {0};
+
+    haproxy_clients_add(&clients, configuration);
+    haproxy_health_update(&health, stat);
+    return haproxy_tally(&health, &clients, address != NULL ? has_address : NULL, address);
+}
+
+static void backends_without_a_server_are_counted(void **state)
+{
+    static const struct {
+        const char *servers;
+        int failed, doubtful;
+    } cases[] = {
+        {"web,a,UP,1,L4OK\nweb,b,DOWN,1,L4CON\n", 0, 0},
+        {WORKS("api") "web,a,DOWN,1,L4CON\nweb,b,DOWN,1,L4CON\n", 1, 1},
+        {"web,a,UP 2/3,1,L4CON\n", 0, 1},
+        {"web,a,UP 1/3,1,L4CON\n", 1, 1},
+        {"web,a,UP 1/3,1,L4OK\n", 0, 0},
+        {"web,a,no check,1,\n", 0, 0},
+        {"web,a,DOWN,1,HANA\n", 0, 1},
+        {"web,a,UP 1/3,1,* HANA\n", 0, 1},
+        {"web,a,MAINT,1,\nweb,b,DRAIN,0,L4OK\n", 1, 1},
+        {DISABLED("spare") "web,b,UP,1,L4OK\n", 0, 0},
+        {"web,a,MAINT,1,\nweb,b,DOWN,1,L4CON\n", 1, 1},
+        {"web,a,MAINT (resolution),1,\n", 1, 1},
+        {"web,a,UP,1,L4OK,0\nweb,sorry,DOWN,1,L4CON,1\n", 0, 0},
+        {"web,a,DOWN,1,L4CON,0\nweb,sorry,no check,1,,1\n", 1, 1},
+        {"web,a,DOWN,1,L4CON,0\nweb,sorry,DOWN,1,L4CON,1\n", 2, 2},
+        {"web,a,MAINT,1,,0\nweb,sorry,no check,1,,1\n", 0, 0},
+    };
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(cases); i++) {
+        HF_CLEANUP(hf_freep) char *stat = hf_asprintf(HEAD OPEN("in") "%s" END("web"), cases[i].servers);
+        struct haproxy_tally tally = tally_of("", stat, NULL);
+
+        assert_int_equal(tally.failed, cases[i].failed);
+        assert_int_equal(tally.doubtful, cases[i].doubtful);
+    }
+}
+
+static void an_address_has_only_the_backends_of_its_frontends(void **state)
+{
+    static const char file[] =
+        "defaults\n  default_backend usual\n"
+        "frontend shop\n  bind 192.0.2.1:80\n  default_backend shop # the same name\n"
+        "frontend blog\r\n  bind 192.0.2.2:80\r\n  use_backend pictures if { path /p }\r\n"
+        "frontend sites\n  bind 192.0.2.3:80\n  use_backend %[req.hdr(host)]\n"
+        "listen mail\n  bind 192.0.2.4:25\n  server a 192.0.2.9:25\n";
+    static const char stat[] = HEAD OPEN("shop") OPEN("blog") OPEN("sites") OPEN("mail") FAILS("mail")
+        WORKS("shop") FAILS("usual") FAILS("pictures") FAILS("unused");
+
+    assert_int_equal(tally_of(file, stat, "192.0.2.1").failed, 0);
+    assert_true(tally_of(file, stat, "192.0.2.1").has_server);
+    assert_int_equal(tally_of(file, stat, "192.0.2.2").failed, 2);
+    assert_false(tally_of(file, stat, "192.0.2.2").has_server);
+    assert_int_equal(tally_of(file, stat, "192.0.2.3").failed, 4);
+    assert_int_equal(tally_of(file, stat, "192.0.2.4").failed, 1);
+}
+
+static void a_frontend_that_the_file_has_twice_may_use_any_backend(void **state)
+{
+    static const char file[] =
+        ".if defined(TEST)\nfrontend web\n  bind 192.0.2.1:80\n  default_backend test\n"
+        ".else\nfrontend web\n  bind 192.0.2.2:80\n  default_backend app\n.endif\n";
+
+    assert_int_equal(tally_of(file, HEAD OPEN("web") FAILS("app") FAILS("test"), "192.0.2.1").failed, 2);
+}
+
+static void a_paused_frontend_cuts_off_only_what_no_other_uses(void **state)
+{
+    static const char file[] =
+        "frontend web\n  bind :80\n  default_backend app\n"
+        "frontend legacy\n  bind :8081\n  default_backend app\n  use_backend old if TRUE\n"
+        "listen page\n  bind :8404\n  stats enable\n";
+    struct haproxy_tally one =
+        tally_of(file, HEAD OPEN("web") PAUSED("legacy") PAUSED("page") WORKS("app") WORKS("old"), NULL);
+    struct haproxy_tally both =
+        tally_of(file, HEAD PAUSED("web") PAUSED("legacy") OPEN("page") WORKS("app") WORKS("old"), NULL);
+
+    assert_int_equal(one.paused, 1);
+    assert_int_equal(one.cut_off, 1);
+    assert_false(one.is_shut);
+    assert_true(both.is_shut);
+}
+
+static void a_disabled_backend_is_stripped_if_a_frontend_names_it(void **state)
+{
+    static const char stat[] = HEAD OPEN("web") DISABLED("blue") WORKS("green");
+
+    assert_int_equal(
+        tally_of("frontend web\n  use_backend green if TRUE\n  default_backend blue\n", stat, NULL).stripped,
+        1);
+    assert_int_equal(tally_of("frontend web\n  use_backend %[var(proc.live)]\n", stat, NULL).stripped, 0);
+}
+
+static void a_backend_that_has_lost_its_server_lines_is_remembered(void **state)
+{
+    HF_CLEANUP(haproxy_health_clear) struct haproxy_health health = {0};
+    struct haproxy_tally tally;
+
+    assert_true(haproxy_health_update(&health, HEAD OPEN("web") WORKS("app") END("deny")));
+    assert_true(haproxy_health_update(&health, HEAD OPEN("web") END("app") END("deny")));
+    assert_false(haproxy_health_update(&health, HEAD OPEN("web") END("app") END("deny")));
+    tally = haproxy_tally(&health, &(struct haproxy_clients){0}, NULL, NULL);
+    assert_int_equal(tally.bare, 2);
+    assert_int_equal(tally.stripped, 1);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(backends_without_a_server_are_counted),
+        cmocka_unit_test(an_address_has_only_the_backends_of_its_frontends),
+        cmocka_unit_test(a_frontend_that_the_file_has_twice_may_use_any_backend),
+        cmocka_unit_test(a_paused_frontend_cuts_off_only_what_no_other_uses),
+        cmocka_unit_test(a_disabled_backend_is_stripped_if_a_frontend_names_it),
+        cmocka_unit_test(a_backend_that_has_lost_its_server_lines_is_remembered),
+    };
+
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
