@@ -23,10 +23,12 @@ class Campaign:
         self.options, self.workload = options, options.workload
         self.machines, self.report = Machines(options), Report(options.seed)
         self.probes = None
+        self.has_preference = False
 
     def set_up(self):
         self.machines.down()
         self.machines.up()
+        self.has_preference = False
         site.install(self.machines, self.workload)
         site.configure(self.machines, self.workload)
         self.probes = Probes(self.machines, self.workload)
@@ -94,8 +96,9 @@ class Campaign:
             deed(self.machines, node, self.workload)
             if trouble := self.recover():
                 raise CampaignError(f"ordinary administration has left trouble: {trouble}")
-            if deed is history.preference:
-                time.sleep(FAILBACK_S)
+            self.has_preference |= deed is history.preference
+        if self.has_preference:  # The cure of the previous case can lead to a failback too.
+            time.sleep(FAILBACK_S)
 
     def victims(self, case):
         owner = self.probes.owners()[-1][1]
