@@ -171,17 +171,20 @@ static bool evictions_has_hit(const struct node *node, struct colocated *sets, c
 bool evictions_leave_nothing(const struct node *node, int64_t since)
 {
     HF_CLEANUP(colocated_freep) struct colocated *sets = NULL;
+    bool fails_any = false;
     size_t at = 0;
 
     if (leases_count_active(node, false) > checks_count_hopeless(node))
         return false;
     for (const char *vip; (vip = vip_next_owned(node, &at)) != NULL;) {
         sets = sets != NULL ? sets : colocated_new(node_cib(node));
-        if (!evictions_has_hit(node, sets, vip, since) && !conditions_fail_vip(node, sets, vip) &&
-            !checks_fail_vip(node, sets, vip))
+        if (evictions_has_hit(node, sets, vip, since) || conditions_fail_vip(node, sets, vip) ||
+            checks_fail_vip(node, sets, vip))
+            fails_any = true;
+        else if (vip_is_promoted(node, vip))
             return false;
     }
-    return sets != NULL;
+    return fails_any;
 }
 
 /* This must precede the operation's result, so that the first plan already moves the resource.  Without its

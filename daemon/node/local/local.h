@@ -175,7 +175,7 @@ int64_t started_deadline(const struct node *node);
 /* Probes the resources whose stop has failed. */
 void failed_stops_tick(struct node *node);
 int64_t failed_stops_deadline(const struct node *node);
-/* Whether the node has VIPs, but their services are all down here, and it runs nothing else.  A failure
+/* Whether a VIP's services are down here, and the node serves no other VIP and runs nothing else.  A failure
  * counts only if it is from `since' (epoch seconds) or later. */
 bool evictions_leave_nothing(const struct node *node, int64_t since);
 void abandoned_tick(struct node *node);

@@ -197,7 +197,7 @@ bool proxy_health_is_awaited(const struct node *node, const struct watched *watc
         return false;
     sets = colocated_new(node_cib(node));
     for (const char *vip; (vip = vip_next_owned(node, &at)) != NULL;)
-        if (colocated_with(sets, watched->resource, vip))
+        if (vip_is_promoted(node, vip) && colocated_with(sets, watched->resource, vip))
             return true;
     return false;
 }
@@ -208,7 +208,9 @@ static bool proxy_health_is_late(struct node *node, struct watched *watched)
     if (conditions_is_running(node, watched->resource))
         watched->late_at = 0;
     conditions_look_by(node, watched->late_at);
-    return watched->late_at != 0 && node->now >= watched->late_at && proxy_health_is_awaited(node, watched);
+    watched->is_late = watched->late_at != 0 && node->now >= watched->late_at &&
+                       (watched->is_late || proxy_health_is_awaited(node, watched));
+    return watched->is_late;
 }
 
 struct condition proxy_health_judge(struct node *node, struct watched *watched, bool is_left_alone)

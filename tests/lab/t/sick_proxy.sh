@@ -467,6 +467,7 @@ within 5 "n2 serves" is_served_by n2
 signal_proxy n2 KILL
 sleep 0.5
 within 4 "n2 serves again" is_served_by n2
+sleep 1.5
 check "the old proxy is still running" on n1 pgrep -x haproxy
 check "n1 returns" hf n1 --wait=60 node online n1
 
