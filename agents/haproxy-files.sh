@@ -79,6 +79,58 @@ configuration_text() {
     done 2>/dev/null
 }
 
+# shellcheck disable=SC2016 # it is a program for awk
+awk_expansion='
+    # Expands $NAME, ${NAME} and ${NAME-DEFAULT}.
+    function expanded(word,    name, before, fallback) {
+        if (word !~ /"/ && word !~ /\$\{/) {
+            gsub(/'\''/, "", word)
+            return word
+        }
+        gsub(/["'\'']/, "", word)
+        while (match(word, /\$([A-Za-z0-9_]+|\{[A-Za-z0-9_]+(-[^}]*)?\})/)) {
+            name = substr(word, RSTART + 1, RLENGTH - 1)
+            gsub(/^\{|\}$/, "", name)
+            fallback = index(name, "-") ? substr(name, index(name, "-") + 1) : ""
+            sub(/-.*/, "", name)
+            before = before substr(word, 1, RSTART - 1) (name in ENVIRON ? ENVIRON[name] : fallback)
+            word = substr(word, RSTART + RLENGTH)
+        }
+        return before word
+    }
+    function note_variable(    value) {
+        if ($1 != "setenv" && ($1 != "presetenv" || $2 in ENVIRON)) return
+        value = expanded($3)
+        ENVIRON[$2] = value
+    }'
+
+# The same text as HAProxy understands it: the names of proxies and the addresses have no variables, and `bind' has no host names.
+# After one lookup has failed, the other host names are left as they are.
+resolved_text() {
+    configuration_text | awk "$awk_expansion"'
+        function resolved(listener,    host, port, command, line, found, list) {
+            if (gave_up || listener !~ /^[A-Za-z0-9_][A-Za-z0-9_.-]*:[0-9-]+$/ || listener ~ /^[0-9.]+:/) return listener
+            host = port = listener
+            sub(/:.*/, "", host)
+            sub(/.*:/, "", port)
+            command = "timeout 1 getent ahosts " host
+            while ((command | getline line) > 0)
+                if (split(line, found) > 1 && found[2] == "STREAM") list = list "," found[1] ":" port
+            close(command)
+            gave_up = list == ""
+            return gave_up ? listener : substr(list, 2)
+        }
+        { sub(/\r$/, ""); note_variable() }
+        $1 ~ /^(frontend|backend|listen|default_backend|use_backend)$/ && NF > 1 { $2 = expanded($2) }
+        $1 == "server" && NF > 2 { $3 = expanded($3) }
+        $1 == "bind" && NF > 1 {
+            count = split(expanded($2), each, ",")
+            $2 = ""
+            for (i = 1; i <= count; i++) $2 = $2 (i > 1 ? "," : "") resolved(each[i])
+        }
+        { print }'
+}
+
 # Lists the IPv4 listeners as ADDRESS:PORT, or nothing if the configuration has a word that can make one irrelevant.
 plain_listeners() {
     configuration_text | awk '
@@ -105,24 +157,7 @@ referenced() {
 
 # Prints absolute paths.  A leading question mark means that the word may not be a file name.
 references() {
-    configuration_text | awk -v start="$(working_directory)" '
-        # Expands $NAME, ${NAME} and ${NAME-DEFAULT}.
-        function expanded(word,    name, before, fallback) {
-            if (word !~ /"/ && word !~ /\$\{/) {
-                gsub(/'\''/, "", word)
-                return word
-            }
-            gsub(/["'\'']/, "", word)
-            while (match(word, /\$([A-Za-z0-9_]+|\{[A-Za-z0-9_]+(-[^}]*)?\})/)) {
-                name = substr(word, RSTART + 1, RLENGTH - 1)
-                gsub(/^\{|\}$/, "", name)
-                fallback = index(name, "-") ? substr(name, index(name, "-") + 1) : ""
-                sub(/-.*/, "", name)
-                before = before substr(word, 1, RSTART - 1) (name in ENVIRON ? ENVIRON[name] : fallback)
-                word = substr(word, RSTART + RLENGTH)
-            }
-            return before word
-        }
+    configuration_text | awk -v start="$(working_directory)" "$awk_expansion"'
         function absolute(word,    directory) {
             if (word ~ /^\//) return word
             directory = policy == "config" ? here : policy == "parent" ? here "/.." : policy == "origin" ? origin : start
@@ -169,7 +204,7 @@ references() {
             policy = $2
             next
         }
-        $1 == "setenv" || ($1 == "presetenv" && !($2 in ENVIRON)) { value = expanded($3); ENVIRON[$2] = value }
+        { note_variable() }
         $1 == "ssl-load-extra-del-ext" { replaces_extension = 1 }
         $1 == "crt-base" { certificates = expanded($2) }
         $1 == "ca-base" { authorities = expanded($2) }

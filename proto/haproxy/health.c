@@ -132,6 +132,8 @@ void haproxy_health_clear(struct haproxy_health *health)
 
 /* --- counting --- */
 
+enum { DEPTH_MAX = 4 }; /* of a chain of frontends behind the first one */
+
 /* How the chosen frontends use a backend. */
 enum {
     USE_ANY = 1,
@@ -160,6 +162,58 @@ static void uses_add(const struct haproxy_health *health, unsigned char *uses,
         if (backend != NULL)
             uses[backend - health->backends] |= use | USE_NAMED;
     }
+}
+
+static unsigned uses_of(const struct haproxy_health *health, const unsigned char *uses, const char *backends)
+{
+    HF_CLEANUP(hf_freep) char *names = hf_strdup(backends);
+    unsigned use = 0;
+
+    for (char *rest = names, *name; (name = strsep(&rest, " ")) != NULL;) {
+        const struct haproxy_backend *backend = health_find(health, name);
+
+        use |= backend != NULL ? uses[backend - health->backends] : 0;
+    }
+    return use;
+}
+
+/* Another program, such as one that terminates TLS, may bring the clients to a frontend that no backend leads
+ * to. That is assumed if it expects the PROXY protocol, or if `is_forwarded'. */
+static unsigned inner_use(const struct haproxy_health *health, const unsigned char *uses,
+                          const struct haproxy_route *route, bool is_forwarded)
+{
+    if (route == NULL || route->feeders == NULL || route->is_left_out)
+        return 0;
+    if (!route->is_fed && (is_forwarded || route->accepts_proxy))
+        return USE_ANY | USE_OPEN;
+    return uses_of(health, uses, route->feeders);
+}
+
+/* Adds the local frontends that the clients reach, and returns how many of them are paused. */
+static int uses_add_inner(const struct haproxy_health *health, const struct haproxy_clients *clients,
+                          unsigned char *uses, bool is_forwarded)
+{
+    int paused = 0;
+
+    for (size_t i = 0; i < health->n_frontends; i++) {
+        const struct haproxy_frontend *frontend = &health->frontends[i];
+        const struct haproxy_route *route = haproxy_clients_route(clients, frontend->name);
+        unsigned use = inner_use(health, uses, route, is_forwarded);
+
+        if (use == 0)
+            continue;
+        uses_add(health, uses, route, frontend->is_paused || !(use & USE_OPEN));
+        paused += frontend->is_paused;
+    }
+    return paused;
+}
+
+static bool uses_any_server(const struct haproxy_health *health, const unsigned char *uses)
+{
+    for (size_t i = 0; i < health->n_backends; i++)
+        if (uses[i] != 0 && health->backends[i].had_servers)
+            return true;
+    return false;
 }
 
 static void tally_set(struct haproxy_tally *tally, enum haproxy_servers set, unsigned use)
@@ -204,18 +258,24 @@ struct haproxy_tally haproxy_tally(const struct haproxy_health *health, const st
     HF_CLEANUP(hf_freep) unsigned char *uses = hf_calloc(health->n_backends + 1, sizeof(*uses));
     struct haproxy_tally tally = {0};
     int frontends = 0;
+    bool is_forwarded;
 
     for (size_t i = 0; i < health->n_frontends; i++) {
         const struct haproxy_frontend *frontend = &health->frontends[i];
         const struct haproxy_route *route = haproxy_clients_route(clients, frontend->name);
 
-        if (route != NULL && (route->is_left_out || (chooses != NULL && !chooses(route->listeners, context))))
+        if (route != NULL && (route->is_left_out || route->feeders != NULL ||
+                              (chooses != NULL && !chooses(route->listeners, context))))
             continue;
         uses_add(health, uses, route, frontend->is_paused);
         frontends++;
         tally.paused += frontend->is_paused;
     }
     tally.is_shut = tally.paused > 0 && tally.paused == frontends;
+    is_forwarded = chooses == NULL || !uses_any_server(health, uses);
+    for (int depth = 1; depth < DEPTH_MAX; depth++)
+        uses_add_inner(health, clients, uses, is_forwarded);
+    tally.paused += uses_add_inner(health, clients, uses, is_forwarded);
     tally_backends(&tally, health, uses);
     return tally;
 }

@@ -140,8 +140,103 @@ static void add_route(struct haproxy_clients *clients, const char *section, bool
         .backends = hf_strdup(hf_buf_text(&backends)),
         .is_computed = strpbrk(hf_buf_text(&backends), "%$\"'#") != NULL || strstr(section, "spoe") != NULL ||
                        strstr(section, "lua.") != NULL,
+        .accepts_proxy = strstr(section, "accept-proxy") != NULL,
         .is_left_out = is_left_out};
 }
+
+/* --- frontends that other frontends lead to --- */
+
+/* Returns the part of a socket's or a loopback address that identifies it, or NULL for any other address. */
+static const char *local_part(const char *address)
+{
+    static const char *const prefixes[] = {"unix@",     "127.0.0.1", "ipv4@127.0.0.1",
+                                           "localhost", "[::1]",     "::1"};
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(prefixes); i++) {
+        size_t length = strlen(prefixes[i]);
+
+        if (strncmp(address, prefixes[i], length) == 0 && (i == 0 || address[length] == ':'))
+            return address + length;
+    }
+    return *address == '/' || strncmp(address, "abns", strlen("abns")) == 0 ||
+                   strncmp(address, "127.", strlen("127.")) == 0
+               ? address
+               : NULL;
+}
+
+static void add_local_servers(struct hf_buf *list, const char *section)
+{
+    HF_CLEANUP(hf_freep) char *backend = argument_of(section);
+
+    for (const char *line = section; *line != '\0'; line = next_line(line)) {
+        HF_CLEANUP(hf_freep) char *address = NULL;
+
+        if (!begins_with_any(line, (const char *const[]){"server", NULL}))
+            continue;
+        address = argument_of(line + strlen("server") + strspn(line + strlen("server"), BLANKS));
+        if (local_part(address) != NULL && *local_part(address) != '\0' && *backend != '\0')
+            hf_buf_printf(list, "%s %s ", local_part(address), backend);
+    }
+}
+
+static bool has_local_listener(const char *listeners, const char *server)
+{
+    HF_CLEANUP(hf_freep) char *list = hf_strdup(listeners);
+
+    for (char *rest = list, *word; (word = strsep(&rest, " ,")) != NULL;)
+        if (local_part(word) != NULL && strcmp(local_part(word), server) == 0)
+            return true;
+    return false;
+}
+
+static bool are_all_local(const char *listeners)
+{
+    HF_CLEANUP(hf_freep) char *list = hf_strdup(listeners);
+
+    for (char *rest = list, *word; (word = strsep(&rest, " ,")) != NULL;)
+        if (*word != '\0' && local_part(word) == NULL)
+            return false;
+    return *listeners != '\0';
+}
+
+/* Lists the backends that have a local server which is among the listeners, or one which is not. */
+static char *find_feeders(const struct haproxy_clients *clients, const char *listeners, bool is_among)
+{
+    HF_CLEANUP(hf_freep) char *list = hf_strdup(hf_buf_text(&clients->local_servers));
+    HF_CLEANUP(hf_buf_free) struct hf_buf feeders = {0};
+
+    for (char *rest = list, *server; (server = strsep(&rest, " ")) != NULL && rest != NULL;) {
+        const char *backend = strsep(&rest, " ");
+
+        if (has_local_listener(listeners, server) == is_among)
+            hf_buf_printf(&feeders, "%s ", backend);
+    }
+    return hf_strdup(hf_buf_text(&feeders));
+}
+
+/* A server that is another program, such as a cache, may pass the requests back. */
+static void link_routes(struct haproxy_clients *clients)
+{
+    HF_CLEANUP(hf_freep) char *indirect = NULL;
+
+    for (size_t i = 0; i < clients->n_routes; i++) {
+        struct haproxy_route *route = &clients->routes[i];
+
+        free(HF_STEAL(route->feeders));
+        if (!are_all_local(route->listeners))
+            continue;
+        route->feeders = find_feeders(clients, route->listeners, true);
+        route->is_fed = *route->feeders != '\0';
+        if (route->is_fed)
+            continue;
+        if (indirect == NULL)
+            indirect = find_feeders(clients, hf_buf_text(&clients->listeners), false);
+        free(route->feeders);
+        route->feeders = hf_strdup(indirect);
+    }
+}
+
+/* --- the whole file --- */
 
 static void add_section(struct haproxy_clients *clients, const char *section)
 {
@@ -160,6 +255,7 @@ static void add_section(struct haproxy_clients *clients, const char *section)
         clients->inherits_route |= has_route(section);
         add_backends(&clients->inherited, section);
     }
+    add_local_servers(&clients->local_servers, section);
     clients->lacks_backend |= lacks_backend;
     clients->left_out += is_left_out;
     if (is_proxy)
@@ -193,6 +289,7 @@ void haproxy_clients_add(struct haproxy_clients *clients, const char *configurat
 {
     each_section(clients, configuration, note_disabled);
     each_section(clients, configuration, add_section);
+    link_routes(clients);
     if (clients->n_routes > 0)
         qsort(clients->routes, clients->n_routes, sizeof(*clients->routes), route_compare);
 }
@@ -217,10 +314,12 @@ void haproxy_clients_clear(struct haproxy_clients *clients)
         free(clients->routes[i].name);
         free(clients->routes[i].listeners);
         free(clients->routes[i].backends);
+        free(clients->routes[i].feeders);
     }
     free(clients->routes);
     hf_buf_free(&clients->listeners);
     hf_buf_free(&clients->disabled);
     hf_buf_free(&clients->inherited);
+    hf_buf_free(&clients->local_servers);
     *clients = (struct haproxy_clients){0};
 }

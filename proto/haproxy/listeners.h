@@ -15,10 +15,16 @@ void haproxy_listeners_add(struct hf_buf *list, const char *configuration);
 /* A `frontend' or `listen' section. */
 struct haproxy_route {
     char *name;
-    char *listeners;  /* as above */
-    char *backends;   /* those that it names, separated by blanks */
-    bool is_computed; /* it may also use any other backend */
-    bool is_left_out; /* it is disabled, serves only statistics, or has no backend */
+    char *listeners; /* as above */
+    char *backends;  /* those that it names, separated by blanks */
+    /* If it has only sockets and loopback addresses: the backends that may lead to it, likewise.  Otherwise
+     * NULL.
+     */
+    char *feeders;
+    bool is_fed; /* they have it as a server; otherwise they can reach it only through another program */
+    bool accepts_proxy; /* it expects the PROXY protocol */
+    bool is_computed;   /* it may also use any other backend */
+    bool is_left_out;   /* it is disabled, serves only statistics, or has no backend */
 };
 
 /* Where clients are served.  Begin with zeros. */
@@ -27,10 +33,11 @@ struct haproxy_clients {
     size_t n_routes, routes_capacity;
     struct hf_buf listeners; /* of all sections that are not left out */
     int left_out;
-    bool lacks_backend;      /* one of them is left out for that reason */
-    struct hf_buf disabled;  /* the names of such backends, each between blanks */
-    struct hf_buf inherited; /* the backends that `defaults' sections name */
-    bool inherits_route;     /* such a section tells the frontends what to do with requests */
+    bool lacks_backend;          /* one of them is left out for that reason */
+    struct hf_buf disabled;      /* the names of such backends, each between blanks */
+    struct hf_buf inherited;     /* the backends that `defaults' sections name */
+    struct hf_buf local_servers; /* "ADDRESS BACKEND " for each server on this machine */
+    bool inherits_route;         /* such a section tells the frontends what to do with requests */
 };
 
 /* Adds one of the configuration's files. */

@@ -85,6 +85,40 @@ static void an_address_has_only_the_backends_of_its_frontends(void **state)
     assert_int_equal(tally_of(file, stat, "192.0.2.4").failed, 1);
 }
 
+static void an_inner_frontend_counts_for_those_that_lead_to_it(void **state)
+{
+    static const char file[] = "frontend last\n  bind unix@/run/last\n  default_backend app\n"
+                               "listen middle\n  bind 127.0.0.1:81\n  server last /run/last\n"
+                               "listen first\n  bind abns@tls\n  server middle localhost:81\n"
+                               "listen shop\n  bind 192.0.2.1:443\n  server tls abns@tls send-proxy\n"
+                               "listen blog\n  bind 192.0.2.2:80\n  server a 192.0.2.9:81\n";
+    static const char stat[] = HEAD OPEN("last") OPEN("middle") WORKS("middle") OPEN("first") WORKS("first")
+        OPEN("shop") WORKS("shop") OPEN("blog") WORKS("blog") FAILS("app");
+
+    assert_int_equal(tally_of(file, stat, "192.0.2.1").failed, 1);
+    assert_int_equal(tally_of(file, stat, "192.0.2.2").backends, 1);
+    assert_int_equal(tally_of(file, stat, NULL).failed, 1);
+}
+
+static void a_local_frontend_counts_only_if_another_program_may_lead_to_it(void **state)
+{
+    static const char others[] = "listen shop\n  bind 192.0.2.1:80\n  server a 192.0.2.9:80\n"
+                                 "listen cached\n  bind 192.0.2.2:80\n  server cache 127.0.0.1:6081\n"
+                                 "frontend plain\n  bind 192.0.2.3:80\n  redirect scheme https\n";
+    static const char stat[] =
+        HEAD OPEN("shop") WORKS("shop") OPEN("cached") WORKS("cached") OPEN("plain") OPEN("db") FAILS("db");
+    HF_CLEANUP(hf_freep)
+    char *file = hf_asprintf("%slisten db\n  bind 127.0.0.1:5432\n  server a 192.0.2.9:5432\n", others);
+    HF_CLEANUP(hf_freep)
+    char *proxied =
+        hf_asprintf("%slisten db\n  bind /run/db accept-proxy\n  server a 192.0.2.9:80\n", others);
+
+    assert_int_equal(tally_of(file, stat, "192.0.2.1").failed, 0);
+    assert_int_equal(tally_of(file, stat, "192.0.2.2").failed, 1);
+    assert_int_equal(tally_of(file, stat, "192.0.2.3").failed, 1);
+    assert_int_equal(tally_of(proxied, stat, "192.0.2.1").failed, 1);
+}
+
 static void a_frontend_that_the_file_has_twice_may_use_any_backend(void **state)
 {
     static const char file[] =
@@ -139,6 +173,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(backends_without_a_server_are_counted),
         cmocka_unit_test(an_address_has_only_the_backends_of_its_frontends),
+        cmocka_unit_test(an_inner_frontend_counts_for_those_that_lead_to_it),
+        cmocka_unit_test(a_local_frontend_counts_only_if_another_program_may_lead_to_it),
         cmocka_unit_test(a_frontend_that_the_file_has_twice_may_use_any_backend),
         cmocka_unit_test(a_paused_frontend_cuts_off_only_what_no_other_uses),
         cmocka_unit_test(a_disabled_backend_is_stripped_if_a_frontend_names_it),

@@ -230,7 +230,10 @@ on client sh -c 'cd /tmp/site && setsid timeout 90 python3 -m http.server 8085 >
 check "that VIP" hf n1 --wait=60 configure vip 10.77.0.101/24 id=second
 check "follows the proxy" hf n1 --wait=60 configure colocation proxied 1000: second-clone:Promoted haproxy-clone
 check "and is on n1" hf n1 --wait=60 resource move second n1
-add_lines "listen second" "  bind 10.77.0.101:81" "  server a 10.77.0.250:8085 check inter 500"
+for node in n1 n2; do on $node sh -c 'echo "10.77.0.101 second.example" >>/etc/hosts'; done
+# shellcheck disable=SC2016 # HAProxy expands it
+add_lines global "  setenv SECOND second.example" "listen second" '  bind "${SECOND}:81"' "  server inner abns@second" \
+    "listen inner" "  bind abns@second" "  server a 10.77.0.250:8085 check inter 500"
 within 40 "both proxies have its frontend" both_listen :81
 block_servers n2
 on n1 nft 'add table inet path; add chain inet path out { type filter hook output priority 0; }
