@@ -8,7 +8,7 @@
 #include "lib/utf8.h"
 
 /* A failover waits for this. */
-enum { JOURNAL_MS = 150, JOURNAL_BYTES = 256 * 1024, LINE_BYTES = 160 };
+enum { JOURNAL_MS = 150, JOURNAL_BYTES = 256 * 1024, LINE_BYTES = 160, LINES = 3 };
 
 /* The unit then keeps the result of its previous run. */
 static bool was_skipped(sd_bus *bus, const char *path)
@@ -45,6 +45,7 @@ static void put_ending(sd_bus *bus, const char *unit, const char *otherwise, str
         hf_buf_puts(text, otherwise);
 }
 
+/* With --since, older versions of journalctl print the first lines, unless the order is reversed. */
 static void put_last_lines(const char *unit, struct hf_buf *text)
 {
     HF_CLEANUP(hf_freep)
@@ -53,20 +54,23 @@ static void put_last_lines(const char *unit, struct hf_buf *text)
                     (char *)"--quiet",
                     (char *)"--output=cat",
                     (char *)"--lines=3",
+                    (char *)"--reverse",
                     (char *)"--since=-1min",
                     match,
                     NULL};
     HF_CLEANUP(program_result_free) struct program_result result = {0};
-    const char *separator = "; its last messages: ";
+    const char *separator = "; its last messages: ", *lines[LINES];
+    size_t count = 0;
 
     if (program != NULL)
         hf_error_free(program_run(&(struct hf_child_spec){.path = program, .argv = argv}, JOURNAL_MS,
                                   JOURNAL_BYTES, &result));
-    for (char *rest = result.output.data, *line; (line = strsep(&rest, "\n")) != NULL;) {
-        HF_CLEANUP(hf_freep) char *masked = hf_secret_masked(line);
+    for (char *rest = result.output.data, *line; count < LINES && (line = strsep(&rest, "\n")) != NULL;)
+        if (*line != '\0')
+            lines[count++] = line;
+    while (count > 0) {
+        HF_CLEANUP(hf_freep) char *masked = hf_secret_masked(lines[--count]);
 
-        if (*line == '\0')
-            continue;
         hf_buf_printf(text, "%s%.*s", separator, LINE_BYTES, masked);
         separator = " | ";
     }
