@@ -198,8 +198,17 @@ static struct hf_error *outset_read(struct session *session, const struct unit_s
     return NULL;
 }
 
+/* An instance that predates gated=true says nothing about a bypass. */
+static const struct finding *find_bypass(const struct status_report *report, const char *id,
+                                         const struct outset *outset)
+{
+    if (outset->existed && !outset->was_gated)
+        return NULL;
+    return findings_find(&report->findings, FINDING_NOT_GATED, id, NULL);
+}
+
 static void write_gate(struct hf_writer *writer, const struct unit_service *service,
-                       const struct outset *outset, const xmlNode *primitive)
+                       const struct outset *outset, const xmlNode *primitive, bool is_bypassed)
 {
     bool gated = unit_service_is_gated(primitive);
     HF_CLEANUP(hf_freep) char *obstacle = gated ? NULL : unit_service_gate_obstacle(primitive);
@@ -215,6 +224,10 @@ static void write_gate(struct hf_writer *writer, const struct unit_service *serv
         reason = "it was created without the gate";
     hf_write_bool(writer, "gated", NULL, gated);
     hf_write_string(writer, "gate_reason", NULL, reason);
+    if (gated && is_bypassed) {
+        hf_write_line(writer, "%s has gated=true, but the service gate does not cover it.", service->id);
+        return;
+    }
     hf_write_line(writer, "%s %s the service gate, because %s.", service->id, gated ? "uses" : "does not use",
                   reason);
     if (is_default)
@@ -228,13 +241,11 @@ static void write_gate(struct hf_writer *writer, const struct unit_service *serv
                       service->id);
 }
 
-/* Warns if something bypasses the gate.  An instance that predates gated=true says nothing about that. */
+/* Warns if something bypasses the gate. */
 static enum coverage write_coverage(struct hf_writer *writer, const struct status_report *report,
                                     const char *id, const struct outset *outset)
 {
-    const struct finding *finding = outset->existed && !outset->was_gated
-                                        ? NULL
-                                        : findings_find(&report->findings, FINDING_NOT_GATED, id, NULL);
+    const struct finding *finding = find_bypass(report, id, outset);
     bool bypassed = finding != NULL || outset->unit.bypass != NULL;
     bool verified = !bypassed && verified_instance(report->model, id) != NULL;
 
@@ -292,8 +303,12 @@ static void describe(struct session *session, const struct unit_service *service
         hf_print_message("holdfast: warning: %s cannot start, because there is no fence device\n"
                          "hint: configure one, or run 'holdfast configure property stonith-enabled=false'\n",
                          id);
+    if (outset->unit.unloaded != NULL)
+        hf_print_message("holdfast: warning: %s cannot run on every node, because %s\n"
+                         "hint: install the unit on each node that may own the VIP\n",
+                         id, outset->unit.unloaded);
     warn_of_leftovers(service, &outset->unit);
-    write_gate(session->writer, service, outset, primitive);
+    write_gate(session->writer, service, outset, primitive, find_bypass(snapshot.report, id, outset) != NULL);
     if (unit_service_is_gated(primitive))
         coverage = write_coverage(session->writer, snapshot.report, id, outset);
     write_failover(session->writer, &snapshot, service, primitive, coverage);

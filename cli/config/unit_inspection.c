@@ -55,6 +55,7 @@ struct unit_inspection unit_inspection_ask(struct session *session, const char *
                                     .bypass = inspection_clause(reply, UNITS_BYPASS),
                                     .leftovers = inspection_clause(reply, UNITS_LEFTOVERS),
                                     .survivors = inspection_clause(reply, UNITS_SURVIVORS),
+                                    .unloaded = inspection_clause(reply, UNITS_UNLOADED),
                                     .running = inspection_nodes(reply, UNITS_RUNNING)};
 }
 
@@ -64,5 +65,6 @@ void unit_inspection_clear(struct unit_inspection *inspection)
     free(inspection->bypass);
     free(inspection->leftovers);
     free(inspection->survivors);
+    free(inspection->unloaded);
     free(inspection->running);
 }

@@ -10,6 +10,7 @@ struct unit_inspection {
     char *bypass;    /* some of the unit's traffic would bypass the service gate */
     char *leftovers; /* a stop may leave processes behind */
     char *survivors; /* a stop leaves other units running */
+    char *unloaded;  /* a node cannot load the unit */
     char *running;   /* not a clause: the nodes where the unit is active, separated by spaces */
 };
 

@@ -25,6 +25,7 @@ enum { UNITS_ALIVE_MS = 10000, UNITS_HUNG_MS = 30000 /* without a line */ };
 #define UNITS_BYPASS "bypass\t"       /* something would bypass the gate */
 #define UNITS_LEFTOVERS "leftovers\t" /* a stop may leave processes behind */
 #define UNITS_SURVIVORS "survivors\t" /* a stop leaves other units running */
+#define UNITS_UNLOADED "unloaded\t"   /* systemd cannot load the unit */
 #define UNITS_RUNNING "running\t"     /* the unit is active; the clause is its state */
 
 #endif

@@ -88,6 +88,19 @@ static char *find_activity(sd_bus *bus, const char *unit)
                : NULL;
 }
 
+static char *find_load_failure(sd_bus *bus, const char *unit)
+{
+    HF_CLEANUP(hf_freep) char *path = systemd_unit_path(unit);
+    HF_CLEANUP(hf_freep) char *state = systemd_get_text(bus, path, SYSTEMD_UNIT, "LoadState");
+
+    if (state == NULL || strcmp(state, "loaded") == 0)
+        return NULL;
+    return hf_asprintf("the unit %s is %s", unit,
+                       strcmp(state, "not-found") == 0 ? "not installed"
+                       : strcmp(state, "masked") == 0  ? "masked"
+                                                       : "invalid");
+}
+
 static int describe(char *input)
 {
     HF_CLEANUP(hf_freep) char *unit = unit_name(strsep(&input, "\n"));
@@ -99,6 +112,7 @@ static int describe(char *input)
         print_clause(UNITS_NO_GATE, find_gate_obstacle());
         print_clause(UNITS_BYPASS, bypass_find(bus, unit));
     }
+    print_clause(UNITS_UNLOADED, find_load_failure(bus, unit));
     print_clause(UNITS_RUNNING, find_activity(bus, unit));
     print_clause(UNITS_LEFTOVERS, leftovers_find_processes(bus, unit));
     if (unit_is_target(unit))
