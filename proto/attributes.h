@@ -28,6 +28,8 @@
 #define NODE_FRONTEND_TROUBLE "frontend-"
 /* The same for any other problem with a resource's check. */
 #define NODE_CHECK_TROUBLE "check-"
+/* The same for a proxy or a checked resource that has not answered since holdfastd started. */
+#define NODE_UNSEEN_TROUBLE "unseen-"
 /* The same for a gated resource that counts as stopped because its gate is closed. */
 #define NODE_UNSTOPPED_TROUBLE "unstopped-"
 /* The name of the problem of a path that drops large packets.  It is also an attribute of the answer to the

@@ -44,6 +44,7 @@ struct check {
     enum check_verdict verdict;
     char *reason;
     enum check_failure failure; /* it has been recorded in this run */
+    bool has_answered;          /* since this daemon started */
     bool has_crashed;           /* the monitor has failed in this run, for a reason of its own */
     bool is_reported, has_news; /* the latter: its reason has changed since */
 };
@@ -303,6 +304,9 @@ static void checks_take_pass(struct node *node, struct check *check)
 
 static void checks_take_verdict(struct node *node, struct check *check, const struct check_report *report)
 {
+    if (!check->has_answered)
+        conditions_stir(node);
+    check->has_answered = true;
     if (report->verdict == check->verdict && check->reason != NULL &&
         strcmp(report->reason, check->reason) == 0)
         return;
@@ -572,6 +576,13 @@ bool checks_fail_vip(const struct node *node, struct colocated *sets, const char
         if (checks_is_hopeless(node, check) && colocated_with(sets, check->resource, vip))
             return true;
     return false;
+}
+
+bool checks_awaits_answer(const struct node *node, const char *resource)
+{
+    const struct check *check = checks_find(node, resource);
+
+    return check != NULL && check->run != 0 && !check->has_answered;
 }
 
 bool checks_awaits_first_pass(const struct node *node, const char *resource)

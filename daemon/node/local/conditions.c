@@ -23,6 +23,7 @@ struct conditions {
     size_t plain_count, plain_capacity;
     struct cib_digest inheritable; /* of everything that could have given them a check or another agent */
     int64_t look_at;
+    bool was_configured;
 };
 
 struct conditions *conditions_new(void)
@@ -92,6 +93,28 @@ void conditions_note_failure(struct node *node, const char *resource)
     conditions_stir(node);
 }
 
+/* The resource may have begun to hang while the previous daemon hung.  That takes seconds to establish, and
+ * status must not be healthy meanwhile.  The usual answer comes at once, so this is not logged. */
+static void conditions_report_unseen(struct node *node, struct watched *watched, bool is_unseen)
+{
+    HF_CLEANUP(hf_freep) char *name = NULL, *text = NULL;
+
+    if (!watched->is_inherited)
+        return;
+    watched->is_inherited = is_unseen;
+    name = hf_asprintf(NODE_UNSEEN_TROUBLE "%s", watched->resource);
+    text = is_unseen ? hf_asprintf("%s has not answered since holdfastd started", watched->resource) : NULL;
+    if (problems_would_change(node, name, text))
+        problems_set(node, name, text);
+}
+
+static bool conditions_is_unseen(const struct node *node, const struct watched *watched)
+{
+    return conditions_is_running(node, watched->resource) && watched->condition.state != CONDITION_DOWN &&
+           (checks_awaits_answer(node, watched->resource) ||
+            (watched->has_backends && watched->state != PROXY_ANSWERS && watched->state != PROXY_RUNS));
+}
+
 /* --- the configuration --- */
 
 static bool conditions_has_agent(const xmlNode *primitive, const char *type)
@@ -117,8 +140,11 @@ static void conditions_collect(struct node *node, const xmlNode *resource, struc
     if (!hf_xml_is(resource, "primitive") || (!checks_configure(node, resource) && !is_proxy))
         return;
     link = conditions_find(old, id);
-    watched =
-        *link != NULL ? *link : hf_memdup(&(struct watched){.resource = hf_strdup(id)}, sizeof(*watched));
+    watched = *link != NULL
+                  ? *link
+                  : hf_memdup(&(struct watched){.resource = hf_strdup(id),
+                                                .is_inherited = !node->local->conditions->was_configured},
+                              sizeof(*watched));
     *link = watched->next;
     watched->is_proxy = is_proxy;
     watched->has_backends = is_haproxy;
@@ -151,8 +177,10 @@ static struct cib_digest conditions_collect_all(struct node *node)
             inheritable = cib_digest_add(inheritable, digest);
     }
     conditions->plain_count = count;
-    for (struct watched *each = old; each != NULL; each = each->next)
+    for (struct watched *each = old; each != NULL; each = each->next) {
         proxy_health_withdraw(node, each);
+        conditions_report_unseen(node, each, false);
+    }
     conditions_free_list(old);
     return inheritable;
 }
@@ -171,6 +199,7 @@ static void conditions_refresh(struct node *node)
         conditions->inheritable = conditions_collect_all(node);
     }
     checks_drop_unconfigured(node);
+    conditions->was_configured = true;
 }
 
 /* --- proxies --- */
@@ -273,6 +302,7 @@ static void conditions_look(struct node *node, struct watched *watched, const ch
         now.state = checked;
     conditions_count_outage(node, watched, &now);
     watched->condition = now;
+    conditions_report_unseen(node, watched, watched->is_inherited && conditions_is_unseen(node, watched));
     condition_print(&text, now);
     if (!is_left_alone)
         proxy_views_print(watched, &text);

@@ -142,6 +142,8 @@ enum check_failure checks_failure(const struct node *node, const char *resource)
 bool checks_fails(const struct node *node, const char *resource);
 /* Whether the last instance has never passed a check that is known to be right. */
 bool checks_awaits_first_pass(const struct node *node, const char *resource);
+/* Whether the check runs, but has had no verdict since this daemon started. */
+bool checks_awaits_answer(const struct node *node, const char *resource);
 /* Counts the services that have stopped passing their checks, and that a restart has not helped.  Clones are
  * left out. */
 size_t checks_count_hopeless(const struct node *node);

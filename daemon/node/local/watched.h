@@ -15,6 +15,7 @@ struct watched {
     struct condition condition;
     bool is_dirty; /* an update is on its way, so the CIB does not show what was last published */
 
+    bool is_inherited;       /* it may be running from before this daemon, and has not answered yet */
     bool is_ill, has_failed; /* the latter: since the last look */
     int64_t ill_at;          /* ms: when it was last down or had an empty backend, or 0 */
     int64_t trusted_at;      /* ms: when its trial after a relapse ends */

@@ -221,6 +221,36 @@ start_over
 on n1 sh -c 'systemctl kill --signal=STOP shop; /usr/libexec/holdfast/restart'
 within 10 "n2 serves" is_served_by n2
 
+story "it hangs together with holdfastd"
+start_over
+on n1 sh -c 'systemctl kill --kill-whom=main --signal=STOP holdfastd; systemctl kill --signal=STOP shop'
+within 15 "n2 reports the daemon" eval "hf n2 status | grep 'holdfastd is not running on n1'"
+on n1 systemctl kill --kill-whom=main --signal=KILL holdfastd
+within 10 "the new daemon does not vouch for the service" eval "hf n2 status | grep 'shop has not answered since'"
+within 15 "n2 serves" is_served_by n2
+
+story "it prints a long error and exits, and another unit is missing on one node"
+start_over
+override n1 ExecStart= 'ExecStart=sh -c "seq -f line%%g 9; sleep 0.3; exit 1"'
+on n1 pkill -KILL -x socat
+within 10 "the last lines are logged" eval "logs_of n1 | grep 'last messages: line7 | line8 | line9'"
+override n1
+printf '[Service]\nExecStart=sleep 600\n' | put n1 /etc/systemd/system/lone.service
+check "the command warns" eval "hf n1 configure service lone with vip 2>&1 | grep 'on node n2, the unit lone.service is not installed'"
+check "it is deleted" hf n1 --wait=60 --force configure delete lone
+
+story "it hangs while the nodes are cut apart, and its VIP has a second service"
+start_over
+check "that service" hf n1 --wait=60 configure primitive idle ocf:heartbeat:Dummy
+check "follows the VIP" hf n1 --wait=60 configure colocation idle-vip inf: idle vip-clone:Promoted
+lab cut n1 n2
+within 30 "n1 has lost n2" status_has 'node n2'
+on n1 systemctl kill --signal=STOP shop
+within 8 "n1 restarts it" is_served_by n1
+lab heal
+within 60 "both nodes are members" online n1 n1 n2
+check "it is deleted" hf n1 --wait=60 configure delete idle-vip idle
+
 story "it hangs during a maintenance, and is probed afterwards"
 start_over
 within 10 "it passes its check" eval "on n1 /usr/libexec/holdfast/compat/cibadmin -Q | grep 'shop.*value=\"up '"
