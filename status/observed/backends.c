@@ -5,6 +5,7 @@
 #include <inttypes.h>
 
 #include "daemon/cib/query.h"
+#include "daemon/cib/unbound.h"
 #include "daemon/sched/condition.h"
 #include "daemon/sched/history.h"
 #include "status/observed/observed.h"
@@ -43,19 +44,19 @@ static bool is_served_address(const struct status_resource *resource)
            (strcmp(resource->agent, "ocf:holdfast:VIP") == 0 || strstr(resource->agent, ":IPaddr") != NULL);
 }
 
+static struct condition view_on(const struct observed *observed, const char *node, const xmlNode *proxy,
+                                const char *vip)
+{
+    HF_CLEANUP(hf_freep) char *name = hf_asprintf(HISTORY_CONDITION "%s", hf_xml_get_or(proxy, "id", ""));
+
+    return condition_parse_view(cib_transient(cib_node_state(observed->cib, node), name), vip);
+}
+
 static bool may_lack_backend(const struct address_search *search, const char *vip)
 {
-    HF_CLEANUP(hf_freep)
-    char *name = hf_asprintf(HISTORY_CONDITION "%s", hf_xml_get_or(search->balancer, "id", ""));
+    struct condition view = view_on(search->observed, search->node, search->balancer, vip);
 
-    HF_XML_EACH (state, hf_xml_child(search->observed->cib, "status"), "node_state") {
-        struct condition condition = condition_parse_view(cib_transient(state, name), vip);
-
-        if (strcmp(hf_xml_get_or(state, "uname", ""), search->node) == 0)
-            return condition.state != CONDITION_UP || condition.doubtful >= CONDITION_BACKEND ||
-                   condition.stripped > 0;
-    }
-    return true;
+    return view.state != CONDITION_UP || view.doubtful >= CONDITION_BACKEND || view.stripped > 0;
 }
 
 static void search_addresses(struct address_search *search, const struct status_resource *resources,
@@ -197,6 +198,37 @@ static void find_silent_proxies(const struct observed *observed, const struct ma
     }
 }
 
+static bool is_bound_elsewhere(const struct observed *observed, const xmlNode *proxy, const char *vip,
+                               struct condition own)
+{
+    EACH_MACHINE (machine, observed) {
+        struct condition other = view_on(observed, machine->name, proxy, vip);
+
+        if (other.state == CONDITION_UP && !other.is_unbound && other.doubtful < own.empty)
+            return true;
+    }
+    return false;
+}
+
+/* A VIP that no node binds may have another purpose. */
+static void find_unbound(void *context, const xmlNode *vip, const xmlNode *proxy)
+{
+    const struct observed *observed = context;
+    const char *id = hf_xml_get_or(proxy, "id", ""), *address = hf_xml_get_or(vip, "id", "");
+
+    EACH_MACHINE (machine, observed) {
+        struct condition own = view_on(observed, machine->name, proxy, address);
+
+        if (own.is_unbound && is_bound_elsewhere(observed, proxy, address, own) &&
+            findings_find(observed->findings, FINDING_PROXY_CONFIG_REFUSED, id, machine->name) == NULL)
+            finding_set_remedy(findings_add(observed->findings, FINDING_PROXY_CONFIG_REFUSED,
+                                            SEVERITY_DEGRADED, id, machine->name,
+                                            "%s on %s has no frontend for %s, unlike on another node", id,
+                                            machine->name, address),
+                               "correct the bind lines in HAProxy's configuration on %s", machine->name);
+    }
+}
+
 void observed_find_backends(const struct observed *observed)
 {
     EACH_MACHINE (machine, observed)
@@ -208,4 +240,6 @@ void observed_find_backends(const struct observed *observed)
         FACTS_EACH (fact, &machine->facts, FACT_BACKEND)
             if (observed->report != NULL && observed_matters(observed, machine, fact->field[RESOURCE]))
                 add_backend(observed, machine, fact);
+    if (observed->report != NULL)
+        cib_each_followed_proxy(observed->cib, find_unbound, (void *)observed);
 }

@@ -482,6 +482,7 @@ check "and is on n1" hf n1 --wait=60 resource move second n1
 within 20 "the cluster is well, although no node binds it" is_well
 on n2 sed -i 's/^frontend clients/&\n  bind 10.77.0.101:80 # misspelt/' /etc/haproxy/shop.cfg
 within 20 "it moves to the node that does" eval "hf n1 resource locate second | grep -x n2"
+within 10 "status names the other node" status_has n1 'haproxy on n1 has no frontend for second'
 on n2 sed -i /misspelt/d /etc/haproxy/shop.cfg
 check "the file becomes a managed one" hf n1 file add /etc/haproxy/shop.cfg
 on n1 sh -c 'cp /etc/haproxy/shop.cfg /root/one.cfg && sed "s/^frontend clients/&\n  bind 10.77.0.101:80/" /root/one.cfg >/root/two.cfg'
