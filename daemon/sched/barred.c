@@ -76,6 +76,14 @@ static bool is_untried(struct run *run, const struct sched_barred *barred)
            barred->last <= time + HISTORY_UNTRIED_S;
 }
 
+static int64_t worked_until(struct run *run, const struct sched_barred *barred)
+{
+    const char *name = hf_arena_printf(run->arena, HISTORY_WORKED "%s", barred->resource);
+    int64_t time;
+
+    return sc_long(sc_attr(&sc_node_find(run, barred->node)->attrs, name), &time) ? time : 0;
+}
+
 static void add_barred(struct run *run, struct resource *rsc, struct sched_barred *barred,
                        struct barred_list *list)
 {
@@ -94,6 +102,7 @@ static void add_barred(struct run *run, struct resource *rsc, struct sched_barre
     if (barred->idle) {
         sc_vip_home(run, rsc, barred);
         barred->is_untried = is_untried(run, barred);
+        barred->worked_until = worked_until(run, barred);
         barred->holds_vip = sc_vip_needs_proxy_on(run, rsc, sc_node_find(run, barred->node));
     }
     SC_PUSH(run, list, *barred);

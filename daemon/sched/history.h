@@ -119,6 +119,9 @@ enum { HISTORY_CLEARED_S = 60 }; /* an older one is void, because nodes before v
  * the failure's attribute last-failure, or is up to HISTORY_UNTRIED_S less. */
 #define HISTORY_UNTRIED HISTORY_PRIVATE "#untried-"
 enum { HISTORY_UNTRIED_S = 2 };
+/* Followed by the id of a resource of a VIP.  The value is when an instance that had worked for some time failed on
+ * this node, in epoch seconds. */
+#define HISTORY_WORKED HISTORY_PRIVATE "#worked-until-"
 /* The gated resources that the node would take over without waiting for corosync, separated by spaces. */
 #define HISTORY_STANDBY HISTORY_PRIVATE "#standby-for"
 

@@ -197,6 +197,7 @@ struct sched_barred {
     const char *home;    /* idle: the node of the VIP that it follows, or NULL */
     bool has_neighbours; /* other services work behind that VIP */
     bool is_untried;     /* no restart was attempted on the node after that failure */
+    int64_t worked_until; /* epoch seconds: the end of its last instance that has worked there, or 0 */
     bool holds_vip;      /* its VIP would do better on that node, or the clone's instance on another node is blocked */
 };
 

@@ -171,13 +171,15 @@ static void recovery_begin_outage(struct trouble *trouble, int64_t now, int64_t 
     trouble->roamed = now;
 }
 
-/* Only an instance that has worked leaves its node untried, so the previous outage had ended. */
+/* An instance that has worked has ended the previous outage.  Only such an instance leaves its node untried.
+ */
 static void recovery_note_relapse(struct recovery *recovery, const struct sched_barred *barred, int64_t now)
 {
-    struct trouble *trouble = barred->is_untried ? recovery_find(recovery, barred->resource, NULL) : NULL;
+    int64_t began = barred->is_untried ? barred->last : barred->worked_until;
+    struct trouble *trouble = began != 0 ? recovery_find(recovery, barred->resource, NULL) : NULL;
 
-    if (trouble != NULL && barred->last > trouble->began)
-        recovery_begin_outage(trouble, now, barred->last);
+    if (trouble != NULL && began > trouble->began)
+        recovery_begin_outage(trouble, now, began);
 }
 
 static void recovery_note(struct recovery *recovery, const struct sched_barred *barred, const char *node,

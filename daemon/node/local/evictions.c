@@ -201,15 +201,20 @@ void evictions_evict(struct node *node, const struct operation *op)
     node_status_update(node, &update, 0);
 }
 
-void evictions_note_untried(struct node *node, const char *resource)
+static void evictions_mark(struct node *node, const char *prefix, const char *resource)
 {
-    HF_CLEANUP(hf_freep) char *name = hf_asprintf(HISTORY_UNTRIED "%s", resource);
+    HF_CLEANUP(hf_freep) char *name = hf_asprintf("%s%s", prefix, resource);
     HF_CLEANUP(hf_freep) char *time = hf_asprintf("%" PRId64, node->wall);
     struct hf_buf update = {0};
     char id[12];
 
     cib_status_set_attribute(&update, node_id_text(node->self, id), name, time);
     node_status_update(node, &update, 0);
+}
+
+void evictions_note_untried(struct node *node, const char *resource)
+{
+    evictions_mark(node, HISTORY_UNTRIED, resource);
 }
 
 /* An instance may also run for a while and then exit, without ever having served. */
@@ -240,6 +245,9 @@ void evictions_note(struct node *node, const struct operation_result *result)
     name = evictions_count_name(monitor);
     start = history_last(executor_history_of(node, monitor->resource));
     started = evictions_number(start, "last-rc-change") + evictions_number(start, "exec-time") / 1000;
+    if (node->wall - started >= RELAPSE_S && !checks_awaits_first_pass(node, monitor->resource) &&
+        evictions_may_move(node, monitor->resource, true))
+        evictions_mark(node, HISTORY_WORKED, monitor->resource);
     hf_parse_int64(
         cib_document_attribute(cib_replica_document(node->replica), node_id_text(node->self, id), name),
         &failures);

@@ -71,6 +71,17 @@ on n2 sh -c 'touch /run/broken; pkill -KILL -x socat'
 within 6 "n1 serves" is_served_by n1
 on n2 rm /run/broken
 
+story "it works for a while on each node in turn, and then cannot restart there"
+start_over
+owner=n1 other=n2
+for round in 1 2 3 4; do
+    sleep 12
+    on $owner sh -c 'touch /run/broken; pkill -KILL -x socat'
+    within 4 "$other serves in round $round" is_served_by $other
+    on $owner rm /run/broken
+    read -r owner other <<<"$other $owner"
+done
+
 story "it is killed, and systemd skips the restart"
 start_over
 override n1 '[Unit]' 'ConditionPathExists=/run/absent'
