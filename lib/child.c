@@ -212,7 +212,7 @@ static int start(const struct hf_child_spec *spec, struct hf_child *child)
     if (error == 0)
         error = open_pipe(errors, 0);
     if (error == 0)
-        error = launch(spec, input, output[1], errors[1], &child->pid, &child->pidfd);
+        error = launch(spec, spec->input_fd != NULL ? *spec->input_fd : input, output[1], errors[1], &child->pid, &child->pidfd);
     if (error == 0) {
         /* Only our ends: programs do not expect a stdout that does not wait. */
         fcntl(output[0], F_SETFL, O_NONBLOCK);

@@ -26,6 +26,7 @@ struct hf_child_spec {
     char *const *environment;         /* NULL: this process's */
     const char *directory;            /* NULL: "/" */
     const char *input;                /* what it reads on stdin; NULL: nothing (/dev/null) */
+    const int *input_fd;              /* unless NULL, its stdin instead; above 2, and stays the caller's */
     const struct hf_child_user *user; /* NULL: this process's */
 };
 

@@ -469,6 +469,10 @@ static int run(int argc, char **argv)
     if (strcmp(command, CHECK_WATCH_COMMAND) == 0 || strcmp(command, CHECK_VERIFY_COMMAND) == 0 ||
         strcmp(command, CHECK_ANY_COMMAND) == 0)
         return hf_program_fail(NAME, run_local(command));
+    if (strcmp(command, CHECK_FOLLOW_COMMAND) == 0) {
+        watch_follow(STDIN_FILENO);
+        return HF_OK;
+    }
     if (strcmp(command, SANDBOX_COMMAND) == 0)
         return hf_program_fail(SANDBOX_NAME, sandbox_main());
     if (strcmp(command, "status") == 0)

@@ -62,7 +62,8 @@ struct check_watch *check_watch_new(qb_loop_t *loop, void (*step)(void *context,
                                     void *context)
 {
     const struct helper_spec spec = {.path = check_watch_program(),
-                                     .argument = CHECK_WATCH_COMMAND,
+                                     .argument = CHECK_FOLLOW_COMMAND,
+                                     .takes_updates = true,
                                      .hung_ms = CHECK_HUNG_MS,
                                      .line = check_watch_on_line,
                                      .ended = check_watch_on_end};

@@ -5,6 +5,7 @@
 #include <poll.h>
 #include <signal.h>
 #include <string.h>
+#include <sys/socket.h>
 #include <unistd.h>
 
 #include "daemon/holdfastd/timer.h"
@@ -13,7 +14,10 @@
 #include "lib/clock.h"
 #include "lib/log.h"
 
-enum { PAUSE_MS = 500 }; /* between two starts */
+enum {
+    PAUSE_MS = 500,            /* between two starts */
+    SOCKET_BYTES = 128 * 1024, /* for the lists that the program has yet to read */
+};
 
 struct helper {
     qb_loop_t *loop;
@@ -22,6 +26,7 @@ struct helper {
     struct timer *start_timer, *hung_timer;
     char *list;
     struct hf_child child;
+    int updates;          /* the other end of its standard input, or -1 */
     struct hf_buf output; /* the part of a line that has been read */
     int64_t started_at;
     bool is_replaced; /* the program was killed to make room for the next one */
@@ -77,8 +82,16 @@ static int32_t helper_on_output(int32_t fd, int32_t revents, void *data)
     return 0;
 }
 
+static void helper_end_updates(struct helper *helper)
+{
+    if (helper->updates >= 0)
+        close(helper->updates);
+    helper->updates = -1;
+}
+
 static void helper_release(struct helper *helper)
 {
+    helper_end_updates(helper);
     helper_close(helper, &helper->child.output);
     helper_close(helper, &helper->child.errors);
     helper_close(helper, &helper->child.pidfd);
@@ -107,17 +120,48 @@ static int32_t helper_on_exit(int32_t fd, int32_t revents, void *data)
     return 0;
 }
 
+/* Returns 0 or an errno value. */
+static int helper_send_list(const struct helper *helper)
+{
+    size_t length = strlen(helper->list);
+    int room = (int)length + SOCKET_BYTES;
+
+    setsockopt(helper->updates, SOL_SOCKET, SO_SNDBUFFORCE, &room, sizeof(room));
+    return send(helper->updates, helper->list, length, MSG_DONTWAIT | MSG_NOSIGNAL) < 0 ? errno : 0;
+}
+
+/* Returns 0 or an errno value. */
+static int helper_spawn(struct helper *helper, char *const argv[], struct hf_child *child)
+{
+    struct hf_child_spec spec = {.path = argv[0], .argv = argv, .input = helper->list};
+    int pair[2], number;
+
+    if (!helper->spec.takes_updates)
+        return hf_child_start(&spec, child);
+    if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, pair) != 0)
+        return errno;
+    helper->updates = pair[0];
+    spec.input = NULL;
+    spec.input_fd = &pair[1];
+    number = helper_send_list(helper);
+    if (number == 0)
+        number = hf_child_start(&spec, child);
+    close(pair[1]);
+    if (number != 0)
+        helper_end_updates(helper);
+    return number;
+}
+
 static void helper_start(struct helper *helper)
 {
     char *argv[] = {(char *)helper->spec.path, (char *)helper->spec.argument, NULL};
-    struct hf_child child;
+    struct hf_child child = {0};
     int number;
 
     helper->started_at = hf_boottime_ms();
     if (helper->spec.started != NULL)
         helper->spec.started(helper->context);
-    number =
-        hf_child_start(&(struct hf_child_spec){.path = argv[0], .argv = argv, .input = helper->list}, &child);
+    number = helper_spawn(helper, argv, &child);
     if (number != 0) {
         HF_CLEANUP(hf_freep) char *failure = hf_asprintf("cannot start %s: %s", argv[0], strerror(number));
 
@@ -157,6 +201,8 @@ void helper_run(struct helper *helper, const char *list)
 {
     free(helper->list);
     helper->list = hf_strdup(list);
+    if (list != NULL && helper->updates >= 0 && helper_send_list(helper) == 0)
+        return;
     timer_set(helper->start_timer, helper->started_at + PAUSE_MS);
 }
 
@@ -169,8 +215,11 @@ struct helper *helper_new(qb_loop_t *loop, const struct helper_spec *spec, void 
 {
     struct helper *helper = hf_calloc(1, sizeof(*helper));
 
-    *helper = (struct helper){
-        .loop = loop, .spec = *spec, .context = context, .child = {.pidfd = -1, .output = -1, .errors = -1}};
+    *helper = (struct helper){.loop = loop,
+                              .spec = *spec,
+                              .context = context,
+                              .updates = -1,
+                              .child = {.pidfd = -1, .output = -1, .errors = -1}};
     helper->start_timer = timer_new(loop, QB_LOOP_MED, helper_on_start_timer, helper);
     helper->hung_timer = timer_new(loop, QB_LOOP_MED, helper_on_hung_timer, helper);
     return helper;

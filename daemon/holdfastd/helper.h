@@ -10,7 +10,8 @@ struct helper;
 
 struct helper_spec {
     const char *path, *argument;
-    int hung_ms; /* the program is killed if it prints nothing for this long */
+    int hung_ms;        /* the program is killed if it prints nothing for this long */
+    bool takes_updates; /* its standard input is a packet socket, with a packet for each list */
     void (*started)(void *context);
     /* The line has no newline, and may be modified. */
     void (*line)(void *context, char *line);
@@ -21,8 +22,8 @@ struct helper_spec {
 
 /* The spec is copied, and its strings are borrowed.  Its function `started' may be NULL. */
 struct helper *helper_new(qb_loop_t *loop, const struct helper_spec *spec, void *context);
-/* Replaces the program with one that gets this list, or ends it if the list is NULL.  A series of calls
- * causes few starts. */
+/* Gives the program this list, or ends it if the list is NULL.  Unless it takes updates, it is replaced.  A
+ * series of calls causes few starts. */
 void helper_run(struct helper *helper, const char *list);
 /* Replaces or starts the program after a pause, with the same list. */
 void helper_retry(struct helper *helper, int pause_ms);

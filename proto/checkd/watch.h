@@ -13,7 +13,10 @@
 #include "lib/buf.h"
 
 #define CHECK_WATCH_COMMAND "watch"
-/* This command has the same input, and only fails with the reason if a check is invalid. */
+/* This command is the same, but its standard input is a packet socket.  Each packet replaces the list.  A
+ * line that was in the previous list keeps its schedule and its count of failures. */
+#define CHECK_FOLLOW_COMMAND "follow"
+/* This command has the same input as "watch", and only fails with the reason if a check is invalid. */
 #define CHECK_VERIFY_COMMAND "verify"
 /* This one prints the verdicts once, as soon as one check has passed or all have a result. */
 #define CHECK_ANY_COMMAND "any"

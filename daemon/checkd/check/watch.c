@@ -1,7 +1,9 @@
 /* watch.c - see watch.h. */
 #include "daemon/checkd/check/watch.h"
 
+#include <poll.h>
 #include <string.h>
+#include <sys/socket.h>
 #include <unistd.h>
 
 #include "daemon/checkd/check/local.h"
@@ -16,7 +18,9 @@ enum { EAGER_MS = 20000, EAGER_INTERVAL_MS = 250 };
 enum { LAG_MARGIN_MS = 200 };
 
 struct watched {
-    const char *name;
+    struct watched *next;
+    char *name, *text;
+    bool is_begun;
     struct check_job *job; /* NULL if the check is invalid */
     enum check_verdict verdict;
     char *reason;
@@ -27,8 +31,7 @@ struct watched {
 struct watch {
     struct schedule *schedule;
     struct prober *prober;
-    struct watched *at;
-    size_t count;
+    struct watched *list;
     int64_t report_at; /* ms */
 };
 
@@ -104,13 +107,14 @@ static char *watch_next_line(char **list, const char **name)
     return line;
 }
 
-static void watch_add(struct watch *watch, const char *name, char *text)
+static void watch_begin(struct watch *watch, struct watched *watched)
 {
-    struct watched *watched = &watch->at[watch->count++];
+    HF_CLEANUP(hf_freep) char *text = hf_strdup(watched->text);
     struct check *check = NULL;
     HF_CLEANUP(hf_error_freep) struct hf_error *error = local_check_parse(text, &check);
 
-    *watched = (struct watched){.name = name, .eager_until = hf_monotonic_ms() + EAGER_MS};
+    watched->is_begun = true;
+    watched->eager_until = hf_monotonic_ms() + EAGER_MS;
     if (error == NULL) {
         watched->job = schedule_hold(watch->schedule, check, &check->at, watched, hf_monotonic_ms());
     } else {
@@ -121,24 +125,72 @@ static void watch_add(struct watch *watch, const char *name, char *text)
     check_release(check);
 }
 
+static void watch_end_all(struct watch *watch, struct watched *list)
+{
+    for (struct watched *next; list != NULL; list = next) {
+        next = list->next;
+        if (list->job != NULL)
+            schedule_release(watch->schedule, list->job, list);
+        free(list->name);
+        free(list->text);
+        free(list->reason);
+        free(list);
+    }
+}
+
+/* Unlinks the entry with that name and text, or makes one. */
+static struct watched *watch_claim(struct watched **link, const char *name, const char *text)
+{
+    struct watched *watched;
+
+    while (*link != NULL && (strcmp((*link)->name, name) != 0 || strcmp((*link)->text, text) != 0))
+        link = &(*link)->next;
+    if (*link == NULL)
+        return hf_memdup(&(struct watched){.name = hf_strdup(name), .text = hf_strdup(text)},
+                         sizeof(*watched));
+    watched = *link;
+    *link = HF_STEAL(watched->next);
+    return watched;
+}
+
+/* Equal checks share a job, so the check of a new instance begins only after that of the old one has ended.
+ */
+static void watch_take_list(struct watch *watch, char *list)
+{
+    struct watched *old = HF_STEAL(watch->list), **end = &watch->list;
+    const char *name;
+
+    for (char *text; (text = watch_next_line(&list, &name)) != NULL; end = &(*end)->next)
+        *end = watch_claim(&old, name, text);
+    watch_end_all(watch, old);
+    for (struct watched *each = watch->list; each != NULL; each = each->next)
+        if (!each->is_begun)
+            watch_begin(watch, each);
+}
+
 /* Returns false if the reader has gone. */
 static bool watch_report(struct watch *watch)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf lines = {0};
 
-    for (const struct watched *each = watch->at; each < watch->at + watch->count; each++)
+    for (const struct watched *each = watch->list; each != NULL; each = each->next)
         check_report_print(&lines,
                            &(struct check_report){each->verdict, each->name, each->reason, each->lag_ms});
     watch->report_at = hf_monotonic_ms() + CHECK_REPEAT_MS;
     return hf_write_all(STDOUT_FILENO, lines.data, lines.length) == 0;
 }
 
-static void watch_turn(struct watch *watch)
+static int watch_wait_ms(const struct watch *watch)
 {
     int64_t due = schedule_deadline(watch->schedule);
     int64_t wait = (due < watch->report_at ? due : watch->report_at) - hf_monotonic_ms();
 
-    prober_turn(watch->prober, wait < 0 ? 0 : (int)wait);
+    return wait < 0 ? 0 : (int)wait;
+}
+
+static void watch_turn(struct watch *watch, int wait_ms)
+{
+    prober_turn(watch->prober, wait_ms);
     prober_run_due(watch->prober, watch->schedule, hf_monotonic_ms());
 }
 
@@ -146,7 +198,7 @@ static bool watch_is_decided(const struct watch *watch)
 {
     bool is_pending = false;
 
-    for (const struct watched *each = watch->at; each < watch->at + watch->count; each++) {
+    for (const struct watched *each = watch->list; each != NULL; each = each->next) {
         if (each->verdict == CHECK_PASSES)
             return true;
         is_pending = is_pending || each->verdict == CHECK_PENDING;
@@ -158,42 +210,70 @@ static void watch_until_decided(struct watch *watch)
 {
     while (!watch_is_decided(watch)) {
         watch->report_at = hf_monotonic_ms() + CHECK_REPEAT_MS;
-        watch_turn(watch);
+        watch_turn(watch, watch_wait_ms(watch));
     }
     watch_report(watch);
 }
 
 static void watch_for_reader(struct watch *watch)
 {
-    while (watch->count > 0 && (hf_monotonic_ms() < watch->report_at || watch_report(watch)))
-        watch_turn(watch);
+    while (watch->list != NULL && (hf_monotonic_ms() < watch->report_at || watch_report(watch)))
+        watch_turn(watch, watch_wait_ms(watch));
+}
+
+static void watch_open(struct watch *watch)
+{
+    watch->prober = prober_new(watch_on_result, watch);
+    watch->schedule = schedule_new(watch_on_drop, watch->prober);
+}
+
+static void watch_close(struct watch *watch)
+{
+    watch_end_all(watch, watch->list);
+    schedule_free(watch->schedule);
+    prober_free(watch->prober);
 }
 
 void watch_checks(char *list, enum watch_end end)
 {
     struct watch watch = {0};
-    const char *name;
-    size_t lines = 1;
 
-    for (const char *at = list; (at = strchr(at, '\n')) != NULL; at++)
-        lines++;
-    watch.at = hf_calloc(lines, sizeof(*watch.at));
-    watch.prober = prober_new(watch_on_result, &watch);
-    watch.schedule = schedule_new(watch_on_drop, watch.prober);
-    for (char *text; (text = watch_next_line(&list, &name)) != NULL;)
-        watch_add(&watch, name, text);
+    watch_open(&watch);
+    watch_take_list(&watch, list);
     if (end == WATCH_UNTIL_DECIDED)
         watch_until_decided(&watch);
     else
         watch_for_reader(&watch);
-    for (struct watched *each = watch.at; each < watch.at + watch.count; each++) {
-        if (each->job != NULL)
-            schedule_release(watch.schedule, each->job, each);
-        free(each->reason);
+    watch_close(&watch);
+}
+
+/* Returns false if the socket has been closed. */
+static bool watch_receive(struct watch *watch, int input)
+{
+    ssize_t length = recv(input, NULL, 0, MSG_PEEK | MSG_TRUNC);
+    HF_CLEANUP(hf_freep) char *list = length > 0 ? hf_calloc((size_t)length + 1, 1) : NULL;
+
+    if (list == NULL || recv(input, list, (size_t)length, 0) != length)
+        return false;
+    watch_take_list(watch, list);
+    return true;
+}
+
+void watch_follow(int input)
+{
+    struct watch watch = {0};
+
+    watch_open(&watch);
+    while (hf_monotonic_ms() < watch.report_at || watch_report(&watch)) {
+        struct pollfd fds[] = {{.fd = input, .events = POLLIN},
+                               {.fd = prober_fd(watch.prober), .events = POLLIN}};
+
+        if (poll(fds, HF_ARRAY_LENGTH(fds), watch_wait_ms(&watch)) > 0 && fds[0].revents != 0 &&
+            !watch_receive(&watch, input))
+            break;
+        watch_turn(&watch, 0);
     }
-    free(watch.at);
-    schedule_free(watch.schedule);
-    prober_free(watch.prober);
+    watch_close(&watch);
 }
 
 struct hf_error *watch_verify(char *list)

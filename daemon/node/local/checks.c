@@ -40,6 +40,7 @@ struct check {
         char *text; /* NULL: there is none */
         uint64_t run;
         bool fails;
+        char *reason; /* of its last verdict */
     } former;
     enum check_verdict verdict;
     char *reason;
@@ -69,6 +70,7 @@ static void checks_remove(struct check **link)
     free(check->resource);
     free(check->text);
     free(check->former.text);
+    free(check->former.reason);
     free(check->reason);
     free(check);
 }
@@ -264,7 +266,7 @@ static void checks_await_verdict(const struct node *node, struct check *check)
     check->verdict = CHECK_PENDING;
     free(check->reason);
     check->reason = hf_strdup(checks_was_started(node, check)
-                                  ? "the previous instance has failed, and the new one has not answered yet"
+                                  ? "it has failed recently, and the new instance has not answered yet"
                                   : "it has not answered since it last failed");
 }
 
@@ -323,8 +325,12 @@ static void checks_take_verdict(struct node *node, struct check *check, const st
     conditions_stir(node);
 }
 
-static void checks_take_former(struct node *node, struct check *check, enum check_verdict verdict)
+static void checks_take_former(struct node *node, struct check *check, const struct check_report *report)
 {
+    enum check_verdict verdict = report->verdict;
+
+    free(check->former.reason);
+    check->former.reason = hf_strdup(report->reason);
     check->former.fails = verdict == CHECK_FAILS || verdict == CHECK_TIMES_OUT;
     if (verdict == CHECK_PASSES && !checks_is_in(check, PROBATION_UNTESTED) &&
         check->failure == FAILURE_NONE) {
@@ -334,7 +340,7 @@ static void checks_take_former(struct node *node, struct check *check, enum chec
     conditions_stir(node);
 }
 
-/* The program is restarted when the list changes, which must not erase the verdicts of the other checks. */
+/* A restart of the program must not erase the verdicts. */
 void checks_take(struct node *node, const struct check_report *report)
 {
     uint64_t run = strtoull(report->name, NULL, 10);
@@ -343,7 +349,7 @@ void checks_take(struct node *node, const struct check_report *report)
         return;
     for (struct check *check = node->local->checks->list; check != NULL; check = check->next) {
         if (check->former.text != NULL && check->former.run == run)
-            checks_take_former(node, check, report->verdict);
+            checks_take_former(node, check, report);
         if (check->run == run)
             checks_take_verdict(node, check, report);
     }
@@ -421,6 +427,9 @@ static char *checks_explain(const struct node *node, const struct check *check)
 {
     if (check->run == 0)
         return hf_strdup("its unit was restarted outside the cluster, and did not come back in time");
+    if (check->former.text != NULL && check->former.fails && check->former.reason != NULL)
+        return hf_asprintf("its check has failed: %s; so has the one before the edit: %s", check->reason,
+                           check->former.reason);
     if (checks_is_in(check, PROBATION_PROVEN))
         return hf_asprintf("its check has failed: %s", check->reason);
     return hf_asprintf("its check has not passed within %" PRId64 " s: %s",

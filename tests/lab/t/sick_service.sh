@@ -232,6 +232,16 @@ start_over
 on n1 sh -c 'systemctl kill --signal=STOP shop; /usr/libexec/holdfast/restart'
 within 10 "n2 serves" is_served_by n2
 
+story "it hangs while another check is begun and ended again and again"
+start_over
+check "a second resource" hf n1 --wait=60 configure primitive idle ocf:heartbeat:Dummy meta check="tcp port 7433"
+check "on the same node" hf n1 --wait=60 resource move idle n1
+on n1 sh -c 'for round in $(seq 10); do holdfast resource stop idle; sleep 0.7; holdfast resource start idle; sleep 0.7; done' >/dev/null &
+on n1 systemctl kill --signal=STOP shop
+within 7 "n2 serves" is_served_by n2
+wait $!
+check "it is deleted" hf n1 --wait=60 configure delete idle cli-prefer-idle
+
 story "it hangs together with holdfastd"
 start_over
 on n1 sh -c 'systemctl kill --kill-whom=main --signal=STOP holdfastd; systemctl kill --signal=STOP shop'
