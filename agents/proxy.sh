@@ -13,6 +13,8 @@
 #    answers                    succeeds if the program is serving
 #    ask_why                    runs the program again to set refusal; succeeds if it starts
 #    renew_worker               makes the running program reload; fails if it did not
+#    is_loading                 succeeds if it is still busy with that reload
+#    has_loaded                 succeeds if such a reload, which is over, has worked
 #    loaded                     runs after each start and reload
 #    unrecorded_group           prints the process group if a start was interrupted before recording it
 #    usual_config               the configuration file of the distribution's own service
@@ -21,6 +23,7 @@
 #    pid                        the process group
 #    loaded                     the digest of the files in use
 #    refused                    the digest of the refused files, and the reason
+#    loading                    the digest of the files that the program was still loading when the agent gave up
 #    retry                      when to try those files again, if the cause may pass
 #    requested                  exists from `holdfast resource reload` until the reload begins
 #    hung                       exists if the last monitor has found that the program does nothing
@@ -254,7 +257,7 @@ start_once() {
     reason='' passing=false
     take_config && allow_nonlocal_bind && {
         before=$(digest)
-        rm -f "$dir/refused" "$dir/pid"
+        rm -f "$dir/refused" "$dir/loading" "$dir/pid"
         launch
     } && echo "$before" >"$dir/loaded" && return
     status=$?
@@ -384,6 +387,7 @@ is_retry_due() {
 
 # Loads the configuration if it differs from the one in use, or if a reload was requested.
 follow_files() {
+    end_slow_load || return
     if claim_request; then
         load_files "$(digest)"
         return
@@ -404,7 +408,7 @@ follow_files() {
 # For `holdfast file push`: reloads unless the proxy already uses these files.
 load_changes() {
     [ -n "$(master_pid)" ] || return $OCF_NOT_RUNNING
-    if [ -e "$dir/refused" ] || [ "$(digest)" != "$(cat "$dir/loaded" 2>/dev/null)" ]; then reload; fi
+    if [ -e "$dir/refused" ] || [ -e "$dir/loading" ] || [ "$(digest)" != "$(cat "$dir/loaded" 2>/dev/null)" ]; then reload; fi
 }
 
 # Its workers keep serving, so this is no reason for a restart.
@@ -415,9 +419,28 @@ master_is_stopped() {
     esac
 }
 
+load_failure() { echo "the changed configuration passed the check, but $title could not load it (see its log)"; }
+
+# A reload cannot be called off, so the program may end up with files that have been replaced since.
+end_slow_load() {
+    [ -e "$dir/loading" ] || return 0
+    if is_loading; then
+        exit_reason "$title is still loading a changed configuration"
+        return $OCF_DEGRADED
+    fi
+    if has_loaded; then
+        [ "$(cat "$dir/loading")" != "$(digest)" ] || loaded
+        mv "$dir/loading" "$dir/loaded"
+    else
+        printf '%s\n%s\n' "$(cat "$dir/loading")" "$(load_failure)" >"$dir/refused"
+        rm -f "$dir/loading"
+    fi
+}
+
 load_files() { # DIGEST
     ! master_is_stopped || return $OCF_DEGRADED
-    passing=false
+    end_slow_load || return
+    passing=false was_tried=false
     rm -f "$dir/retry"
     if as_wanted load_once; then
         loaded
@@ -426,7 +449,14 @@ load_files() { # DIGEST
         log_info "the changed configuration is loaded"
         return $OCF_SUCCESS
     fi
+    if $was_tried && is_loading; then
+        echo "$1" >"$dir/loading"
+        rm -f "$dir/refused"
+        exit_reason "$title did not finish loading the changed configuration in time"
+        return $OCF_DEGRADED
+    fi
     printf '%s\n%s\n' "$1" "$refusal" >"$dir/refused"
+    [ "$1" != "$(cat "$dir/loaded" 2>/dev/null)" ] || passing=true # These files have worked before.
     read_clock
     ! $passing || echo $((clock + 60000)) >"$dir/retry"
     exit_reason "$refusal"
@@ -459,7 +489,7 @@ load_once() {
         return 1
     fi
     renew_worker && return
-    refusal="the changed configuration passed the check, but $title could not load it (see its log)"
+    refusal=$(load_failure) was_tried=true
     return 1
 }
 
