@@ -332,7 +332,7 @@ static struct hf_error *move_vip(struct session *session, struct request *reques
     struct hf_error *error = name_goal(cib, &move, &request->goal);
 
     if (error == NULL && !session->force)
-        error = move_check_company(cib, &move);
+        error = move_check_company(session, cib, &move);
     if (error == NULL && !session->force)
         error = move_check_table(session, cib, &move);
     if (error == NULL)
@@ -623,7 +623,7 @@ static struct hf_error *carry_out(struct session *session, int argc, char **argv
         resource_is_vip(resource_in(request->before, argv[1])))
         error = move_vip(session, request);
     else if (error == NULL && !wanted->move.away && !session->force)
-        error = move_check_company(request->before, &wanted->move);
+        error = move_check_company(session, request->before, &wanted->move);
     if (error == NULL && !request->placed)
         error = leave_constraint(session, request);
     if (error == NULL && !request->placed)

@@ -21,7 +21,7 @@
 #include "proto/phrases.h"
 #include "proto/vip_attribute.h"
 
-enum { LOOK_MS = 250, NOTICED_MS = 10000, TRANSFER_MS = 15000 };
+enum { LOOK_MS = 250, PROBES_MS = 3000, NOTICED_MS = 10000, TRANSFER_MS = 15000 };
 
 /* Without `live', the scheduler follows a move that a cluster would ignore, which shows what it would break.
  */
@@ -51,7 +51,7 @@ xmlDoc *move_supposed(const xmlDoc *cib, const struct move *move)
     return copy;
 }
 
-struct hf_error *move_check_company(const xmlDoc *cib, const struct move *move)
+static struct hf_error *check_company(const xmlDoc *cib, const struct move *move)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *supposed = move_supposed(cib, move);
     struct sched_output *output;
@@ -67,6 +67,20 @@ struct hf_error *move_check_company(const xmlDoc *cib, const struct move *move)
             reason.remedy != NULL ? reason.remedy : "");
     sched_output_free(output);
     return error;
+}
+
+/* While the probes after a cleanup are running, the scheduler places nothing. */
+struct hf_error *move_check_company(struct session *session, const xmlDoc *cib, const struct move *move)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *fresh = NULL;
+    struct hf_error *error = check_company(cib, move);
+
+    if (error == NULL || session->file != NULL || session_is_collecting(session))
+        return error;
+    hf_error_free(error);
+    hf_error_free(session_settle(session, PROBES_MS));
+    error = session_fresh(session, &fresh);
+    return error != NULL ? error : check_company(fresh, move);
 }
 
 enum table { TABLE_THERE, TABLE_COMING, TABLE_MISSING };

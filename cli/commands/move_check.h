@@ -18,7 +18,8 @@ struct move {
 xmlDoc *move_supposed(const xmlDoc *cib, const struct move *move);
 /* Returns HF_REFUSED if the move would separate the resource from a colocated one. For example, a VIP is
  * useless without its proxy. */
-struct hf_error *move_check_company(const xmlDoc *cib, const struct move *move) HF_MUST_CHECK;
+struct hf_error *move_check_company(struct session *session, const xmlDoc *cib,
+                                    const struct move *move) HF_MUST_CHECK;
 /* Returns HF_REFUSED if the VIP belongs to a gateway whose connection table the target node lacks.  A
  * transfer that is in progress gets some time to finish. */
 struct hf_error *move_check_table(struct session *session, const xmlDoc *cib,

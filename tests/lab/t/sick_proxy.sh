@@ -373,6 +373,12 @@ tell_proxy n1 'disable server servers/10.77.0.250:8080'
 within 8 "n2 serves" is_served_by n2
 tell_proxy n1 'enable server servers/10.77.0.250:8080'
 
+story "a move follows a refresh at once"
+start_over
+for node in n2 n1 n2 n1; do
+    check "the VIP is moved to $node" on n1 sh -c "holdfast resource refresh && holdfast --wait=60 resource move vip $node"
+done
+
 story "a timed move follows one that left no constraint"
 start_over
 check "it succeeds" hf n1 resource move vip n2 --for 1h
