@@ -160,6 +160,17 @@ static bool warn_of_tracked_item(const xmlDoc *cib, const xmlNode *state, const 
     return true;
 }
 
+/* Returns the resource that cannot start because of that fact, or NULL, and the thing that it lacks. */
+static const char *hindered_by(const struct fact *fact, const char **lacking)
+{
+    if (fact->kind == FACT_BOOT && fact_is(fact, 1, "masked") && *fact->field[2] != '\0') {
+        *lacking = fact->field[0];
+        return fact->field[2];
+    }
+    *lacking = fact->field[1];
+    return fact->kind == FACT_AGENT_MISSING || fact->kind == FACT_PROGRAM_MISSING ? fact->field[0] : NULL;
+}
+
 static bool warn_of_missing_programs(const xmlDoc *cib, const xmlNode *state, const struct move *move)
 {
     HF_CLEANUP(colocated_freep) struct colocated *sets = NULL;
@@ -168,17 +179,17 @@ static bool warn_of_missing_programs(const xmlDoc *cib, const xmlNode *state, co
 
     facts_parse(&facts, cib_transient(state, facts_attribute(FACTS_MACHINE)));
     for (size_t i = 0; i < facts.count; i++) {
-        const struct fact *fact = &facts.item[i];
+        const char *lacking, *resource = hindered_by(&facts.item[i], &lacking);
 
-        if (fact->kind != FACT_AGENT_MISSING && fact->kind != FACT_PROGRAM_MISSING)
+        if (resource == NULL)
             continue;
         if (sets == NULL)
             sets = colocated_new(xmlDocGetRootElement(cib));
-        if (!colocated_with(sets, fact->field[0], move->id))
+        if (!colocated_with(sets, resource, move->id))
             continue;
         hf_print_message(
-            "holdfast: warning: %s cannot start on %s, because %s is missing or unusable there\n",
-            fact->field[0], move->node, fact->field[1]);
+            "holdfast: warning: %s cannot start on %s, because %s is missing or unusable there\n", resource,
+            move->node, lacking);
         has_warned = true;
     }
     return has_warned;

@@ -22,7 +22,8 @@ within 20 "behind the gate" status_has 'service gate: \[ shop'
 story "the standby's unit is masked until the next boot"
 check "it is masked" on n1 sh -c 'mv /etc/systemd/system/shop.service /usr/lib/systemd/system && systemctl mask --runtime shop'
 within 20 "status names the remedy" status_has 'systemctl unmask --runtime shop'
-check "which works" on n1 systemctl unmask --runtime shop
+check "a move draws a warning" equal_text "$(hf n1 --dry-run resource move vip n1 2>&1)" 'warning: shop cannot start on n1'
+check "the remedy works" on n1 systemctl unmask --runtime shop
 within 20 "and ends the finding" status_lacks masked
 
 story "the filesystem is replaced under the standby's guard"
