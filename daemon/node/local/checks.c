@@ -123,6 +123,16 @@ static bool checks_is_past(const struct node *node, struct check *check, int64_t
 
 /* --- problems --- */
 
+/* A check that has never passed often asks where the service does not listen. */
+static const char *checks_hint(const struct node *node, const struct check *check)
+{
+    if (check->verdict == CHECK_FAILS && !checks_is_credible(node, check))
+        return "the check has never passed; if the service listens elsewhere, add 'at ADDRESS' or 'port N' "
+               "to "
+               "the check in";
+    return "look at the service on that node, and at the check in";
+}
+
 /* Whether a failing instance of a clone is an outage depends on where its VIP is, which status knows. */
 static void checks_report(struct node *node, struct check *check, bool is_failing)
 {
@@ -140,13 +150,11 @@ static void checks_report(struct node *node, struct check *check, bool is_failin
         problems_take(node, other, NULL);
         return;
     }
-    text = hf_asprintf("the check of %s %s: %s\nhint: look at the service on that node, and at the check in "
-                       "'holdfast configure show %s'",
-                       check->resource,
+    text = hf_asprintf("the check of %s %s: %s\nhint: %s 'holdfast configure show %s'", check->resource,
                        !is_usable                        ? "cannot run"
                        : check->verdict == CHECK_PENDING ? "has yet to pass"
                                                          : "fails",
-                       check->reason, check->resource);
+                       check->reason, checks_hint(node, check), check->resource);
     is_outage = is_usable &&
                 (checks_is_credible(node, check) ||
                  (!checks_is_in(check, PROBATION_UNTESTED) && !evictions_is_cloned(node, check->resource)));

@@ -76,9 +76,9 @@ start_over
 owner=n1 other=n2
 for round in 1 2 3 4; do
     sleep 12
-    on $owner sh -c 'touch /run/broken; pkill -KILL -x socat'
-    within 4 "$other serves in round $round" is_served_by $other
-    on $owner rm /run/broken
+    on "$owner" sh -c 'touch /run/broken; pkill -KILL -x socat'
+    within 4 "$other serves in round $round" is_served_by "$other"
+    on "$owner" rm /run/broken
     read -r owner other <<<"$other $owner"
 done
 
@@ -181,6 +181,7 @@ check "the move" hf n1 --wait=60 resource move vip n2
 sleep 22
 check "the service stays after its start timeout" is_served_by n2
 check "the cluster is only degraded" exits 1 hf n1 status --nagios
+check "status suspects the check" status_has "never passed.*'at ADDRESS'"
 on n2 systemctl kill --signal=STOP shop
 within 8 "n1 serves" is_served_by n1
 check "the slip is corrected" hf n1 --wait=60 resource meta shop set check "http / port 80"
