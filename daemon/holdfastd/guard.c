@@ -59,7 +59,8 @@ struct guard_side {
     bool has_cgroup2;
     int64_t short_hold_ms; /* in those facts */
     bool is_silent;     /* see guard_client_is_silent() */
-    qb_loop_timer_handle beat, silence, absence, new_timing, renewal, revival;
+    bool is_awaited;    /* this daemon has just begun, and the guard has had no time to answer */
+    qb_loop_timer_handle beat, silence, absence, new_timing, renewal, revival, first_answer;
 };
 
 /* --- what the guard says --- */
@@ -239,6 +240,9 @@ static void tell_facts(struct guard_side *side)
     HF_CLEANUP(hf_buf_free) struct hf_buf text = {0};
     struct node_event event = {.type = NODE_FACTS};
 
+    side->is_awaited = side->is_awaited && !status->attached;
+    if (side->is_awaited)
+        return;
     if (status->attached)
         facts_of_lock_servers(status, &text);
     else if (side->configured)
@@ -486,6 +490,15 @@ static void on_silence(void *data)
     tell_own_locks(side);
 }
 
+static void on_answer_due(void *data)
+{
+    struct guard_side *side = data;
+
+    side->first_answer = 0;
+    side->is_awaited = false;
+    tell_facts(side);
+}
+
 /* From the first turn of the loop, in which the guard is asked: starting may take longer than a lease. */
 static void await_answer(void *data)
 {
@@ -493,6 +506,7 @@ static void await_answer(void *data)
     uint32_t wait_ms = side->lease_ms > ANSWER_MIN_MS ? side->lease_ms : ANSWER_MIN_MS;
 
     qb_loop_timer_add(side->loop, QB_LOOP_MED, wait_ms * MS, side, on_silence, &side->silence);
+    qb_loop_timer_add(side->loop, QB_LOOP_MED, ANSWER_MIN_MS * MS, side, on_answer_due, &side->first_answer);
 }
 
 /* --- orders --- */
@@ -725,6 +739,7 @@ void guard_side_start(struct guard_side *side)
 {
     struct node_event event = {.type = NODE_VIPS};
 
+    side->is_awaited = side->locks;
     event.vips.expected = side->expected;
     event.vips.missing = !side->configured;
     event.vips.lease_ms = side->lease_ms;
@@ -831,6 +846,8 @@ void guard_side_close(struct guard_side *side)
         qb_loop_timer_del(side->loop, side->renewal);
     if (side->revival != 0)
         qb_loop_timer_del(side->loop, side->revival);
+    if (side->first_answer != 0)
+        qb_loop_timer_del(side->loop, side->first_answer);
     guard_client_free(side->client);
     free(side->node);
     free(side->cluster);

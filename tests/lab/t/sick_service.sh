@@ -292,6 +292,15 @@ within 30 "status reports it" status_has 'the check of shop fails'
 check "the maintenance ends" hf n1 maintenance off
 within 8 "n2 serves" is_served_by n2
 
+story "the backup's holdfastd is killed, and its guard is not"
+for round in 1 2 3; do
+    start_over
+    on n2 systemctl kill --signal=KILL holdfastd
+    on n1 timeout 7 sh -c 'while :; do holdfast status --brief; done' >"$scratch/said"
+    check "status has answered in round $round" grep -q 'nodes online' "$scratch/said"
+    refute "it does not blame the guard" grep 'holdfast-guard is not running' "$scratch/said"
+done
+
 story "it hangs while it is not managed"
 start_over
 check "it is unmanaged" hf n1 --wait=60 resource unmanage shop
