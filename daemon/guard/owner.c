@@ -107,7 +107,7 @@ static bool owner_has_lost_a_vip(const struct guard *guard)
 }
 
 /* A lock without a drain time or a running resource only permits decisions.  None are made while holdfastd is
- * absent, so release it. */
+ * absent, so release it.  That includes the lock of a resource for which the node only stands by. */
 void owner_check_absence(struct guard *guard)
 {
     bool is_deserted = guard->now - ABSENCE_MS * MS >= owner_absent_since(guard);
@@ -120,7 +120,7 @@ void owner_check_absence(struct guard *guard)
     for (size_t i = 0; i < guard->locks.count; i++) {
         struct lock *lock = guard->locks.items[i];
         bool is_needed = locks_need_drain(guard, &lock->want) || locks_covers_resource(lock) ||
-                         (!is_deserted && locks_is_of_resource(lock));
+                         (!is_deserted && locks_is_of_resource(lock) && lock->want.drain_ms != 0);
 
         if (!lock->ordered || !lock->wanted || (is_needed && !(frees_services && locks_is_of_resource(lock))))
             continue;
