@@ -488,7 +488,7 @@ static void locate_absent_owner(struct session *session, const xmlNode *resource
     for (size_t i = 0; error == NULL && *count == 0 && i < snapshot.report->vips.count; i++) {
         const struct status_vip *vip = &snapshot.report->vips.item[i];
         const struct status_node *owner =
-            resource_covers(resource, vip->id) ? evidence_unmonitored_owner(snapshot.report, vip) : NULL;
+            resource_covers(resource, vip->id) ? evidence_unreported_owner(snapshot.report, vip) : NULL;
 
         if (owner == NULL)
             continue;

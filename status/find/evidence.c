@@ -105,6 +105,13 @@ static const char *unreported_owner(const struct status_report *report, const st
     return NULL;
 }
 
+const struct status_node *evidence_unreported_owner(const struct status_report *report,
+                                                    const struct status_vip *vip)
+{
+    return vip->owner == NULL ? status_report_node(report, unreported_owner(report, vip))
+                              : evidence_unmonitored_owner(report, vip);
+}
+
 const struct status_node *evidence_unmonitored_owner(const struct status_report *report,
                                                      const struct status_vip *vip)
 {

@@ -25,6 +25,10 @@ const char *evidence_lock_holder(const struct status_report *report, const char 
 /* The node that has the VIP although it is offline or runs no holdfastd, or NULL. */
 const struct status_node *evidence_unmonitored_owner(const struct status_report *report,
                                                      const struct status_vip *vip);
+/* The same, or a node that has the VIP's lock and has not said so, as when its holdfastd has begun to hang.
+ */
+const struct status_node *evidence_unreported_owner(const struct status_report *report,
+                                                    const struct status_vip *vip);
 /* An offline node that still holds a VIP's lock, and whose last report shows the service serving; or NULL. */
 const struct status_node *evidence_unmonitored_host(const struct status_report *report,
                                                     const struct sched_service *service);

@@ -121,7 +121,7 @@ static void find_places(const struct status_report *report, const struct status_
 {
     const struct status_vip *vip = status_vips_find(&report->vips, resource->id);
     const struct status_node *absent =
-        vip != NULL && !vip->is_anycast ? evidence_unmonitored_owner(report, vip) : NULL;
+        vip != NULL && !vip->is_anycast ? evidence_unreported_owner(report, vip) : NULL;
 
     if (absent != NULL)
         places->absent_owner = absent->name;

@@ -95,7 +95,7 @@ static void write_ownership(struct hf_writer *writer, const struct status_vip *v
 
 static void write_vip(struct hf_writer *writer, const struct status_report *report, const struct status_vip *vip)
 {
-    const struct status_node *holder = evidence_unmonitored_owner(report, vip);
+    const struct status_node *holder = evidence_unreported_owner(report, vip);
     HF_CLEANUP(hf_buf_free) struct hf_buf owners = {0};
     const char *shown = vip->kept != NULL ? vip->kept : vip->ip;
     const char *scope = status_limited_nowhere(report->root);
