@@ -296,6 +296,16 @@ void checks_note_call(const struct node *node, const struct operation *call)
         check->doubt_until = node->now + DOUBT_MS;
 }
 
+/* A cleanup before the end of the stop has cancelled the move, so a start here says nothing about other
+ * nodes. */
+void checks_note_cleanup(const struct node *node, const char *resource)
+{
+    struct check *check = checks_find(node, resource);
+
+    if (check != NULL && leases_is_active(node, resource))
+        check->refused = (struct cib_digest){0};
+}
+
 /* The start itself counts towards the usual time, but the wait for a lock does not. */
 static void checks_take_pass(struct node *node, struct check *check)
 {

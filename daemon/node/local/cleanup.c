@@ -179,6 +179,7 @@ void node_cleanup(struct node *node, const char *resource, bool refresh, bool co
             continue;
         if (cleanup_has_failed(entry))
             cleanup_mark(node, name, &update);
+        checks_note_cleanup(node, name);
         forgotten_order(node, name);
         cib_status_remove_history(&update, id, name, NULL);
         if (confirms_stop)

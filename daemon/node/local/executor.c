@@ -1041,6 +1041,16 @@ void executor_begin(struct node *node, const struct operation *action)
     leases_settle(node);
 }
 
+/* Whether this is the stop after a start that has never reached a runner. */
+static bool undoes_nothing(const struct node *node, const struct operation *action)
+{
+    const xmlNode *last = history_last(executor_history_of(node, action->resource));
+
+    return strcmp(action->task, "stop") == 0 && leases_is_inactive(node, action->resource) &&
+           strcmp(hf_xml_get_or(last, "operation", ""), "start") == 0 &&
+           history_shown_state(last) == OPERATION_UNKNOWN;
+}
+
 void executor_perform(struct node *node, const struct operation *action)
 {
     if (strcmp(action->task, "lrm_delete") == 0 || strcmp(action->task, "delete") == 0) {
@@ -1062,7 +1072,9 @@ void executor_perform(struct node *node, const struct operation *action)
         return;
     }
     if (!node->local->executor.attached) {
-        if (!deferred_take(node, action))
+        if (undoes_nothing(node, action))
+            executor_answer(node, action, RUNNER_OCF_OK);
+        else if (!deferred_take(node, action))
             executor_fail(node, action, WORDS_NO_RUNNER);
         return;
     }

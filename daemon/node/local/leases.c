@@ -361,6 +361,13 @@ bool leases_is_active(const struct node *node, const char *resource)
     return tenant != NULL && tenant->active;
 }
 
+bool leases_is_inactive(const struct node *node, const char *resource)
+{
+    const struct tenant *tenant = find(node, resource);
+
+    return tenant != NULL && tenant->was_inactive && !tenant->active;
+}
+
 bool leases_is_promoted(const struct node *node, const char *resource)
 {
     const struct tenant *tenant = find(node, resource);

@@ -129,6 +129,7 @@ void checks_drop_unconfigured(struct node *node);
 /* Acts on the verdict of the resource's check, if it has one.  `published' is the resource's state in the
  * CIB. */
 enum condition_state checks_look(struct node *node, const char *resource, enum condition_state published);
+void checks_note_cleanup(const struct node *node, const char *resource);
 void checks_note_call(const struct node *node, const struct operation *call);
 void checks_note_failure(const struct node *node, const char *resource);
 /* Call this after checks_look(). */
@@ -279,6 +280,8 @@ bool leases_is_gain(const struct operation *op);
 bool leases_may_be_promoted(const struct node *node, const char *resource);
 /* Whether this daemon knows that the resource was started and has not stopped. */
 bool leases_is_active(const struct node *node, const char *resource);
+/* Whether an agent has shown that it is stopped, and no runner has been told to start it since. */
+bool leases_is_inactive(const struct node *node, const char *resource);
 /* Whether the operation stops an instance that may be promoted. */
 bool leases_stops_promoted(const struct node *node, const struct operation *op);
 /* Whether the runner got a later call that changes or probes the state of the resource. */
