@@ -180,6 +180,8 @@ enum cib_past_verdict cib_replica_past(const struct cib_replica *replica, uint64
                                        struct cib_digest change);
 /* Whether a member has sent nothing for so long that it would be expelled, if it were the only one. */
 bool cib_replica_member_is_silent(const struct cib_replica *replica, cib_member member);
+/* Whether a member's next message is clearly late.  It may only be busy. */
+bool cib_replica_member_is_late(const struct cib_replica *replica, cib_member member, int64_t now);
 /* Whether the last CIB_EVENT_PACE has set the slower pace. */
 bool cib_replica_is_relaxed(const struct cib_replica *replica);
 /* Whether a member is of the first release. */

@@ -217,6 +217,14 @@ bool cib_replica_member_is_silent(const struct cib_replica *replica, cib_member 
     return false;
 }
 
+bool cib_replica_member_is_late(const struct cib_replica *replica, cib_member member, int64_t now)
+{
+    for (const struct peer *peer = replica->peers; peer < replica->peers + replica->n_peers; peer++)
+        if (peer->member == member && member != replica->self)
+            return works(replica) && peer->in_sync && now >= speaks_by(replica, peer) + replica->ack_limit / 4;
+    return false;
+}
+
 /* When patience is at its end one acts, and from the next time on everybody, since the one who should is silent
  * too. */
 static bool must_act(const struct cib_replica *replica, const struct peer *peer, bool most)

@@ -167,6 +167,13 @@ static bool location_words(struct run *run, struct sched_reason *reason, const s
             "the node cannot get the resource's lock, because holdfast-guard is not running or hangs";
         return true;
     }
+    if (sc_eq(reason->id, SC_NO_RUNNER) || sc_eq(reason->id, SC_NO_DAEMON)) {
+        reason->kind = SCHED_CAUSE_NODE_UNHEALTHY;
+        reason->root_resource = NULL;
+        reason->cause = sc_eq(reason->id, SC_NO_RUNNER) ? "holdfast-runner is not running or hangs"
+                                                        : "holdfastd does not answer";
+        return true;
+    }
     if (sc_eq(reason->id, SC_LOCK_LOST)) {
         reason->kind = SCHED_CAUSE_NODE_UNHEALTHY;
         reason->root_resource = NULL;

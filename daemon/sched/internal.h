@@ -442,6 +442,10 @@ void sc_resolve_duplicates(struct run *run, const struct resources *list);
 #define SC_NO_GUARD "#no-guard"
 #define SC_LOCK_LOST "#lock-lost"
 void sc_apply_own_locks(struct run *run);
+/* Bans the services that follow a VIP from the nodes that could not start them.  These are the ids of the bans. */
+#define SC_NO_DAEMON "#no-daemon"
+#define SC_NO_RUNNER "#no-runner"
+void sc_avoid_unresponsive(struct run *run);
 /* Whether the resource, or one inside it, has failed on the node and has not been stopped. */
 bool sc_has_failed_on(const struct resource *rsc, const struct node *node);
 
@@ -656,7 +660,7 @@ struct vip_company {
     bool lacks_proxy;             /* one of them is a cloned proxy */
     bool is_coming;               /* one of them is a proxy that the cluster is starting there */
     bool has_failure;             /* one of them has failed there, or a proxy is short of servers */
-    bool strands;                 /* an unmanaged service would have to stay on another node */
+    int stranded;                 /* unmanaged services that would have to stay on another node */
     int proxies, followers;       /* how many the VIP has */
     int silenced;                 /* followers that their gate silences when their lock is given up */
     int empty, doubtful;          /* the points of its proxies (condition.h) */

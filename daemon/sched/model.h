@@ -226,6 +226,7 @@ struct node {
     bool online, standby, standby_onfail, pending, unclean, shutdown, maintenance;
     bool has_left; /* it counts as online only because its holdfastd has left running resources behind */
     bool vanished; /* it has left, and its machine is unreachable */
+    bool is_silent; /* its holdfastd does not answer, so its reports may be outdated */
     bool seen; /* has a node_state */
     bool expected_up, probes_allowed, unpacked;
     bool remote_reset; /* connection to be stopped and started */

@@ -8,9 +8,10 @@
 #include "proto/facts/guard.h"
 
 /* mark is a word of the fact, with which nearly every plan can skip the parser. */
-static bool has_guard_fact(const xmlNode *state, const char *mark, enum fact_kind kind, const char *key)
+static bool has_fact(const xmlNode *state, enum fact_source source, const char *mark, enum fact_kind kind,
+                     const char *key)
 {
-    const char *text = cib_transient(state, facts_attribute(FACTS_GUARD));
+    const char *text = cib_transient(state, facts_attribute(source));
     struct facts facts = {0};
     bool has;
 
@@ -25,12 +26,20 @@ static bool has_guard_fact(const xmlNode *state, const char *mark, enum fact_kin
 /* This fact is published at once.  The fact about the stopped daemon is withheld for longer than a lease. */
 bool sched_lacks_guard(const xmlNode *state)
 {
-    return has_guard_fact(state, FACT_GATE_NO_GUARD, FACT_SERVICE_GATE, FACT_GATE_NO_GUARD);
+    return has_fact(state, FACTS_GUARD, FACT_GATE_NO_GUARD, FACT_SERVICE_GATE, FACT_GATE_NO_GUARD);
 }
 
 bool sched_lacks_lock_servers(const xmlNode *state)
 {
-    return has_guard_fact(state, FACT_MINORITY_KEYWORD, FACT_LOCK_MINORITY, "servers");
+    return has_fact(state, FACTS_GUARD, FACT_MINORITY_KEYWORD, FACT_LOCK_MINORITY, "servers");
+}
+
+bool sched_lacks_runner(const xmlNode *state)
+{
+    static const char runner[] = "holdfast-runner";
+
+    return has_fact(state, FACTS_RUNNER, runner, FACT_DAEMON, runner) ||
+           has_fact(state, FACTS_DAEMONS, runner, FACT_DAEMON, runner);
 }
 
 /* VIPs and fence devices may inherit the attribute from the resource defaults. */

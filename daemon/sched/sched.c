@@ -46,6 +46,7 @@ static void decide(struct run *run)
     sc_find_sync_groups(run);
     sc_unpack_constraints(run);
     run->orders_complete = true;
+    sc_avoid_unresponsive(run);
     sc_apply_criteria(run);
     for (int i = 0; i < run->resources.n; i++)
         sc_internal_constraints(run, run->resources.at[i]);

@@ -15,7 +15,7 @@
 #include "lib/buf.h"
 #include "lib/error.h"
 
-enum { SCHED_LOST_MAX = 32 };
+enum { SCHED_LOST_MAX = 32, SCHED_SILENT_TEXT = SCHED_LOST_MAX * sizeof("4294967295 ") };
 #define SCHED_NO_END INT64_MAX /* a wait for a lost node that only its return or an operator ends */
 
 /* A machine that is not heard, and for how long, by a clock that nobody sets. */
@@ -40,6 +40,7 @@ struct sched_input {
     bool show_scores;      /* record scores and reasons (costs time and memory) */
     struct sched_lost lost[SCHED_LOST_MAX]; /* of others only the CIB says since when */
     int n_lost;
+    char silent[SCHED_SILENT_TEXT]; /* ids of nodes whose holdfastd does not answer, separated by spaces */
     bool lease_terms;           /* for sched_lease_terms() */
     bool records_losses;        /* with status_only: the output is for sched_record_loss() */
     const char *rehearsed_loss; /* decide as if this node had just become unreachable; or NULL */
@@ -251,6 +252,8 @@ char *sched_stop_order(const struct sched_output *output);
 bool sched_lacks_guard(const xmlNode *state);
 /* The same for a guard that cannot use a majority of the lock servers. */
 bool sched_lacks_lock_servers(const xmlNode *state);
+/* The same for an agent runner that is not running, or hangs. */
+bool sched_lacks_runner(const xmlNode *state);
 /* Whether the node needs a node lease to run a service, and does not have it. */
 bool sched_lacks_node_lease(const xmlNode *state);
 /* Whether something is not started elsewhere because it may still run on node, which is lost. */

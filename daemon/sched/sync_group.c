@@ -397,7 +397,7 @@ static int least_lack(struct run *run, const struct sync_group *group, bool may_
         const struct candidate *candidate = &group->nodes[n];
 
         if (can_own(run, group, n) && !run->nodes.at[n]->maintenance && !candidate->lockless &&
-            (may_strand || !candidate->company.strands) && candidate->lack < least)
+            (may_strand || candidate->company.stranded == 0) && candidate->lack < least)
             least = candidate->lack;
     }
     return least;
@@ -452,11 +452,16 @@ static void avoid_useless_nodes(struct run *run, struct sync_group *group)
         const struct candidate *candidate = &group->nodes[n];
 
         any_serves |= can_own(run, group, n) && !run->nodes.at[n]->maintenance && !candidate->lockless &&
-                      !candidate->cut_off && candidate->lack == 0 && candidate->instances == group->members.n;
+                      !candidate->cut_off && candidate->lack == 0 && candidate->company.stranded == 0 &&
+                      candidate->instances == group->members.n;
     }
-    for (int n = 0; n < run->nodes.n; n++)
-        group->nodes[n].useless =
-            any_serves && group->nodes[n].overruled && sc_vip_serves_nobody(&group->nodes[n].company);
+    for (int n = 0; n < run->nodes.n; n++) {
+        struct candidate *candidate = &group->nodes[n];
+        bool strands = candidate->company.stranded > 0 && !candidate->owns && !is_moved_to(candidate);
+
+        candidate->useless =
+            any_serves && (candidate->overruled || strands) && sc_vip_serves_nobody(&candidate->company);
+    }
 }
 
 /* The backends without a server on the owner, as it has last reported them. */

@@ -222,6 +222,7 @@ static void unpack_state(struct run *run, const xmlNode *state)
     node_online(run, state, node);
     node->has_left = node->online && sc_attr(&node->attrs, HISTORY_LEFT_ALONE) != NULL;
     node->vanished = node->has_left && sc_is_listed(run->input->unreachable, node->id);
+    node->is_silent = sc_is_listed(run->input->silent, node->id);
     sc_unpack_lost(run, node);
     if (sc_eq(node->name, run->input->rehearsed_loss))
         sc_rehearse_loss(node);

@@ -75,7 +75,7 @@ static void company_add_service(struct search *search, struct resource *rsc)
     }
     if (rsc->kind == KIND_PRIMITIVE && !(rsc->flags & RSC_MANAGED) && rsc->active.n > 0 &&
         !sc_nodes_have(&rsc->active, search->node))
-        search->company->strands = true;
+        search->company->stranded++;
     company_add_followers(search, rsc);
 }
 
@@ -143,6 +143,8 @@ static bool company_examine(struct search *search, const struct resource *rsc)
     bool serves =
         condition.state != CONDITION_DOWN && (condition.state != CONDITION_UNPROVEN || search->owns);
 
+    if (search->node->is_silent && !search->owns)
+        condition.doubtful = CONDITION_ALL;
     condition.empty += stripped;
     condition.doubtful += stripped;
     company->empty += condition.empty;
@@ -333,7 +335,7 @@ bool sc_vip_can_leave_alone(const struct vip_company *company)
 
 bool sc_vip_serves_nobody(const struct vip_company *company)
 {
-    int down = company->missing + (company->empty >= CONDITION_BACKEND);
+    int down = company->missing + company->stranded + (company->empty >= CONDITION_BACKEND);
 
     return down > 0 && down >= company->proxies + company->followers;
 }

@@ -171,6 +171,8 @@ bool node_is_configured(const struct node *node, uint32_t id);
 /* Whether the machine is reachable, with or without a daemon. */
 bool node_is_heard(const struct node *node, uint32_t id);
 bool node_is_member(const struct node *node, uint32_t id);
+/* Whether it is a member whose daemon should have spoken by now. */
+bool node_is_late(const struct node *node, uint32_t id);
 /* Whether the node left cleanly. */
 bool node_left_cleanly(const struct node *node, uint32_t id);
 /* Removes the expelled members from a new view. */

@@ -53,6 +53,15 @@ bool node_is_member(const struct node *node, uint32_t id)
     return false;
 }
 
+bool node_is_late(const struct node *node, uint32_t id)
+{
+    for (size_t i = 0; i < node->n_members; i++)
+        if (node->members[i].id == id)
+            return cib_replica_member_is_late(node->replica, cib_member_make(id, node->members[i].pid),
+                                              node->now);
+    return false;
+}
+
 bool node_left_cleanly(const struct node *node, uint32_t id)
 {
     char text[12];

@@ -164,6 +164,7 @@ void controller_run(struct node *node)
     planning_catch_up(node);
     members_mark_lost(node);
     members_watch_joining(node);
+    members_watch_silent(node);
     node_list_write(node);
     if (is_recheck_planned(controller) &&
         (controller->recheck_at <= node->wall || controller->recheck_by <= node->now)) {

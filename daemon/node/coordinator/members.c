@@ -120,6 +120,40 @@ bool members_expects(const struct node *node, uint32_t id)
     return away != NULL && away->awaited > node->now;
 }
 
+static bool is_silent(const struct node *node, uint32_t id)
+{
+    return node_is_late(node, id) || find_away(node, id) != NULL;
+}
+
+void members_tell_silent(struct node *node, struct sched_input *input)
+{
+    struct controller *controller = node->controller;
+    size_t length = 0;
+
+    controller->n_silent = 0;
+    for (size_t i = 0; i < node->n_names && controller->n_silent < SCHED_LOST_MAX; i++) {
+        uint32_t id = node->names[i].id;
+
+        if (!is_silent(node, id))
+            continue;
+        controller->silent[controller->n_silent++] = id;
+        length +=
+            (size_t)snprintf(input->silent + length, sizeof(input->silent) - length, "%" PRIu32 " ", id);
+    }
+}
+
+void members_watch_silent(struct node *node)
+{
+    struct controller *controller = node->controller;
+
+    for (size_t i = 0; i < controller->n_silent; i++) {
+        if (is_silent(node, controller->silent[i]))
+            continue;
+        controller->n_silent = 0;
+        controller_want(node, "a member answers again");
+    }
+}
+
 /* Earlier attempts to fence the node say nothing about the fencing that this loss requires. */
 static void note_time_of_loss(struct node *node, const char *id, struct hf_buf *update)
 {

@@ -234,10 +234,10 @@ void planning_catch_up(struct node *node)
         order_job(node)->number = PLANNER_NO_PLAN;
 }
 
-static bool is_any_guard_powerless(const struct node *node)
+static bool is_any_node_powerless(const struct node *node)
 {
     HF_XML_EACH (state, cib_document_status(cib_replica_document(node->replica)), "node_state")
-        if (sched_lacks_guard(state) || sched_lacks_lock_servers(state))
+        if (sched_lacks_guard(state) || sched_lacks_lock_servers(state) || sched_lacks_runner(state))
             return true;
     return false;
 }
@@ -262,7 +262,8 @@ void planning_run(struct node *node)
     struct hf_error *error;
 
     lost_tell(node, &input);
-    controller->awaits_guard = is_any_guard_powerless(node);
+    members_tell_silent(node, &input);
+    controller->awaits_daemon = is_any_node_powerless(node);
     controller->wanted = false;
     controller->rescore_by = 0;
     controller->last_run = node->now;

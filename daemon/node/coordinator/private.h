@@ -197,9 +197,11 @@ struct controller {
     bool gave_up;              /* fencing failed too often to trigger another run */
     bool held;                 /* actions wait for an operation that is not one of this transition */
     bool drained;              /* end_lock() is finished with this plan */
-    bool awaits_guard;         /* a node had no guard when the latest plan was ordered */
-    bool awaits_takeover;      /* a takeover waits for a lost node, or for the start of a proxy */
-    bool *handed;              /* per action: delegated to another VIP's agent; may be NULL */
+    bool awaits_daemon;        /* a node had no guard or runner when the latest plan was ordered */
+    uint32_t silent[SCHED_LOST_MAX]; /* the nodes whose holdfastd did not answer then */
+    size_t n_silent;
+    bool awaits_takeover; /* a takeover waits for a lost node, or for the start of a proxy */
+    bool *handed;         /* per action: delegated to another VIP's agent; may be NULL */
     struct adopted *adopted;
     size_t n_adopted, adopted_capacity;
     int *reserving; /* the migrate_to actions that wait for the reservation of their target */
@@ -377,6 +379,9 @@ void members_watch_joining(struct node *node);
 bool members_are_overdue(const struct node *node);
 /* Whether decisions wait for the node's daemon to return. */
 bool members_expects(const struct node *node, uint32_t id);
+/* Tells a plan whose daemons do not answer, and asks for another plan when one of them does. */
+void members_tell_silent(struct node *node, struct sched_input *input);
+void members_watch_silent(struct node *node);
 /* Whether nothing may be decided yet. */
 bool members_awaited(const struct node *node);
 

@@ -109,6 +109,7 @@ static bool evictions_is_replacement(const struct node *node, uint32_t member, c
 {
     return member != node->self && !modes_in_standby(node, member) && !modes_in_maintenance(node, member) &&
            !sched_lacks_node_lease(node_cib_state(node, member)) &&
+           !sched_lacks_runner(node_cib_state(node, member)) && !node_is_late(node, member) &&
            !evictions_has_failed_on(node, member, resource, since);
 }
 

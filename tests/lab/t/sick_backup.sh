@@ -1,0 +1,139 @@
+#!/bin/bash
+# sick_backup.sh - a backup whose holdfastd or runner does not work attracts no VIP, and delays no restart for long.
+# shellcheck disable=SC2317 # the functions are called by check and within
+. "$(dirname "$0")/../stories.sh"
+. "$top/tests/lab/units.sh"
+need socat curl haproxy nft
+
+answer_of() { on client socat -T1 -u "TCP:$1,connect-timeout=1" -; } # ADDRESS:PORT
+is_served_by() { [ "$(answer_of "$vip:80")" = "$1" ]; }              # NODE
+is_well() { hf n1 status --nagios; }
+signal() { on "$1" systemctl kill --kill-whom=main --signal="$2" "$3"; } # NODE SIGNAL UNIT
+hang_shop() { on "$1" systemctl kill --signal=STOP shop; }               # NODE
+locks_taken() { on "$1" journalctl -q -u holdfast-guard --since "@$since" | grep -c "acquired lock vip/$2,"; } # NODE VIP
+start_over() { # [VIP]
+    within 60 "n2 is a member" online n2 n1 n2
+    hf n1 --wait=60 resource cleanup >/dev/null
+    check "the VIP is moved to n1" hf n1 --wait=60 resource move "${1:-vip}" n1
+    within 90 "the cluster is well" is_well
+    sleep 11 # the start is no longer recent
+    since=$(date +%s)
+}
+break_runner() { on n2 sh -c 'systemctl mask --runtime holdfast-runner && pkill -KILL -x holdfast-runner'; }
+serve() { # PORT: a server on the client's machine
+    on client sh -c "setsid timeout 600 socat TCP-LISTEN:$1,fork,reuseaddr EXEC:hostname >/dev/null 2>&1 </dev/null & echo \$! >/run/$1.pid"
+}
+repair_runner() { on n2 sh -c 'systemctl unmask --runtime holdfast-runner && systemctl start holdfast-runner holdfastd'; }
+
+story "a service with a check"
+units_cluster
+put_unit shop.service <<'UNIT'
+[Service]
+Type=exec
+ExecStart=socat TCP-LISTEN:80,fork,reuseaddr EXEC:hostname
+ExecStartPost=sh -c 'socat TCP-LISTEN:81,fork,reuseaddr EXEC:/usr/local/bin/health &'
+ExecStop=sh -c 'test ! -e /run/slow || sleep 1'
+UNIT
+for node in n1 n2; do
+    on $node install -D /dev/stdin /usr/local/bin/health <<'SCRIPT'
+#!/bin/sh
+while read -r line && [ ${#line} -gt 1 ]; do :; done
+[ ! -e /run/sick ] || exec printf 'HTTP/1.0 500 Sick\r\n\r\n'
+printf 'HTTP/1.0 200 OK\r\n\r\n'
+SCRIPT
+done
+check "it is configured" hf n1 --wait=60 configure service shop with vip check="http / port 81"
+within 30 "n1 serves" is_served_by n1
+[ "$failed" = 0 ] || finish
+
+story "the backup has no runner, and the service hangs"
+start_over
+break_runner
+within 10 "status says that the service has no other node" status_has 'shop has no node to fail over to.*holdfast-runner'
+hang_shop n1
+within 7 "n1 serves again" is_served_by n1
+equal "the VIP has stayed" 0 "$(locks_taken n2 vip)"
+repair_runner
+
+story "the backup loses its runner just as the service fails"
+start_over
+hang_shop n1
+sleep 1.5
+break_runner
+within 15 "n1 serves again" is_served_by n1
+check "the service is not blocked" status_lacks 'shop.*blocked'
+repair_runner
+
+story "the backup's holdfastd hangs, and the service hangs too"
+start_over
+signal n2 STOP holdfastd
+hang_shop n1
+within 9 "n1 serves again" is_served_by n1
+equal "the VIP has stayed" 0 "$(locks_taken n2 vip)"
+signal n2 KILL holdfastd
+
+story "the backup's holdfastd hangs, and the service is killed"
+start_over
+signal n2 STOP holdfastd
+on n1 systemctl kill --signal=KILL shop
+within 6 "n1 serves again" is_served_by n1
+signal n2 KILL holdfastd
+
+story "a cleanup cancels the move of a sick service"
+start_over
+on n1 sh -c 'touch /run/slow /run/sick
+    timeout 10 sh -c "until systemctl is-active shop | grep -q deactivating; do sleep 0.05; done"
+    holdfast resource cleanup shop'
+within 10 "n2 serves" is_served_by n2
+on n1 rm /run/slow /run/sick
+
+story "a tracked item fails while the service is not managed"
+check "the VIP tracks a command" hf n1 --wait=60 resource param vip set track_script "test ! -e /run/down"
+start_over
+check "the service is unmanaged" hf n1 --wait=60 resource unmanage shop
+on n1 touch /run/down
+within 15 "status reports the item" status_has 'test ! -e /run/down'
+sleep 5
+check "n1 still serves" is_served_by n1
+equal "the VIP has stayed" 0 "$(locks_taken n2 vip)"
+check "the service is managed again" hf n1 resource manage shop
+within 15 "n2 serves" is_served_by n2
+on n1 rm /run/down
+
+story "HAProxy with two backends"
+serve 8080
+serve 8081
+for node in n1 n2; do
+    put $node /etc/haproxy/haproxy.cfg <<'CONFIG'
+global
+    stats socket /run/haproxy.sock level admin
+defaults
+    timeout connect 1s
+    timeout client 5s
+    timeout server 5s
+listen main
+    bind :90
+    server a 10.77.0.250:8080 check inter 500
+listen minor
+    bind :91
+    server a 10.77.0.250:8081 check inter 500
+CONFIG
+done
+check "it is configured" hf n1 --wait=60 configure haproxy 10.77.0.101/24
+
+story "the backup's holdfastd hangs, and all nodes lose a backend"
+start_over vip2
+signal n2 STOP holdfastd
+on client pkill -F /run/8081.pid
+within 10 "status reports the backend" status_has 'haproxy/minor'
+within 30 "the daemon is restarted" status_has 'haproxy/minor are down \(a\)$'
+equal "the VIP has stayed" 0 "$(locks_taken n2 vip2)"
+serve 8081
+
+story "the backup's holdfastd hangs, and the owner's proxy dies"
+start_over vip2
+signal n2 STOP holdfastd
+on n1 sh -c 'echo misspelt >>/etc/haproxy/haproxy.cfg; pkill -KILL -x haproxy'
+within 4 "the backup serves" answer_of 10.77.0.101:90
+equal "the VIP is located there" n2 "$(hf n1 resource locate vip2)"
+finish
