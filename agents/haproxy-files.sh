@@ -79,6 +79,33 @@ configuration_text() {
     done 2>/dev/null
 }
 
+# Prints the numbers of the lines that begin an active part of the text, with 0 for its beginning.  HAProxy decides that, on a
+# file with only the conditions and the variables.  The last number is followed by "end".
+active_parts() {
+    local_peer=
+    previous=
+    for option in $OCF_RESKEY_options; do
+        [ "$previous" != -L ] || local_peer=$option
+        previous=$option
+    done
+    awk 'BEGIN { print "global\n.notice holdfast-part-0" }
+        $1 ~ /^(setenv|presetenv|resetenv|unsetenv|localpeer)\r?$/
+        $1 ~ /^\.(if|elif|else|endif)\r?$/ { print; print ".notice holdfast-part-" NR }
+        END { print ".notice holdfast-part-end" }' |
+        timeout 5 "$OCF_RESKEY_binary" -c ${local_peer:+-L "$local_peer"} -f /dev/stdin 2>&1 |
+        sed -n 's/.*holdfast-part-\([0-9end]*\).*/\1/p' | xargs
+}
+
+# The text without the inactive branches of `.if'.  They remain if HAProxy gives no answer.
+active_text() {
+    text=$(configuration_text)
+    parts=
+    case $text in *.endif*) parts=$(printf '%s\n' "$text" | active_parts) ;; esac
+    printf '%s\n' "$text" | awk -v parts=" $parts" '
+        parts ~ / end$/ && $1 ~ /^\.(if|elif|else|endif)\r?$/ { skips = !index(parts, " " NR " "); next }
+        !skips'
+}
+
 # shellcheck disable=SC2016 # it is a program for awk
 awk_expansion='
     # Expands $NAME, ${NAME} and ${NAME-DEFAULT}.
@@ -104,10 +131,10 @@ awk_expansion='
         ENVIRON[$2] = value
     }'
 
-# The same text as HAProxy understands it: the names of proxies and the addresses have no variables, and `bind' has no host names.
+# The text as HAProxy understands it: the names of proxies and the addresses have no variables, and `bind' has no host names.
 # After one lookup has failed, the other host names are left as they are.
 resolved_text() {
-    configuration_text | awk "$awk_expansion"'
+    active_text | awk "$awk_expansion"'
         function resolved(listener,    host, port, command, line, found, list) {
             if (gave_up || listener !~ /^[A-Za-z0-9_][A-Za-z0-9_.-]*:[0-9-]+$/ || listener ~ /^[0-9.]+:/) return listener
             host = port = listener

@@ -304,6 +304,22 @@ for edit in '/^ *server /d' '/default_backend/d' 's/^frontend clients/&\n  disab
     check "the proxies are reloaded" hf n1 resource reload haproxy
 done
 
+story "a condition leaves out the owner's bind line"
+start_over
+check "the files are saved" on n1 cp /etc/haproxy/shop.cfg /tmp/plain.cfg
+# shellcheck disable=SC2016 # HAProxy expands the variable
+on n1 sed -i 's/^ *bind .*:80.*/.if streq("$HAPROXY_LOCALPEER",n1)\n  bind 10.77.0.1:80\n.else\n&\n.endif/' /etc/haproxy/shop.cfg
+within 20 "n2 serves" is_served_by n2
+on n1 cp /tmp/plain.cfg /etc/haproxy/shop.cfg
+
+story "an inactive branch has a foreign address"
+start_over
+add_lines ".if defined(NOWHERE)" "listen other" "  bind 10.77.0.119:8443" "  server a 10.77.0.250:8080" ".endif" \
+    "listen mark" "  bind :8409" "  server a 10.77.0.250:8080"
+within 40 "both proxies have loaded it" both_listen :8409
+sleep 5 # for the facts about the new file
+within 20 "the cluster is well" is_well
+
 story "an edit on the owner has a misspelt keyword, so it is not loaded"
 start_over
 within 20 "n1 serves" is_served_by n1
