@@ -35,6 +35,7 @@ struct check {
     int64_t doubt_until;  /* ms: an instance has failed, so its successor is reported until it passes */
     int64_t trusted_at;   /* ms: a clone that has recovered attracts no VIP until then */
     int64_t spared_until; /* ms: a clone that has failed keeps its VIP until then */
+    int64_t repaired_by;  /* ms: a repair that has preceded a cleanup shows by then */
     struct cib_digest refused; /* the configuration when the last instance was to move */
     struct {
         char *text; /* NULL: there is none */
@@ -296,23 +297,40 @@ void checks_note_call(const struct node *node, const struct operation *call)
         check->doubt_until = node->now + DOUBT_MS;
 }
 
-/* A cleanup before the end of the stop has cancelled the move, so a start here says nothing about other
- * nodes. */
-void checks_note_cleanup(const struct node *node, const char *resource)
+/* A cleanup often follows a repair, which the last verdict does not show yet.  One that erases a failure
+ * before the end of the stop has cancelled the move, so a start here says nothing about other nodes. */
+void checks_note_cleanup(const struct node *node, const char *resource, bool erases_failure)
 {
     struct check *check = checks_find(node, resource);
 
-    if (check != NULL && leases_is_active(node, resource))
+    if (check == NULL)
+        return;
+    if (erases_failure && leases_is_active(node, resource))
         check->refused = (struct cib_digest){0};
+    if (checks_is_in(check, PROBATION_NEW) && node->now >= check->repaired_by + RECOVERY_MS)
+        check->repaired_by = node->now + RECOVERY_MS;
 }
 
-/* The start itself counts towards the usual time, but the wait for a lock does not. */
+static int64_t checks_start_timeout(const struct node *node, const struct check *check)
+{
+    const struct operation *start = started_with(node, check->resource);
+
+    /* The record of an earlier daemon's start has no task. */
+    if (start == NULL || start->task == NULL || strcmp(start->task, "start") != 0 || start->timeout_ms == 0)
+        return PATIENCE_MS;
+    return start->timeout_ms;
+}
+
+/* The start itself counts towards the usual time, but the wait for a lock does not.  An instance that passes
+ * after its start timeout has probably been repaired. */
 static void checks_take_pass(struct node *node, struct check *check)
 {
     int64_t age_ms = probation_start_age(&check->probation, node->now), start_ms = 0;
 
     hf_parse_int64(hf_xml_get(history_last(executor_history_of(node, check->resource)), "exec-time"),
                    &start_ms);
+    if (age_ms > checks_start_timeout(node, check))
+        age_ms = PROBATION_UNTIMED;
     proofs_add(node, check->resource, check->text, age_ms != PROBATION_UNTIMED ? start_ms + age_ms : age_ms);
     if (checks_is_failing(check) && evictions_is_cloned(node, check->resource))
         check->trusted_at = node->now + RECOVERY_MS;
@@ -391,16 +409,6 @@ static void checks_consult_former(const struct node *node, struct check *check)
 
 /* --- remedies --- */
 
-static int64_t checks_start_timeout(const struct node *node, const struct check *check)
-{
-    const struct operation *start = started_with(node, check->resource);
-
-    /* The record of an earlier daemon's start has no task. */
-    if (start == NULL || start->task == NULL || strcmp(start->task, "start") != 0 || start->timeout_ms == 0)
-        return PATIENCE_MS;
-    return start->timeout_ms;
-}
-
 static enum refuge checks_find_refuge(const struct node *node, const struct check *check)
 {
     if (!evictions_may_move(node, check->resource, true))
@@ -463,7 +471,8 @@ static bool checks_act(struct node *node, struct check *check)
     bool is_late = checks_is_past(node, check, probation_late_at(&check->probation, &seen));
 
     checks_is_past(node, check, node->now + LOOK_MS);
-    if (remedy == REMEDY_NONE || check->failure != FAILURE_NONE)
+    if (remedy == REMEDY_NONE || check->failure != FAILURE_NONE ||
+        !checks_is_past(node, check, check->repaired_by))
         return is_late;
     reason = checks_explain(node, check);
     check->failure = check->run == 0 ? FAILURE_RESTART : seen.is_silent ? FAILURE_SILENCE : FAILURE_ANSWER;
@@ -610,6 +619,13 @@ bool checks_awaits_answer(const struct node *node, const char *resource)
     const struct check *check = checks_find(node, resource);
 
     return check != NULL && check->run != 0 && !check->has_answered;
+}
+
+bool checks_follows_restart_by_hand(const struct node *node, const char *resource)
+{
+    const struct check *check = checks_find(node, resource);
+
+    return check != NULL && check->probation.cause == CAUSE_BY_HAND;
 }
 
 bool checks_awaits_first_pass(const struct node *node, const char *resource)

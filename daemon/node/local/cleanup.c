@@ -172,14 +172,16 @@ void node_cleanup(struct node *node, const char *resource, bool refresh, bool co
             cib_status_set_attribute(&update, id, pair.name, NULL);
     HF_XML_EACH (entry, lrm, "lrm_resource") {
         const char *name = hf_xml_get_or(entry, "id", "");
+        bool has_failure;
 
         if (!cleanup_covers(&wanted, name, strlen(name)) || cleanup_is_migrating(entry))
             continue;
-        if (!refresh && !cleanup_has_failed(entry) && !cleanup_has_fail_count(wanted.document, state, name))
+        has_failure = cleanup_has_failed(entry) || cleanup_has_fail_count(wanted.document, state, name);
+        checks_note_cleanup(node, name, has_failure);
+        if (!refresh && !has_failure)
             continue;
         if (cleanup_has_failed(entry))
             cleanup_mark(node, name, &update);
-        checks_note_cleanup(node, name);
         forgotten_order(node, name);
         cib_status_remove_history(&update, id, name, NULL);
         if (confirms_stop)

@@ -246,7 +246,9 @@ void evictions_note(struct node *node, const struct operation_result *result)
     name = evictions_count_name(monitor);
     start = history_last(executor_history_of(node, monitor->resource));
     started = evictions_number(start, "last-rc-change") + evictions_number(start, "exec-time") / 1000;
-    if (node->wall - started >= RELAPSE_S && !checks_awaits_first_pass(node, monitor->resource) &&
+    if (node->wall - started >= RELAPSE_S &&
+        (!checks_awaits_first_pass(node, monitor->resource) ||
+         checks_follows_restart_by_hand(node, monitor->resource)) &&
         evictions_may_move(node, monitor->resource, true))
         evictions_mark(node, HISTORY_WORKED, monitor->resource);
     hf_parse_int64(

@@ -129,7 +129,8 @@ void checks_drop_unconfigured(struct node *node);
 /* Acts on the verdict of the resource's check, if it has one.  `published' is the resource's state in the
  * CIB. */
 enum condition_state checks_look(struct node *node, const char *resource, enum condition_state published);
-void checks_note_cleanup(const struct node *node, const char *resource);
+bool checks_follows_restart_by_hand(const struct node *node, const char *resource);
+void checks_note_cleanup(const struct node *node, const char *resource, bool erases_failure);
 void checks_note_call(const struct node *node, const struct operation *call);
 void checks_note_failure(const struct node *node, const char *resource);
 /* Call this after checks_look(). */

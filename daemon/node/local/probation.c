@@ -115,7 +115,8 @@ int64_t probation_late_at(const struct probation *probation, const struct circum
     if (probation->cause == CAUSE_NO_REFUGE && !seen->is_move_futile)
         return probation->runs_since + GRACE_MS;
     if (probation->cause == CAUSE_BY_HAND)
-        return probation->began_at + STOP_GRACE_MS + allowed_ms;
+        return probation->began_at + STOP_GRACE_MS +
+               (allowed_ms < seen->start_timeout_ms ? allowed_ms : seen->start_timeout_ms);
     return INT64_MAX;
 }
 
@@ -151,11 +152,19 @@ static enum remedy probation_remedy_new(const struct probation *probation, const
                                                                                  : REMEDY_NONE;
 }
 
+/* An instance was serving until it was restarted by hand, so failures on other nodes belong to an earlier
+ * outage. */
+static bool probation_may_leave_early(const struct probation *probation, const struct circumstances *seen)
+{
+    return seen->refuge == REFUGE_UNTRIED ||
+           (seen->refuge != REFUGE_NONE && probation->cause == CAUSE_BY_HAND);
+}
+
 enum remedy probation_remedy(const struct probation *probation, const struct circumstances *seen, int64_t now)
 {
     if (seen->cannot_start)
         return REMEDY_NONE;
-    if (seen->refuge == REFUGE_UNTRIED && now >= probation_late_at(probation, seen))
+    if (probation_may_leave_early(probation, seen) && now >= probation_late_at(probation, seen))
         return REMEDY_MOVE;
     if (probation->phase == PROBATION_PROVEN)
         return probation_remedy_proven(probation, seen, now);

@@ -517,6 +517,32 @@ equal "nothing has moved since" 0 "$(moves)"
 on n1 rm /run/sick
 check "the preference is deleted" hf n1 configure delete liked
 
+story "it fails its check everywhere, and a cleanup comes with the owner's repair"
+start_over
+for node in n1 n2; do on $node touch /run/sick; done
+within 10 "it is tried on n2" has_vip n2
+within 30 "it returns to n1" has_vip n1
+sleep 22 # the start timeout
+mark
+on n1 sh -c 'holdfast resource cleanup shop; sleep 1; rm /run/sick' # in this order, the verdict is sure to lag
+within 3 "n1 serves" is_served_by n1
+sleep 5
+equal "nothing has moved" 0 "$(moves)"
+on n2 rm /run/sick
+
+story "it fails its check everywhere, is repaired, and a bad version is then restarted by hand"
+start_over
+for node in n1 n2; do on $node touch /run/sick; done
+within 10 "it is tried on n2" has_vip n2
+within 30 "it returns to n1" has_vip n1
+sleep 22 # the start timeout
+for node in n1 n2; do on $node rm /run/sick; done
+within 3 "n1 serves" is_served_by n1
+sleep 11
+on n1 sh -c 'touch /run/sick && systemctl restart shop'
+within 10 "n2 serves" is_served_by n2
+on n1 rm /run/sick
+
 story "it never listens after a start, and no other node is eligible"
 start_over
 check "n2 goes to standby" hf n1 --wait=60 node standby n2
