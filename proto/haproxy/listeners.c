@@ -79,7 +79,7 @@ static bool has_only_disabled_backends(const char *section, const char *disabled
 /* In doubt, a frontend counts as one that answers. */
 static bool may_answer_itself(const char *section)
 {
-    static const char *const words[] = {"redirect", "return", "use-service", "monitor-uri", "deny",
+    static const char *const words[] = {"redirect", "return", "use-service", "deny",
                                         "reject",   "tarpit", "lua.",        " from "};
 
     for (size_t i = 0; i < HF_ARRAY_LENGTH(words); i++)
@@ -243,7 +243,9 @@ static void add_section(struct haproxy_clients *clients, const char *section)
     bool is_frontend = begins_with_any(section, (const char *const[]){"frontend", NULL});
     bool is_proxy = is_frontend || begins_with_any(section, (const char *const[]){"listen", NULL});
     bool is_page = strstr(section, "prometheus-exporter") != NULL ||
-                   has_line(section, (const char *const[]){"stats", NULL});
+                   has_line(section, (const char *const[]){"stats", NULL}) ||
+                   (has_line(section, (const char *const[]){"monitor-uri", NULL}) &&
+                    !may_answer_itself(section) && !clients->inherits_route);
     bool is_routed =
         has_route(section) && !has_only_disabled_backends(section, hf_buf_text(&clients->disabled));
     bool lacks_backend =

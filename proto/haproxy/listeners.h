@@ -24,7 +24,7 @@ struct haproxy_route {
     bool is_fed; /* they have it as a server; otherwise they can reach it only through another program */
     bool accepts_proxy; /* it expects the PROXY protocol */
     bool is_computed;   /* it may also use any other backend */
-    bool is_left_out;   /* it is disabled, serves only statistics, or has no backend */
+    bool is_left_out;   /* it is disabled, serves only statistics or monitors, or has no backend */
 };
 
 /* Where clients are served.  Begin with zeros. */
