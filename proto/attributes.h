@@ -26,6 +26,8 @@
 #define NODE_PAUSED_TROUBLE "paused-"
 /* The same if only some of them do not. */
 #define NODE_FRONTEND_TROUBLE "frontend-"
+/* The same if another process listens on its port. */
+#define NODE_RIVAL_TROUBLE "rival-"
 /* The same for any other problem with a resource's check. */
 #define NODE_CHECK_TROUBLE "check-"
 /* The same for a proxy or a checked resource that has not answered since holdfastd started. */

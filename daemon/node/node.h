@@ -200,6 +200,7 @@ struct node_proxy {
     } state;
     bool is_pushing; /* a push of files is under way, and the nodes reload in turn */
     const struct haproxy_clients *clients; /* of the configuration that HAProxy has loaded; NULL for nginx */
+    const char *rivals;                    /* with clients: ADDRESS:PORT, ... where another process takes its clients */
     const struct haproxy_health *health;   /* valid with PROXY_ANSWERS */
 };
 

@@ -1,18 +1,12 @@
 /* proxy_process.c - see proxy_process.h. */
 #include "daemon/holdfastd/observe/proxy_process.h"
 
-#include <dirent.h>
 #include <errno.h>
-#include <linux/inet_diag.h>
-#include <linux/netlink.h>
-#include <netinet/in.h>
-#include <netinet/tcp.h>
 #include <signal.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "lib/file.h"
-#include "lib/netlink.h"
 
 enum { FILE_MAX = 64 * 1024 };
 
@@ -36,7 +30,7 @@ static char state_of(long pid)
     return name_end[2];
 }
 
-static long newest_child(long pid)
+long proxy_process_newest_child(long pid)
 {
     HF_CLEANUP(hf_freep) char *children = read_proc(pid, "children");
     char *rest = children;
@@ -85,7 +79,8 @@ enum node_proxy_state proxy_process_state(int group, bool look_for_hang)
 {
     if ((kill(-group, 0) != 0 && errno == ESRCH) || state_of(group) == 'Z')
         return PROXY_GONE;
-    if (look_for_hang && (is_stuck(newest_child(group)) || lacks_descriptors(newest_child(group))))
+    if (look_for_hang &&
+        (is_stuck(proxy_process_newest_child(group)) || lacks_descriptors(proxy_process_newest_child(group))))
         return PROXY_STUCK;
     return PROXY_RUNS;
 }
@@ -99,73 +94,4 @@ bool proxy_process_has_ready_workers(int group)
         if (state_of(child) == 'Z' || is_stuck(child) || lacks_descriptors(child))
             return false;
     return rest != children;
-}
-
-/* --- listening sockets --- */
-
-static bool is_on_loopback(const struct inet_diag_msg *socket)
-{
-    struct in6_addr address;
-
-    memcpy(&address, socket->id.idiag_src, sizeof(address));
-    return socket->idiag_family == AF_INET ? address.s6_addr[0] == IN_LOOPBACKNET
-                                           : IN6_IS_ADDR_LOOPBACK(&address);
-}
-
-/* A statistics page on the loopback interface serves no client. */
-static void add_listener(void *context, struct netlink_bytes payload)
-{
-    const struct inet_diag_msg *socket = (const void *)payload.bytes;
-
-    if (payload.length >= sizeof(*socket) && !is_on_loopback(socket))
-        hf_buf_printf(context, "socket:[%u]", socket->idiag_inode);
-}
-
-/* Listening sockets are opened first, so the search ends early in a busy process. */
-static bool has_any_of(long pid, const char *sockets)
-{
-    HF_CLEANUP(hf_freep) char *path = hf_asprintf("/proc/%ld/fd", pid);
-    DIR *descriptors = opendir(path);
-    bool found = false;
-
-    if (descriptors == NULL)
-        return errno != ENOENT;
-    for (const struct dirent *entry; !found && (entry = readdir(descriptors)) != NULL;) {
-        char target[32] = "";
-
-        found = readlinkat(dirfd(descriptors), entry->d_name, target, sizeof(target) - 1) > 0 &&
-                strstr(sockets, target) != NULL;
-    }
-    closedir(descriptors);
-    return found;
-}
-
-/* After a binary upgrade of nginx, the group has lost its leader. */
-static bool members_have_any_of(int group, const char *sockets)
-{
-    DIR *processes = opendir("/proc");
-    bool found = false;
-
-    if (processes == NULL)
-        return true;
-    for (const struct dirent *entry; !found && (entry = readdir(processes)) != NULL;) {
-        long pid = strtol(entry->d_name, NULL, 10);
-
-        found = pid > 0 && getpgid((pid_t)pid) == group && has_any_of(pid, sockets);
-    }
-    closedir(processes);
-    return found;
-}
-
-/* An error is no evidence against the proxy. */
-bool proxy_process_listens(int group)
-{
-    const struct inet_diag_req body = {.idiag_states = 1 << TCP_LISTEN};
-    HF_CLEANUP(hf_buf_free) struct hf_buf sockets = {0};
-
-    if (netlink_call(&(struct netlink_request){NETLINK_SOCK_DIAG, TCPDIAG_GETSOCK, NLM_F_DUMP, &body,
-                                               sizeof(body), add_listener, &sockets}) != 0)
-        return true;
-    return has_any_of(newest_child(group), hf_buf_text(&sockets)) ||
-           members_have_any_of(group, hf_buf_text(&sockets));
 }

@@ -11,7 +11,7 @@ int proxy_process_group(const char *pid_file);
 enum node_proxy_state proxy_process_state(int group, bool look_for_hang);
 /* Returns whether the master has workers, and each of them is running or waiting for clients. */
 bool proxy_process_has_ready_workers(int group);
-/* Returns whether the master or one of its workers listens on a TCP port. */
-bool proxy_process_listens(int group);
+/* Returns 0 if the process has no child. */
+long proxy_process_newest_child(long pid);
 
 #endif

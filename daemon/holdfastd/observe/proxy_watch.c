@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "daemon/holdfastd/observe/proxy_process.h"
+#include "daemon/holdfastd/observe/proxy_sockets.h"
 #include "daemon/holdfastd/timer.h"
 #include "lib/clock.h"
 #include "lib/worker.h"
@@ -37,6 +38,7 @@ struct memo {
     int64_t loaded_at; /* identifies the configuration in use, or 0 */
     struct haproxy_clients clients;
     struct haproxy_health health;
+    struct proxy_rivals rivals;
     bool has_news; /* since the last report */
 };
 
@@ -114,6 +116,14 @@ static void memo_read_configuration(struct memo *memo, const char *resource)
     memo->has_news = true;
 }
 
+static void memo_seek_listeners(struct memo *memo, struct node_proxy *look)
+{
+    uint32_t digest = memo->rivals.digest;
+
+    look->has_listened = proxy_sockets_look(look->group, &memo->rivals);
+    memo->has_news |= memo->rivals.digest != digest;
+}
+
 static void round_look_at_haproxy(struct round *round, struct node_proxy *look)
 {
     struct memo *memo = xmlHashLookup(round->memos, BAD_CAST look->resource);
@@ -123,6 +133,9 @@ static void round_look_at_haproxy(struct round *round, struct node_proxy *look)
         xmlHashAddEntry(round->memos, BAD_CAST look->resource, memo);
     }
     memo_read_configuration(memo, look->resource);
+    if (round->seeks_listeners)
+        memo_seek_listeners(memo, look);
+    look->rivals = hf_buf_text(&memo->rivals.listeners);
     look->clients = &memo->clients;
     look->health = &memo->health;
     look->is_pushing = access(FILES_PHASE, F_OK) == 0;
@@ -147,7 +160,8 @@ static void round_look(struct round *round, const char *pid_file)
         look.state = proxy_process_state(look.group, false);
     look.has_ready_workers =
         !is_haproxy && round->seeks_listeners && proxy_process_has_ready_workers(look.group);
-    look.has_listened = round->seeks_listeners && proxy_process_listens(look.group);
+    if (!is_haproxy && round->seeks_listeners)
+        look.has_listened = proxy_sockets_look(look.group, NULL);
     hf_grow(&round->looks.at, &round->looks.capacity, round->looks.count + 1, sizeof(look));
     round->looks.at[round->looks.count++] = look;
 }
@@ -288,6 +302,7 @@ static void memo_free(void *data, const xmlChar *resource)
 
     haproxy_clients_clear(&memo->clients);
     haproxy_health_clear(&memo->health);
+    hf_buf_free(&memo->rivals.listeners);
     free(memo);
 }
 

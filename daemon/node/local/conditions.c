@@ -37,6 +37,7 @@ static void conditions_free_list(struct watched *list)
         next = list->next;
         free(list->resource);
         free(list->paused);
+        free(list->rivals);
         proxy_views_free(list->views);
         free(list);
     }

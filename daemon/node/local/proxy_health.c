@@ -11,6 +11,7 @@
 enum {
     STUCK_MS = 1500,    /* after the first query that has timed out */
     START_MS = 1500,    /* for the start of a proxy that clients are waiting for */
+    USEFUL_MS = 2000,   /* after a common repair of their files, all nodes know it within this time */
     ORPHANED_MS = 4000, /* for the coordinator to move a VIP away from a proxy that is down */
 };
 
@@ -52,6 +53,8 @@ void proxy_health_take(const struct node *node, struct watched *watched, const s
     haproxy_list_paused(look->health, look->clients, &paused);
     free(watched->paused);
     watched->paused = hf_buf_take(&paused);
+    free(watched->rivals);
+    watched->rivals = hf_strdup(look->rivals);
 }
 
 void proxy_health_note_call(const struct node *node, struct watched *watched, bool is_start)
@@ -86,6 +89,17 @@ static void proxy_health_report_pause(struct node *node, const struct watched *w
     proxy_health_report(node, watched, NODE_FRONTEND_TROUBLE, is_outage ? NULL : text);
 }
 
+static void proxy_health_report_rival(struct node *node, const struct watched *watched, bool has_rival)
+{
+    HF_CLEANUP(hf_freep) char *text = NULL;
+
+    if (has_rival)
+        text = hf_asprintf("another process takes clients of %s, because it also listens on %s\n"
+                           "hint: find it with 'ss -ltnp' on that node, and stop it",
+                           watched->resource, watched->rivals);
+    proxy_health_report(node, watched, NODE_RIVAL_TROUBLE, text);
+}
+
 /* For the outages that no monitor reports.  `outage' follows the name, or is NULL. */
 static void proxy_health_report_outage(struct node *node, const struct watched *watched, const char *outage)
 {
@@ -113,6 +127,7 @@ static const char *proxy_health_describe_outage(const struct node *node, const s
 void proxy_health_withdraw(struct node *node, struct watched *watched)
 {
     proxy_health_report_pause(node, watched, false);
+    proxy_health_report_rival(node, watched, false);
     proxy_health_report_outage(node, watched, NULL);
 }
 
@@ -218,16 +233,24 @@ struct condition proxy_health_judge(struct node *node, struct watched *watched, 
     struct condition now = proxy_health_observe(node, watched);
     const char *outage =
         now.state == CONDITION_DOWN ? proxy_health_describe_outage(node, watched, is_left_alone) : NULL;
-    bool is_late = proxy_health_is_late(node, watched);
+    bool is_late = proxy_health_is_late(node, watched), is_useless;
 
     proxy_health_report_outage(node, watched, is_late ? "is still starting" : outage);
     proxy_health_report_pause(node, watched, now.paused > 0 && watched->state == PROXY_ANSWERS);
+    proxy_health_report_rival(node, watched, proxy_views_have_rival(watched));
     if (is_left_alone)
         now = (struct condition){.doubtful = watched->has_backends ? CONDITION_ALL : 0};
     proxy_health_announce(node, watched, now);
-    /* A restart would not help such a proxy, so only its VIPs need to know. */
-    if (is_late || (!is_left_alone && conditions_is_running(node, watched->resource) &&
-                    facts_proxy_is_useless(proxy_health_facts(node), watched->resource)))
+    /* A restart would not help a useless proxy, so only its VIPs need to know. */
+    is_useless = !is_left_alone && conditions_is_running(node, watched->resource) &&
+                 facts_proxy_is_useless(proxy_health_facts(node), watched->resource);
+    if (watched->was_useless && !is_useless)
+        watched->useful_at = node->now + USEFUL_MS;
+    watched->was_useless = is_useless;
+    conditions_look_by(node, watched->useful_at);
+    if (is_late || is_useless)
         now.state = CONDITION_DOWN;
+    else if (now.state == CONDITION_UP && node->now < watched->useful_at)
+        now.state = CONDITION_UNPROVEN;
     return now;
 }

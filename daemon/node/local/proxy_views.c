@@ -12,6 +12,7 @@
 enum {
     DOUBT_MS = 1500, /* the other nodes share a doubt within this time, if they have the same cause */
     FAILED_MS = 500, /* one more look, for checks with a longer interval */
+    RIVAL_POINTS = CONDITION_BACKEND - 1, /* the other process may well serve */
     UNBOUND_POINTS = 10 * CONDITION_BACKEND,
 };
 
@@ -21,10 +22,11 @@ struct proxy_view {
     struct haproxy_tally tally;
     bool is_unbound; /* no frontend listens for the VIP */
     struct condition condition;
-    int pause_points;            /* that part of condition.empty */
-    int64_t empty_at, paused_at; /* ms: when the tally becomes conclusive */
-    int64_t doubt_until;         /* ms: the doubt about backends that were empty lasts until then */
-    int64_t bare_until;          /* ms: likewise for those that were bare */
+    int pause_points, rival_points; /* those parts of condition.empty */
+    int64_t empty_at, paused_at;    /* ms: when the tally becomes conclusive */
+    int64_t rival_at;    /* ms: another process listens for the VIP too, which counts from then; or 0 */
+    int64_t doubt_until; /* ms: the doubt about backends that were empty lasts until then */
+    int64_t bare_until;  /* ms: likewise for those that were bare */
 };
 
 void proxy_views_free(struct proxy_view *views)
@@ -89,6 +91,15 @@ static struct proxy_view *views_claim(struct viewing *viewing, const char *vip)
     return view;
 }
 
+static void view_take_rivals(const struct node *node, struct proxy_view *view, bool has_rival)
+{
+    if (has_rival == (view->rival_at != 0))
+        return;
+    view->rival_at = has_rival ? node->now + PROXY_PAUSE_MS : 0;
+    if (!has_rival)
+        view->doubt_until = node->now + DOUBT_MS;
+}
+
 /* All nodes usually get the same file, but each loads it at a different moment.  A VIP without a frontend may
  * have another purpose, as on a gateway, so it sees the whole proxy. */
 static void views_take_vip(void *context, const xmlNode *vip, const xmlNode *proxy)
@@ -103,6 +114,9 @@ static void views_take_vip(void *context, const xmlNode *vip, const xmlNode *pro
     view = views_claim(viewing, hf_xml_get_or(vip, "id", ""));
     is_unbound = cib_binding_of(vip, look->clients) != BINDING_SERVED;
     view_take(viewing->node, view, views_tally(look, is_unbound ? NULL : vip), viewing->watched->ill_at != 0);
+    view_take_rivals(viewing->node, view,
+                     look->rivals != NULL && *look->rivals != '\0' &&
+                         cib_listeners_may_serve(look->rivals, vip));
     is_unbound = is_unbound && cib_parameter(proxy, "servers") == NULL;
     if (look->is_pushing || is_unbound == view->is_unbound)
         return;
@@ -158,9 +172,10 @@ static void view_judge(struct node *node, const char *proxy, struct proxy_view *
     const struct haproxy_tally *tally = &view->tally;
     const struct condition before = view->condition;
     int unbound = view->is_unbound ? UNBOUND_POINTS : 0, pauses = view_weigh_pauses(tally);
+    int rival = view->rival_at != 0 ? RIVAL_POINTS : 0;
     struct condition now = {.state = CONDITION_UP,
                             .empty = CONDITION_BACKEND * tally->failed + unbound,
-                            .doubtful = CONDITION_BACKEND * tally->doubtful + unbound + pauses,
+                            .doubtful = CONDITION_BACKEND * tally->doubtful + unbound + pauses + rival,
                             .bare = tally->bare,
                             .stripped = tally->stripped,
                             .backends = view->is_unbound ? 0 : tally->backends,
@@ -168,7 +183,7 @@ static void view_judge(struct node *node, const char *proxy, struct proxy_view *
                             .paused = tally->paused};
 
     if (node->now < view->empty_at) {
-        now.empty = view_smaller(now.empty, before.empty - view->pause_points);
+        now.empty = view_smaller(now.empty, before.empty - view->pause_points - view->rival_points);
         now.stripped = view_smaller(now.stripped, before.stripped);
     }
     if (node->now < view->paused_at) {
@@ -182,11 +197,13 @@ static void view_judge(struct node *node, const char *proxy, struct proxy_view *
     now.lacks_all_servers = now.empty > unbound && !tally->has_server;
     if (view->vip == NULL && now.empty > before.empty - view->pause_points)
         node_log(node, LOG_WARNING, "%s: a backend has no working server, or only backup servers", proxy);
-    now.empty += pauses;
     view->pause_points = pauses;
+    view->rival_points = node->now >= view->rival_at ? rival : 0;
+    now.empty += view->pause_points + view->rival_points;
     view->condition = now;
     conditions_look_by(node, view->empty_at);
     conditions_look_by(node, view->paused_at);
+    conditions_look_by(node, view->rival_at);
     conditions_look_by(node, view->doubt_until);
     conditions_look_by(node, view->bare_until);
 }
@@ -209,7 +226,7 @@ void proxy_views_suspend(struct watched *watched)
 {
     for (struct proxy_view *view = watched->views; view != NULL; view = view->next) {
         view->condition = (struct condition){0};
-        view->pause_points = 0;
+        view->pause_points = view->rival_points = 0;
     }
 }
 
@@ -242,6 +259,14 @@ bool proxy_views_are_shut(const struct node *node, const struct watched *watched
     for (const struct proxy_view *view = watched->views; view != NULL; view = view->next)
         if (view->condition.paused > 0 && view->tally.is_shut &&
             (view->vip == NULL || vip_is_promoted(node, view->vip)))
+            return true;
+    return false;
+}
+
+bool proxy_views_have_rival(const struct watched *watched)
+{
+    for (const struct proxy_view *view = watched->views; view != NULL; view = view->next)
+        if (view->rival_points > 0)
             return true;
     return false;
 }

@@ -25,12 +25,15 @@ struct watched {
     enum node_proxy_state state; /* at the last look */
     bool has_ready_workers;
     struct proxy_view *views;
-    char *paused;     /* the names of such frontends, or NULL */
-    int64_t stuck_at; /* ms: when the look becomes conclusive */
-    int64_t late_at;  /* ms: a start that is under way counts as an outage then; or 0 */
-    bool is_late;     /* it has kept a VIP waiting for that long */
-    int64_t leave_at; /* ms: it is down, and its VIPs should have left by then; or 0 */
-    bool is_hung;     /* that has been recorded as a failure */
+    char *paused;      /* the names of such frontends, or NULL */
+    char *rivals;      /* as in the last look, or NULL */
+    bool was_useless;  /* its configuration could serve no client */
+    int64_t useful_at; /* ms: that has ended, but it attracts no VIP until then */
+    int64_t stuck_at;  /* ms: when the look becomes conclusive */
+    int64_t late_at;   /* ms: a start that is under way counts as an outage then; or 0 */
+    bool is_late;      /* it has kept a VIP waiting for that long */
+    int64_t leave_at;  /* ms: it is down, and its VIPs should have left by then; or 0 */
+    bool is_hung;      /* that has been recorded as a failure */
 };
 
 /* Has the conditions examined again at that time, if it is in the future. */
@@ -58,5 +61,7 @@ void proxy_views_print(const struct watched *watched, struct hf_buf *text);
 bool proxy_views_serve_nobody(const struct watched *watched, const char *vip);
 /* Whether all frontends are paused, or all of a VIP that this node owns. */
 bool proxy_views_are_shut(const struct node *node, const struct watched *watched);
+/* Whether another process takes clients of one of its VIPs. */
+bool proxy_views_have_rival(const struct watched *watched);
 
 #endif

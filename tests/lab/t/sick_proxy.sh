@@ -312,6 +312,38 @@ on n1 sed -i 's/^ *bind .*:80.*/.if streq("$HAPROXY_LOCALPEER",n1)\n  bind 10.77
 within 20 "n2 serves" is_served_by n2
 on n1 cp /tmp/plain.cfg /etc/haproxy/shop.cfg
 
+story "a monitor page remains when the owner's address is mistyped"
+start_over
+add_lines "frontend health" "  mode http" "  bind :8410" "  monitor-uri /ping"
+within 40 "both proxies have it" both_listen :8410
+check "the file is saved" on n1 cp /etc/haproxy/shop.cfg /tmp/plain.cfg
+on n1 sed -i 's/^ *bind .*:80.*/  bind 10.77.0.1:80/' /etc/haproxy/shop.cfg
+within 20 "n2 serves" is_served_by n2
+on n1 cp /tmp/plain.cfg /etc/haproxy/shop.cfg
+
+story "a forgotten HAProxy shares the owner's port"
+start_over
+put n1 /tmp/old.cfg <<CONFIG
+listen old
+  mode http
+  bind $vip:80
+CONFIG
+on n1 haproxy -q -D -p /tmp/old.pid -f /tmp/old.cfg
+within 8 "n2 has the VIP" has_vip n2
+within 5 "status names the cause" status_has n1 "n1: another process takes clients of haproxy.*$vip:80"
+on n1 pkill -F /tmp/old.pid
+
+story "a typo in the address is repaired on both nodes"
+start_over
+for node in n1 n2; do on $node sed -i "s/$vip:80/10.77.0.110:80/" /etc/haproxy/shop.cfg; done
+for node in n1 n2; do within 30 "$node has loaded the typo" status_has n1 "$node.*no bind line"; done
+sleep 3 # for a move to the node that has loaded it last
+mark
+for node in n1 n2; do on $node sed -i "s/10.77.0.110:80/$vip:80/" /etc/haproxy/shop.cfg; done
+check "both are reloaded" hf n1 resource reload haproxy
+within 20 "the cluster is well" is_well
+equal "the VIP has not left n1" 0 "$(since_mark 'moved from n1')"
+
 story "an inactive branch has a foreign address"
 start_over
 add_lines ".if defined(NOWHERE)" "listen other" "  bind 10.77.0.119:8443" "  server a 10.77.0.250:8080" ".endif" \

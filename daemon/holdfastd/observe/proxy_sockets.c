@@ -1,0 +1,153 @@
+/* proxy_sockets.c - see proxy_sockets.h. */
+#include "daemon/holdfastd/observe/proxy_sockets.h"
+
+#include <arpa/inet.h>
+#include <dirent.h>
+#include <errno.h>
+#include <linux/inet_diag.h>
+#include <linux/netlink.h>
+#include <netinet/tcp.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "daemon/holdfastd/observe/proxy_process.h"
+#include "lib/alloc.h"
+#include "lib/fnv.h"
+#include "lib/netlink.h"
+
+struct listeners {
+    struct inet_diag_msg *at;
+    size_t count, capacity;
+    uint32_t digest;
+};
+
+static void listeners_clear(struct listeners *listeners)
+{
+    free(listeners->at);
+}
+
+static bool is_on_loopback(const struct inet_diag_msg *socket)
+{
+    struct in6_addr address;
+
+    memcpy(&address, socket->id.idiag_src, sizeof(address));
+    return socket->idiag_family == AF_INET ? address.s6_addr[0] == IN_LOOPBACKNET
+                                           : IN6_IS_ADDR_LOOPBACK(&address);
+}
+
+/* A statistics page on the loopback interface serves no client. */
+static void add_listener(void *context, struct netlink_bytes payload)
+{
+    struct listeners *listeners = context;
+    const struct inet_diag_msg *socket = (const void *)payload.bytes;
+
+    if (payload.length < sizeof(*socket) || is_on_loopback(socket))
+        return;
+    hf_grow(&listeners->at, &listeners->capacity, listeners->count + 1, sizeof(*socket));
+    listeners->at[listeners->count++] = *socket;
+    listeners->digest = hf_fnv32(listeners->digest, &socket->idiag_inode, sizeof(socket->idiag_inode));
+}
+
+/* --- who has a socket --- */
+
+/* Listening sockets are opened first, so the search ends early in a busy process. */
+static bool has_any_of(long pid, const char *sockets)
+{
+    HF_CLEANUP(hf_freep) char *path = hf_asprintf("/proc/%ld/fd", pid);
+    DIR *descriptors = opendir(path);
+    bool found = false;
+
+    if (descriptors == NULL)
+        return errno != ENOENT;
+    for (const struct dirent *entry; !found && (entry = readdir(descriptors)) != NULL;) {
+        char target[32] = "";
+
+        found = readlinkat(dirfd(descriptors), entry->d_name, target, sizeof(target) - 1) > 0 &&
+                strstr(sockets, target) != NULL;
+    }
+    closedir(descriptors);
+    return found;
+}
+
+/* After a binary upgrade of nginx, the group has lost its leader. */
+static bool members_have_any_of(int group, const char *sockets)
+{
+    DIR *processes = opendir("/proc");
+    bool found = false;
+
+    if (processes == NULL)
+        return true;
+    for (const struct dirent *entry; !found && (entry = readdir(processes)) != NULL;) {
+        long pid = strtol(entry->d_name, NULL, 10);
+
+        found = pid > 0 && getpgid((pid_t)pid) == group && has_any_of(pid, sockets);
+    }
+    closedir(processes);
+    return found;
+}
+
+static bool group_has_any_of(int group, const struct inet_diag_msg *sockets, size_t count)
+{
+    HF_CLEANUP(hf_buf_free) struct hf_buf targets = {0};
+
+    for (size_t i = 0; i < count; i++)
+        hf_buf_printf(&targets, "socket:[%u]", sockets[i].idiag_inode);
+    return has_any_of(proxy_process_newest_child(group), hf_buf_text(&targets)) ||
+           members_have_any_of(group, hf_buf_text(&targets));
+}
+
+/* --- rivals --- */
+
+/* With SO_REUSEPORT, sockets with one address share its clients, and a specific address beats a wildcard. */
+static bool takes_clients_of(const struct inet_diag_msg *rival, const struct inet_diag_msg *socket)
+{
+    static const uint32_t wildcard[4];
+
+    return rival != socket && rival->id.idiag_sport == socket->id.idiag_sport &&
+           rival->idiag_family == socket->idiag_family &&
+           (memcmp(socket->id.idiag_src, rival->id.idiag_src, sizeof(wildcard)) == 0 ||
+            memcmp(socket->id.idiag_src, wildcard, sizeof(wildcard)) == 0);
+}
+
+static bool is_rival(const struct listeners *listeners, const struct inet_diag_msg *rival, int group)
+{
+    HF_CLEANUP(listeners_clear) struct listeners losers = {0};
+
+    for (size_t i = 0; i < listeners->count; i++)
+        if (takes_clients_of(rival, &listeners->at[i]))
+            add_listener(&losers, (struct netlink_bytes){(const void *)&listeners->at[i], sizeof(*rival)});
+    return losers.count > 0 && !group_has_any_of(group, rival, 1) &&
+           group_has_any_of(group, losers.at, losers.count);
+}
+
+static void find_rivals(const struct listeners *listeners, int group, struct hf_buf *list)
+{
+    for (const struct inet_diag_msg *at = listeners->at; at < listeners->at + listeners->count; at++) {
+        char address[INET6_ADDRSTRLEN] = "";
+
+        if (!is_rival(listeners, at, group))
+            continue;
+        inet_ntop(at->idiag_family, at->id.idiag_src, address, sizeof(address));
+        hf_buf_printf(list, at->idiag_family == AF_INET ? "%s%s:%u" : "%s[%s]:%u",
+                      list->length > 0 ? ", " : "", address, ntohs(at->id.idiag_sport));
+    }
+}
+
+/* An error is no evidence against the proxy. */
+bool proxy_sockets_look(int group, struct proxy_rivals *rivals)
+{
+    const struct inet_diag_req body = {.idiag_states = 1 << TCP_LISTEN};
+    HF_CLEANUP(listeners_clear) struct listeners listeners = {.digest = (uint32_t)group};
+
+    if (netlink_call(&(struct netlink_request){NETLINK_SOCK_DIAG, TCPDIAG_GETSOCK, NLM_F_DUMP, &body,
+                                               sizeof(body), add_listener, &listeners}) != 0)
+        return true;
+    if (rivals != NULL && rivals->digest != listeners.digest) {
+        hf_buf_free(&rivals->listeners);
+        rivals->digest = listeners.digest;
+        find_rivals(&listeners, group, &rivals->listeners);
+    }
+    return group_has_any_of(group, listeners.at, listeners.count);
+}
