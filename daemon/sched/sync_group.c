@@ -451,9 +451,9 @@ static void avoid_useless_nodes(struct run *run, struct sync_group *group)
     for (int n = 0; n < run->nodes.n; n++) {
         const struct candidate *candidate = &group->nodes[n];
 
-        any_serves |= can_own(run, group, n) && !run->nodes.at[n]->maintenance && !candidate->lockless &&
-                      !candidate->cut_off && candidate->lack == 0 && candidate->company.stranded == 0 &&
-                      candidate->instances == group->members.n;
+        any_serves |= can_own(run, group, n) && (candidate->owns || !run->nodes.at[n]->maintenance) &&
+                      !candidate->lockless && !candidate->cut_off && candidate->lack == 0 &&
+                      candidate->company.stranded == 0 && candidate->instances == group->members.n;
     }
     for (int n = 0; n < run->nodes.n; n++) {
         struct candidate *candidate = &group->nodes[n];

@@ -88,17 +88,27 @@ within 10 "n2 serves" is_served_by n2
 on n1 rm /run/slow /run/sick
 
 story "a tracked item fails while the service is not managed"
-check "the VIP tracks a command" hf n1 --wait=60 resource param vip set track_script "test ! -e /run/down"
-start_over
-check "the service is unmanaged" hf n1 --wait=60 resource unmanage shop
-on n1 touch /run/down
-within 15 "status reports the item" status_has 'test ! -e /run/down'
-sleep 5
-check "n1 still serves" is_served_by n1
-equal "the VIP has stayed" 0 "$(locks_taken n2 vip)"
-check "the service is managed again" hf n1 resource manage shop
-within 15 "n2 serves" is_served_by n2
-on n1 rm /run/down
+check "the VIP tracks a command" hf n1 --wait=60 resource param vip set track_script "interval=1 test ! -e /run/down"
+while IFS='|' read -r -u 3 begin end; do
+    start_over
+    # shellcheck disable=SC2086 # the commands are split into words
+    check "$begin" hf n1 --wait=60 $begin
+    on n1 touch /run/down
+    within 15 "status reports the item" status_has 'test ! -e /run/down'
+    sleep 5
+    check "n1 still serves" is_served_by n1
+    equal "the VIP has stayed" 0 "$(locks_taken n2 vip)"
+    # shellcheck disable=SC2086
+    check "$end" hf n1 $end
+    within 15 "n2 serves" is_served_by n2
+    on n1 rm /run/down
+    within 15 "the item is up again" status_lacks 'test ! -e /run/down'
+done 3<<'COMMANDS'
+resource unmanage shop|resource manage shop
+node maintenance n1|node ready n1
+maintenance on|maintenance off
+maintenance on shop|maintenance off shop
+COMMANDS
 
 story "HAProxy with two backends"
 serve 8080
