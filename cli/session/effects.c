@@ -4,15 +4,17 @@
 #include <libxml/hash.h>
 #include <string.h>
 
+#include "cli/config/changed.h"
 #include "daemon/sched/sched.h"
 #include "daemon/sched/status.h"
+#include "lib/xml.h"
 #include "lib/zone.h"
 
 enum { SENTENCES_MAX = 12, NAMES_MAX = 8 };
 
 /* What the plans say about one primitive, with all its instances. */
 struct fate {
-    bool is_promotable;
+    bool is_promotable, starts;
     int serving, ending, beginning; /* instances; those of a promotable clone serve while they are promoted */
     const char *next;               /* the node where one begins to serve */
     size_t effects[EFFECT_MOVE + 1]; /* by kind: 1 + the index, or 0 */
@@ -22,6 +24,7 @@ struct forecast {
     struct effects *effects;
     xmlHashTable *fates;    /* by id */
     xmlHashTable *expected; /* the changes of the present plan */
+    xmlHashTable *new;      /* the definitions of the new primitives that start */
 };
 
 static void free_fate(void *fate, const xmlChar *id)
@@ -33,6 +36,7 @@ static void forecast_clear(struct forecast *forecast)
 {
     xmlHashFree(forecast->fates, free_fate);
     xmlHashFree(forecast->expected, NULL);
+    xmlHashFree(forecast->new, NULL);
 }
 
 static char *base_of(const char *instance)
@@ -94,6 +98,8 @@ static void count_change(struct forecast *forecast, const struct sched_change *c
 
     if (is_action(change, "Stop") || is_action(change, "Demote") || is_action(change, "Move"))
         fate->ending += is_serving_role(fate, change->role);
+    if (begins)
+        fate->starts = true;
     if (begins && is_serving_role(fate, change->next_role)) {
         fate->beginning++;
         fate->next = change->to;
@@ -178,6 +184,58 @@ static void take_new_plan(struct forecast *forecast, struct sched_output *plan)
     }
 }
 
+/* --- renamed primitives --- */
+
+/* Returns the agent and its parameters.  The caller frees the result. */
+static char *definition_of(const xmlNode *primitive)
+{
+    struct hf_buf text = {0};
+
+    hf_buf_printf(&text, "%s:%s:%s", hf_xml_get_or(primitive, "class", ""),
+                  hf_xml_get_or(primitive, "provider", ""), hf_xml_get_or(primitive, "type", ""));
+    HF_XML_EACH (set, primitive, "instance_attributes")
+        HF_XML_EACH (pair, set, "nvpair")
+            hf_buf_printf(&text, "\n%s=%s", hf_xml_get_or(pair, "name", ""),
+                          hf_xml_get_or(pair, "value", ""));
+    return hf_buf_take(&text);
+}
+
+static struct hf_error *note_new_primitive(void *context, const xmlNode *old, const xmlNode *primitive)
+{
+    struct forecast *forecast = context;
+    HF_CLEANUP(hf_freep) char *definition = NULL;
+
+    if (old != NULL || !fate_of(forecast, hf_xml_get_or(primitive, "id", ""))->starts)
+        return NULL;
+    definition = definition_of(primitive);
+    xmlHashAddEntry(forecast->new, (const xmlChar *)definition, forecast);
+    return NULL;
+}
+
+static struct hf_error *note_old_primitive(void *context, const xmlNode *kept, const xmlNode *primitive)
+{
+    struct forecast *forecast = context;
+    size_t stop =
+        kept != NULL ? 0 : fate_of(forecast, hf_xml_get_or(primitive, "id", ""))->effects[EFFECT_STOP];
+    HF_CLEANUP(hf_freep) char *definition = stop > 0 ? definition_of(primitive) : NULL;
+
+    if (definition != NULL && xmlHashLookup(forecast->new, (const xmlChar *)definition) != NULL) {
+        forecast->effects->at[stop - 1].kind = EFFECT_RESTART;
+        forecast->effects->at[stop - 1].is_lost = false;
+    }
+    return NULL;
+}
+
+/* The plan stops the old id and starts the new one, which is a restart for the user. */
+static struct hf_error *find_renamed(struct forecast *forecast, const xmlDoc *before, const xmlDoc *after)
+{
+    const xmlNode *old = hf_xml_child(xmlDocGetRootElement(before), "configuration");
+    const xmlNode *new = hf_xml_child(xmlDocGetRootElement(after), "configuration");
+    struct hf_error *error = changed_each_primitive(old, new, note_new_primitive, forecast);
+
+    return error != NULL ? error : changed_each_primitive(new, old, note_old_primitive, forecast);
+}
+
 /* --- the interface --- */
 
 static void plan_freep(struct sched_output **plan)
@@ -189,7 +247,8 @@ struct hf_error *effects_predict(struct effects *effects, const xmlDoc *before, 
                                  const struct running_unit *units, size_t unit_count, int64_t now)
 {
     const struct sched_input input = {.now = now, .utc_offset = hf_utc_offset(now)};
-    HF_CLEANUP(forecast_clear) struct forecast forecast = {effects, xmlHashCreate(0), xmlHashCreate(0)};
+    HF_CLEANUP(forecast_clear)
+    struct forecast forecast = {effects, xmlHashCreate(0), xmlHashCreate(0), xmlHashCreate(0)};
     HF_CLEANUP(plan_freep) struct sched_output *present = NULL, *new = NULL;
     struct hf_error *error = sched_run(before, &input, &present);
 
@@ -205,7 +264,7 @@ struct hf_error *effects_predict(struct effects *effects, const xmlDoc *before, 
         if (next == NULL || strcmp(next, units[i].node) != 0)
             add_effect(&forecast, EFFECT_STOP, units[i].resource, units[i].node, NULL);
     }
-    return NULL;
+    return find_renamed(&forecast, before, after);
 }
 
 void effects_clear(struct effects *effects)

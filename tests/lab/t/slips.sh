@@ -49,6 +49,11 @@ check "the answer no changes nothing" is_active n1 shop
 check "a script is told" prints 'This stops .*shop.* on n1' hf n1 --wait=60 resource stop vip
 check "it is started again" hf n1 --wait=60 resource start vip
 
+story "a resource is renamed"
+check "that is announced as a restart" prints 'This restarts shop on n1' hf n1 --wait=60 configure rename shop store
+check "it runs again" is_active n1 shop
+check "it gets its name back" hf n1 --wait=60 configure rename store shop
+
 story "a unit runs on the other node"
 on n2 systemctl start sshd cron2
 check "sshd is refused" says 'every node needs sshd' hf n1 configure service sshd with vip gated=false
