@@ -498,7 +498,7 @@ static enum condition_state checks_suspend(struct node *node, struct check *chec
     bool is_stopped = history_shown_state(last) == OPERATION_STOPPED;
     bool is_expected = conditions_is_running(node, check->resource);
     bool is_starting = checks_is_in(check, PROBATION_STARTING) && checks_was_started(node, check) &&
-                       check->doubt_until > node->now;
+                       check->doubt_until > node->now && !conditions_is_at_rest(node, check->resource);
 
     if (check->is_reported && !checks_is_in(check, PROBATION_PROVEN))
         check->doubt_until = node->now + DOUBT_MS;

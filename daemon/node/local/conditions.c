@@ -74,6 +74,12 @@ bool conditions_is_running(const struct node *node, const char *resource)
            started_keeps_role(node, resource);
 }
 
+bool conditions_is_at_rest(const struct node *node, const char *resource)
+{
+    return history_shown_state(history_last(executor_history_of(node, resource))) == OPERATION_STOPPED &&
+           !leases_waits(node, resource) && !leases_is_active(node, resource);
+}
+
 bool conditions_fail_vip(const struct node *node, struct colocated *sets, const char *vip)
 {
     for (const struct watched *each = node->local->conditions->list; each != NULL; each = each->next)

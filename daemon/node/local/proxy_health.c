@@ -220,7 +220,7 @@ bool proxy_health_is_awaited(const struct node *node, const struct watched *watc
 /* The scheduler lets a VIP wait for a planned restart of its proxy, which is usually quick. */
 static bool proxy_health_is_late(struct node *node, struct watched *watched)
 {
-    if (conditions_is_running(node, watched->resource))
+    if (conditions_is_running(node, watched->resource) || conditions_is_at_rest(node, watched->resource))
         watched->late_at = 0;
     conditions_look_by(node, watched->late_at);
     watched->is_late = watched->late_at != 0 && node->now >= watched->late_at &&

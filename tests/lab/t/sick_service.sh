@@ -301,6 +301,13 @@ for round in 1 2 3; do
     refute "it does not blame the guard" grep 'holdfast-guard is not running' "$scratch/said"
 done
 
+story "it dies while the guard hangs, so its restart in place never gets the lock"
+start_over
+on n1 sh -c 'systemctl kill --signal=STOP holdfast-guard; pkill -KILL -x socat'
+within 15 "n2 serves" is_served_by n2
+within 30 "n1 has its guard again" status_has 'ready to take over'
+within 5 "status does not wait for that instance" status_lacks 'has yet to pass'
+
 story "it hangs while it is not managed"
 start_over
 check "it is unmanaged" hf n1 --wait=60 resource unmanage shop
