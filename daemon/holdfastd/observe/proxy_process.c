@@ -1,6 +1,7 @@
 /* proxy_process.c - see proxy_process.h. */
 #include "daemon/holdfastd/observe/proxy_process.h"
 
+#include <dirent.h>
 #include <errno.h>
 #include <signal.h>
 #include <string.h>
@@ -39,6 +40,23 @@ long proxy_process_newest_child(long pid)
     for (long child; (child = strtol(rest, &rest, 10)) > 0;)
         newest = child;
     return newest;
+}
+
+bool proxy_process_each_member(int group, bool (*visit)(long pid, void *context), void *context)
+{
+    DIR *processes = opendir("/proc");
+    bool goes_on = true;
+
+    if (processes == NULL)
+        return false;
+    for (const struct dirent *entry; goes_on && (entry = readdir(processes)) != NULL;) {
+        long pid = strtol(entry->d_name, NULL, 10);
+
+        if (pid > 0 && getpgid((pid_t)pid) == group)
+            goes_on = visit(pid, context);
+    }
+    closedir(processes);
+    return goes_on;
 }
 
 /* Some kernels do not name the function in which a process sleeps.  HAProxy's own watchdog ends a worker that
@@ -85,13 +103,38 @@ enum node_proxy_state proxy_process_state(int group, bool look_for_hang)
     return PROXY_RUNS;
 }
 
-bool proxy_process_has_ready_workers(int group)
+static bool is_ready(long pid)
 {
-    HF_CLEANUP(hf_freep) char *children = read_proc(group, "children");
+    return state_of(pid) != 'Z' && !is_stuck(pid) && !lacks_descriptors(pid);
+}
+
+static bool has_ready_children(long pid)
+{
+    HF_CLEANUP(hf_freep) char *children = read_proc(pid, "children");
     char *rest = children;
 
     for (long child; (child = strtol(rest, &rest, 10)) > 0;)
-        if (state_of(child) == 'Z' || is_stuck(child) || lacks_descriptors(child))
+        if (!is_ready(child))
             return false;
     return rest != children;
+}
+
+/* A master without workers counts as one that is not ready, because it waits for signals. */
+static bool count_ready_worker(long pid, void *context)
+{
+    size_t *count = context;
+
+    if (proxy_process_newest_child(pid) != 0)
+        return true;
+    ++*count;
+    return is_ready(pid);
+}
+
+/* During a binary upgrade, the group has two masters, and afterwards it has lost its leader. */
+bool proxy_process_has_ready_workers(int group)
+{
+    size_t count = 0;
+
+    return has_ready_children(group) ||
+           (proxy_process_each_member(group, count_ready_worker, &count) && count > 0);
 }

@@ -11,6 +11,9 @@ int proxy_process_group(const char *pid_file);
 enum node_proxy_state proxy_process_state(int group, bool look_for_hang);
 /* Returns whether the master has workers, and each of them is running or waiting for clients. */
 bool proxy_process_has_ready_workers(int group);
+/* Visits the processes of the group until visit() returns false.  Returns whether it has seen all of them.
+ * This takes time on a machine with many processes. */
+bool proxy_process_each_member(int group, bool (*visit)(long pid, void *context), void *context);
 /* Returns 0 if the process has no child. */
 long proxy_process_newest_child(long pid);
 

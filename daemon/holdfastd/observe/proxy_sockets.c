@@ -71,23 +71,12 @@ static bool has_any_of(long pid, const char *sockets)
     return found;
 }
 
-/* After a binary upgrade of nginx, the group has lost its leader. */
-static bool members_have_any_of(int group, const char *sockets)
+static bool has_none_of(long pid, void *sockets)
 {
-    DIR *processes = opendir("/proc");
-    bool found = false;
-
-    if (processes == NULL)
-        return true;
-    for (const struct dirent *entry; !found && (entry = readdir(processes)) != NULL;) {
-        long pid = strtol(entry->d_name, NULL, 10);
-
-        found = pid > 0 && getpgid((pid_t)pid) == group && has_any_of(pid, sockets);
-    }
-    closedir(processes);
-    return found;
+    return !has_any_of(pid, hf_buf_text(sockets));
 }
 
+/* After a binary upgrade of nginx, the group has lost its leader. */
 static bool group_has_any_of(int group, const struct inet_diag_msg *sockets, size_t count)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf targets = {0};
@@ -95,7 +84,7 @@ static bool group_has_any_of(int group, const struct inet_diag_msg *sockets, siz
     for (size_t i = 0; i < count; i++)
         hf_buf_printf(&targets, "socket:[%u]", sockets[i].idiag_inode);
     return has_any_of(proxy_process_newest_child(group), hf_buf_text(&targets)) ||
-           members_have_any_of(group, hf_buf_text(&targets));
+           !proxy_process_each_member(group, has_none_of, &targets);
 }
 
 /* --- rivals --- */

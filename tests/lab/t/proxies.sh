@@ -174,6 +174,19 @@ on n1 kill -s QUIT "$old"
 old=$(on n1 cat /run/nginx.pid)
 sleep 6
 equal "which is left running when the first one has ended" "$old" "$(on n1 cat /run/nginx.pid)"
+if [ -n "${HOLDFAST_FULL:-}" ]; then
+    on client pkill -CONT -f 'http.server 8099'
+    check "the check is added again" hf n2 --wait=30 resource meta web set check "http / at 10.77.0.250 port 8099"
+    within 10 "it passes" eval "on n1 /usr/libexec/holdfast/compat/cibadmin -Q | grep -c 'condition-web\" value=\"up' | grep -x 2"
+    on client pkill -STOP -f 'http.server 8099'
+    sleep 6
+    equal "the new master is not restarted when the server hangs" "$old" "$(on n1 cat /run/nginx.pid)"
+    on n1 pkill -STOP -f '^nginx: worker'
+    within 10 "but it is when its worker hangs" eval "on n1 grep -vx $old /run/nginx.pid"
+    check "the check is removed again" hf n2 --wait=30 resource meta web delete check
+    check "the failure is cleared" hf n2 --wait=30 resource cleanup
+    check "the VIP is back on n1" hf n2 --wait=30 resource move front n1
+fi
 check "a command that is not there is refused" says "no program 'kilall'" hf n2 --wait=30 resource param front set track_script "weight=2 kilall -0 nginx"
 check "the address stays" has n1 $second
 on n1 sh -c 'echo "nonsense on;" >>/etc/nginx/nginx.conf; pkill -x nginx'
