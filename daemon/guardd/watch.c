@@ -113,16 +113,17 @@ static bool tell_guard(struct watcher *watcher)
 
     for (size_t i = 0; i < watcher->count && error == NULL && !gone; i++) {
         struct item *item = &watcher->items[i];
-        struct track_verdict verdict =
-            track_tell(&item->news, track_verdict(&item->entry, &item->state), is_owner, watcher->now);
         struct guard_frame frame = {.type = GUARD_VIP_TRACK};
+        struct track_verdict verdict;
 
+        if (!item->state.known && !watcher->tells_unknown)
+            continue;
+        verdict = track_tell(&item->news, track_verdict(&item->entry, &item->state), is_owner, watcher->now);
         guard_copy(frame.vip_order.id, sizeof(frame.vip_order.id), order->id);
         guard_copy(frame.vip_order.track, sizeof(frame.vip_order.track), item->name);
         frame.vip_order.up = verdict.up;
         frame.vip_order.amount = verdict.amount;
-        if (item->state.known || watcher->tells_unknown)
-            error = guard_agent_post(agent, &frame);
+        error = guard_agent_post(agent, &frame);
         if (item->news.shared_ms > watcher->now)
             again_ms = earlier(again_ms, item->news.shared_ms);
     }
