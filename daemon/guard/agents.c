@@ -84,25 +84,59 @@ void agents_demote(struct guard *guard, struct group *group, const char *success
     group_give_way(guard, group, successor);
 }
 
-static void agents_track(struct guard *guard, struct vip *vip, const struct vip_order *order,
-                         struct request *request)
+/* Returns false if the VIP has no such script. */
+static bool agents_take_track(struct guard *guard, struct vip *vip, const struct vip_order *order)
 {
     for (unsigned i = 0; i < vip->config.track_count; i++) {
         const struct vip_track *track = &vip->config.tracks[i];
+        int16_t amount = (int16_t)(order->up && track->weight == 0 ? order->amount : 0);
 
         if (track->kind != VIP_TRACK_SCRIPT || strcmp(track->name, order->track) != 0)
             continue;
-        if (order->amount < -253 || order->amount > 253) {
-            answers_refuse(request, "a tracking weight must be -253 to 253");
-            return;
-        }
+        guard->unsaved |= vip->health.track_down[i] == order->up || vip->health.track_amount[i] != amount;
         vip->health.track_down[i] = !order->up;
-        vip->health.track_amount[i] = (int16_t)(order->up && track->weight == 0 ? order->amount : 0);
+        vip->health.track_amount[i] = amount;
         health_check(guard, vip);
-        answers_accept(request);
-        return;
+        return true;
     }
-    answers_refuse(request, "VIP %s does not track script %s", vip->config.id, order->track);
+    return false;
+}
+
+static void agents_track(struct guard *guard, struct vip *vip, const struct vip_order *order,
+                         struct request *request)
+{
+    if (order->amount < -253 || order->amount > 253)
+        answers_refuse(request, "a tracking weight must be -253 to 253");
+    else if (!agents_take_track(guard, vip, order))
+        answers_refuse(request, "VIP %s does not track script %s", vip->config.id, order->track);
+    else
+        answers_accept(request);
+}
+
+void agents_put_tracks(const struct vip *vip, struct hf_buf *file)
+{
+    for (unsigned i = 0; i < vip->config.track_count; i++) {
+        struct vip_order order = {.up = !vip->health.track_down[i], .amount = vip->health.track_amount[i]};
+
+        if (vip->config.tracks[i].kind != VIP_TRACK_SCRIPT || (order.up && order.amount == 0))
+            continue;
+        COPY_TEXT(order.id, vip->config.id);
+        COPY_TEXT(order.track, vip->config.tracks[i].name);
+        orders_put_track(file, &order);
+    }
+}
+
+void agents_inherit_tracks(struct guard *guard, const struct orders *orders)
+{
+    for (size_t i = 0; i < orders->track_count; i++) {
+        struct vip *vip = sorted_find(&guard->vips, orders->tracks[i].id);
+
+        if (vip == NULL || !agents_take_track(guard, vip, &orders->tracks[i]))
+            continue;
+        /* An owner resumes its lock only if it bids ahead of the other nodes. */
+        if (!vip->health.sound && gates_vip_is_open(guard, vip))
+            vip->group->called_unsound = vip->group->served_unsound = true;
+    }
 }
 
 static void agents_bgp(struct guard *guard, struct vip *vip, const struct vip_order *order,

@@ -116,6 +116,14 @@ bool gates_vip_is_shut(const struct vip *vip)
     return true;
 }
 
+bool gates_vip_is_open(const struct guard *guard, const struct vip *vip)
+{
+    for (unsigned i = 0; i < vip->config.address_count; i++)
+        if (vip->addresses[i]->state.until > guard->now)
+            return true;
+    return false;
+}
+
 bool gates_are_shut(const struct group *group)
 {
     for (const struct vip *vip = group->vips; vip != NULL; vip = vip->next)

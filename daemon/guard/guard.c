@@ -40,6 +40,7 @@ static void guard_start(struct guard *guard, const struct guard_event *event)
         lifecycle_inherit(guard, &orders->vips[i], deadlines, event->network);
         deadlines += orders->vips[i].address_count;
     }
+    agents_inherit_tracks(guard, orders);
     owner_inherit(guard, orders);
     alone_inherit(guard, &orders->alone);
     if (event->node_lease != NULL)
@@ -334,8 +335,10 @@ void guard_orders(struct guard *guard, struct hf_buf *file)
     for (size_t i = 0; i < guard->vips.count; i++) {
         struct vip *vip = guard->vips.items[i];
 
-        if (vip->role != ROLE_STOPPING)
-            guard_put_vip(vip, file);
+        if (vip->role == ROLE_STOPPING)
+            continue;
+        guard_put_vip(vip, file);
+        agents_put_tracks(vip, file);
     }
     if (guard->alive.limit_ms > 0)
         orders_put_alive(file, &guard->alive);

@@ -3,7 +3,7 @@
  * It follows the guard's news and turns each change of a VIP's or a sync group's state into jobs.  After any
  * events the shell carries out what hooks_next() returns, until that is NULL.
  *
- * A new guard begins as BACKUP, and has forgotten which tracked scripts fail.  Neither is a transition:
+ * A new guard begins as BACKUP, and may not know which tracked scripts fail.  Neither is a transition:
  * MASTER lasts until the old lease ends or another node takes over, and FAULT until the next monitor. */
 #ifndef GUARD_HOOKS_H
 #define GUARD_HOOKS_H

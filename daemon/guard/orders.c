@@ -15,6 +15,7 @@ void orders_clear(struct orders *orders)
         free((void *)orders->vips[i].more);
     free(orders->wants);
     free(orders->vips);
+    free(orders->tracks);
     *orders = (struct orders){0};
 }
 
@@ -35,6 +36,12 @@ static void orders_add_vip(struct orders *orders, const struct vip_config *vip)
     copy = &orders->vips[orders->vip_count++];
     *copy = *vip;
     copy->more = vip_more_size(vip) == 0 ? NULL : hf_memdup(vip->more, vip_more_size(vip));
+}
+
+static void orders_add_track(struct orders *orders, const struct vip_order *track)
+{
+    hf_grow(&orders->tracks, &orders->track_capacity, orders->track_count + 1, sizeof(*track));
+    orders->tracks[orders->track_count++] = *track;
 }
 
 static void put_frame(struct hf_buf *buf, const struct guard_frame *frame)
@@ -70,6 +77,11 @@ void orders_put_vip(struct hf_buf *buf, const struct vip_config *vip, struct vip
     memcpy(buf->data + at, &length, sizeof(length));
 }
 
+void orders_put_track(struct hf_buf *buf, const struct vip_order *track)
+{
+    put_frame(buf, &(struct guard_frame){.type = GUARD_VIP_TRACK, .vip_order = *track});
+}
+
 void orders_put_alive(struct hf_buf *buf, const struct guard_alive *alive)
 {
     put_frame(buf, &(struct guard_frame){.type = GUARD_ALIVE, .alive = *alive});
@@ -88,6 +100,9 @@ static struct hf_error *take_order(struct orders *orders, const struct guard_fra
         return NULL;
     case GUARD_VIP_START:
         orders_add_vip(orders, &frame->vip);
+        return NULL;
+    case GUARD_VIP_TRACK:
+        orders_add_track(orders, &frame->vip_order);
         return NULL;
     case GUARD_ALIVE:
         orders->alive = frame->alive;

@@ -367,6 +367,8 @@ void gates_shut_vip(struct guard *guard, struct vip *vip);
 void gates_shut(struct guard *guard, struct group *group);
 /* Whether the shell has verified that the gates are shut. */
 bool gates_vip_is_shut(const struct vip *vip);
+/* Whether an address still answers, even if an earlier guard has opened its gate. */
+bool gates_vip_is_open(const struct guard *guard, const struct vip *vip);
 bool gates_are_shut(const struct group *group);
 /* Whether the kernel has recently kept refusing to open one of the VIP's gates. */
 bool gates_vip_is_refused(const struct guard *guard, const struct vip *vip);
@@ -561,6 +563,10 @@ void lifecycle_reap(struct guard *guard, struct group *group);
 
 /* --- agents.c: orders of agents --- */
 
+/* The results of tracked scripts are saved with the orders.  Otherwise, a restart of the guard would make a
+ * sick node look healthy until they are sent again. */
+void agents_put_tracks(const struct vip *vip, struct hf_buf *file);
+void agents_inherit_tracks(struct guard *guard, const struct orders *orders);
 void agents_order(struct guard *guard, const struct guard_event *event);
 void agents_demote(struct guard *guard, struct group *group, const char *successor);
 /* The result of making a macvlan interface. */

@@ -9,7 +9,8 @@ signal_dns() { on "$1" pkill "-$2" -F /run/dns.pid; } # NODE SIGNAL
 is_well() { hf n1 status --nagios; }
 status_has() { hf n1 status | grep -E -- "$1"; }
 flap() { for _ in 1 2 3; do signal_dns "$1" KILL; sleep 2.5; start_dns "$1"; sleep 1.5; done; }
-promotions() { for n in n1 n2; do on $n holdfast-vip status --json; done | grep -o '"became_master": *[0-9]*'; }
+promotions() { for n in n1 n2; do lab log $n; done | grep 'acquired lock vip/vip'; }
+restart_guard() { on "$1" pkill "-$2" -x holdfast-guard && sleep 0.5 && lab start "$1"; } # NODE SIGNAL
 loses_little() { on client ping -q -i 0.1 -c 60 "$vip" | grep -E " (5[5-9]|60) received"; }
 loses_nothing() { on client ping -q -i 0.1 -c 110 "$vip" | grep " 110 received"; }
 
@@ -48,7 +49,43 @@ within 30 "the cluster is well" is_well
 before=$(promotions)
 check "it is changed" hf n1 resource param vip set track_check "dns example.org port 35"
 within 10 "status reports it" status_has "its owner n1 has a fault"
-equal "the VIP has not moved" "${before:-no counters}" "$(promotions)"
+equal "the VIP has not moved" "${before:-no promotions}" "$(promotions)"
+
+story "a second check fails on all nodes, and is removed again"
+before=$(promotions)
+for round in 1 2 3; do
+    check "one check is left in round $round" hf n1 --wait=60 resource param vip set track_check "dns example.org"
+    within 30 "the cluster is well" is_well
+    check "the second is added" hf n1 resource param vip set track_check "dns example.org; tcp port 35"
+    within 10 "status reports it" status_has "its owner n[12] has a fault"
+done
+equal "the VIP has not moved" "${before:-no promotions}" "$(promotions)"
+
+story "the guard restarts on a preferred node whose server is down"
+check "the check is corrected" hf n1 --wait=60 resource param vip set track_check "dns example.org"
+check "n1 is preferred" hf n1 --wait=60 configure location vip-prefers-n1 vip-clone role=Promoted 500: n1
+signal_dns n1 KILL
+within 6 "n2 has the VIP" has_vip n2
+for signal in TERM KILL; do
+    before=$(promotions)
+    check "the guard is restarted with SIG$signal" restart_guard n1 $signal
+    check "no packet is lost" loses_nothing
+    equal "the VIP has not moved" "${before:-no promotions}" "$(promotions)"
+done
+
+story "the guard restarts on the owner, and both servers are down"
+signal_dns n2 KILL
+within 10 "status reports it" status_has "its owner n[12] has a fault"
+for signal in TERM KILL; do
+    if has_vip n1; then owner=n1; else owner=n2; fi
+    check "the guard is restarted with SIG$signal" restart_guard $owner $signal
+    within 4 "the VIP answers" on client ping -c 1 -W 0.2 "$vip"
+    check "and goes on" loses_little
+done
+start_dns n1 && start_dns n2
+within 30 "the cluster is well" is_well
+check "the preference is deleted" hf n1 --wait=60 configure delete vip-prefers-n1
+check "it is moved to n1" hf n1 --wait=60 resource move vip n1
 
 story "the owner's server closes its port, and the backup's a moment later"
 check "the check is corrected" hf n1 resource param vip set track_check "dns example.org"
@@ -65,7 +102,7 @@ for weight in "" "weight=-20"; do
     before=$(promotions)
     flap client && flap client
     within 30 "the cluster is well again" is_well
-    equal "the VIP has not moved" "${before:-no counters}" "$(promotions)"
+    equal "the VIP has not moved" "${before:-no promotions}" "$(promotions)"
     signal_dns client KILL
 done
 finish
