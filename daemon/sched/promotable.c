@@ -217,9 +217,12 @@ static void set_priority(struct run *run, struct resource *instance, struct reso
     instance->promotion_wish = instance->priority;
     struct colocations list = sc_this_with(run, instance);
     for (int i = 0; i < list.n; i++) {
+        bool was_assigned = sc_location(instance, LOC_ASSIGNED) != NULL;
         int added = sc_apply_colocation(run, instance, list.at[i]->primary, list.at[i], true);
         if (added != 0)
             sc_note_promotion_with(run, instance, chosen, added, list.at[i]);
+        else if (was_assigned && sc_location(instance, LOC_ASSIGNED) == NULL) /* it has no interleaved partner */
+            sc_note_promotion_with(run, instance, chosen, -SC_INFINITY, list.at[i]);
     }
     bool holds_lock = clone->clone->sync != NULL
                           ? sc_sync_group_holds_lock(clone, chosen)
