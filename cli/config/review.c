@@ -285,6 +285,15 @@ static bool has_outdated_port(const xmlNode *old, const xmlNode *proxy, bool is_
            cib_binds_port(proxy, is_tls ? "80" : "443");
 }
 
+static bool is_unwatched_haproxy(const xmlNode *primitive)
+{
+    const char *type = hf_xml_get_or(primitive, "type", "");
+
+    return strcmp(hf_xml_get_or(primitive, "class", ""), "systemd") == 0 &&
+           (strcmp(type, "haproxy") == 0 || strcmp(type, "haproxy.service") == 0) &&
+           cib_meta(primitive, "check") == NULL;
+}
+
 static struct hf_error *warn(void *context, const xmlNode *old, const xmlNode *primitive)
 {
     const char *id = hf_xml_get_or(primitive, "id", "");
@@ -303,6 +312,13 @@ static struct hf_error *warn(void *context, const xmlNode *old, const xmlNode *p
     if (hasty != NULL && find_hasty_operation(old) == NULL)
         fprintf(stderr, "holdfast: warning: the %s of %s is likely to fail, because its timeout is only %s\n",
                 hf_xml_get_or(hasty, "name", ""), id, hf_xml_get(hasty, "timeout"));
+    if (old == NULL && is_unwatched_haproxy(primitive))
+        fprintf(
+            stderr,
+            "holdfast: warning: %s: Holdfast does not notice when HAProxy's unit hangs or loses its servers\n"
+            "hint: use ocf:holdfast:haproxy, or set the meta attribute 'check' to a request that reaches a "
+            "server\n",
+            id);
     if (has_new_script(old, primitive))
         fprintf(stderr,
                 "holdfast: warning: %s: 'check script' treats most exit statuses from 2 on as \"up\" with a "

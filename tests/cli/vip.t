@@ -332,3 +332,9 @@ Created group services.
 $ holdfast configure clone everywhere services meta promotable=true >/dev/null; holdfast configure verify | grep -c 'will serve'
 0
 [1]
+$ cp "$tests/vip-held.xml" banned.xml; holdfast --file banned.xml resource ban proxies n2 >/dev/null 2>&1
+$ holdfast --file banned.xml status all | grep 'vip has no node'
+  ! vip has no node to fail over to: on n2, vip must be promoted with proxies, which does not run on this node
+$ holdfast configure primitive balancer systemd:haproxy 2>&1 | grep -A1 'does not notice'
+holdfast: warning: balancer: Holdfast does not notice when HAProxy's unit hangs or loses its servers
+hint: use ocf:holdfast:haproxy, or set the meta attribute 'check' to a request that reaches a server
