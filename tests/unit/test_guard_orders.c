@@ -77,6 +77,27 @@ static void test_round_trip(void **state)
     hf_buf_free(&bytes);
 }
 
+/* Format 4 has added the results of tracked scripts. */
+static void test_saved_track(void **state)
+{
+    static const char file[] = "HFG1this boot......\0\0\0\0\0\0\0\0\x29"
+                               "\0\0\0\x21\1\x0c\0\0\0\0\0\0\0\3web\0\0\0\0\0\0\0\7check-2\0\0\0\0\0";
+    struct hf_buf bytes = {0};
+    struct orders orders;
+
+    orders_put_head(&bytes, boot, 41);
+    orders_put_track(&bytes, &(struct vip_order){.id = "web", .track = "check-2"});
+    assert_null(orders_decode(file, sizeof(file) - 1, boot, &orders));
+    assert_int_equal(orders.track_count, 1);
+    assert_string_equal(orders.tracks[0].id, "web");
+    assert_string_equal(orders.tracks[0].track, "check-2");
+    assert_false(orders.tracks[0].up);
+    assert_int_equal(bytes.length, sizeof(file) - 1);
+    assert_memory_equal(bytes.data, file, bytes.length);
+    orders_clear(&orders);
+    hf_buf_free(&bytes);
+}
+
 /* Cut anywhere but between two orders it is refused; between two, what is there is right. */
 static void test_cut(void **state)
 {
@@ -159,6 +180,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_round_trip),
+        cmocka_unit_test(test_saved_track),
         cmocka_unit_test(test_cut),
         cmocka_unit_test(test_damaged),
         cmocka_unit_test(test_file),
