@@ -1198,6 +1198,9 @@ static void take_item(const struct step *step, unsigned index, uint32_t seq, int
         keep_pace(step, lock, view);
         return;
     }
+    /* While the server was writing this term, it may have refused the next one. */
+    if (item->op == FRAME_GRANTED && lock->lasting && lock->state == LEASE_OWNING && item->term < view->asked_term)
+        renew_at(step, lock, index);
     if ((int32_t)(seq - view->min_seq) < 0)
         return;
     view->min_seq = seq;
@@ -1763,6 +1766,7 @@ static void want(const struct step *step, const struct lease_event *event)
     for (unsigned i = 0; i < step->lease->config.servers; i++) {
         lock->views[i].min_seq = step->lease->servers[i].seq + 1;
         lock->views[i].held = false;
+        lock->views[i].free_at = NEVER; /* others may have used terms since, and a stale bid loses time */
     }
 }
 

@@ -4,7 +4,8 @@
  *
  * The real holder and the real lock table run in simulated time.  Each node is closest to the server on its
  * own machine, so the votes split when the owner loses power.  The test counts the terms that a takeover uses
- * up, and prints how long it took.  It also counts the requests of an idle cluster. */
+ * up, and prints how long it took.  It also times the locks that a restart in place needs, and counts the
+ * requests of an idle cluster. */
 #include <stdio.h>
 #include <string.h>
 
@@ -293,6 +294,88 @@ static bool replay(const struct scenario *scenario, size_t runs)
     return false;
 }
 
+static void give_up(struct site *site, int node)
+{
+    step_node(site, node, (struct lease_event){.type = LEASE_UNWANT, .lock = "cluster"});
+    step_node(site, node, (struct lease_event){.type = LEASE_GATE_CLOSED, .lock = "cluster"});
+}
+
+static void choose(struct site *site, int node)
+{
+    step_node(site, node, (struct lease_event){.type = LEASE_WANT, .lock = "cluster", .is_chosen = true});
+}
+
+/* A service that is restarted in place gives its lock up, and a standby has it for a moment.  The first node
+ * has not seen that term. */
+static bool owner_returns_promptly(size_t runs)
+{
+    const struct scenario scenario = {.nodes = 2, .servers = 3, .locks = 1, .fenced = true};
+    int64_t worst = 0;
+
+    for (size_t i = 0; i < runs; i++) {
+        struct site *site = site_new(&scenario, i);
+
+        for (int k = 0; k < scenario.servers; k++)
+            site->delay[i % 2][k] = (30 + pick(site, 3000)) * US;
+        for (int node = 0; node < scenario.nodes; node++) {
+            int64_t wanted_at;
+
+            give_up(site, node);
+            run(site, site->lease);
+            give_up(site, !node);
+            run(site, 100 * MS);
+            wanted_at = site->now;
+            choose(site, node);
+            run(site, site->lease);
+            worst = site->now - wanted_at > worst ? site->now - wanted_at : worst;
+            give_up(site, node); /* In the next round, the two have changed places. */
+            choose(site, !node);
+            run(site, site->lease);
+            choose(site, node);
+            run(site, site->lease);
+        }
+        site_free(site);
+    }
+    printf("%sa former owner gets a free lock within %d ms\n",
+           worst < 50 * MS ? "" : "FAILED: ", (int)(worst / MS));
+    return worst < 50 * MS;
+}
+
+static void want_drain(struct site *site, uint32_t drain_ms)
+{
+    step_node(
+        site, 0,
+        (struct lease_event){.type = LEASE_WANT, .lock = "node/1", .drain_ms = drain_ms, .lasting = true});
+}
+
+/* Between the stop and the start of such a service, the node lease has a shorter drain time.  The servers may
+ * still be writing that when the start needs the longer one again. */
+static bool drain_returns_promptly(size_t runs)
+{
+    enum { SHORT_MS = 1000, LONG_MS = 15000 };
+    const struct scenario scenario = {.nodes = 1, .servers = 3, .locks = 1, .fenced = true};
+    unsigned late = 0;
+
+    for (size_t i = 0; i < runs; i++) {
+        struct site *site = site_new(&scenario, i);
+        struct lease_lock_status status;
+
+        want_drain(site, LONG_MS);
+        run(site, site->lease);
+        run(site, site->lease);
+        want_drain(site, SHORT_MS);
+        run(site, pick(site, 6 * MS));
+        want_drain(site, LONG_MS);
+        run(site, 50 * MS);
+        lease_lock_status(site->nodes[0], "node/1", &status);
+        late += status.state != LEASE_OWNING || status.drain_ms != LONG_MS;
+        site_free(site);
+    }
+    printf("%sa drain time that changes twice was granted late in %u runs\n",
+           late == 0 ? "" : "FAILED: ", late);
+    return late == 0;
+}
+
 /* The owner sends each server four requests in a lease, and a waiting node sends two. */
 static bool idle_cluster_is_quiet(int locks)
 {
@@ -338,6 +421,8 @@ int main(int argc, char **argv)
 
     for (size_t i = 0; runs > 0 && i < HF_ARRAY_LENGTH(scenarios); i++)
         passed = replay(&scenarios[i], runs) && passed;
+    passed = owner_returns_promptly(runs) && passed;
+    passed = drain_returns_promptly(runs) && passed;
     passed = idle_cluster_is_quiet(1) && passed;
     passed = idle_cluster_is_quiet(LOCKS_MAX) && passed;
     return passed ? 0 : 1;
