@@ -53,14 +53,12 @@ static bool evictions_apply(const struct node *node, const char *resource)
 {
     const xmlNode *primitive = cib_document_find(cib_replica_document(node->replica), resource);
     HF_CLEANUP(colocated_freep) struct colocated *sets = NULL;
-    bool is_fatal = true;
     int64_t threshold = 1;
     size_t at = 0;
 
-    hf_parse_bool(node_property(node, "start-failure-is-fatal", "true"), &is_fatal);
     if (primitive != NULL)
         hf_parse_int64(cib_meta(primitive, "migration-threshold"), &threshold);
-    if (!is_fatal || primitive == NULL || threshold <= 0 || cib_is_promotable(primitive->parent) ||
+    if (primitive == NULL || threshold <= 0 || cib_is_promotable(primitive->parent) ||
         cib_is_promotable(primitive->parent->parent) || modes_is_unmanaged(node, primitive))
         return false;
     sets = colocated_new(node_cib(node));
@@ -218,6 +216,28 @@ void evictions_note_untried(struct node *node, const char *resource)
     evictions_mark(node, HISTORY_UNTRIED, resource);
 }
 
+static int64_t evictions_count(const struct node *node, const struct operation *op)
+{
+    HF_CLEANUP(hf_freep) char *name = evictions_count_name(op);
+    int64_t failures = 0;
+
+    hf_parse_int64(cib_transient(node_cib_state(node, node->self), name), &failures);
+    return failures;
+}
+
+static bool evictions_has_had_its_chances(const struct node *node, const char *resource, int64_t failures)
+{
+    return failures >= (evictions_has_replacement(node, resource, node->wall - OUTAGE_S) ? 1 : LAST_CHANCES);
+}
+
+/* With start-failure-is-fatal=false and no threshold, the scheduler would repeat the start here for ever. */
+static void evictions_note_failed_start(struct node *node, const struct operation *start)
+{
+    if (evictions_has_had_its_chances(node, start->resource, evictions_count(node, start)) &&
+        !evictions_has_threshold(node, start->resource) && evictions_apply(node, start->resource))
+        evictions_evict(node, start);
+}
+
 /* An instance may also run for a while and then exit, without ever having served. */
 static bool evictions_is_failed_start(const struct node *node, const char *resource, int64_t age_s,
                                       int64_t failures)
@@ -229,21 +249,20 @@ static bool evictions_is_failed_start(const struct node *node, const char *resou
     if (age_s > RELAPSE_S)
         return checks_awaits_first_pass(node, resource) &&
                evictions_has_replacement(node, resource, INT64_MAX);
-    return failures >= (evictions_has_replacement(node, resource, node->wall - OUTAGE_S) ? 1 : LAST_CHANCES);
+    return evictions_has_had_its_chances(node, resource, failures);
 }
 
 void evictions_note(struct node *node, const struct operation_result *result)
 {
     const struct operation *monitor = &result->op;
-    HF_CLEANUP(hf_freep) char *name = NULL;
     const xmlNode *start;
-    int64_t failures = 0, started;
-    char id[12];
+    int64_t started;
 
+    if (strcmp(result->op.task, "start") == 0 && operation_result_failed(result))
+        evictions_note_failed_start(node, &result->op);
     if (monitor->interval_ms == 0 || !operation_result_failed(result))
         return;
     conditions_note_failure(node, monitor->resource);
-    name = evictions_count_name(monitor);
     start = history_last(executor_history_of(node, monitor->resource));
     started = evictions_number(start, "last-rc-change") + evictions_number(start, "exec-time") / 1000;
     if (node->wall - started >= RELAPSE_S &&
@@ -251,11 +270,9 @@ void evictions_note(struct node *node, const struct operation_result *result)
          checks_follows_restart_by_hand(node, monitor->resource)) &&
         evictions_may_move(node, monitor->resource, true))
         evictions_mark(node, HISTORY_WORKED, monitor->resource);
-    hf_parse_int64(
-        cib_document_attribute(cib_replica_document(node->replica), node_id_text(node->self, id), name),
-        &failures);
     if (strcmp(hf_xml_get_or(start, "operation", ""), "start") != 0 ||
-        !evictions_is_failed_start(node, monitor->resource, node->wall - started, failures) ||
+        !evictions_is_failed_start(node, monitor->resource, node->wall - started,
+                                   evictions_count(node, monitor)) ||
         evictions_has_threshold(node, monitor->resource) || !evictions_apply(node, monitor->resource))
         return;
     node_log(node, LOG_WARNING, "%s has not recovered since its start, which counts as a failed start",

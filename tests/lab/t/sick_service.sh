@@ -82,6 +82,19 @@ for round in 1 2 3 4; do
     read -r owner other <<<"$other $owner"
 done
 
+story "failed starts are not fatal"
+check "the property is set" hf n1 --wait=60 configure property start-failure-is-fatal=false
+start_over
+on n1 sh -c 'touch /run/broken; pkill -KILL -x socat'
+within 4 "n2 serves when it cannot start" is_served_by n2
+on n1 rm /run/broken
+start_over
+override n1 ExecStart= 'ExecStart=sh -c "sleep 0.3; exit 1"'
+on n1 pkill -KILL -x socat
+within 4 "and when it exits after each start" is_served_by n2
+override n1
+check "the property is reset" hf n1 --wait=60 configure property start-failure-is-fatal=true
+
 story "it is killed, and systemd skips the restart"
 start_over
 override n1 '[Unit]' 'ConditionPathExists=/run/absent'
