@@ -11,6 +11,7 @@
 enum {
     STUCK_MS = 1500,    /* after the first query that has timed out */
     START_MS = 1500,    /* for the start of a proxy that clients are waiting for */
+    MONITOR_MS = 2000,  /* for the stop that follows a failed monitor */
     USEFUL_MS = 2000,   /* after a common repair of their files, all nodes know it within this time */
     ORPHANED_MS = 4000, /* for the coordinator to move a VIP away from a proxy that is down */
 };
@@ -113,7 +114,7 @@ static bool proxy_health_awaits_probe(const struct node *node, const char *resou
     return started_is_probed(node, resource) || history_last(executor_history_of(node, resource)) == NULL;
 }
 
-/* Returns NULL if the proxy's monitor will report it. */
+/* Returns NULL while the proxy's monitor may still report it. */
 static const char *proxy_health_describe_outage(const struct node *node, const struct watched *watched,
                                                 bool is_left_alone)
 {
@@ -121,7 +122,12 @@ static const char *proxy_health_describe_outage(const struct node *node, const s
         return "has exited, or does not answer\nhint: the cluster restarts it when holdfast-runner is back";
     if (is_left_alone)
         return "has exited, or does not answer\nhint: the cluster restarts it when the maintenance has ended";
-    return proxy_health_awaits_probe(node, watched->resource) ? "does not answer, and is being probed" : NULL;
+    if (proxy_health_awaits_probe(node, watched->resource))
+        return "does not answer, and is being probed";
+    if (node->now < watched->stop_by)
+        return NULL;
+    return "has exited, or does not answer\n"
+           "hint: the cluster restarts it only if it has a monitor operation, and on-fail allows that";
 }
 
 void proxy_health_withdraw(struct node *node, struct watched *watched)
@@ -231,10 +237,16 @@ static bool proxy_health_is_late(struct node *node, struct watched *watched)
 struct condition proxy_health_judge(struct node *node, struct watched *watched, bool is_left_alone)
 {
     struct condition now = proxy_health_observe(node, watched);
-    const char *outage =
-        now.state == CONDITION_DOWN ? proxy_health_describe_outage(node, watched, is_left_alone) : NULL;
     bool is_late = proxy_health_is_late(node, watched), is_useless;
+    const char *outage = NULL;
 
+    if (now.state != CONDITION_DOWN)
+        watched->stop_by = 0;
+    else if (watched->stop_by == 0)
+        watched->stop_by = node->now + MONITOR_MS;
+    conditions_look_by(node, watched->stop_by);
+    if (now.state == CONDITION_DOWN)
+        outage = proxy_health_describe_outage(node, watched, is_left_alone);
     proxy_health_report_outage(node, watched, is_late ? "is still starting" : outage);
     proxy_health_report_pause(node, watched, now.paused > 0 && watched->state == PROXY_ANSWERS);
     proxy_health_report_rival(node, watched, proxy_views_have_rival(watched));

@@ -32,6 +32,7 @@ struct watched {
     int64_t stuck_at;  /* ms: when the look becomes conclusive */
     int64_t late_at;   /* ms: a start that is under way counts as an outage then; or 0 */
     bool is_late;      /* it has kept a VIP waiting for that long */
+    int64_t stop_by;   /* ms: it is down, and should have been told to stop by then; or 0 */
     int64_t leave_at;  /* ms: it is down, and its VIPs should have left by then; or 0 */
     bool is_hung;      /* that has been recorded as a failure */
 };

@@ -129,6 +129,18 @@ sleep 1
 check "status is not healthy while it is probed" eval "! hf n1 status --nagios"
 within 8 "n2 serves" is_served_by n2
 
+story "the proxies die, and their failures are ignored"
+start_over
+hf n1 configure show haproxy >"$scratch/haproxy.crm"
+for edit in 's/op monitor/& on-fail=ignore/' 's/op monitor[^\\]*//'; do
+    check "the monitor is edited with $edit" hf n1 --force --wait=60 configure load update - <<<"$(sed "$edit" "$scratch/haproxy.crm")"
+    signal_proxy n1 KILL && signal_proxy n2 KILL
+    within 6 "status reports the outage" status_has n1 'haproxy has exited, or does not answer'
+    within 3 "as critical" exits 2 hf n1 status --nagios
+    check "the monitor is restored" hf n1 --force --wait=60 configure load update - <"$scratch/haproxy.crm"
+    start_over
+done
+
 story "the proxy hangs while it is not managed"
 start_over
 check "it is unmanaged" hf n1 --wait=60 resource unmanage haproxy-clone
