@@ -376,16 +376,31 @@ static struct hf_error *leave_constraint(struct session *session, struct request
     return error != NULL || cib == NULL ? error : say_if_held(session, cib, &wanted->move);
 }
 
+/* Returns the VIP that the resource is, or that it follows; or NULL. */
+static const xmlNode *leading_vip(const xmlDoc *cib, const xmlNode *resource)
+{
+    if (resource == NULL || resource_is_vip(resource))
+        return resource;
+    HF_XML_EACH (colocation, cib_section(xmlDocGetRootElement(cib), "constraints"), "rsc_colocation") {
+        const xmlNode *primary = resource_in(cib, hf_xml_get_or(colocation, "with-rsc", ""));
+
+        if (resource_is_vip(primary) && hf_xml_get_or(colocation, "score", "")[0] != '-' &&
+            resource_related(resource, hf_xml_get_or(colocation, "rsc", "")))
+            return primary;
+    }
+    return NULL;
+}
+
 /* An earlier move of a VIP that left no constraint would outweigh the new constraint. */
 static struct hf_error *end_placement(struct session *session, const struct request *request)
 {
     const struct move *move = &request->wanted.move;
-    const xmlNode *resource = resource_in(request->before, move->id);
+    const xmlNode *vip = leading_vip(request->before, resource_in(request->before, move->id));
     bool known;
 
-    if (move->away || !request->live || !resource_is_vip(resource) || !is_placed(request->before, resource))
+    if (move->away || !request->live || vip == NULL || !is_placed(request->before, vip))
         return NULL;
-    return place(session, move->id, NULL, &known);
+    return place(session, hf_xml_get_or(vip, "id", ""), NULL, &known);
 }
 
 /* --- failed moves --- */

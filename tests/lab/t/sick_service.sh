@@ -82,6 +82,12 @@ for round in 1 2 3 4; do
     read -r owner other <<<"$other $owner"
 done
 
+story "the service is moved after its VIP was"
+start_over
+check "the later move wins" hf n1 --wait=60 resource move shop n2
+check "n2 serves" is_served_by n2
+check "its constraint is cleared" hf n1 --wait=60 resource clear shop
+
 story "failed starts are not fatal"
 check "the property is set" hf n1 --wait=60 configure property start-failure-is-fatal=false
 start_over
