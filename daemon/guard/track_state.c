@@ -44,12 +44,12 @@ struct track_verdict track_verdict(const struct track_entry *entry, const struct
                                   .amount = amount > TRACK_WEIGHT_MAX ? TRACK_WEIGHT_MAX : (int32_t)amount};
 }
 
-struct track_verdict track_tell(struct track_news *news, struct track_verdict verdict, bool is_owner,
-                                int64_t now_ms)
+void track_tell(struct track_news *news, struct track_verdict verdict, bool is_owner, int64_t now_ms)
 {
-    if (verdict.up == is_owner || now_ms >= news->shared_ms)
-        news->told = verdict;
-    return news->told;
+    if (verdict.up != is_owner && now_ms < news->shared_ms)
+        return;
+    news->told = verdict;
+    news->is_told = true;
 }
 
 int64_t track_next_run_ms(const struct track_entry *entry, int64_t wall_ms)

@@ -21,6 +21,7 @@ struct track_verdict {
 /* A change that the guard may not have been told yet. */
 struct track_news {
     struct track_verdict told;
+    bool is_told;      /* until then, the guard keeps what an earlier watcher has told it */
     int64_t shared_ms; /* by this time, the other nodes have noticed it too, if they are affected */
 };
 
@@ -28,11 +29,10 @@ struct track_news {
 int64_t track_take_result(const struct track_entry *entry, struct track_state *state, bool good,
                           int64_t now_ms);
 struct track_verdict track_verdict(const struct track_entry *entry, const struct track_state *state);
-/* Returns what the guard is to be told now.  A change that speaks for moving the VIP, which is a failure on
- * the owner or a recovery elsewhere, waits until the other nodes can have seen it too.  A cause that affects
- * all nodes then moves nothing. */
-struct track_verdict track_tell(struct track_news *news, struct track_verdict verdict, bool is_owner,
-                                int64_t now_ms);
+/* Updates what the guard is to be told.  A change that speaks for moving the VIP, which is a failure on the
+ * owner or a recovery elsewhere, waits until the other nodes can have seen it too.  A cause that affects all
+ * nodes then moves nothing. */
+void track_tell(struct track_news *news, struct track_verdict verdict, bool is_owner, int64_t now_ms);
 /* Returns the time from a run that begins at wall_ms to the next one.  Runs follow the wall clock, so that
  * all nodes see a common fault at the same moment. */
 int64_t track_next_run_ms(const struct track_entry *entry, int64_t wall_ms);

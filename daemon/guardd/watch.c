@@ -68,7 +68,7 @@ static void close_fd(int *fd)
 /* --- results --- */
 
 /* How much later the other nodes may see the same change.  A process that ends says nothing about them. */
-static int64_t lag_of(const struct item *item, bool first, bool up)
+static int64_t lag_of(const struct watcher *watcher, const struct item *item, bool first, bool up)
 {
     int64_t lag_ms = item->entry.kind == TRACK_CHECK     ? item->lag_ms
                      : item->entry.kind == TRACK_PROCESS ? 0
@@ -76,7 +76,7 @@ static int64_t lag_of(const struct item *item, bool first, bool up)
 
     if (!first)
         return lag_ms;
-    return up ? 0 : lag_ms + RELOAD_MS;
+    return up && watcher->order->starting ? 0 : lag_ms + RELOAD_MS;
 }
 
 static void take_result(struct watcher *watcher, struct item *item, bool good, int64_t number)
@@ -92,7 +92,7 @@ static void take_result(struct watcher *watcher, struct item *item, bool good, i
         item->next_ms = earlier(item->next_ms, due);
     if (!first && before.up == after.up && before.amount == after.amount)
         return;
-    item->news.shared_ms = watcher->now + lag_of(item, first, after.up);
+    item->news.shared_ms = watcher->now + lag_of(watcher, item, first, after.up);
     watcher->tell_ms = watcher->now;
     subject = item->entry.kind == TRACK_COMMAND ? item->entry.words[0] : item->entry.subject;
     /* The rest of a check may contain a password. */
@@ -114,18 +114,19 @@ static bool tell_guard(struct watcher *watcher)
     for (size_t i = 0; i < watcher->count && error == NULL && !gone; i++) {
         struct item *item = &watcher->items[i];
         struct guard_frame frame = {.type = GUARD_VIP_TRACK};
-        struct track_verdict verdict;
 
         if (!item->state.known && !watcher->tells_unknown)
             continue;
-        verdict = track_tell(&item->news, track_verdict(&item->entry, &item->state), is_owner, watcher->now);
-        guard_copy(frame.vip_order.id, sizeof(frame.vip_order.id), order->id);
-        guard_copy(frame.vip_order.track, sizeof(frame.vip_order.track), item->name);
-        frame.vip_order.up = verdict.up;
-        frame.vip_order.amount = verdict.amount;
-        error = guard_agent_post(agent, &frame);
+        track_tell(&item->news, track_verdict(&item->entry, &item->state), is_owner, watcher->now);
         if (item->news.shared_ms > watcher->now)
             again_ms = earlier(again_ms, item->news.shared_ms);
+        if (!item->news.is_told)
+            continue;
+        guard_copy(frame.vip_order.id, sizeof(frame.vip_order.id), order->id);
+        guard_copy(frame.vip_order.track, sizeof(frame.vip_order.track), item->name);
+        frame.vip_order.up = item->news.told.up;
+        frame.vip_order.amount = item->news.told.amount;
+        error = guard_agent_post(agent, &frame);
     }
     if (error == NULL)
         error = guard_agent_post(agent, NULL);
@@ -324,7 +325,6 @@ static void read_entries(struct watcher *watcher, char *rest, bool are_checks)
         snprintf(item->name, sizeof(item->name), "%s-%u", are_checks ? "check" : "script", number);
         item->entry.starts_failed = item->entry.starts_failed && watcher->order->starting;
         item->child = (struct hf_child){.pid = -1, .pidfd = -1, .output = -1, .errors = -1};
-        item->news.told.up = true;
         watcher->count++;
         error = tracked_prepare_file(&item->entry, watcher->order->starting);
         if (error != NULL)

@@ -118,8 +118,9 @@ static void a_reason_to_move_waits_for_the_other_nodes(void **state)
         struct track_news news = {.told.up = !cases[i].up, .shared_ms = 1200};
         struct track_verdict verdict = {.up = cases[i].up};
 
-        verdict = track_tell(&news, verdict, cases[i].is_owner, cases[i].now_ms);
-        assert_int_equal(verdict.up == cases[i].up, cases[i].is_told);
+        track_tell(&news, verdict, cases[i].is_owner, cases[i].now_ms);
+        assert_int_equal(news.is_told, cases[i].is_told);
+        assert_int_equal(news.told.up == cases[i].up, cases[i].is_told);
     }
 }
 

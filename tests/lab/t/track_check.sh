@@ -8,6 +8,7 @@ start_dns() { on "$1" dnsmasq --conf-file=/dev/null --user=root --no-resolv --ad
 signal_dns() { on "$1" pkill "-$2" -F /run/dns.pid; } # NODE SIGNAL
 is_well() { hf n1 status --nagios; }
 status_has() { hf n1 status | grep -E -- "$1"; }
+never_healthy() { on n1 timeout "$1" sh -c 'until holdfast status --nagios; do sleep 0.05; done' | tail -1 | grep -v OK; } # SECONDS
 flap() { for _ in 1 2 3; do signal_dns "$1" KILL; sleep 2.5; start_dns "$1"; sleep 1.5; done; }
 promotions() { for n in n1 n2; do lab log $n; done | grep 'acquired lock vip/vip'; }
 restart_guard() { on "$1" pkill "-$2" -x holdfast-guard && sleep 0.5 && lab start "$1"; } # NODE SIGNAL
@@ -51,6 +52,23 @@ check "it is changed" hf n1 resource param vip set track_check "dns example.org 
 within 10 "status reports it" status_has "its owner n1 has a fault"
 equal "the VIP has not moved" "${before:-no promotions}" "$(promotions)"
 
+story "it is corrected, and the owner's server is the slower one"
+signal_dns n1 STOP
+check "it is changed" hf n1 resource param vip set track_check "dns example.org"
+sleep 0.7
+signal_dns n1 CONT
+within 10 "the cluster is well" is_well
+equal "the VIP has not moved" "${before:-no promotions}" "$(promotions)"
+
+story "it is edited while it fails everywhere, and then fails only on the owner"
+check "it is mistyped again" hf n1 resource param vip set track_check "dns example.org port 35"
+within 10 "status reports it" status_has "its owner n1 has a fault"
+signal_dns n1 KILL
+check "it is changed" hf n1 resource param vip set track_check "dns example.org"
+check "status is never healthy" never_healthy 4
+within 2 "n2 has the VIP" has_vip n2
+start_dns n1
+
 story "a second check fails on all nodes, and is removed again"
 before=$(promotions)
 for round in 1 2 3; do
@@ -88,9 +106,9 @@ check "the preference is deleted" hf n1 --wait=60 configure delete vip-prefers-n
 check "it is moved to n1" hf n1 --wait=60 resource move vip n1
 
 story "the owner's server closes its port, and the backup's a moment later"
-check "the check is corrected" hf n1 resource param vip set track_check "dns example.org"
 within 30 "the cluster is well" is_well
-(sleep 1 && signal_dns n1 KILL && sleep 0.4 && signal_dns n2 KILL) &
+signal_dns n1 KILL
+(for _ in {1..100}; do has_vip n2 >/dev/null && break; sleep 0.05; done && signal_dns n2 KILL) &
 check "the VIP is not left without an owner" loses_little
 wait $!
 
