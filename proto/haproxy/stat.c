@@ -36,7 +36,7 @@ static void stat_find_columns(char *head, size_t places[STAT_COLUMNS])
 {
     static const char *const names[STAT_COLUMNS] = {"# pxname", "svname", "status", "weight",
                                                     "scur",     "rate",   "addr",   "check_status",
-                                                    "last_chk", "bck",    "slim"};
+                                                    "last_chk", "bck",    "slim",   "type"};
     const char *fields[FIELDS_MOST];
     size_t count = stat_split(head, fields);
 
@@ -118,6 +118,8 @@ enum stat_row haproxy_stat_next_row(struct haproxy_stat *stat, const char *row[S
         row[STAT_CHECK] += strspn(row[STAT_CHECK], "* "); /* '*' marks a check in progress */
         if (*row[STAT_SERVER] == '\0' || *row[STAT_BACKEND] == '\0')
             continue;
+        if (strcmp(row[STAT_TYPE], "2") == 0) /* a server may have any name */
+            return STAT_ROW_SERVER;
         if (strcmp(row[STAT_SERVER], "FRONTEND") == 0)
             return STAT_ROW_FRONTEND;
         return strcmp(row[STAT_SERVER], "BACKEND") == 0 ? STAT_ROW_BACKEND : STAT_ROW_SERVER;

@@ -19,6 +19,7 @@ enum stat_column {
     STAT_CHECK_TEXT,
     STAT_BACKUP,
     STAT_LIMIT,
+    STAT_TYPE,
     STAT_COLUMNS
 };
 

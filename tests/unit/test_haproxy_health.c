@@ -10,7 +10,7 @@
 #include "lib/alloc.h"
 #include "proto/haproxy/health.h"
 
-#define HEAD "# pxname,svname,status,weight,check_status,bck\n"
+#define HEAD "# pxname,svname,status,weight,check_status,bck,type\n"
 #define OPEN(name) name ",FRONTEND,OPEN\n"
 #define PAUSED(name) name ",FRONTEND,PAUSED\n"
 #define END(name) name ",BACKEND\n"
@@ -45,6 +45,8 @@ static void backends_without_a_server_are_counted(void **state)
         {"web,a,UP 1/3,1,L4CON\n", 1, 1},
         {"web,a,UP 1/3,1,L4OK\n", 0, 0},
         {"web,a,no check,1,\n", 0, 0},
+        {"web,BACKEND,DOWN,1,L4CON,0,2\n", 1, 1},
+        {"web,FRONTEND,UP,1,L4OK,0,2\nweb,b,DOWN,1,L4CON,0,2\n", 0, 0},
         {"web,a,DOWN,1,HANA\n", 0, 1},
         {"web,a,UP 1/3,1,* HANA\n", 0, 1},
         {"web,a,MAINT,1,\nweb,b,DRAIN,0,L4OK\n", 1, 1},
