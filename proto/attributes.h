@@ -28,6 +28,8 @@
 #define NODE_FRONTEND_TROUBLE "frontend-"
 /* The same if another process listens on its port. */
 #define NODE_RIVAL_TROUBLE "rival-"
+/* The same if it does not answer on its stats socket, but may still serve. */
+#define NODE_BUSY_TROUBLE "busy-"
 /* The same for any other problem with a resource's check. */
 #define NODE_CHECK_TROUBLE "check-"
 /* The same for a proxy or a checked resource that has not answered since holdfastd started. */

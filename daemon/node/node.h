@@ -194,7 +194,7 @@ struct node_proxy {
         PROXY_UNSEEN,
         PROXY_ANSWERS, /* on its stats socket */
         PROXY_RUNS,    /* nothing more is known */
-        PROXY_STUCK,   /* it does not answer, and its worker is stopped, blocked or out of descriptors */
+        PROXY_STUCK,   /* a worker that should accept clients is stopped, blocked or out of descriptors */
         PROXY_CLOSED,  /* it has been paused or is shutting down, and no longer listens for clients */
         PROXY_GONE,
     } state;

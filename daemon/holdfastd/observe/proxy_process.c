@@ -61,7 +61,7 @@ bool proxy_process_each_member(int group, bool (*visit)(long pid, void *context)
 
 /* Some kernels do not name the function in which a process sleeps.  HAProxy's own watchdog ends a worker that
  * loops. */
-static bool is_stuck(long pid)
+bool proxy_process_is_stuck(long pid)
 {
     HF_CLEANUP(hf_freep) char *function = read_proc(pid, "wchan");
     char state = state_of(pid);
@@ -97,15 +97,15 @@ enum node_proxy_state proxy_process_state(int group, bool look_for_hang)
 {
     if ((kill(-group, 0) != 0 && errno == ESRCH) || state_of(group) == 'Z')
         return PROXY_GONE;
-    if (look_for_hang &&
-        (is_stuck(proxy_process_newest_child(group)) || lacks_descriptors(proxy_process_newest_child(group))))
+    if (look_for_hang && (proxy_process_is_stuck(proxy_process_newest_child(group)) ||
+                          lacks_descriptors(proxy_process_newest_child(group))))
         return PROXY_STUCK;
     return PROXY_RUNS;
 }
 
 static bool is_ready(long pid)
 {
-    return state_of(pid) != 'Z' && !is_stuck(pid) && !lacks_descriptors(pid);
+    return state_of(pid) != 'Z' && !proxy_process_is_stuck(pid) && !lacks_descriptors(pid);
 }
 
 static bool has_ready_children(long pid)

@@ -73,18 +73,33 @@ static bool has_any_of(long pid, const char *sockets)
 
 static bool has_none_of(long pid, void *sockets)
 {
-    return !has_any_of(pid, hf_buf_text(sockets));
+    return !has_any_of(pid, sockets);
+}
+
+static char *name_sockets(const struct inet_diag_msg *sockets, size_t count)
+{
+    struct hf_buf names = {0};
+
+    for (size_t i = 0; i < count; i++)
+        hf_buf_printf(&names, "socket:[%u]", sockets[i].idiag_inode);
+    return hf_buf_take(&names);
 }
 
 /* After a binary upgrade of nginx, the group has lost its leader. */
-static bool group_has_any_of(int group, const struct inet_diag_msg *sockets, size_t count)
+static bool group_has_any_of(int group, const struct listeners *listeners)
 {
-    HF_CLEANUP(hf_buf_free) struct hf_buf targets = {0};
+    HF_CLEANUP(hf_freep) char *names = name_sockets(listeners->at, listeners->count);
 
-    for (size_t i = 0; i < count; i++)
-        hf_buf_printf(&targets, "socket:[%u]", sockets[i].idiag_inode);
-    return has_any_of(proxy_process_newest_child(group), hf_buf_text(&targets)) ||
-           !proxy_process_each_member(group, has_none_of, &targets);
+    return has_any_of(proxy_process_newest_child(group), names) ||
+           !proxy_process_each_member(group, has_none_of, names);
+}
+
+/* HAProxy's master has the sockets of the next worker during a reload. */
+static bool are_current(int group, const struct inet_diag_msg *sockets, size_t count)
+{
+    HF_CLEANUP(hf_freep) char *names = name_sockets(sockets, count);
+
+    return has_any_of(group, names) || has_any_of(proxy_process_newest_child(group), names);
 }
 
 /* --- rivals --- */
@@ -107,17 +122,37 @@ static bool is_rival(const struct listeners *listeners, const struct inet_diag_m
     for (size_t i = 0; i < listeners->count; i++)
         if (takes_clients_of(rival, &listeners->at[i]))
             add_listener(&losers, (struct netlink_bytes){(const void *)&listeners->at[i], sizeof(*rival)});
-    return losers.count > 0 && !group_has_any_of(group, rival, 1) &&
-           group_has_any_of(group, losers.at, losers.count);
+    return losers.count > 0 && !are_current(group, rival, 1) && are_current(group, losers.at, losers.count);
 }
 
-static void find_rivals(const struct listeners *listeners, int group, struct hf_buf *list)
+struct holder {
+    char *socket;
+    long *pid;
+};
+
+static bool seek_holder(long pid, void *context)
 {
+    const struct holder *holder = context;
+
+    if (!has_any_of(pid, holder->socket))
+        return true;
+    *holder->pid = pid;
+    return false;
+}
+
+/* A worker that hangs during a reload neither hands its sockets over nor closes them. */
+static void find_rivals(const struct listeners *listeners, int group, struct proxy_rivals *rivals)
+{
+    struct hf_buf *list = &rivals->listeners;
+
     for (const struct inet_diag_msg *at = listeners->at; at < listeners->at + listeners->count; at++) {
+        HF_CLEANUP(hf_freep) char *name = NULL;
         char address[INET6_ADDRSTRLEN] = "";
 
         if (!is_rival(listeners, at, group))
             continue;
+        name = name_sockets(at, 1);
+        proxy_process_each_member(group, seek_holder, &(struct holder){name, &rivals->old_worker});
         inet_ntop(at->idiag_family, at->id.idiag_src, address, sizeof(address));
         hf_buf_printf(list, at->idiag_family == AF_INET ? "%s%s:%u" : "%s[%s]:%u",
                       list->length > 0 ? ", " : "", address, ntohs(at->id.idiag_sport));
@@ -128,7 +163,8 @@ static void find_rivals(const struct listeners *listeners, int group, struct hf_
 bool proxy_sockets_look(int group, struct proxy_rivals *rivals)
 {
     const struct inet_diag_req body = {.idiag_states = 1 << TCP_LISTEN};
-    HF_CLEANUP(listeners_clear) struct listeners listeners = {.digest = (uint32_t)group};
+    HF_CLEANUP(listeners_clear)
+    struct listeners listeners = {.digest = (uint32_t)proxy_process_newest_child(group)};
 
     if (netlink_call(&(struct netlink_request){NETLINK_SOCK_DIAG, TCPDIAG_GETSOCK, NLM_F_DUMP, &body,
                                                sizeof(body), add_listener, &listeners}) != 0)
@@ -136,7 +172,8 @@ bool proxy_sockets_look(int group, struct proxy_rivals *rivals)
     if (rivals != NULL && rivals->digest != listeners.digest) {
         hf_buf_free(&rivals->listeners);
         rivals->digest = listeners.digest;
-        find_rivals(&listeners, group, &rivals->listeners);
+        rivals->old_worker = 0;
+        find_rivals(&listeners, group, rivals);
     }
-    return group_has_any_of(group, listeners.at, listeners.count);
+    return group_has_any_of(group, &listeners);
 }

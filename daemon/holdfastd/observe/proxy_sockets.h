@@ -11,6 +11,7 @@
 /* Begin with zeros. */
 struct proxy_rivals {
     struct hf_buf listeners; /* ADDRESS:PORT of each such socket, separated by ", " */
+    long old_worker;         /* a former worker of the proxy that has one of them, or 0 */
     uint32_t digest;         /* of the machine's listening sockets when they were last compared */
 };
 

@@ -39,7 +39,8 @@ struct memo {
     struct haproxy_clients clients;
     struct haproxy_health health;
     struct proxy_rivals rivals;
-    bool has_news; /* since the last report */
+    bool was_stuck; /* at the last look */
+    bool has_news;  /* since the last report */
 };
 
 /* The thread's results of one round. */
@@ -133,9 +134,6 @@ static void round_look_at_haproxy(struct round *round, struct node_proxy *look)
         xmlHashAddEntry(round->memos, BAD_CAST look->resource, memo);
     }
     memo_read_configuration(memo, look->resource);
-    if (round->seeks_listeners)
-        memo_seek_listeners(memo, look);
-    look->rivals = hf_buf_text(&memo->rivals.listeners);
     look->clients = &memo->clients;
     look->health = &memo->health;
     look->is_pushing = access(FILES_PHASE, F_OK) == 0;
@@ -143,6 +141,13 @@ static void round_look_at_haproxy(struct round *round, struct node_proxy *look)
         round_ask_haproxy(round, memo, look);
     else if (proxy_process_state(look->group, false) == PROXY_GONE)
         look->state = PROXY_GONE;
+    if (round->seeks_listeners || memo->was_stuck)
+        memo_seek_listeners(memo, look);
+    look->rivals = hf_buf_text(&memo->rivals.listeners);
+    if (look->state == PROXY_ANSWERS && memo->rivals.old_worker != 0 &&
+        proxy_process_is_stuck(memo->rivals.old_worker))
+        look->state = PROXY_STUCK;
+    memo->was_stuck = look->state == PROXY_STUCK;
 }
 
 static void round_look(struct round *round, const char *pid_file)

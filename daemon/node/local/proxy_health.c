@@ -10,6 +10,7 @@
 
 enum {
     STUCK_MS = 1500,    /* after the first query that has timed out */
+    BUSY_MS = 1500,     /* likewise */
     START_MS = 1500,    /* for the start of a proxy that clients are waiting for */
     MONITOR_MS = 2000,  /* for the stop that follows a failed monitor */
     USEFUL_MS = 2000,   /* after a common repair of their files, all nodes know it within this time */
@@ -45,6 +46,8 @@ void proxy_health_take(const struct node *node, struct watched *watched, const s
 
     if (proxy_health_is_mute(look->state) && !proxy_health_is_mute(watched->state))
         watched->stuck_at = node->now + proxy_health_patience(look->state);
+    if (look->state == PROXY_RUNS && watched->state != PROXY_RUNS)
+        watched->busy_at = node->now + BUSY_MS;
     proxy_health_await_move(node, watched, look->state);
     watched->state = look->state;
     watched->has_ready_workers = look->has_ready_workers;
@@ -101,6 +104,18 @@ static void proxy_health_report_rival(struct node *node, const struct watched *w
     proxy_health_report(node, watched, NODE_RIVAL_TROUBLE, text);
 }
 
+static void proxy_health_report_busy(struct node *node, const struct watched *watched, bool is_busy)
+{
+    HF_CLEANUP(hf_freep) char *text = NULL;
+
+    if (is_busy)
+        text = hf_asprintf(
+            "%s runs, but does not answer on its stats socket, so its servers are not watched\n"
+            "hint: look for programs that keep stats connections open, with 'ss -xp' on that node",
+            watched->resource);
+    proxy_health_report(node, watched, NODE_BUSY_TROUBLE, text);
+}
+
 /* For the outages that no monitor reports.  `outage' follows the name, or is NULL. */
 static void proxy_health_report_outage(struct node *node, const struct watched *watched, const char *outage)
 {
@@ -134,6 +149,7 @@ void proxy_health_withdraw(struct node *node, struct watched *watched)
 {
     proxy_health_report_pause(node, watched, false);
     proxy_health_report_rival(node, watched, false);
+    proxy_health_report_busy(node, watched, false);
     proxy_health_report_outage(node, watched, NULL);
 }
 
@@ -173,6 +189,8 @@ static struct condition proxy_health_observe(struct node *node, struct watched *
                                     node->now >= watched->stuck_at ? CONDITION_DOWN : CONDITION_UNPROVEN);
     }
     /* A look during a stop or start does not describe the next instance. */
+    if (!is_running)
+        watched->busy_at = node->now + BUSY_MS;
     if (!is_running && (state == PROXY_GONE || proxy_health_is_mute(state))) {
         watched->state = PROXY_UNSEEN;
         watched->has_ready_workers = false;
@@ -194,8 +212,9 @@ static struct condition proxy_health_observe(struct node *node, struct watched *
 /* The monitor of a hung proxy would need several seconds more to come to the same result. */
 static void proxy_health_announce(struct node *node, struct watched *watched, struct condition now)
 {
-    const char *reason = watched->state == PROXY_CLOSED ? "it has stopped listening for clients"
-                                                        : "HAProxy does not answer on its stats socket";
+    const char *reason = watched->state == PROXY_CLOSED
+                             ? "it has stopped listening for clients"
+                             : "HAProxy does not answer on its stats socket, or an old worker hangs";
 
     watched->is_hung = watched->is_hung && now.state != CONDITION_UP;
     if (now.state != CONDITION_DOWN || watched->condition.state == CONDITION_DOWN)
@@ -221,6 +240,15 @@ bool proxy_health_is_awaited(const struct node *node, const struct watched *watc
         if (vip_is_promoted(node, vip) && colocated_with(sets, watched->resource, vip))
             return true;
     return false;
+}
+
+static bool proxy_health_is_busy(struct node *node, const struct watched *watched)
+{
+    if (!watched->has_backends || watched->state != PROXY_RUNS ||
+        !conditions_is_running(node, watched->resource))
+        return false;
+    conditions_look_by(node, watched->busy_at);
+    return node->now >= watched->busy_at;
 }
 
 /* The scheduler lets a VIP wait for a planned restart of its proxy, which is usually quick. */
@@ -250,6 +278,7 @@ struct condition proxy_health_judge(struct node *node, struct watched *watched, 
     proxy_health_report_outage(node, watched, is_late ? "is still starting" : outage);
     proxy_health_report_pause(node, watched, now.paused > 0 && watched->state == PROXY_ANSWERS);
     proxy_health_report_rival(node, watched, proxy_views_have_rival(watched));
+    proxy_health_report_busy(node, watched, proxy_health_is_busy(node, watched));
     if (is_left_alone)
         now = (struct condition){.doubtful = watched->has_backends ? CONDITION_ALL : 0};
     proxy_health_announce(node, watched, now);

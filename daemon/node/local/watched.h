@@ -30,6 +30,7 @@ struct watched {
     bool was_useless;  /* its configuration could serve no client */
     int64_t useful_at; /* ms: that has ended, but it attracts no VIP until then */
     int64_t stuck_at;  /* ms: when the look becomes conclusive */
+    int64_t busy_at;   /* ms: likewise for an HAProxy that only runs */
     int64_t late_at;   /* ms: a start that is under way counts as an outage then; or 0 */
     bool is_late;      /* it has kept a VIP waiting for that long */
     int64_t stop_by;   /* ms: it is down, and should have been told to stop by then; or 0 */

@@ -400,6 +400,36 @@ check "but not before its proxy serves" served
 check "the move is cleared" hf n1 resource clear vip
 on n1 sed -i 's/ rise 5 # slow//' /etc/haproxy/shop.cfg
 
+story "the worker hangs just before a reload, and keeps its port"
+start_over
+on n1 sh -c 'master=$(cat /run/resource-agents/holdfast-haproxy-haproxy/pid); pkill -STOP -P "$master"; kill -USR2 "$master"'
+within 6 "n2 serves" is_served_by n2
+within 40 "the worker is gone" eval "! on n1 pgrep -r T -x haproxy"
+
+story "an old worker hangs after it has handed its port over"
+start_over
+mark
+(printf 'GET / HTTP/1.0\r\n' && sleep 8) | on client socat - "TCP:$vip:80" >/dev/null 2>&1 &
+sleep 1
+check "the old worker hangs" on n1 sh -c 'master=$(cat /run/resource-agents/holdfast-haproxy-haproxy/pid); old=$(pgrep -n -P "$master")
+    kill -USR2 "$master" && sleep 1 && kill -STOP "$old"'
+sleep 5
+check "the cluster is well" is_well
+equal "nothing has moved" 0 "$(moves)"
+on n1 pkill -CONT -x haproxy
+wait $!
+
+story "idle connections fill the stats socket"
+start_over
+on n1 python3 -c 'import socket, time
+idle = [socket.socket(socket.AF_UNIX) for _ in range(110)]
+for each in idle: each.connect("/run/resource-agents/holdfast-haproxy-haproxy/stats.sock")
+time.sleep(6)' &
+within 5 "status reports it" status_has n1 'its servers are not watched'
+wait $!
+check "n1 still serves" is_served_by n1
+within 15 "the cluster is well again" is_well
+
 story "the stats socket is removed"
 start_over
 on n1 rm /run/resource-agents/holdfast-haproxy-haproxy/stats.sock
