@@ -217,13 +217,18 @@ static int64_t abandoned_due(const struct node *node, const struct abandoned *en
 
 void abandoned_amend(const struct node *node, struct operation_result *result)
 {
-    const struct abandoned *entry = *abandoned_find(node, result->op.resource);
-
-    if (entry == NULL || !entry->is_given_up || strcmp(result->op.task, "stop") != 0)
+    if (!abandoned_has(node, result->op.resource) || strcmp(result->op.task, "stop") != 0)
         return;
     result->status = RUNNER_DONE;
     result->rc = RUNNER_OCF_OK;
     operation_set(&result->reason, "the service gate is closed, and the node repeats the stop");
+}
+
+bool abandoned_has(const struct node *node, const char *resource)
+{
+    const struct abandoned *entry = *abandoned_find(node, resource);
+
+    return entry != NULL && entry->is_given_up;
 }
 
 /* Such a result must not wait for the runner's history, because the runner may be what hangs. */

@@ -598,6 +598,8 @@ bool abandoned_take_probe(struct node *node, const struct operation *action);
 void abandoned_note_result(struct node *node, const struct operation_result *result);
 /* Turns the stop of an abandoned instance into a success. */
 void abandoned_amend(const struct node *node, struct operation_result *result);
+/* Whether the instance counts as stopped, although it may still run behind its gate. */
+bool abandoned_has(const struct node *node, const char *resource);
 bool abandoned_is_recording(const struct node *node, const char *resource);
 void abandoned_free(struct node *node);
 

@@ -168,7 +168,7 @@ static void stray_log_stop(struct node *node, const struct operation *stop)
     const struct operation *start = started_with(node, stop->resource);
 
     node_log(node, LOG_WARNING,
-             start != NULL && this_boot_has(node, start->call_id)
+             abandoned_has(node, stop->resource) || (start != NULL && this_boot_has(node, start->call_id))
                  ? "%s: the unit %s still runs on this node, but another node is taking over; stopping it"
                  : "%s: the unit %s was started on this node, but not by the cluster; stopping it",
              stop->resource, stop->type);

@@ -358,7 +358,8 @@ static void units_report_stop(struct node *node, struct unit *unit)
                     "running twice\nhint: to end it now, run 'systemctl kill --signal=KILL %s' on that node",
                     unit->name, unit->resource, unit->name);
 
-    units_report(node, unit, text);
+    if (!abandoned_has(node, unit->resource)) /* that has its own report */
+        units_report(node, unit, text);
 }
 
 void units_stopping(struct node *node, const char *resource, bool is_stopping)
