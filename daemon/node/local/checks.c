@@ -19,7 +19,7 @@ enum {
     RECOVERY_MS = 3000,  /* when a common cause ends, the checks of all nodes pass within this time */
     SHARED_MS = 1200,    /* when a common cause begins, they all fail within this time */
     HOPELESS_MS = 30000, /* less than the time between two offers of quorum */
-    REPORT_MS = 3000,    /* a new instance that fails its check for this long is reported */
+    REPORT_MS = 1500,    /* a new instance that fails its check for this long is reported */
 };
 
 struct check {
@@ -500,7 +500,7 @@ static enum condition_state checks_suspend(struct node *node, struct check *chec
     bool is_starting = checks_is_in(check, PROBATION_STARTING) && checks_was_started(node, check) &&
                        check->doubt_until > node->now && !conditions_is_at_rest(node, check->resource);
 
-    if (check->is_reported && !checks_is_in(check, PROBATION_PROVEN))
+    if (check->is_reported && !(is_stopped && checks_is_in(check, PROBATION_PROVEN)))
         check->doubt_until = node->now + DOUBT_MS;
     check->run = check->former.run = 0;
     check->former.fails = false;

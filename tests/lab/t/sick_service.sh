@@ -299,7 +299,9 @@ check "the maintenance begins" hf n1 --wait=60 resource maintenance shop on
 on n1 systemctl kill --signal=STOP shop
 within 10 "status names the maintenance" status_has 'the check of shop fails.*because it is in maintenance'
 check "it ends" hf n1 resource maintenance shop off
+check "status is not healthy during the probe" never_healthy 1.5
 check "the service is probed" hf n1 resource refresh
+check "nor during that one" never_healthy 1.5
 within 10 "n2 serves" is_served_by n2
 
 story "it hangs during a maintenance, and holdfastd is restarted"
@@ -500,6 +502,16 @@ on n1 systemctl kill --signal=STOP shop
 check "and taken back" hf n1 resource start shop
 on n1 pkill -KILL -x holdfast-runner
 within 12 "a node serves" served
+
+story "it hangs together with the runner"
+start_over
+since=$(date +%s)
+on n1 sh -c 'pkill -STOP -x holdfast-runner; systemctl kill --signal=STOP shop'
+within 15 "n2 serves" is_served_by n2
+sleep 6
+on n1 pkill -CONT -x holdfast-runner
+within 40 "the report ends" status_lacks 'could not be stopped yet'
+refute "it is not called a stray" eval "on n1 journalctl -u holdfastd --since @$since | grep -E 'outside the cluster|not by the cluster'"
 
 story "it dies while the node waits for the hung runner's history"
 start_over
