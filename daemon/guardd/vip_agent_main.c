@@ -337,7 +337,7 @@ static int monitor_state(struct agent *agent)
     if (agent->outcome.message == NULL || is_set("nic") || code == OCF_NOT_RUNNING || is_probe(agent))
         return code;
     /* The interface was found by its addresses, and another interface may have them by now. */
-    ask_with_parameters(agent, vip_start);
+    ask_with_parameters(agent, vip_find_interface);
     return ask(agent, vip_monitor, (struct vip_command){0});
 }
 

@@ -197,6 +197,16 @@ int vip_start(const struct vip_command *command)
     return vip_give_order(command, &(struct guard_frame){.type = GUARD_VIP_START, .vip = options.vip});
 }
 
+int vip_find_interface(const struct vip_command *command)
+{
+    struct vip_options options;
+    int code;
+    HF_CLEANUP(hf_error_freep) struct hf_error *error = read_options(command, &options, &code);
+
+    return error == NULL && strcmp(options.vip.interface, VIP_ANY_INTERFACE) == 0 ? OCF_SUCCESS
+                                                                                  : vip_start(command);
+}
+
 static int give_named(const struct vip_command *command, enum guard_frame_type type)
 {
     struct guard_frame frame = {.type = type};

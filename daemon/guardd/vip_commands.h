@@ -48,6 +48,9 @@ int vip_give_order(const struct vip_command *command, struct guard_frame *frame)
 int vip_check(const struct vip_command *command);
 int vip_validate(const struct vip_command *command);
 int vip_start(const struct vip_command *command);
+/* Like vip_start(), unless no interface has the VIP's network.  The guard then keeps watching the last one,
+ * whose address may return. */
+int vip_find_interface(const struct vip_command *command);
 
 int vip_stop(const struct vip_command *command);
 int vip_promote(const struct vip_command *command);

@@ -26,6 +26,15 @@ within 30 "the cluster is well" is_well
 check "it is moved to n1" hf n1 --wait=60 resource move vip n1
 [ "$failed" = 0 ] || finish
 
+story "the backup's network is restarted, and the owner's server dies"
+on n2 sh -c 'ip link set eth0 down; ip address flush dev eth0; sleep 1; ip link set eth0 up; ip address add 10.77.0.2/24 dev eth0'
+within 4 "the backup has no fault" is_well
+signal_dns n1 KILL
+within 3 "n2 has the VIP" has_vip n2
+start_dns n1
+within 30 "the cluster is well again" is_well
+check "it is moved to n1" hf n1 --wait=60 resource move vip n1
+
 story "the owner's server hangs"
 signal_dns n1 STOP
 within 6 "n2 has the VIP" has_vip n2
