@@ -86,6 +86,13 @@ static void a_failure_that_holds_a_vip_is_cleared_once_in_each_outage(void **sta
     recovery_planned(recovery, NULL, 0, 15000, WALL + 15);
     recovery_planned(recovery, &barred, 1, 30000, WALL + 30);
     assert_true(recovery_next_urgent(recovery, 30000, &due));
+    /* In the next outage, a restart on the owner raises hopes before the retry is due. */
+    recovery_planned(recovery, NULL, 0, 30100, WALL + 30);
+    barred.last = WALL + 57;
+    recovery_planned(recovery, &barred, 1, 60000, WALL + 60);
+    recovery_planned(recovery, NULL, 0, 60100, WALL + 60);
+    recovery_planned(recovery, &barred, 1, 62000, WALL + 62);
+    assert_true(recovery_next_urgent(recovery, 62000, &due));
     recovery_free(recovery);
 }
 

@@ -45,6 +45,7 @@ struct trouble {
     bool urgent;    /* it lost its last node, or the configuration changed */
     bool retried;   /* its failures were cleared, and it is not known to have recovered */
     bool holds_vip; /* clients are waiting for the retry */
+    bool is_spent;  /* that retry has been made in this outage */
     enum attempt attempt;
     struct follower follower;
     int64_t began;         /* epoch seconds: when this outage did */
@@ -125,8 +126,7 @@ static int64_t recovery_due_at(const struct trouble *trouble, const struct sched
 
     if (trouble->node == NULL && !trouble->stood && trouble->attempt != TRYING)
         wait = age >= SOONEST_MS ? 0 : wait - age;
-    if (trouble->holds_vip && !trouble->stood &&
-        (trouble->tried < trouble->since || age >= ELSEWHERE_SOONEST_MS || now - trouble->seen >= SERVED_MS))
+    if (trouble->holds_vip && !trouble->stood && (!trouble->is_spent || age >= ELSEWHERE_SOONEST_MS))
         wait = age >= SOONEST_MS ? 0 : SOONEST_MS - age;
     return now + wait;
 }
@@ -200,6 +200,8 @@ static void recovery_note(struct recovery *recovery, const struct sched_barred *
     }
     if (trouble->began == 0 || (trouble->steady_at != 0 && trouble->steady_at <= now))
         recovery_begin_outage(trouble, now, wall);
+    if (!trouble->stood && now - trouble->seen >= SERVED_MS)
+        trouble->is_spent = false;
     trouble->steady_at = 0;
     trouble->standing = true;
     trouble->holds_vip = node != NULL && barred->holds_vip;
@@ -295,7 +297,7 @@ static bool recovery_take(struct trouble *trouble, int64_t now, struct recovery_
         return false;
     trouble->due = INT64_MAX;
     trouble->tried = now;
-    trouble->retried = true;
+    trouble->retried = trouble->is_spent = true;
     if (trouble->node == NULL)
         trouble->attempt = ORDERED;
     *due = (struct recovery_due){trouble->resource, recovery_choose_node(trouble, now), true};
