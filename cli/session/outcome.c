@@ -337,6 +337,27 @@ static void warn_of_check(const xmlDoc *before, const xmlDoc *cib)
                          unready.resource, unready.node);
 }
 
+static bool has_failure(const struct status_model *model, const struct status_failure *failure)
+{
+    for (int i = 0; i < model->n_failures; i++)
+        if (strcmp(model->failures[i].resource, failure->resource) == 0 &&
+            strcmp(model->failures[i].node, failure->node) == 0 &&
+            model->failures[i].call_id == failure->call_id)
+            return true;
+    return false;
+}
+
+/* A changed resource that runs in the end may have failed on the way, and moved to another node. */
+static void warn_of_failures(const struct view *before, const struct view *now)
+{
+    const struct status_model *model = sched_status(now->output);
+
+    for (const struct status_failure *one = model->failures; one < model->failures + model->n_failures; one++)
+        if (is_changed(before, now, one->resource) && !has_failure(sched_status(before->output), one))
+            hf_print_message("holdfast: warning: %s has failed on %s: %s\n", one->resource, one->node,
+                             *one->exit_reason != '\0' ? one->exit_reason : one->rc_text);
+}
+
 static bool may_improve(const struct view *before, struct view *now, const char *named, int64_t waited_ms)
 {
     return expects_check(before, now, waited_ms) ||
@@ -517,6 +538,8 @@ static struct hf_error *check(struct session *session, const xmlDoc *before, con
         bad = stuck_describe(then.output, now.output, &text);
     if (error == NULL && now.output != NULL && then.output != NULL && bad == 0)
         bad = tell_left_behind(&then, &now, &text);
+    if (error == NULL && now.output != NULL && then.output != NULL && bad == 0)
+        warn_of_failures(&then, &now);
     if (error == NULL && bad == 0)
         warn_of_check(before, cib);
     view_clear(&then);

@@ -746,6 +746,13 @@ check "n1 returns" hf n1 node online n1
 within 9 "n1 serves" is_served_by n1
 on n2 rm /run/sick
 
+story "it is restarted, and cannot start on the owner"
+start_over
+on n1 touch /run/broken
+check "the command says so" eval "hf n1 --wait=60 resource restart shop 2>&1 | grep 'warning: shop has failed on n1'"
+check "n2 serves" is_served_by n2
+on n1 rm /run/broken
+
 story "it is restarted right after a cleanup, and has become slow"
 start_over
 override n1 ExecStart= 'ExecStart=sh -c "sleep 9; exec socat TCP-LISTEN:80,fork,reuseaddr EXEC:/usr/local/bin/page"'
