@@ -42,6 +42,11 @@ static bool is_unassigned(const struct resource *rsc)
     return rsc->assigned == NULL;
 }
 
+static bool is_assigned(const struct resource *rsc)
+{
+    return rsc->assigned != NULL;
+}
+
 static bool is_blocked(const struct resource *rsc)
 {
     return (rsc->flags & RSC_BLOCKED) != 0;
@@ -100,6 +105,8 @@ static void add_barred(struct run *run, struct resource *rsc, struct sched_barre
         barred->holds_vip = true;
     }
     if (barred->idle) {
+        barred->has_siblings =
+            !(sc_top(rsc)->flags & RSC_PROMOTABLE) && find_instance(rsc, is_assigned) != NULL;
         sc_vip_home(run, rsc, barred);
         barred->is_untried = is_untried(run, barred);
         barred->worked_until = worked_until(run, barred);

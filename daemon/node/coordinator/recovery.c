@@ -48,7 +48,8 @@ struct trouble {
     bool is_spent;  /* that retry has been made in this outage */
     enum attempt attempt;
     struct follower follower;
-    int64_t began;         /* epoch seconds: when this outage did */
+    char *only_node; /* a clone that runs elsewhere is barred from no other node in this plan, or NULL */
+    int64_t began;   /* epoch seconds: when this outage did */
     struct hf_buf visited; /* the untried nodes that have had their attempt since, each between blanks */
     int64_t roamed;        /* ms: when all nodes last had an attempt */
     int64_t steady_at; /* ms: the outage is over then, unless the resource fails again; 0: it does not run */
@@ -80,6 +81,7 @@ static void trouble_clear(struct trouble *trouble)
     hf_buf_free(&trouble->visited);
     free(trouble->resource);
     free(trouble->node);
+    free(trouble->only_node);
 }
 
 void recovery_free(struct recovery *recovery)
@@ -202,6 +204,8 @@ static void recovery_note(struct recovery *recovery, const struct sched_barred *
         recovery_begin_outage(trouble, now, wall);
     if (!trouble->stood && now - trouble->seen >= SERVED_MS)
         trouble->is_spent = false;
+    free(trouble->only_node);
+    trouble->only_node = barred->has_siblings && !trouble->standing ? hf_strdup(barred->node) : NULL;
     trouble->steady_at = 0;
     trouble->standing = true;
     trouble->holds_vip = node != NULL && barred->holds_vip;
@@ -278,8 +282,8 @@ static const char *recovery_choose_node(struct trouble *trouble, int64_t now)
     if (trouble->node != NULL)
         return trouble->node;
     trouble->has_spared = follower->home != NULL;
-    if (!trouble->has_spared)
-        return NULL;
+    if (!trouble->has_spared) /* a working instance that is probed is unknown for a moment */
+        return trouble->only_node;
     if (follower->untried != NULL) {
         hf_buf_printf(&trouble->visited, " %s ", follower->untried);
         return follower->untried;
