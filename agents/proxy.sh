@@ -326,6 +326,39 @@ all_gone_within() { # MILLISECONDS
     done
 }
 
+listening_ports() {
+    ss -Hltnp 2>/dev/null | grep -E "pid=($(pgrep -d '|' -g "$group"))," | awk '{ sub(/.*:/, "", $4); printf "%s ", $4 }'
+}
+
+# Succeeds if there are clients on these ports, and their addresses have all left this node.
+clients_are_stranded() { # PORTS
+    addresses=$(ss -Htn 2>/dev/null | awk -v ports=" $1" '
+        { port = $4; sub(/.*:/, "", port); sub(/(%[^:]*)?:[0-9]+$/, "", $4); gsub(/^\[(::ffff:)?|\]$/, "", $4) }
+        index(ports, " " port " ") && !seen[$4]++ { print $4 }')
+    for address in $addresses; do
+        [ -z "$(ip route show table local match "$address" type local 2>/dev/null)$(
+            ip -6 route show table local match "$address" type local 2>/dev/null)" ] || return 1
+    done
+    [ -n "$addresses" ]
+}
+
+# A connection to a VIP that has moved can never finish, and the node may soon need a new instance.
+# Waits for $graceful ms, or reduces that to the time that it has waited.
+drain() { # MASTER
+    ports=
+    [ "$graceful" -le 1000 ] || ports=$(listening_ports)
+    kill -s "$graceful_signal" "$1" 2>/dev/null || return 1
+    read_clock
+    drained_by=$((clock + graceful))
+    until all_gone_within $((drained_by - clock < 500 ? drained_by - clock : 500)); do
+        [ $clock -lt $drained_by ] || return 1
+        if [ -n "$ports" ] && clients_are_stranded "$ports"; then
+            graceful=$((graceful - (drained_by - clock)))
+            return 1
+        fi
+    done
+}
+
 stop() { # [SECONDS for open connections]
     group=$(master_pid) || {
         rm -rf "$dir"
@@ -345,7 +378,7 @@ stop() { # [SECONDS for open connections]
     if is_number "${OCF_RESKEY_CRM_meta_kill_after:-}"; then graceful=0 patience=$OCF_RESKEY_CRM_meta_kill_after; fi
     # The graceful signal closes the listeners and lets connections finish.  SIGTERM exits cleanly at once.
     master=$(pgrep -o -g "$group" -x "$program_name") || master=$group # they differ after a binary upgrade of nginx
-    if [ "$graceful" -gt 0 ] && kill -s "$graceful_signal" "$master" 2>/dev/null && all_gone_within "$graceful"; then
+    if [ "$graceful" -gt 0 ] && drain "$master"; then
         :
     elif kill -s TERM -- "-$group" 2>/dev/null && all_gone_within "$patience"; then
         log_info "connections were still open after $graceful ms and have been closed"

@@ -20,6 +20,7 @@ add_lines() { for node in n1 n2; do printf '%s # misspelt\n' "$@" | on $node tee
 both_listen() { listens n1 "$1" && listens n2 "$1"; }
 lock_token() { on "$1" holdfast-guard --status --json | jq '.locks[] | select(.lock == "vip/vip" and .state == "owning") | .token'; }
 is_prompt() { timeout $((2 * ${HOLDFAST_PATIENCE:-1})) lab exec "$1" holdfast status --brief; [ $? != 124 ]; } # NODE
+probes() { lab log "$1" holdfastd | grep -c 'cleanup: probing haproxy'; } # NODE
 is_replaced() { on "$1" pgrep -x "$2" | grep -vx "$3"; } # NODE PROGRAM PID
 
 # Repairs both proxies, and returns the VIP to n1.
@@ -429,6 +430,40 @@ within 5 "status reports it" status_has n1 'its servers are not watched'
 wait $!
 check "n1 still serves" is_served_by n1
 within 15 "the cluster is well again" is_well
+
+story "a standby with an open connection is undone, and the other proxy dies"
+start_over
+(printf 'GET / HTTP/1.0\r\n' && sleep 9) | on client socat - "TCP:$vip:80" >/dev/null 2>&1 &
+sleep 1
+check "the standby" hf n1 node standby n1
+within 5 "n2 serves" is_served_by n2
+check "it is undone" hf n1 node online n1
+break_proxy n2
+within 4 "n1 serves" is_served_by n1
+wait $!
+
+story "a standby leaves a client of the node's own address its time"
+start_over
+add_lines "frontend own" "  bind :8407" "  default_backend servers"
+within 40 "both proxies have it" both_listen :8407
+(printf 'GET / HTTP/1.0\r\n' && sleep 4 && printf '\r\n' && sleep 1) | on client socat - TCP:10.77.0.1:8407 >"$scratch/late" &
+sleep 1
+check "the standby" hf n1 node standby n1
+wait $!
+check "the client has its answer" grep '200 OK' "$scratch/late"
+check "the standby ends" hf n1 --wait=60 node online n1
+
+story "the backup's proxy is retried, and the owner's is left alone"
+start_over
+signal_proxy n1 KILL
+within 20 "the owner's has an old failure" eval "hf n1 status | grep 'haproxy.* on n1'"
+within 20 "and runs again" listens n1 :80
+check "the VIP is on n1" hf n1 --wait=60 resource move vip n1
+break_proxy n2
+within 20 "it cannot start on n2" eval "hf n1 status | grep 'haproxy start on n2'"
+before=$(probes n1) retries=$(probes n2)
+within 20 "it is retried" eval "[ \$(probes n2) -gt $retries ]"
+equal "n1 was not probed, so status has known all the time that it runs" "$before" "$(probes n1)"
 
 story "the stats socket is removed"
 start_over
