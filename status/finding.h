@@ -59,6 +59,7 @@
     X(BACKEND_DRAINED, "backend-drained")                                                                    \
     X(CERTIFICATE_EXPIRED, "certificate-expired")                                                            \
     X(CERTIFICATE_EXPIRING, "certificate-expiring")                                                          \
+    X(CHECK_CANNOT_RUN, "check-cannot-run")                                                                  \
     X(HOOK_CANNOT_RUN, "hook-cannot-run")                                                                    \
     X(COMMAND_FOLLOWS_VIP, "command-follows-vip")                                                            \
     X(ALERT_CANNOT_RUN, "alert-cannot-run")                                                                  \

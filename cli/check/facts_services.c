@@ -1,4 +1,5 @@
 /* facts_services.c - see facts.h: the agents, programs and files that resources and alerts need. */
+#include <errno.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -10,6 +11,8 @@
 #include "cli/session/session.h"
 #include "daemon/cib/query.h"
 #include "lib/process/program.h"
+#include "proto/attributes.h"
+#include "proto/checkd/words.h"
 #include "proto/guard/hooks_options.h"
 #include "proto/guard/hooks_users.h"
 #include "proto/guard/step_options.h"
@@ -165,10 +168,30 @@ static void look_at_steps(struct survey *survey, const xmlNode *vip)
     }
 }
 
+/* Neither does the check of a service that runs on another node. */
+static void look_at_check(struct survey *survey, const xmlNode *primitive)
+{
+    HF_CLEANUP(hf_freep) char *text = hf_strdup(cib_meta(primitive, NODE_CHECK_META));
+    struct words words = {.text = text};
+
+    for (const char *word; text != NULL && (word = words_keyword(&words)) != NULL;) {
+        bool names_file = strcmp(word, "password-file") == 0 || strcmp(word, "certificate") == 0 ||
+                          strcmp(word, "key") == 0;
+        const char *path = names_file ? words_next(&words) : NULL;
+
+        if (path == NULL || *path != '/' || survey_is_on_shared_storage(survey, path))
+            continue;
+        survey_watch(survey, path);
+        if (access(path, F_OK) != 0 && errno == ENOENT)
+            SURVEY_FACT(survey, FACT_CHECK_FILE, hf_xml_get_or(primitive, "id", ""), path);
+    }
+}
+
 static void look_at_resource(struct survey *survey, const xmlNode *primitive)
 {
     look_at_agent(survey, primitive);
     look_at_files(survey, primitive);
+    look_at_check(survey, primitive);
     survey_drbd(survey, primitive);
     if (resource_is_vip(primitive)) {
         look_at_hook_users(survey, primitive);

@@ -44,6 +44,7 @@ enum fact_source {
     X(BOOT, "boot", 1)                                                                                       \
     X(CERTIFICATE, "certificate", 0)                                                                         \
     X(CHANGING, "changing", 0)                                                                               \
+    X(CHECK_FILE, "check-file", 0)                                                                           \
     X(CLOCK, "clock", 0)                                                                                     \
     X(COROSYNC, "corosync", 0)                                                                               \
     X(COROSYNC_CONF, "corosync.conf", 1)                                                                     \

@@ -217,6 +217,18 @@ static void find_hooks(const struct observed *observed, const struct machine *ma
                          machine->name, fact->field[1]);
 }
 
+static void find_check_files(const struct observed *observed, const struct machine *machine)
+{
+    FACTS_EACH (fact, &machine->facts, FACT_CHECK_FILE)
+        if (observed_matters(observed, machine, fact->field[0]))
+            finding_set_remedy(
+                findings_add(observed->findings, FINDING_CHECK_CANNOT_RUN, SEVERITY_DEGRADED, fact->field[0],
+                             machine->name,
+                             "a hang of %s would go unnoticed on %s, because its check needs %s",
+                             fact->field[0], machine->name, fact->field[1]),
+                "create that file on %s", machine->name);
+}
+
 static void find_alerts(const struct observed *observed, const struct machine *machine)
 {
     FACTS_EACH (fact, &machine->facts, FACT_ALERT) {
@@ -253,6 +265,7 @@ void observed_find_services(const struct observed *observed)
         find_pulled_in(observed, machine);
         find_refused(observed, machine);
         find_hooks(observed, machine);
+        find_check_files(observed, machine);
         find_alerts(observed, machine);
     }
 }

@@ -525,6 +525,7 @@ situation "a unit is masked" 'degraded unit-not-enabled' 'fact n1 machine boot D
 same "it has no failover time" "" "$(failover_times | grep app)"
 situation "a program cannot be run" 'degraded program-missing' 'fact n1 machine program-missing app /bin/app'
 says "/bin/app is not installed or not executable"
+situation "a check lacks its file" 'degraded check-cannot-run' 'fact n2 machine check-file app /etc/password'
 situation "an agent is missing where only promotion is banned" 'degraded agent-missing no-failover' \
     'constraint "rsc_location rsc=\"vip-clone\" role=\"Promoted\" node=\"n2\" score=\"-INFINITY\"" && fact n2 machine agent-missing vip VIP'
 situation "a node reports faults of its machine" \

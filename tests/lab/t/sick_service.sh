@@ -44,6 +44,14 @@ within 30 "n1 serves" is_served_by n1
 within 30 "the cluster is well" is_well
 [ "$failed" = 0 ] || finish
 
+story "the backup lacks the password file of a check"
+on n1 sh -c 'echo secret >/etc/idle-password'
+check "a resource with such a check" hf n1 --wait=60 configure primitive idle ocf:heartbeat:Dummy meta check="redis password-file /etc/idle-password"
+within 20 "status names the file" status_has 'idle would go unnoticed on n2, because its check needs /etc/idle-password'
+on n2 sh -c 'echo secret >/etc/idle-password'
+within 20 "until it exists" status_lacks 'would go unnoticed'
+check "it is deleted" hf n1 --wait=60 configure delete idle
+
 story "a check that goes on failing gets another reason"
 check "a resource that nothing serves" hf n1 --wait=60 configure primitive idle ocf:heartbeat:Dummy meta check="http / port 8099"
 within 20 "status gives the first reason" status_has 'the check of idle fails.*refused'
