@@ -1,6 +1,7 @@
 /* listeners.c - see listeners.h. */
 #include "proto/haproxy/listeners.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -85,6 +86,18 @@ static bool may_answer_itself(const char *section)
     for (size_t i = 0; i < HF_ARRAY_LENGTH(words); i++)
         if (strstr(section, words[i]) != NULL)
             return true;
+    return false;
+}
+
+/* Whether a statistics page answers every request, so that none reaches a backend. */
+static bool has_page_at_root(const char *section)
+{
+    for (const char *line = section; *line != '\0'; line = next_line(line)) {
+        char uri[3] = "";
+
+        if (sscanf(line, "stats%*[ \t]uri%*[ \t]%2s", uri) == 1 && strcmp(uri, "/") == 0)
+            return true;
+    }
     return false;
 }
 
@@ -250,7 +263,9 @@ static void add_section(struct haproxy_clients *clients, const char *section)
         has_route(section) && !has_only_disabled_backends(section, hf_buf_text(&clients->disabled));
     bool lacks_backend =
         is_frontend && !is_page && !is_routed && !clients->inherits_route && !may_answer_itself(section);
-    bool is_left_out = is_proxy && (lacks_backend || (is_page && !has_route(section)) ||
+    bool is_only_page =
+        is_page && !has_route(section) && (!clients->inherits_route || has_page_at_root(section));
+    bool is_left_out = is_proxy && (lacks_backend || is_only_page ||
                                     has_line(section, (const char *const[]){"disabled", NULL}));
 
     if (begins_with_any(section, (const char *const[]){"defaults", NULL})) {

@@ -87,6 +87,17 @@ static void an_address_has_only_the_backends_of_its_frontends(void **state)
     assert_int_equal(tally_of(file, stat, "192.0.2.4").failed, 1);
 }
 
+static void a_frontend_with_statistics_may_inherit_its_backend(void **state)
+{
+    static const char file[] = "defaults\n  default_backend web\n"
+                               "frontend shop\n  bind 192.0.2.1:80\n  stats enable\n  stats uri /stats\n"
+                               "frontend page\n  bind 192.0.2.2:80\n  stats uri /\n";
+    static const char stat[] = HEAD OPEN("shop") OPEN("page") FAILS("web");
+
+    assert_int_equal(tally_of(file, stat, "192.0.2.1").failed, 1);
+    assert_int_equal(tally_of(file, stat, "192.0.2.2").failed, 0);
+}
+
 static void an_inner_frontend_counts_for_those_that_lead_to_it(void **state)
 {
     static const char file[] = "frontend last\n  bind unix@/run/last\n  default_backend app\n"
@@ -175,6 +186,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(backends_without_a_server_are_counted),
         cmocka_unit_test(an_address_has_only_the_backends_of_its_frontends),
+        cmocka_unit_test(a_frontend_with_statistics_may_inherit_its_backend),
         cmocka_unit_test(an_inner_frontend_counts_for_those_that_lead_to_it),
         cmocka_unit_test(a_local_frontend_counts_only_if_another_program_may_lead_to_it),
         cmocka_unit_test(a_frontend_that_the_file_has_twice_may_use_any_backend),
