@@ -11,6 +11,7 @@
 #include "cli/session/stuck.h"
 #include "daemon/cib/databases.h"
 #include "daemon/cib/query.h"
+#include "daemon/operation/operation.h"
 #include "daemon/sched/sched.h"
 #include "daemon/sched/services.h"
 #include "lib/clock.h"
@@ -337,6 +338,11 @@ static void warn_of_check(const xmlDoc *before, const xmlDoc *cib)
                          unready.resource, unready.node);
 }
 
+static bool is_warning(const struct status_failure *failure)
+{
+    return failure->rc == RUNNER_OCF_DEGRADED || failure->rc == RUNNER_OCF_DEGRADED_PROMOTED;
+}
+
 static bool has_failure(const struct status_model *model, const struct status_failure *failure)
 {
     for (int i = 0; i < model->n_failures; i++)
@@ -353,7 +359,8 @@ static void warn_of_failures(const struct view *before, const struct view *now)
     const struct status_model *model = sched_status(now->output);
 
     for (const struct status_failure *one = model->failures; one < model->failures + model->n_failures; one++)
-        if (is_changed(before, now, one->resource) && !has_failure(sched_status(before->output), one))
+        if (!is_warning(one) && is_changed(before, now, one->resource) &&
+            !has_failure(sched_status(before->output), one))
             hf_print_message("holdfast: warning: %s has failed on %s: %s\n", one->resource, one->node,
                              *one->exit_reason != '\0' ? one->exit_reason : one->rc_text);
 }
