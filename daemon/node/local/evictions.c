@@ -249,6 +249,8 @@ static bool evictions_is_failed_start(const struct node *node, const char *resou
     if (age_s > RELAPSE_S)
         return checks_awaits_first_pass(node, resource) &&
                evictions_has_replacement(node, resource, INT64_MAX);
+    if (failures == 0 && checks_awaits_first_pass(node, resource))
+        failures = 1;
     return evictions_has_had_its_chances(node, resource, failures);
 }
 

@@ -761,6 +761,22 @@ check "the command says so" eval "hf n1 --wait=60 resource restart shop 2>&1 | g
 check "n2 serves" is_served_by n2
 on n1 rm /run/broken
 
+story "it is restarted, and exits before it has passed its check"
+start_over
+override n1 ExecStart= 'ExecStart=sh -c "echo >>/run/attempts; sleep 3; exit 1"'
+hf n1 --wait=60 resource restart shop >/dev/null 2>&1
+within 5 "n2 serves" is_served_by n2
+equal "it was started only once on n1" 1 "$(on n1 sh -c 'wc -l </run/attempts')"
+override n1
+
+story "it is restarted, and opens its socket late"
+start_over
+override n1 ExecStart= 'ExecStart=sh -c "sleep 6; exec socat TCP-LISTEN:80,fork,reuseaddr EXEC:/usr/local/bin/page"'
+refute "the command reports no failure" eval "hf n1 --wait=60 resource restart shop 2>&1 | grep 'has failed'"
+check "n1 serves" is_served_by n1
+override n1
+check "a new check has no history" hf n1 --wait=60 resource meta shop set check "http / port 80 timeout 940ms"
+
 story "it is restarted right after a cleanup, and has become slow"
 start_over
 override n1 ExecStart= 'ExecStart=sh -c "sleep 9; exec socat TCP-LISTEN:80,fork,reuseaddr EXEC:/usr/local/bin/page"'
