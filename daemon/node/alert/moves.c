@@ -151,6 +151,7 @@ static char *failed_companion(struct node *node, uint32_t id, const char *resour
 static const char *sickness_of(const xmlNode *state, const char *proxy, struct condition condition)
 {
     const char *facts = cib_transient(state, facts_attribute(FACTS_PROXIES));
+    HF_CLEANUP(hf_freep) char *rival = hf_asprintf(NODE_TROUBLE_ATTRIBUTE NODE_RIVAL_TROUBLE "%s", proxy);
 
     if (condition.state == CONDITION_DOWN && !facts_proxy_is_useless(facts, proxy))
         return history_shown_state(history_last(history_resource(state, proxy))) == OPERATION_RUNNING
@@ -158,6 +159,8 @@ static const char *sickness_of(const xmlNode *state, const char *proxy, struct c
                    : "was not ready";
     if (condition.state == CONDITION_DOWN || condition.is_unbound)
         return "had no frontend for a VIP";
+    if (cib_transient(state, rival) != NULL && !condition.lacks_all_servers)
+        return "shared its port with another process";
     return condition.paused > 0 && !condition.lacks_all_servers ? "had a disabled frontend"
                                                                 : "had a backend without working servers";
 }
