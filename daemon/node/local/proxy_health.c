@@ -139,8 +139,10 @@ static const char *proxy_health_describe_outage(const struct node *node, const s
         return "has exited, or does not answer\nhint: the cluster restarts it when the maintenance has ended";
     if (proxy_health_awaits_probe(node, watched->resource))
         return "does not answer, and is being probed";
-    if (node->now < watched->stop_by)
-        return NULL;
+    if (node->now < watched->stop_by) /* the record of a hang may have to wait for a hung runner */
+        return proxy_health_is_mute(watched->state) && proxy_health_is_awaited(node, watched)
+                   ? "does not answer"
+                   : NULL;
     return "has exited, or does not answer\n"
            "hint: the cluster restarts it only if it has a monitor operation, and on-fail allows that";
 }

@@ -344,6 +344,7 @@ CONFIG
 on n1 haproxy -q -D -p /tmp/old.pid -f /tmp/old.cfg
 within 8 "n2 has the VIP" has_vip n2
 within 5 "status names the cause" status_has n1 "n1: another process takes clients of haproxy.*$vip:80"
+within 10 "so does the timeline" eval "hf n1 history story | grep 'haproxy shared its port with another process on n1'"
 on n1 pkill -F /tmp/old.pid
 
 story "a typo in the address is repaired on both nodes"
@@ -464,6 +465,15 @@ within 20 "it cannot start on n2" eval "hf n1 status | grep 'haproxy start on n2
 before=$(probes n1) retries=$(probes n2)
 within 20 "it is retried" eval "[ \$(probes n2) -gt $retries ]"
 equal "n1 was not probed, so status has known all the time that it runs" "$before" "$(probes n1)"
+
+story "the proxy hangs together with the runner"
+start_over
+on n1 pkill -STOP -x holdfast-runner
+signal_proxy n1 STOP
+sleep 3.6
+refute "status is not healthy" is_well
+on n1 pkill -CONT -x holdfast-runner
+within 15 "n2 serves" is_served_by n2
 
 story "the stats socket is removed"
 start_over
@@ -594,7 +604,9 @@ check "the check is removed" hf n1 resource meta haproxy delete check
 
 story "the proxy dies while the other node's is finishing its connections"
 start_over
-on client sh -c "setsid timeout 12 sh -c '(printf \"GET / HTTP/1.1\\r\\n\"; sleep 12) | socat - TCP:$vip:80' >/dev/null 2>&1 &"
+add_lines "frontend own" "  bind :8407" "  default_backend servers"
+within 40 "both proxies have a port on their own address" both_listen :8407
+on client sh -c "setsid timeout 12 sh -c '(printf \"GET / HTTP/1.1\\r\\n\"; sleep 12) | socat - TCP:10.77.0.1:8407' >/dev/null 2>&1 &"
 sleep 0.5
 check "n1 goes to standby" hf n1 node standby n1
 within 5 "n2 serves" is_served_by n2
