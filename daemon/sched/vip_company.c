@@ -215,9 +215,13 @@ static void company_add_proxies(struct search *search, struct resource *clone)
                        (!search->owns || sc_last_failure(search->run, with->primary, search->node) != NULL);
 
         /* The proxy of a tied VIP may have to wait for this VIP's place. */
-        if (!company_is_proxy(with) || (with->primary->flags & RSC_UNASSIGNED) ||
-            !company_is_new(search, with->primary))
+        if (!company_is_proxy(with) || (with->primary->flags & RSC_UNASSIGNED))
             continue;
+        if (!company_is_new(search, with->primary)) {
+            if (company_is_cloned(with)) /* it has other backends for this VIP */
+                company_is_there(search, with->primary, false, started);
+            continue;
+        }
         search->company->proxies += company_is_cloned(with);
         if (company_is_there(search, with->primary, promoted, started))
             continue;

@@ -639,6 +639,22 @@ equal "nothing has moved" 0 "$(moves)"
 check "the file is no longer managed" hf n1 file remove /etc/haproxy/shop.cfg
 check "it is deleted" hf n1 --wait=60 configure delete proxied second-clone second
 
+story "a VIP that must be with the first one loses its own backend"
+start_over
+on client sh -c 'setsid timeout 60 socat TCP-LISTEN:8085,fork,reuseaddr /dev/null >/dev/null 2>&1 </dev/null &'
+add_lines "frontend api" "  bind 10.77.0.101:8409" "  default_backend api" "backend api" "  server a 10.77.0.250:8085 check inter 500"
+check "that VIP" hf n1 --wait=60 configure vip 10.77.0.101/24 id=second
+check "follows the proxy" hf n1 --wait=60 configure colocation proxied 1000: second-clone:Promoted haproxy-clone
+check "and the first VIP" hf n1 --wait=60 configure colocation together inf: second-clone:Promoted vip-clone:Promoted
+within 40 "both proxies have its frontend" both_listen :8409
+within 20 "the cluster is well" is_well
+on n1 nft 'add table inet path; add chain inet path out { type filter hook output priority 0; }
+    add rule inet path out tcp dport 8085 reject with tcp reset'
+within 8 "n2 serves" is_served_by n2
+within 2 "and has both" eval "hf n1 resource locate second | grep -x n2"
+unblock_servers n1
+check "it is deleted" hf n1 --wait=60 configure delete together proxied second-clone second
+
 story "the owner loses its servers, and is reloaded again and again"
 start_over
 on n1 sed -i.good '/default-server/d' /etc/haproxy/shop.cfg
