@@ -104,12 +104,12 @@ static void add_barred(struct run *run, struct resource *rsc, struct sched_barre
         barred->idle = false;
         barred->holds_vip = true;
     }
+    barred->is_untried = is_untried(run, barred);
+    barred->worked_until = worked_until(run, barred);
     if (barred->idle) {
         barred->has_siblings =
             !(sc_top(rsc)->flags & RSC_PROMOTABLE) && find_instance(rsc, is_assigned) != NULL;
         sc_vip_home(run, rsc, barred);
-        barred->is_untried = is_untried(run, barred);
-        barred->worked_until = worked_until(run, barred);
         barred->holds_vip = sc_vip_needs_proxy_on(run, rsc, sc_node_find(run, barred->node));
     }
     SC_PUSH(run, list, *barred);

@@ -88,11 +88,26 @@ static void a_failure_that_holds_a_vip_is_cleared_once_in_each_outage(void **sta
     assert_true(recovery_next_urgent(recovery, 30000, &due));
     /* In the next outage, a restart on the owner raises hopes before the retry is due. */
     recovery_planned(recovery, NULL, 0, 30100, WALL + 30);
-    barred.last = WALL + 57;
+    barred.last = barred.worked_until = WALL + 57;
     recovery_planned(recovery, &barred, 1, 60000, WALL + 60);
     recovery_planned(recovery, NULL, 0, 60100, WALL + 60);
     recovery_planned(recovery, &barred, 1, 62000, WALL + 62);
     assert_true(recovery_next_urgent(recovery, 62000, &due));
+    recovery_free(recovery);
+}
+
+static void an_attempt_that_is_slow_to_fail_is_not_repeated_at_once(void **state)
+{
+    struct recovery *recovery = recovery_new();
+    struct sched_barred barred = {.resource = "web", .node = "n2", .last = WALL - 20, .holds_vip = true};
+    struct recovery_due due;
+
+    recovery_planned(recovery, &barred, 1, 0, WALL);
+    assert_true(recovery_next_urgent(recovery, 0, &due));
+    recovery_planned(recovery, NULL, 0, 100, WALL);
+    barred.last = WALL + 21;
+    recovery_planned(recovery, &barred, 1, 21000, WALL + 21);
+    assert_int_equal(recovery_urgent_deadline(recovery), 81000);
     recovery_free(recovery);
 }
 
@@ -294,6 +309,7 @@ int main(void)
         cmocka_unit_test(a_service_is_retried_where_it_has_failed_least_recently),
         cmocka_unit_test(a_failure_is_visible_before_it_is_cleared),
         cmocka_unit_test(a_failure_that_holds_a_vip_is_cleared_once_in_each_outage),
+        cmocka_unit_test(an_attempt_that_is_slow_to_fail_is_not_repeated_at_once),
         cmocka_unit_test(a_proxy_that_a_vip_needs_is_retried_at_once_and_only_there),
         cmocka_unit_test(a_change_may_be_the_cure),
         cmocka_unit_test(an_attempt_has_an_end),

@@ -15,6 +15,7 @@ enum {
     VISIBLE_MS = 2 * 1000,         /* how long an idle cluster shows a new failure, at least */
     ROAM_MS = 60 * 1000,           /* between attempts on other nodes, for a VIP that serves nothing */
     SERVED_MS = 10 * 1000,         /* a VIP that has needed no other node for this long has a new outage */
+    ATTEMPT_MS = 5 * 60 * 1000,    /* an attempt on another node has failed by then, if it ever does */
     TRIED_S = 10,                  /* a failure this long before an outage belongs to it */
 };
 
@@ -178,10 +179,20 @@ static void recovery_begin_outage(struct trouble *trouble, int64_t now, int64_t 
 static void recovery_note_relapse(struct recovery *recovery, const struct sched_barred *barred, int64_t now)
 {
     int64_t began = barred->is_untried ? barred->last : barred->worked_until;
-    struct trouble *trouble = began != 0 ? recovery_find(recovery, barred->resource, NULL) : NULL;
+    struct trouble *trouble =
+        barred->idle && began != 0 ? recovery_find(recovery, barred->resource, NULL) : NULL;
 
     if (trouble != NULL && began > trouble->began)
         recovery_begin_outage(trouble, now, began);
+}
+
+/* A service can take longer to fail than a VIP needs to count as served.  That does not end the outage. */
+static bool recovery_is_failed_attempt(const struct trouble *trouble, const struct sched_barred *barred,
+                                       int64_t now, int64_t wall)
+{
+    return !barred->idle && trouble->seen <= trouble->tried + SOONEST_MS &&
+           now < trouble->tried + ATTEMPT_MS && barred->last >= wall - TRIED_S && !barred->is_untried &&
+           barred->worked_until < wall - (now - trouble->tried) / 1000;
 }
 
 static void recovery_note(struct recovery *recovery, const struct sched_barred *barred, const char *node,
@@ -202,7 +213,8 @@ static void recovery_note(struct recovery *recovery, const struct sched_barred *
     }
     if (trouble->began == 0 || (trouble->steady_at != 0 && trouble->steady_at <= now))
         recovery_begin_outage(trouble, now, wall);
-    if (!trouble->stood && now - trouble->seen >= SERVED_MS)
+    if (!trouble->stood && now - trouble->seen >= SERVED_MS &&
+        !recovery_is_failed_attempt(trouble, barred, now, wall))
         trouble->is_spent = false;
     free(trouble->only_node);
     trouble->only_node = barred->has_siblings && !trouble->standing ? hf_strdup(barred->node) : NULL;
