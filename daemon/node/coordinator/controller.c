@@ -178,7 +178,7 @@ void controller_run(struct node *node)
         controller_idle(node)) {
         recovery_idle(controller->recovery, node->now);
         planning_forget_failures(node);
-    } else if (controller->walk != NULL && !controller->planning) {
+    } else if ((controller->walk != NULL || !controller->wanted) && !controller->planning) {
         planning_try_other_nodes(node);
     }
     succession_run(node);

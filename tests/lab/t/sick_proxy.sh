@@ -153,7 +153,9 @@ story "the proxy dies and is slow to fail its start, soon after the other one ha
 start_over
 break_proxy n2
 within 20 "it cannot start on n2" eval "hf n1 status | grep 'haproxy start on n2'"
-sleep 30 # The retries become rarer, and one has come after 25 s.
+sleep 20 # The retries become rarer.
+retries=$(probes n2)
+within 20 "one has just failed" eval "[ \$(probes n2) -gt $retries ] && sleep 1"
 on n2 sed -i /misspelt/d /etc/haproxy/shop.cfg
 on n1 sed -i "1a [ \$1 != start ] || while [ -e /run/hold ]; do sleep 0.2; done" /usr/lib/ocf/resource.d/holdfast/haproxy
 on n1 touch /run/hold
