@@ -220,7 +220,7 @@ static struct reasons collect(struct run *run, struct resource *rsc, const char 
 
     list.at = hf_calloc(1, sizeof(*list.at)); /* something to free, also where there is nothing to say */
     list.capacity = 1;
-    sc_explain_state(run, rsc, &list);
+    sc_explain_state(run, rsc, node, &list);
     sc_explain_nodes(run, rsc, node, &list);
     sc_explain_failures(run, rsc, node, &list);
     sc_explain_notes(run, rsc, node, &list);

@@ -57,7 +57,7 @@ bool sc_lacks_fence_agent(const char *said);
 
 void sc_explain_failures(struct run *run, struct resource *rsc, const char *node, struct reasons *list);
 void sc_explain_nodes(struct run *run, const struct resource *rsc, const char *node, struct reasons *list);
-void sc_explain_state(struct run *run, const struct resource *rsc, struct reasons *list);
+void sc_explain_state(struct run *run, const struct resource *rsc, const char *node, struct reasons *list);
 /* Only for notes whose words are fixed. */
 const char *sc_note_cause(enum note_kind note);
 void sc_explain_notes(struct run *run, const struct resource *rsc, const char *node, struct reasons *list);

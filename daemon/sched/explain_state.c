@@ -359,7 +359,15 @@ static void explain_role(struct run *run, const struct resource *rsc, struct rea
     }
 }
 
-void sc_explain_state(struct run *run, const struct resource *rsc, struct reasons *list)
+/* The maintenance of one instance's node says nothing about the clone on another node. */
+static bool concerns_other_instance(const struct resource *rsc, const struct sched_reason *reason,
+                                    const char *node)
+{
+    return node != NULL && reason->kind == SCHED_CAUSE_NODE_MAINTENANCE && !sc_eq(reason->root_node, node) &&
+           sc_top(rsc)->kind == KIND_CLONE && !(sc_top(rsc)->flags & RSC_PROMOTABLE);
+}
+
+void sc_explain_state(struct run *run, const struct resource *rsc, const char *node, struct reasons *list)
 {
     struct sched_reason reason = unmanaged(run, rsc);
 
@@ -372,14 +380,15 @@ void sc_explain_state(struct run *run, const struct resource *rsc, struct reason
                                         .remedy = "holdfast configure property stop-all-resources=false"});
     }
     explain_role(run, rsc, list);
-    if (reason.cause != NULL && (!(rsc->flags & RSC_MANAGED) || (rsc->flags & RSC_BLOCKED)))
+    if (reason.cause != NULL && (!(rsc->flags & RSC_MANAGED) || (rsc->flags & RSC_BLOCKED)) &&
+        !concerns_other_instance(rsc, &reason, node))
         sc_add_reason(list, reason);
     if (sc_lock_words(run, rsc, &reason))
         sc_add_reason(list, reason);
     explain_quorum(run, rsc, list);
     explain_tickets(run, rsc, list);
     for (int i = 0; i < rsc->children.n; i++)
-        sc_explain_state(run, rsc->children.at[i], list);
+        sc_explain_state(run, rsc->children.at[i], node, list);
 }
 
 /* --- limits --- */

@@ -330,6 +330,9 @@ sick_proxy() { # NODE
     holdfast configure monitor proxy 10s && settle &&
         sed -i "/<node_state id=\"${1#n}\"/,/<\/node_state>/{/id=\"proxy_monitor_10000\"/s/rc-code=\"0\"/rc-code=\"1\"/}" cib.xml
 }
+situation "it fails while the owner is in maintenance" 'degraded node-maintenance instance-stopped no-failover (operation-failed)' \
+    'holdfast node maintenance n1 && fail_start n2 proxy'
+says "proxies is not running on n2: start failed"
 situation "the backup's proxy is about to be restarted" 'degraded instance-stopped (operation-failed)' 'sick_proxy n2'
 situation "the owner's proxy is about to be restarted" 'down vip-without-service instance-stopped (operation-failed)' 'sick_proxy n1'
 says "192.0.2.10 is on n1, where proxies is not running: monitor failed"
