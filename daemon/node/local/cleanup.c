@@ -51,7 +51,13 @@ static bool cleanup_counts(const struct wanted *wanted, const char *name)
     return false;
 }
 
-static bool cleanup_has_failed(const xmlNode *entry)
+/* A probe that finds the resource running is a surprise, but no failure. */
+static bool cleanup_is_surprise(int64_t rc, int64_t target_rc)
+{
+    return target_rc == RUNNER_OCF_NOT_RUNNING && (rc == RUNNER_OCF_OK || rc == RUNNER_OCF_RUNNING_PROMOTED);
+}
+
+static bool cleanup_has_failed(const xmlNode *entry, bool counts_surprises)
 {
     HF_XML_EACH (op, entry, "lrm_rsc_op") {
         struct node_key key;
@@ -61,7 +67,8 @@ static bool cleanup_has_failed(const xmlNode *entry)
             !hf_parse_int64(hf_xml_get(op, "op-status"), &status) ||
             !node_key_parse(hf_xml_get(op, "transition-key"), &key))
             continue;
-        if (status > 0 || (status == 0 && rc != key.target_rc))
+        if (status > 0 || (status == 0 && rc != key.target_rc &&
+                           (counts_surprises || !cleanup_is_surprise(rc, key.target_rc))))
             return true;
     }
     return false;
@@ -176,11 +183,11 @@ void node_cleanup(struct node *node, const char *resource, bool refresh, bool co
 
         if (!cleanup_covers(&wanted, name, strlen(name)) || cleanup_is_migrating(entry))
             continue;
-        has_failure = cleanup_has_failed(entry) || cleanup_has_fail_count(wanted.document, state, name);
+        has_failure = cleanup_has_failed(entry, true) || cleanup_has_fail_count(wanted.document, state, name);
         checks_note_cleanup(node, name, has_failure);
         if (!refresh && !has_failure)
             continue;
-        if (cleanup_has_failed(entry))
+        if (cleanup_has_failed(entry, false))
             cleanup_mark(node, name, &update);
         forgotten_order(node, name);
         cib_status_remove_history(&update, id, name, NULL);

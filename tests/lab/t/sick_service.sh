@@ -44,6 +44,14 @@ within 30 "n1 serves" is_served_by n1
 within 30 "the cluster is well" is_well
 [ "$failed" = 0 ] || finish
 
+story "a probe has found a resource running, which is later stopped and cleaned up"
+check "the resource" hf n1 --wait=60 configure primitive idle ocf:heartbeat:Dummy
+check "is probed while it runs" hf n1 --wait=60 resource refresh idle
+check "it is stopped" hf n1 --wait=60 resource stop idle
+check "the cleanup" hf n1 --wait=60 resource cleanup
+refute "it does not count as having failed" eval "on n1 /usr/libexec/holdfast/compat/cibadmin -Q | grep 'cleared-idle'"
+check "it is deleted" hf n1 --wait=60 configure delete idle
+
 story "the backup lacks the password file of a check"
 on n1 sh -c 'echo secret >/etc/idle-password'
 check "a resource with such a check" hf n1 --wait=60 configure primitive idle ocf:heartbeat:Dummy meta check="redis password-file /etc/idle-password"
