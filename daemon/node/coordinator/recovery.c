@@ -15,7 +15,6 @@ enum {
     VISIBLE_MS = 2 * 1000,         /* how long an idle cluster shows a new failure, at least */
     ROAM_MS = 60 * 1000,           /* between attempts on other nodes, for a VIP that serves nothing */
     SERVED_MS = 10 * 1000,         /* a VIP that has needed no other node for this long has a new outage */
-    ATTEMPT_MS = 5 * 60 * 1000,    /* an attempt on another node has failed by then, if it ever does */
     TRIED_S = 10,                  /* a failure this long before an outage belongs to it */
 };
 
@@ -23,6 +22,13 @@ enum attempt {
     NOT_TRYING,
     ORDERED, /* its failures are being cleared */
     TRYING,  /* they are cleared, and a plan has placed it */
+};
+
+/* A node whose failure keeps a VIP on a sick node gets one immediate retry in each outage. */
+enum chance {
+    CHANCE_OPEN,
+    CHANCE_TAKEN, /* the failure was cleared, and the next one shows what came of that */
+    CHANCE_LOST,  /* the service has failed there again without having worked */
 };
 
 /* What the current plan says about a service that follows a VIP. */
@@ -46,7 +52,7 @@ struct trouble {
     bool urgent;    /* it lost its last node, or the configuration changed */
     bool retried;   /* its failures were cleared, and it is not known to have recovered */
     bool holds_vip; /* clients are waiting for the retry */
-    bool is_spent;  /* that retry has been made in this outage */
+    enum chance chance;
     enum attempt attempt;
     struct follower follower;
     char *only_node; /* a clone that runs elsewhere is barred from no other node in this plan, or NULL */
@@ -129,7 +135,8 @@ static int64_t recovery_due_at(const struct trouble *trouble, const struct sched
 
     if (trouble->node == NULL && !trouble->stood && trouble->attempt != TRYING)
         wait = age >= SOONEST_MS ? 0 : wait - age;
-    if (trouble->holds_vip && !trouble->stood && (!trouble->is_spent || age >= ELSEWHERE_SOONEST_MS))
+    if (trouble->holds_vip && !trouble->stood &&
+        (trouble->chance == CHANCE_OPEN || age >= ELSEWHERE_SOONEST_MS))
         wait = age >= SOONEST_MS ? 0 : SOONEST_MS - age;
     return now + wait;
 }
@@ -186,13 +193,24 @@ static void recovery_note_relapse(struct recovery *recovery, const struct sched_
         recovery_begin_outage(trouble, now, began);
 }
 
-/* A service can take longer to fail than a VIP needs to count as served.  That does not end the outage. */
-static bool recovery_is_failed_attempt(const struct trouble *trouble, const struct sched_barred *barred,
-                                       int64_t now, int64_t wall)
+/* Returns the node's chance when a plan begins to report a failure on it.  A service can take longer to fail
+ * than a VIP needs to count as served, so a chance that was taken is judged by its outcome. */
+static enum chance recovery_next_chance(const struct trouble *trouble, const struct sched_barred *barred,
+                                        int64_t now, int64_t wall)
 {
-    return !barred->idle && trouble->seen <= trouble->tried + SOONEST_MS &&
-           now < trouble->tried + ATTEMPT_MS && barred->last >= wall - TRIED_S && !barred->is_untried &&
-           barred->worked_until < wall - (now - trouble->tried) / 1000;
+    bool was_served = now - trouble->seen >= SERVED_MS;
+    bool has_worked = barred->is_untried || barred->worked_until >= wall - (now - trouble->tried) / 1000;
+    bool has_just_failed = !barred->idle && barred->last >= wall - TRIED_S;
+
+    switch (trouble->chance) {
+    case CHANCE_TAKEN:
+        return was_served && (has_worked || !has_just_failed) ? CHANCE_OPEN : CHANCE_LOST;
+    case CHANCE_LOST:
+        return was_served ? CHANCE_OPEN : CHANCE_LOST;
+    case CHANCE_OPEN:
+        break;
+    }
+    return CHANCE_OPEN;
 }
 
 static void recovery_note(struct recovery *recovery, const struct sched_barred *barred, const char *node,
@@ -213,9 +231,8 @@ static void recovery_note(struct recovery *recovery, const struct sched_barred *
     }
     if (trouble->began == 0 || (trouble->steady_at != 0 && trouble->steady_at <= now))
         recovery_begin_outage(trouble, now, wall);
-    if (!trouble->stood && now - trouble->seen >= SERVED_MS &&
-        !recovery_is_failed_attempt(trouble, barred, now, wall))
-        trouble->is_spent = false;
+    if (!trouble->stood && !trouble->standing)
+        trouble->chance = recovery_next_chance(trouble, barred, now, wall);
     free(trouble->only_node);
     trouble->only_node = barred->has_siblings && !trouble->standing ? hf_strdup(barred->node) : NULL;
     trouble->steady_at = 0;
@@ -313,7 +330,8 @@ static bool recovery_take(struct trouble *trouble, int64_t now, struct recovery_
         return false;
     trouble->due = INT64_MAX;
     trouble->tried = now;
-    trouble->retried = trouble->is_spent = true;
+    trouble->retried = true;
+    trouble->chance = CHANCE_TAKEN;
     if (trouble->node == NULL)
         trouble->attempt = ORDERED;
     *due = (struct recovery_due){trouble->resource, recovery_choose_node(trouble, now), true};
