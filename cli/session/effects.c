@@ -246,7 +246,7 @@ static void plan_freep(struct sched_output **plan)
 struct hf_error *effects_predict(struct effects *effects, const xmlDoc *before, const xmlDoc *after,
                                  const struct running_unit *units, size_t unit_count, int64_t now)
 {
-    const struct sched_input input = {.now = now, .utc_offset = hf_utc_offset(now)};
+    const struct sched_input input = {.now = now, .utc_offset = hf_utc_offset(now), .probes_first = true};
     HF_CLEANUP(forecast_clear)
     struct forecast forecast = {effects, xmlHashCreate(0), xmlHashCreate(0), xmlHashCreate(0)};
     HF_CLEANUP(plan_freep) struct sched_output *present = NULL, *new = NULL;

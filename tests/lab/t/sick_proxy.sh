@@ -715,6 +715,8 @@ mark
 check "they are restarted" hf n1 --wait=60 resource restart haproxy-clone
 sleep 5
 equal "nothing has moved" 0 "$(moves)"
+check "a stronger preference" hf n1 --wait=60 configure location stronger vip-clone role=Promoted 9000: n2
+refute "its removal announces no move" eval "hf n1 --wait=60 configure delete stronger 2>&1 | grep 'This moves'"
 unblock_servers n1
 check "stickiness is on again" hf n1 configure rsc_defaults resource-stickiness=50000
 
