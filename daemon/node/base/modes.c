@@ -95,6 +95,14 @@ bool modes_is_unmanaged(const struct node *node, const xmlNode *primitive)
     return modes_resource_has(node, primitive, "is-managed", false) || modes_is_unmonitored(node, primitive);
 }
 
+bool modes_is_disabled(const struct node *node, const char *resource)
+{
+    const xmlNode *primitive = cib_document_find(cib_replica_document(node->replica), resource);
+    const char *role = primitive != NULL ? cib_meta(primitive, "target-role") : "Stopped";
+
+    return role != NULL && strcasecmp(role, "Stopped") == 0;
+}
+
 size_t modes_count_expired_locations(const struct node *node)
 {
     size_t count = 0;

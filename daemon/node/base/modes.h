@@ -15,6 +15,8 @@ bool modes_is_all_unmanaged(const struct node *node);
 bool modes_is_unmonitored(const struct node *node, const xmlNode *primitive);
 /* Whether the resource is unmanaged or in maintenance on this node. */
 bool modes_is_unmanaged(const struct node *node, const xmlNode *primitive);
+/* Whether the resource has the target-role Stopped, or has been deleted. */
+bool modes_is_disabled(const struct node *node, const char *resource);
 /* Counts the location rules that do not hold at this time, such as a ban that has ended. */
 size_t modes_count_expired_locations(const struct node *node);
 

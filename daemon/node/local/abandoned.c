@@ -7,15 +7,14 @@
  *
  * A service that was working gets the whole timeout of its stop first.  If an administrator has asked for
  * that stop itself, the failure stands for as long as the service is meant to be stopped. */
-#include <strings.h>
-
 #include "daemon/cib/colocated.h"
 #include "daemon/cib/query.h"
 #include "daemon/cib/shared_storage.h"
+#include "daemon/node/base/modes.h"
 #include "daemon/node/local/private.h"
 #include "daemon/sched/history.h"
 
-enum { GRACE_MS = 1500, RETRY_MS = 10000, NO_RUNNER_MS = 3000, LOOK_MS = 1000 };
+enum { GRACE_MS = 1500, HUNG_GRACE_MS = 700, RETRY_MS = 10000, NO_RUNNER_MS = 3000, LOOK_MS = 1000 };
 
 struct abandoned {
     struct abandoned *next;
@@ -68,14 +67,6 @@ static bool abandoned_may_be(const struct node *node, const char *resource)
            !failed_stops_are_left_to_operator(node, resource) && evictions_may_move(node, resource, true);
 }
 
-static bool abandoned_is_disabled(const struct node *node, const char *resource)
-{
-    const xmlNode *primitive = cib_document_find(cib_replica_document(node->replica), resource);
-    const char *role = primitive != NULL ? cib_meta(primitive, "target-role") : "Stopped";
-
-    return role != NULL && strcasecmp(role, "Stopped") == 0;
-}
-
 static bool abandoned_is_wanted(const struct node *node, const char *resource)
 {
     HF_CLEANUP(colocated_freep) struct colocated *sets = colocated_new(node_cib(node));
@@ -83,10 +74,10 @@ static bool abandoned_is_wanted(const struct node *node, const char *resource)
     size_t at = 0;
 
     for (const char *vip; (vip = vip_next_owned(node, &at)) != NULL;)
-        if (abandoned_is_disabled(node, vip) && colocated_with(sets, resource, vip))
+        if (modes_is_disabled(node, vip) && colocated_with(sets, resource, vip))
             return false;
     hf_parse_bool(node_property(node, "stop-all-resources", "false"), &stops_all);
-    return !stops_all && !abandoned_is_disabled(node, resource);
+    return !stops_all && !modes_is_disabled(node, resource);
 }
 
 static void abandoned_add(struct node *node, const struct operation *stop, bool is_ordered, int64_t due)
@@ -109,6 +100,7 @@ void abandoned_note_action(struct node *node, const struct operation *action)
     struct abandoned **link = abandoned_find(node, action->resource);
     bool is_stop = strcmp(action->task, "stop") == 0, was_given_up = *link != NULL && (*link)->is_given_up;
     bool is_patient;
+    int64_t grace;
 
     if (*link != NULL && (is_stop || leases_is_gain(action)))
         abandoned_end(node, link);
@@ -116,7 +108,8 @@ void abandoned_note_action(struct node *node, const struct operation *action)
         return;
     is_patient = !was_given_up && !abandoned_lacks_runner(node) &&
                  history_shows_serving(executor_history_of(node, action->resource), false);
-    abandoned_add(node, action, true, is_patient ? INT64_MAX : node->now + GRACE_MS);
+    grace = stop_limits_is_hung(node, action->resource) ? HUNG_GRACE_MS : GRACE_MS;
+    abandoned_add(node, action, true, is_patient ? INT64_MAX : node->now + grace);
 }
 
 /* A real probe would wait for the old instance, and with it every decision about the service.  The cleanup

@@ -3,6 +3,7 @@
 
 #include "daemon/cib/document.h"
 #include "daemon/cib/query.h"
+#include "daemon/node/base/modes.h"
 #include "daemon/node/local/private.h"
 #include "daemon/sched/history.h"
 #include "lib/alloc.h"
@@ -124,14 +125,16 @@ static bool cleanup_finds_serving(const struct node *node, const char *resource)
     return false;
 }
 
-/* The mark is in the update that erases the failure, so that no report is without both. */
+/* The mark is in the update that erases the failure, so that no report is without both.  The start of a
+ * resource that an administrator has stopped is no retry. */
 static void cleanup_mark(struct node *node, const char *resource, struct hf_buf *update)
 {
     HF_CLEANUP(hf_freep) char *name = hf_asprintf(HISTORY_CLEARED "%s", resource);
     HF_CLEANUP(hf_freep) char *now = hf_asprintf("%" PRId64, node->wall);
+    HF_CLEANUP(hf_freep) char *primitive = hf_strndup(resource, strcspn(resource, ":"));
     char id[12];
 
-    if (!cleanup_finds_serving(node, resource))
+    if (!cleanup_finds_serving(node, resource) && !modes_is_disabled(node, primitive))
         cib_status_set_attribute(update, node_id_text(node->self, id), name, now);
 }
 

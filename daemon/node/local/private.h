@@ -453,6 +453,8 @@ bool proxy_health_cannot_start(const struct node *node, const char *proxy);
 
 /* --- stop_limits.c --- */
 
+/* Whether its stop kills the resource almost at once. */
+bool stop_limits_is_hung(const struct node *node, const char *resource);
 /* Adds them to a call that is about to be sent to the runner. */
 void stop_limits_add(const struct node *node, struct operation *call);
 

@@ -18,6 +18,11 @@ static void stop_limits_set(struct operation *call, const char *name, uint32_t l
     operation_add_param(call, name, text);
 }
 
+bool stop_limits_is_hung(const struct node *node, const char *resource)
+{
+    return conditions_is_hung(node, resource) || checks_failure(node, resource) == FAILURE_SILENCE;
+}
+
 /* A unit that someone is restarting may still be shutting down cleanly. */
 void stop_limits_add(const struct node *node, struct operation *call)
 {
@@ -29,7 +34,7 @@ void stop_limits_add(const struct node *node, struct operation *call)
         conditions_keeps_clients_waiting(node, call->resource))
         stop_limits_set(call, DRAIN_PARAM, DRAIN_MS);
     failure =
-        conditions_is_hung(node, call->resource) ? FAILURE_SILENCE : checks_failure(node, call->resource);
+        stop_limits_is_hung(node, call->resource) ? FAILURE_SILENCE : checks_failure(node, call->resource);
     if (failure != FAILURE_NONE)
         stop_limits_set(call, UNIT_KILL_PARAM,
                         failure == FAILURE_SILENCE  ? KILL_HUNG_MS
