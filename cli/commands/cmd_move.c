@@ -65,6 +65,7 @@ static bool parse_lifetime(const char *text, int64_t *seconds)
 
 struct move_edit {
     struct move move;
+    bool last_choice; /* the node that it must leave stays eligible */
     char until[64];   /* "" if it does not expire */
     const char *note; /* user and reason, or NULL */
     char *left;       /* out: a description of the constraint */
@@ -83,7 +84,7 @@ static struct hf_error *check_names(const struct crm_edit *edit, const struct mo
 static void write_constraint(const struct move_edit *wanted, const char *id, const xmlNode *clone,
                              struct hf_buf *text)
 {
-    const char *score = wanted->move.away ? "-inf:" : "inf:";
+    const char *score = wanted->last_choice ? MOVE_LAST_CHOICE ":" : wanted->move.away ? "-inf:" : "inf:";
 
     hf_buf_printf(text, "location %s ", id);
     crm_print_word(text, clone != NULL ? hf_xml_get_or(clone, "id", "") : wanted->move.id);
@@ -96,6 +97,26 @@ static void write_constraint(const struct move_edit *wanted, const char *id, con
     crm_print_word(text, wanted->move.node);
     if (wanted->until[0] != '\0')
         hf_buf_printf(text, " and date lt \"%s\"", wanted->until);
+}
+
+/* If all nodes were the last choice, the resource would stay where it is. */
+static struct hf_error *end_last_choices(struct crm_edit *edit, const struct move *move)
+{
+    HF_XML_EACH (node, hf_xml_child(edit->configuration, "nodes"), "node") {
+        HF_CLEANUP(hf_freep)
+        char *id = hf_asprintf("cli-ban-%s-on-%s", move->id, hf_xml_get_or(node, "uname", ""));
+        const xmlNode *old = crm_edit_find(edit, id);
+        struct hf_error *error;
+
+        if (old == NULL || !move_is_last_choice(old) ||
+            strcmp(hf_xml_get_or(node, "uname", ""), move->node) == 0)
+            continue;
+        error = crm_edit_delete(edit, &(char *){id}, 1);
+        if (error != NULL)
+            return error;
+        until_note(edit, "", id, NULL);
+    }
+    return NULL;
 }
 
 static struct hf_error *move_editor(struct crm_edit *edit, void *context)
@@ -111,6 +132,8 @@ static struct hf_error *move_editor(struct crm_edit *edit, void *context)
     struct hf_error *error = check_names(edit, move);
     const xmlNode *old;
 
+    if (error == NULL && wanted->last_choice)
+        error = end_last_choices(edit, move);
     if (error != NULL)
         return error;
     old = crm_edit_find(edit, opposite);
@@ -308,7 +331,7 @@ static struct hf_error *name_goal(const xmlDoc *cib, struct move *move, char **g
     return NULL;
 }
 
-enum { MOVE_WAIT_MS = 120000 };
+enum { MOVE_WAIT_MS = 120000, CHAIN_MAX = 4 };
 
 /* The state of a move or ban command. */
 struct request {
@@ -391,6 +414,25 @@ static const xmlNode *leading_vip(const xmlDoc *cib, const xmlNode *resource)
     return NULL;
 }
 
+/* Whether the resource is a VIP, or runs only on the owner of one.  depth bounds a cycle of colocations. */
+static bool goes_with_vip(const xmlDoc *cib, const xmlNode *resource, int depth)
+{
+    if (resource == NULL || resource_is_vip(resource))
+        return resource != NULL;
+    HF_XML_EACH (colocation, cib_section(xmlDocGetRootElement(cib), "constraints"), "rsc_colocation") {
+        const xmlNode *primary;
+
+        if (depth == 0 || strcmp(hf_xml_get_or(colocation, "score", ""), "INFINITY") != 0 ||
+            !resource_related(resource, hf_xml_get_or(colocation, "rsc", "")))
+            continue;
+        primary = resource_in(cib, hf_xml_get_or(colocation, "with-rsc", ""));
+        if ((!resource_is_vip(primary) || hf_xml_get(colocation, "with-rsc-role") != NULL) &&
+            goes_with_vip(cib, primary, depth - 1))
+            return true;
+    }
+    return false;
+}
+
 /* An earlier move of a VIP that left no constraint would outweigh the new constraint. */
 static struct hf_error *end_placement(struct session *session, const struct request *request)
 {
@@ -398,7 +440,8 @@ static struct hf_error *end_placement(struct session *session, const struct requ
     const xmlNode *vip = leading_vip(request->before, resource_in(request->before, move->id));
     bool known;
 
-    if (move->away || !request->live || vip == NULL || !is_placed(request->before, vip))
+    if ((move->away && !request->wanted.last_choice) || !request->live || vip == NULL ||
+        !is_placed(request->before, vip))
         return NULL;
     return place(session, hf_xml_get_or(vip, "id", ""), NULL, &known);
 }
@@ -625,6 +668,8 @@ static struct hf_error *carry_out(struct session *session, int argc, char **argv
                             "hint: to withdraw it from a node, run 'holdfast resource ban %s NODE'",
                             argv[1], argv[1]);
     error = read_arguments(argc, argv, request->before, wanted, &here);
+    wanted->last_choice = wanted->move.away && !request->ban &&
+                          goes_with_vip(request->before, resource_in(request->before, argv[1]), CHAIN_MAX);
     if (error == NULL && request->live && !session->force &&
         resource_is_vip(resource_in(request->before, argv[1])))
         error = check_owner_is_managed(request->before, &wanted->move);

@@ -33,6 +33,14 @@ static void read_rule(const xmlNode *rule, const char **node, const char **until
         *until = hf_xml_get(date, "end");
 }
 
+bool move_is_last_choice(const xmlNode *constraint)
+{
+    const xmlNode *rule = hf_xml_child(constraint, "rule");
+
+    return strcmp(hf_xml_get_or(constraint, "score", hf_xml_get_or(rule, "score", "")), MOVE_LAST_CHOICE) ==
+           0;
+}
+
 char *move_words(const xmlNode *constraint)
 {
     const xmlNode *rule = hf_xml_child(constraint, "rule");
@@ -41,7 +49,8 @@ char *move_words(const xmlNode *constraint)
     const char *role = hf_xml_get_or(constraint, "role", hf_xml_get_or(rule, "role", ""));
 
     read_rule(rule, &node, &until);
-    return hf_asprintf("must %sbe %son %s%s%s", score[0] == '-' ? "not " : "",
+    return hf_asprintf("%s %sbe %son %s%s%s", move_is_last_choice(constraint) ? "should" : "must",
+                       score[0] == '-' ? "not " : "",
                        strcmp(role, "Promoted") == 0 || strcmp(role, "Master") == 0 ? "promoted " : "",
                        node != NULL ? node : "?", until != NULL ? " until " : " until cleared",
                        until != NULL ? until : "");

@@ -140,9 +140,11 @@ static bool location_words(struct run *run, struct sched_reason *reason, const s
         reason->kind = SCHED_CAUSE_MOVED;
         if (reason->score <= -SC_INFINITY)
             reason->rank = SCHED_RANK_MOVED;
-        reason->cause = hf_arena_printf(
-            run->arena, "an administrator %s this node%s (constraint %s)",
-            reason->score < 0 ? "banned the resource from" : "moved the resource to", rule, id);
+        reason->cause = hf_arena_printf(run->arena, "an administrator %s this node%s (constraint %s)",
+                                        reason->score <= -SC_INFINITY ? "banned the resource from"
+                                        : reason->score < 0           ? "moved the resource away from"
+                                                                      : "moved the resource to",
+                                        rule, id);
         reason->remedy = hf_arena_printf(run->arena, "holdfast resource clear %s", sc_top(rsc)->xml_id);
         return true;
     }

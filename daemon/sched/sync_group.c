@@ -148,17 +148,32 @@ bool sc_sync_group_holds_lock(const struct resource *clone, const struct node *n
 
 /* --- the ranking --- */
 
-static bool has_move_constraint(const struct resource *clone, const struct node *node)
+static bool has_move_constraint(const struct resource *rsc, const struct node *node, bool away)
 {
-    for (int i = 0; i < clone->locations.n; i++) {
-        const struct location *location = clone->locations.at[i];
+    for (int i = 0; i < rsc->locations.n; i++) {
+        const struct location *location = rsc->locations.at[i];
 
         for (int n = 0; n < location->nodes.n; n++)
-            if (location->nodes.at[n].node == node && location->nodes.at[n].score > 0 &&
-                location->id != NULL && sc_prefix(location->id, "cli-prefer-"))
+            if (location->nodes.at[n].node == node && location->id != NULL &&
+                (away ? location->nodes.at[n].score < 0 && location->nodes.at[n].score > -SC_INFINITY
+                      : location->nodes.at[n].score > 0) &&
+                sc_prefix(location->id, away ? "cli-ban-" : "cli-prefer-"))
                 return true;
     }
     return false;
+}
+
+/* A move without a node leaves a finite score, so that the node stays eligible.  It still outweighs any
+ * preference for that node. */
+static void apply_moves_away(struct run *run, struct sync_group *group, struct resource *clone)
+{
+    struct resources moved = sc_vip_companions(run, clone);
+
+    SC_PUSH(run, &moved, clone);
+    for (int i = 0; i < moved.n; i++)
+        for (int n = 0; n < run->nodes.n; n++)
+            if (has_move_constraint(moved.at[i], run->nodes.at[n], true))
+                group->nodes[n].score = 0;
 }
 
 static int compare_placed(struct vip_placed a, struct vip_placed b)
@@ -200,7 +215,7 @@ static void add_instance(struct run *run, struct candidate *candidate, struct re
         candidate->lost_at = recent_loss(run, instance, node);
     candidate->promoting |= instance->under_way == TASK_PROMOTE;
     candidate->delayed |= sc_vip_is_delayed(run, instance, node);
-    candidate->requested |= has_move_constraint(instance->parent, node);
+    candidate->requested |= has_move_constraint(instance->parent, node, false);
     candidate->faults += sc_vip_faults(run, instance, node);
     candidate->cut_off |= sc_vip_has_own_fault(run, instance, node);
     if (compare_placed(placed, candidate->placed) < 0)
@@ -610,6 +625,8 @@ void sc_sync_group_decide(struct run *run, struct sync_group *group)
         return;
     group->nodes = hf_arena_alloc(run->arena, (size_t)run->nodes.n * sizeof(*group->nodes));
     collect_candidates(run, group);
+    for (int m = 0; m < group->members.n; m++)
+        apply_moves_away(run, group, group->members.at[m]);
     if (group->gateway != NULL)
         compare_tables(run, group);
     compare_company(run, group);

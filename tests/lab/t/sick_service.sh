@@ -52,6 +52,15 @@ check "the cleanup" hf n1 --wait=60 resource cleanup
 refute "it does not count as having failed" eval "on n1 /usr/libexec/holdfast/compat/cibadmin -Q | grep 'cleared-idle'"
 check "it is deleted" hf n1 --wait=60 configure delete idle
 
+story "a resource has failed, and is stopped before the cleanup"
+check "the resource" hf n1 --wait=60 configure primitive idle ocf:heartbeat:Dummy op monitor interval=1s
+for node in n1 n2; do on $node sh -c 'rm -f /run/resource-agents/Dummy-idle.state'; done
+within 10 "it fails" eval "hf n1 resource failcount idle show | grep ': 1'"
+check "it is stopped" hf n1 --wait=60 resource stop idle
+check "the cleanup" hf n1 --wait=60 resource cleanup
+refute "its next start is no retry" eval "on n1 /usr/libexec/holdfast/compat/cibadmin -Q | grep 'cleared-idle'"
+check "it is deleted" hf n1 --wait=60 configure delete idle
+
 story "the backup lacks the password file of a check"
 on n1 sh -c 'echo secret >/etc/idle-password'
 check "a resource with such a check" hf n1 --wait=60 configure primitive idle ocf:heartbeat:Dummy meta check="redis password-file /etc/idle-password"
@@ -103,6 +112,36 @@ start_over
 check "the later move wins" hf n1 --wait=60 resource move shop n2
 check "n2 serves" is_served_by n2
 check "its constraint is cleared" hf n1 --wait=60 resource clear shop
+
+story "a move without a node, and the new owner becomes sick"
+check "the stickiness is infinite" hf n1 --wait=60 configure rsc_defaults resource-stickiness=INFINITY
+for moved in shop "vip --for 10min"; do
+    start_over
+    # shellcheck disable=SC2086 # the option is a word of its own
+    check "move $moved" hf n1 --wait=60 resource move $moved
+    check "n2 serves" is_served_by n2
+    on n2 sh -c 'touch /run/broken; pkill -KILL -x socat'
+    within 4 "n1 serves again" is_served_by n1
+    on n2 rm /run/broken
+    check "n2 is repaired" hf n1 --wait=60 resource cleanup
+    within 10 "the move applies again" is_served_by n2
+    # shellcheck disable=SC2086
+    check "a second move replaces it" hf n1 --wait=60 resource move $moved
+    check "n1 serves" is_served_by n1
+    check "it is cleared" hf n1 --wait=60 resource clear "${moved%% *}"
+done
+check "the stickiness is removed" hf n1 --wait=60 configure rsc_defaults resource-stickiness=0
+
+story "it hangs, and its unit is slow to stop even after a kill"
+start_over
+override n1 'ExecStop=sleep 30' 'ExecStopPost=sleep 4'
+on n1 systemctl kill --signal=STOP shop
+within 8 "n2 serves" is_served_by n2
+waited=$(on n1 journalctl -o short-unix -u holdfastd |
+    awk '/monitor of shop.*check has failed/ { failed = $1 } /shop could not be stopped yet/ { gave_up = $1 } END { print int((gave_up - failed) * 1000) }')
+check "its gate has closed $waited ms after the failure" test "$waited" -gt 0 -a "$waited" -lt 1450
+within 40 "the report ends" status_lacks 'could not be stopped yet'
+override n1
 
 story "failed starts are not fatal"
 check "the property is set" hf n1 --wait=60 configure property start-failure-is-fatal=false
