@@ -55,7 +55,8 @@ static void write_line(struct hf_writer *writer, const struct sched_change *chan
 struct hf_error *prediction_write(struct hf_writer *writer, const xmlDoc *changed)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = xmlCopyDoc((xmlDoc *)changed, 1);
-    const struct sched_input input = {.now = time(NULL), .utc_offset = hf_utc_offset(time(NULL))};
+    const struct sched_input input = {
+        .now = time(NULL), .utc_offset = hf_utc_offset(time(NULL)), .probes_first = true};
     struct sched_output *plan = NULL;
     struct hf_error *error;
     bool has_new_vip = false;

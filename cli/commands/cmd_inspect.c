@@ -202,7 +202,8 @@ struct hf_error *run_scores(struct session *session, int argc, char **argv)
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
     struct hf_error *error = session_cib(session, &cib);
     int64_t now = time(NULL);
-    struct sched_input input = {.now = now, .utc_offset = hf_utc_offset(now), .show_scores = true};
+    struct sched_input input = {
+        .now = now, .utc_offset = hf_utc_offset(now), .show_scores = true, .probes_first = true};
     struct sched_output *output;
     const struct sched_score *scores;
     int count;

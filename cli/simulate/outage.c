@@ -84,7 +84,7 @@ static char *predict(const struct status_report *report, const struct simulate_c
     HF_CLEANUP(hf_error_freep)
     struct hf_error *error = simulate_change(cib, changes, state->now, NULL, &notes);
     const struct sched_input input = {
-        .now = state->now, .utc_offset = state->utc_offset, .show_scores = true};
+        .now = state->now, .utc_offset = state->utc_offset, .show_scores = true, .probes_first = true};
     struct sched_output *plan = NULL;
 
     if (error == NULL)

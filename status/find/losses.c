@@ -90,7 +90,8 @@ static void try_without(const struct status_report *report, const char *name, st
 {
     HF_CLEANUP(hf_xml_doc_freep)
     xmlDoc *cib = hf_xml_copy_as_packed_document(xmlDocGetRootElement(report->input.cib));
-    const struct sched_input input = {.now = report->input.now, .utc_offset = report->input.utc_offset};
+    const struct sched_input input = {
+        .now = report->input.now, .utc_offset = report->input.utc_offset, .probes_first = true};
     HF_CLEANUP(hf_error_freep) struct hf_error *error = NULL;
     xmlNode *node = cib_node(xmlDocGetRootElement(cib), name), *set;
     struct sched_output *plan = NULL;

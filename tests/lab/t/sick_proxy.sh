@@ -716,6 +716,8 @@ check "they are restarted" hf n1 --wait=60 resource restart haproxy-clone
 sleep 5
 equal "nothing has moved" 0 "$(moves)"
 check "a stronger preference" hf n1 --wait=60 configure location stronger vip-clone role=Promoted 9000: n2
+hf n1 configure show | grep -v '^location stronger' | on n1 tee /tmp/weaker.crm >/dev/null
+check "apply expects nothing from its removal" eval "hf n1 --dry-run apply /tmp/weaker.crm | grep 'No resource is expected'"
 refute "its removal announces no move" eval "hf n1 --wait=60 configure delete stronger 2>&1 | grep 'This moves'"
 unblock_servers n1
 check "stickiness is on again" hf n1 configure rsc_defaults resource-stickiness=50000
