@@ -266,6 +266,7 @@ bool conditions_is_alive(const struct node *node, const char *proxy)
 /* A resource that keeps failing must not call its VIP back after each restart. */
 static void conditions_count_outage(struct node *node, struct watched *watched, struct condition *now)
 {
+    const xmlNode *last = history_last(executor_history_of(node, watched->resource));
     bool is_running = conditions_is_running(node, watched->resource);
     bool is_ill = now->state == CONDITION_DOWN || now->empty > 0 || watched->has_failed ||
                   (watched->is_ill && !is_running);
@@ -279,9 +280,10 @@ static void conditions_count_outage(struct node *node, struct watched *watched, 
     watched->is_ill = is_ill;
     now->has_relapsed = node->now < watched->steady_at;
     watched->has_failed = false;
-    if (!is_running)
+    /* A probe hides a working instance for a moment, which must not restart its trial. */
+    if (!is_running && (is_ill || history_shown_state(last) == OPERATION_STOPPED))
         watched->trusted_at = INT64_MAX;
-    else if (watched->trusted_at == INT64_MAX)
+    else if (is_running && watched->trusted_at == INT64_MAX)
         watched->trusted_at = node->now + TRIAL_MS;
     if (now->has_relapsed && node->now < watched->trusted_at && now->state != CONDITION_DOWN)
         now->state = CONDITION_UNPROVEN;

@@ -722,6 +722,19 @@ refute "its removal announces no move" eval "hf n1 --wait=60 configure delete st
 unblock_servers n1
 check "stickiness is on again" hf n1 configure rsc_defaults resource-stickiness=50000
 
+story "the proxy dies during a maintenance, and the backup's has failed twice before"
+start_over
+for round in 1 2; do
+    signal_proxy n2 KILL
+    sleep 11
+    within 10 "n2 has recovered from failure $round" is_well
+done
+check "the maintenance begins" hf n1 --wait=60 configure property maintenance-mode=true
+break_proxy n1
+sleep 1
+check "it ends" hf n1 configure property maintenance-mode=false
+within 2 "n2 serves" is_served_by n2
+
 story "the runner hangs, and the proxy dies"
 start_over
 on n1 pkill -STOP -x holdfast-runner
