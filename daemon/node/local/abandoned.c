@@ -6,7 +6,8 @@
  * node keeps trying to stop the instance, and reports it until then.
  *
  * A service that was working gets the whole timeout of its stop first.  If an administrator has asked for
- * that stop itself, the failure stands for as long as the service is meant to be stopped. */
+ * that stop itself, the failure stands for as long as the service is meant to be stopped.  A stop after the
+ * loss of a lock is given up only while clients wait for it. */
 #include "daemon/cib/colocated.h"
 #include "daemon/cib/query.h"
 #include "daemon/cib/shared_storage.h"
@@ -14,13 +15,21 @@
 #include "daemon/node/local/private.h"
 #include "daemon/sched/history.h"
 
-enum { GRACE_MS = 1500, HUNG_GRACE_MS = 700, RETRY_MS = 10000, NO_RUNNER_MS = 3000, LOOK_MS = 1000 };
+enum {
+    GRACE_MS = 1500,
+    HUNG_GRACE_MS = 700,
+    OWN_GRACE_MS = 5000,
+    RETRY_MS = 10000,
+    NO_RUNNER_MS = 3000,
+    LOOK_MS = 1000
+};
 
 struct abandoned {
     struct abandoned *next;
     struct operation *stop;
     bool is_given_up;  /* otherwise, the first stop is still within its grace time */
     bool is_ordered;   /* by the coordinator, so the runner has it or has refused it */
+    bool is_own;       /* the node has begun it because it has lost a lock, and has not given it up yet */
     bool is_blocked;   /* its failure has been recorded, because no node is to start the service */
     bool owes_cleanup; /* one has had no effect, so it is repeated when the instance has ended */
     bool is_recording; /* the next result is this file's own */
@@ -112,6 +121,14 @@ void abandoned_note_action(struct node *node, const struct operation *action)
     abandoned_add(node, action, true, is_patient ? INT64_MAX : node->now + grace);
 }
 
+void abandoned_note_own_stop(struct node *node, const struct operation *stop)
+{
+    if (*abandoned_find(node, stop->resource) != NULL)
+        return;
+    abandoned_add(node, stop, true, node->now + OWN_GRACE_MS);
+    node->local->abandoned->is_own = true;
+}
+
 /* A real probe would wait for the old instance, and with it every decision about the service.  The cleanup
  * that has caused the probe must not attract the service, because it could not start here yet. */
 bool abandoned_take_probe(struct node *node, const struct operation *action)
@@ -167,7 +184,7 @@ static void abandoned_give_up(struct node *node, struct abandoned *entry)
                              entry->stop->resource);
 
     entry->is_given_up = true;
-    entry->is_blocked = false;
+    entry->is_blocked = entry->is_own = false;
     abandoned_report(node, entry->stop->resource, text);
     evictions_evict(node, entry->stop);
     leases_abandon(node, entry->stop->resource);
@@ -179,7 +196,7 @@ void abandoned_note_result(struct node *node, const struct operation_result *res
 
     if (entry == NULL || entry->is_recording || strcmp(result->op.task, "stop") != 0)
         return;
-    if (result->status == RUNNER_DONE && result->rc == RUNNER_OCF_OK) {
+    if (entry->is_own || (result->status == RUNNER_DONE && result->rc == RUNNER_OCF_OK)) {
         if (entry->owes_cleanup) {
             abandoned_report(node, entry->stop->resource, NULL);
             entry->is_given_up = false;
@@ -199,10 +216,20 @@ void abandoned_note_result(struct node *node, const struct operation_result *res
     entry->due = node->now + RETRY_MS;
 }
 
+/* The runner's history would replace the recorded result, so it must have arrived. */
+static bool abandoned_is_awaited(const struct node *node, const char *resource)
+{
+    return executor_is_known(node) && !node->local->executor.listing &&
+           !cleanup_finds_serving(node, resource) && abandoned_is_wanted(node, resource) &&
+           abandoned_may_be(node, resource);
+}
+
 static int64_t abandoned_due(const struct node *node, const struct abandoned *entry)
 {
     const char *resource = entry->stop->resource;
 
+    if (entry->is_own)
+        return abandoned_is_awaited(node, resource) ? entry->due : INT64_MAX;
     return entry->is_blocked && abandoned_is_wanted(node, resource) && abandoned_may_be(node, resource)
                ? node->now
                : entry->due;

@@ -112,7 +112,7 @@ static bool cleanup_is_promotable(const struct node *node, const char *resource)
     return false;
 }
 
-static bool cleanup_finds_serving(const struct node *node, const char *resource)
+bool cleanup_finds_serving(const struct node *node, const char *resource)
 {
     bool promoted = cleanup_is_promotable(node, resource);
     char id[12];

@@ -639,6 +639,8 @@ void leases_run_at_once(struct node *node, const struct operation *start, const 
     } else if (action.timeout_ms < STOP_AT_LEAST_MS) {
         action.timeout_ms = STOP_AT_LEAST_MS;
     }
+    if (strcmp(task, "stop") == 0)
+        abandoned_note_own_stop(node, &action);
     executor_run(node, &action);
 }
 

@@ -478,6 +478,8 @@ void units_lock_acquired(struct node *node, const char *resource);
 
 /* --- cleanup.c --- */
 
+/* Whether any member's history shows that the resource serves. */
+bool cleanup_finds_serving(const struct node *node, const char *resource);
 /* Removes the marks HISTORY_CLEARED of a resource that serves again. */
 void cleanup_note_result(struct node *node, const struct operation_result *result);
 
@@ -595,6 +597,7 @@ void failed_stops_free(struct node *node);
 /* --- abandoned.c --- */
 
 void abandoned_note_action(struct node *node, const struct operation *action);
+void abandoned_note_own_stop(struct node *node, const struct operation *stop);
 /* Answers the probe of an abandoned instance.  Returns false for any other action. */
 bool abandoned_take_probe(struct node *node, const struct operation *action);
 void abandoned_note_result(struct node *node, const struct operation_result *result);

@@ -384,6 +384,14 @@ within 15 "n2 serves" is_served_by n2
 within 30 "n1 has its guard again" status_has 'ready to take over'
 within 5 "status does not wait for that instance" status_lacks 'has yet to pass'
 
+story "it hangs together with the guard, and so does its stop"
+start_over
+override n1 'ExecStop=sleep 30'
+on n1 systemctl kill --signal=STOP holdfast-guard shop
+within 15 "n2 serves" is_served_by n2
+within 40 "the old instance ends" status_lacks 'could not be stopped yet'
+override n1
+
 story "it hangs while it is not managed"
 start_over
 check "it is unmanaged" hf n1 --wait=60 resource unmanage shop
