@@ -79,8 +79,9 @@ static int64_t proofs_stopped_at(const xmlNode *state, const char *resource)
     return began + took_ms / 1000;
 }
 
-/* Whether the resource's VIP, or anything else that belongs with it, is known not to work on that node. */
-static bool proofs_is_sick(const xmlNode *state, const char *resource)
+/* Whether the resource's VIP, or anything else that belongs with it, is known not to work on that node.  A
+ * node whose only fault is the VIP's is still better than one where the service has failed. */
+static bool proofs_is_sick(const xmlNode *state, const char *resource, bool has_failed_here)
 {
     HF_CLEANUP(colocated_freep) struct colocated *sets = colocated_new(state);
 
@@ -98,28 +99,29 @@ static bool proofs_is_sick(const xmlNode *state, const char *resource)
             return true;
     }
     CIB_EACH_TRANSIENT (pair, state, HISTORY_UNFIT)
-        if (colocated_with(sets, pair.suffix, resource))
+        if (!has_failed_here && colocated_with(sets, pair.suffix, resource))
             return true;
     return false;
 }
 
 static bool proofs_is_healthy(const struct node *node, uint32_t member, const char *resource,
-                              const char *check)
+                              const char *check, bool has_failed_here)
 {
     return member != node->self && proofs_of(node, member, resource, check).ready_ms != PROBATION_UNTIMED &&
-           !proofs_is_sick(node_cib_state(node, member), resource);
+           !proofs_is_sick(node_cib_state(node, member), resource, has_failed_here);
 }
 
-bool proofs_has_healthy_node(const struct node *node, const char *resource, const char *check)
+bool proofs_has_healthy_node(const struct node *node, const char *resource, const char *check,
+                             bool has_failed_here)
 {
     for (size_t i = 0; i < node->n_members; i++)
-        if (proofs_is_healthy(node, node->members[i].id, resource, check))
+        if (proofs_is_healthy(node, node->members[i].id, resource, check, has_failed_here))
             return true;
     return false;
 }
 
 enum probation_origin proofs_origin(const struct node *node, const char *resource, const char *check,
-                                    int64_t stopped_here)
+                                    int64_t stopped_here, bool has_failed_here)
 {
     int64_t latest = stopped_here;
     uint32_t origin = node->self;
@@ -134,7 +136,7 @@ enum probation_origin proofs_origin(const struct node *node, const char *resourc
     }
     if (origin == node->self)
         return ORIGIN_HERE;
-    return latest >= node->wall - MOVE_S && proofs_is_healthy(node, origin, resource, check)
+    return latest >= node->wall - MOVE_S && proofs_is_healthy(node, origin, resource, check, has_failed_here)
                ? ORIGIN_HEALTHY_NODE
                : ORIGIN_ELSEWHERE;
 }

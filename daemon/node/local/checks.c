@@ -289,7 +289,9 @@ void checks_note_call(const struct node *node, const struct operation *call)
     }
     if (check == NULL || strcmp(call->task, "start") != 0)
         return;
-    probation_start(&check->probation, proofs_origin(node, check->resource, check->text, check->stopped_at),
+    probation_start(&check->probation,
+                    proofs_origin(node, check->resource, check->text, check->stopped_at,
+                                  probation_has_failed(&check->probation)),
                     node->now);
     check->outage_at = check->outage_at != 0 ? check->outage_at : node->wall;
     checks_await_verdict(node, check);
@@ -438,7 +440,8 @@ static struct circumstances checks_survey(const struct node *node, const struct 
         .refuge = checks_find_refuge(node, check),
         .start_timeout_ms = checks_start_timeout(node, check),
         .usual_ms = proofs_longest(node, resource, check->text),
-        .is_origin_healthy = proofs_has_healthy_node(node, resource, check->text),
+        .is_origin_healthy =
+            proofs_has_healthy_node(node, resource, check->text, probation_has_failed(&check->probation)),
         .is_check_proven = checks_is_credible(node, check),
         .is_silent = check->verdict == CHECK_TIMES_OUT && !(is_proxy && conditions_is_alive(node, resource)),
         .is_move_futile = cib_digest_equal(checks_configuration(node), check->refused),

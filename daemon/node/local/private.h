@@ -110,10 +110,11 @@ bool proofs_exist(const struct node *node, const char *resource, const char *che
 int64_t proofs_longest(const struct node *node, const char *resource, const char *check);
 /* Whether the resource has passed on another node, and nothing of its VIP is known to fail there.  That node
  * may be in standby. */
-bool proofs_has_healthy_node(const struct node *node, const char *resource, const char *check);
+bool proofs_has_healthy_node(const struct node *node, const char *resource, const char *check,
+                             bool has_failed_here);
 /* For a start that is about to begin.  stopped_here is in epoch seconds, or 0. */
 enum probation_origin proofs_origin(const struct node *node, const char *resource, const char *check,
-                                    int64_t stopped_here);
+                                    int64_t stopped_here, bool has_failed_here);
 void proofs_add(struct node *node, const char *resource, const char *check, int64_t ready_ms);
 void proofs_withdraw(struct node *node, const char *resource);
 

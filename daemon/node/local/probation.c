@@ -95,6 +95,11 @@ void probation_former_check(struct probation *probation, bool fails, int64_t now
     }
 }
 
+bool probation_has_failed(const struct probation *probation)
+{
+    return probation->outage.since != 0 || probation->outage.moves > 0;
+}
+
 int64_t probation_start_age(const struct probation *probation, int64_t now)
 {
     if (probation->cause != CAUSE_START && probation->cause != CAUSE_MOVE &&

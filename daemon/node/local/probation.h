@@ -70,6 +70,8 @@ void probation_passes(struct probation *probation);
 void probation_fails(struct probation *probation, int64_t now);
 /* The check that preceded an edit has a verdict.  It counts as failing only if the new one fails too. */
 void probation_former_check(struct probation *probation, bool fails, int64_t now);
+/* Whether an instance has failed since the check last passed. */
+bool probation_has_failed(const struct probation *probation);
 /* How long an instance has been running, if the cluster has started it and it has yet to pass; or
  * PROBATION_UNTIMED. */
 int64_t probation_start_age(const struct probation *probation, int64_t now);

@@ -230,6 +230,18 @@ on n1 rm /run/sick
 sleep 11
 on n2 sh -c 'echo 1 >/run/ill'
 within 8 "n1 serves" is_served_by n1
+on n2 rm /run/ill
+
+story "a tracked item is down on the backup, and the owner fails its check for good"
+start_over
+on n2 sh -c 'echo 1 >/run/ill'
+within 10 "status reports it" status_has 'backup node n2 has a fault'
+sleep 11 # the previous outage ends
+on n1 touch /run/sick
+within 8 "n2 serves" is_served_by n2
+within 10 "n1 gets another attempt" has_vip n1
+within 8 "which ends early" is_served_by n2
+on n1 rm /run/sick && on n2 rm /run/ill
 check "nothing is tracked" hf n1 resource param vip delete track_script
 
 story "it works for a while after each start"
