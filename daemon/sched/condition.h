@@ -33,6 +33,7 @@ struct condition {
     bool lacks_all_servers; /* it has empty backends, and no other */
     bool is_unbound;        /* no frontend listens for the VIP */
     int paused;             /* frontends that accept no clients */
+    bool has_worsened;      /* the proxy has lost something that has worked since its start */
 };
 
 /* Prints nothing if there is nothing to publish. */

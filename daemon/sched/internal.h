@@ -667,6 +667,7 @@ struct vip_company {
     int suspect;                  /* those of the doubtful ones that the node has reported */
     bool has_relapsed;            /* one of its proxies */
     bool lacks_all_servers;       /* likewise */
+    bool has_worsened;            /* likewise, and it lacks something for this VIP */
     const struct resource *sick;  /* a cloned proxy that is left out there, down, or short of servers; or NULL */
 };
 /* A clone that the VIP follows and that is not running on the node after a failure, or NULL.  With `starting', a

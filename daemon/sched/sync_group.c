@@ -320,14 +320,15 @@ static bool is_moved_to(const struct candidate *candidate)
     return candidate->placed.time != 0 || candidate->requested;
 }
 
-/* A preference for a node that is sick too, or may be, would make the group move back and forth. */
+/* A preference for a node that is sick too, or may be, would make the group move back and forth.  A backend
+ * that has never worked is no sign of sickness. */
 static bool gains_nothing(const struct candidate *candidate, const struct candidate *owner)
 {
     if (owner->faults > 0 && candidate->faults > 0)
         return true;
     return owner->company.missing <= candidate->company.missing &&
            (candidate->company.lacks_proxy || candidate->company.has_relapsed ||
-            candidate->company.suspect > owner->company.empty);
+            candidate->company.has_worsened || candidate->company.suspect > owner->company.empty);
 }
 
 /* A node that is not ready cannot take the group away by its scores.  It still wins by having fewer faults.

@@ -152,6 +152,7 @@ static bool company_examine(struct search *search, const struct resource *rsc)
         condition.doubtful + CONDITION_BACKEND * company_count_absent(search, name, condition);
     company->suspect += text != NULL ? condition.doubtful : 0;
     company->has_relapsed |= condition.has_relapsed;
+    company->has_worsened |= condition.has_worsened && condition.empty > 0;
     company->lacks_all_servers |= condition.lacks_all_servers;
     if (!serves || condition.empty > 0) {
         company->sick = rsc;

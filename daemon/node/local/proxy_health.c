@@ -264,6 +264,18 @@ static bool proxy_health_is_late(struct node *node, struct watched *watched)
     return watched->is_late;
 }
 
+static bool proxy_health_has_worsened(const struct node *node, struct watched *watched, struct condition now)
+{
+    struct condition *best = &watched->best;
+
+    if (conditions_is_at_rest(node, watched->resource))
+        best->state = CONDITION_UNKNOWN;
+    if (now.state == CONDITION_UP &&
+        (best->state != CONDITION_UP || now.backends != best->backends || now.doubtful < best->doubtful))
+        *best = now;
+    return best->state == CONDITION_UP && now.empty > best->doubtful;
+}
+
 struct condition proxy_health_judge(struct node *node, struct watched *watched, bool is_left_alone)
 {
     struct condition now = proxy_health_observe(node, watched);
@@ -283,6 +295,7 @@ struct condition proxy_health_judge(struct node *node, struct watched *watched, 
     proxy_health_report_busy(node, watched, proxy_health_is_busy(node, watched));
     if (is_left_alone)
         now = (struct condition){.doubtful = watched->has_backends ? CONDITION_ALL : 0};
+    now.has_worsened = proxy_health_has_worsened(node, watched, now);
     proxy_health_announce(node, watched, now);
     /* A restart would not help a useless proxy, so only its VIPs need to know. */
     is_useless = !is_left_alone && conditions_is_running(node, watched->resource) &&

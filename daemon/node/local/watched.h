@@ -17,13 +17,14 @@ struct watched {
 
     bool is_inherited;       /* it may be running from before this daemon, and has not answered yet */
     bool is_ill, has_failed; /* the latter: since the last look */
-    int64_t ill_at;          /* ms: when it was last down or had an empty backend, or 0 */
+    int64_t ill_at;          /* ms: when it was last down or had lost a backend, or 0 */
     int64_t trusted_at;      /* ms: when its trial after a relapse ends */
     int64_t steady_at;       /* ms: when the relapse is forgotten */
 
     /* The rest is about proxies. */
     enum node_proxy_state state; /* at the last look */
     bool has_ready_workers;
+    struct condition best; /* of this instance with its present backends, or CONDITION_UNKNOWN */
     struct proxy_view *views;
     char *paused;      /* the names of such frontends, or NULL */
     char *rivals;      /* as in the last look, or NULL */

@@ -735,6 +735,25 @@ sleep 1
 check "it ends" hf n1 configure property maintenance-mode=false
 within 2 "n2 serves" is_served_by n2
 
+story "the preferred node loses its servers, and the other one then does too"
+start_over
+check "the move is cleared" hf n1 --wait=60 resource clear vip
+check "stickiness is off" hf n1 configure rsc_defaults resource-stickiness=0
+add_lines "frontend idle" "  bind :8409" "  default_backend idle" "backend idle" "  server a 127.0.0.1:8089 check inter 500"
+within 40 "both proxies have a backend that has never worked" both_listen :8409
+check "the VIP is moved away" hf n1 --wait=60 resource move vip n2
+check "and set free" hf n1 --wait=60 resource clear vip
+within 70 "the preference applies in spite of that backend" is_served_by n1
+block_servers n1
+within 8 "n2 serves" is_served_by n2
+sleep 1
+mark
+block_servers n2
+sleep 6
+equal "nothing has moved" 0 "$(moves)"
+unblock_servers n1 && unblock_servers n2
+check "stickiness is on again" hf n1 configure rsc_defaults resource-stickiness=50000
+
 story "the runner hangs, and the proxy dies"
 start_over
 on n1 pkill -STOP -x holdfast-runner
