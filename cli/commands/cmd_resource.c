@@ -624,7 +624,7 @@ static const struct command commands[] = {
     {"start", "RESOURCE...", "Start resources", "web", run_start, NULL, COMMAND_DRY_RUN, COMPLETE_RESOURCES},
     {"stop", "RESOURCE...", "Stop resources and keep them stopped", "web", run_stop, NULL, COMMAND_DRY_RUN,
      COMPLETE_RESOURCES},
-    {"restart", "RESOURCE...", "Restart resources, one at a time", "web", run_restart, NULL, COMMAND_CLUSTER,
+    {"restart", "RESOURCE...", "Stop and start each resource; all instances of a clone stop together", "web", run_restart, NULL, COMMAND_CLUSTER,
      COMPLETE_RESOURCES},
     {"promote", "RESOURCE", "Allow a promotable clone to be promoted", "pgsql-clone", run_promote, NULL,
      COMMAND_DRY_RUN, COMPLETE_RESOURCES},

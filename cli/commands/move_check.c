@@ -266,6 +266,23 @@ static bool describe_blocked_stop(struct sched_output *output, struct hf_buf *te
     return false;
 }
 
+/* The constraint of a move only equals an infinite stickiness or preference. */
+static void describe_tie(struct sched_output *output, const struct move *move, struct hf_buf *text)
+{
+    enum { INFINITE = 1000000 };
+    int count = 0;
+    HF_CLEANUP(hf_freep) struct sched_reason *reasons = sched_explain(output, move->id, NULL, &count);
+
+    for (int i = 0; !move->away && i < count; i++) {
+        if (reasons[i].score < INFINITE || reasons[i].on != NULL || reasons[i].node == NULL ||
+            strcmp(reasons[i].node, move->node) == 0)
+            continue;
+        hf_buf_printf(text, "\nA move overrides only finite scores, and this one on %s is infinite: %s",
+                      reasons[i].node, reasons[i].cause);
+        return;
+    }
+}
+
 /* Returns an error with the first reason why the move did not take effect. */
 static struct hf_error *explain_place(const xmlDoc *cib, const struct move *move)
 {
@@ -277,6 +294,7 @@ static struct hf_error *explain_place(const xmlDoc *cib, const struct move *move
         return error;
     if (!describe_reason(output, move, &why) && !describe_blocked_stop(output, &why))
         hf_buf_printf(&why, "\nhint: run 'holdfast explain %s' to see why", move->id);
+    describe_tie(output, move, &why);
     sched_output_free(output);
     return hf_error_new(HF_FAILED, "despite the request, '%s' is %s %son %s%s", move->id,
                         move->away ? "still" : "not", move->promoted ? "promoted " : "", move->node,

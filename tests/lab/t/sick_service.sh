@@ -115,6 +115,9 @@ check "its constraint is cleared" hf n1 --wait=60 resource clear shop
 
 story "a move without a node, and the new owner becomes sick"
 check "the stickiness is infinite" hf n1 --wait=60 configure rsc_defaults resource-stickiness=INFINITY
+start_over
+check "the move is cleared" hf n1 --wait=60 resource clear vip
+check "a move to a node says why it has no effect" says 'on n1 is infinite.*stickiness' hf n1 --wait=60 resource move shop n2
 for moved in shop "vip --for 10min"; do
     start_over
     # shellcheck disable=SC2086 # the option is a word of its own
