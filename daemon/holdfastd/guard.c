@@ -252,7 +252,8 @@ static void tell_facts(struct guard_side *side)
     side->short_hold_ms = facts_short_hold_ms(status);
     if (side->short_hold_ms >= 0)
         FACT_WRITE(&text, FACT_SHORT_MAX_HOLD, FACT_NUMBER(side->short_hold_ms));
-    FACT_WRITE(&text, FACT_SERVICE_GATE, service_gate_support(side));
+    FACT_WRITE(&text, FACT_SERVICE_GATE, service_gate_support(side),
+               status->attached && side->is_silent ? FACT_GATE_SILENT : "");
     if (side->notice_ms > 0)
         FACT_WRITE(&text, FACT_TIMING, FACT_NUMBER(side->notice_ms), FACT_NUMBER(side->locks ? side->lease_ms : 0),
                    side->locks && side->drains ? FACT_NUMBER(side->drain_ms) : "");

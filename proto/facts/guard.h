@@ -10,6 +10,8 @@ struct guard_status;
 #define FACT_GATE_SUPPORTED "yes"
 #define FACT_GATE_NO_LOCKS "no-lock-servers"
 #define FACT_GATE_NO_GUARD "no-guard"
+#define FACT_GATE_SILENT "silent" /* follows no-guard if a lease has run out without a word from the guard   \
+                                   */
 #define FACT_GATE_NO_BPF "no-kernel-gate"
 #define FACT_GATE_NO_CGROUP "no-cgroup2"
 

@@ -1,5 +1,6 @@
 /* daemons.c - findings about daemons that do not run now, or would not run after a reboot. */
 #include "proto/conf/guard_conf.h"
+#include "proto/facts/guard.h"
 #include "status/observed/private.h"
 
 static void add_silent_corosync(const struct observed *observed, const struct machine *machine)
@@ -11,27 +12,34 @@ static void add_silent_corosync(const struct observed *observed, const struct ma
         "work, run '" REMEDY_HUNG_COROSYNC "'");
 }
 
+static void add_daemon(const struct observed *observed, const struct machine *machine, const char *daemon,
+                       const char *state)
+{
+    bool hung = strcmp(state, "hung") == 0, restarted_in_vain = strcmp(state, "failing") == 0;
+    struct finding *finding =
+        findings_add(observed->findings, FINDING_DAEMON_NOT_RUNNING, SEVERITY_DEGRADED, daemon, machine->name,
+                     "%s is not %s on %s", daemon, hung ? "responding" : "running", machine->name);
+
+    if (restarted_in_vain)
+        finding_set_remedy(finding, "journalctl -u holdfastd");
+    else if (hung && strcmp(daemon, "corosync") == 0)
+        finding_set_remedy(finding, REMEDY_HUNG_COROSYNC);
+    else
+        finding_set_remedy(finding, "systemctl %s %s", hung ? "restart" : "start", daemon);
+}
+
 static void find_stopped(const struct observed *observed, const struct machine *machine)
 {
     FACTS_EACH (fact, &machine->facts, FACT_DAEMON) {
-        if (fact_is(fact, 1, "silent")) {
+        if (fact_is(fact, 1, "silent"))
             add_silent_corosync(observed, machine);
-            continue;
-        }
-
-        const char *daemon = fact->field[0];
-        bool hung = fact_is(fact, 1, "hung"), restarted_in_vain = fact_is(fact, 1, "failing");
-        struct finding *finding = findings_add(observed->findings, FINDING_DAEMON_NOT_RUNNING,
-                                               SEVERITY_DEGRADED, daemon, machine->name, "%s is not %s on %s",
-                                               daemon, hung ? "responding" : "running", machine->name);
-
-        if (restarted_in_vain)
-            finding_set_remedy(finding, "journalctl -u holdfastd");
-        else if (hung && strcmp(daemon, "corosync") == 0)
-            finding_set_remedy(finding, REMEDY_HUNG_COROSYNC);
         else
-            finding_set_remedy(finding, "systemctl %s %s", hung ? "restart" : "start", daemon);
+            add_daemon(observed, machine, fact->field[0], fact->field[1]);
     }
+    /* An expired lease shows a hung guard several seconds before its probe does. */
+    if (facts_find(&machine->facts, FACT_SERVICE_GATE, FACT_GATE_NO_GUARD, FACT_GATE_SILENT) != NULL &&
+        facts_find(&machine->facts, FACT_DAEMON, "holdfast-guard", NULL) == NULL)
+        add_daemon(observed, machine, "holdfast-guard", "hung");
     FACTS_EACH (fact, &machine->facts, FACT_UNOBSERVED)
         findings_add(observed->findings, FINDING_OBSERVATION_FAILED, SEVERITY_DEGRADED, fact->field[0],
                      machine->name, "the health of %s is not fully known: %s", machine->name, fact->field[1]);
