@@ -30,6 +30,8 @@
 #define NODE_RIVAL_TROUBLE "rival-"
 /* The same if it does not answer on its stats socket, but may still serve. */
 #define NODE_BUSY_TROUBLE "busy-"
+/* The same if a proxy's master process is stopped, while its workers may still serve. */
+#define NODE_MASTER_TROUBLE "master-"
 /* The same for any other problem with a resource's check. */
 #define NODE_CHECK_TROUBLE "check-"
 /* The same for a proxy or a checked resource that has not answered since holdfastd started. */

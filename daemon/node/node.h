@@ -190,6 +190,7 @@ struct node_proxy {
     int group; /* its process group */
     bool has_listened; /* on a TCP port, since that group was started */
     bool has_ready_workers; /* nginx: none of them is dead, stopped, blocked or out of descriptors */
+    bool is_master_stopped; /* by a signal */
     enum node_proxy_state {
         PROXY_UNSEEN,
         PROXY_ANSWERS, /* on its stats socket */

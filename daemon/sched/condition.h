@@ -33,7 +33,7 @@ struct condition {
     bool lacks_all_servers; /* it has empty backends, and no other */
     bool is_unbound;        /* no frontend listens for the VIP */
     int paused;             /* frontends that accept no clients */
-    bool has_worsened;      /* the proxy has lost something that has worked since its start */
+    bool has_worsened;      /* it has lost something while it had a VIP, and has not regained it */
 };
 
 /* Prints nothing if there is nothing to publish. */

@@ -348,8 +348,10 @@ static void hold_back(struct run *run, struct sync_group *group)
             sc_recheck(run, run->now + FAULT_REPORT_S);
             candidate->faults = owner->faults;
         }
+        /* The constraint of a move is as old as a preference once the VIP has had to leave that node. */
         candidate->doubted =
-            !is_moved_to(candidate) && gains_nothing(candidate, owner) && candidate->score > owner->score;
+            (!is_moved_to(candidate) || (candidate->placed.time == 0 && candidate->company.has_worsened)) &&
+            gains_nothing(candidate, owner) && candidate->score > owner->score;
         candidate->delayed = candidate->delayed && !candidate->owns && !candidate->requested &&
                              candidate->placed.time == 0 && candidate->faults == owner->faults &&
                              candidate->score > owner->score;

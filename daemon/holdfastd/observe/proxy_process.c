@@ -59,6 +59,13 @@ bool proxy_process_each_member(int group, bool (*visit)(long pid, void *context)
     return goes_on;
 }
 
+bool proxy_process_is_stopped(long pid)
+{
+    char state = state_of(pid);
+
+    return state == 'T' || state == 't';
+}
+
 /* Some kernels do not name the function in which a process sleeps.  HAProxy's own watchdog ends a worker that
  * loops. */
 bool proxy_process_is_stuck(long pid)

@@ -11,6 +11,8 @@ int proxy_process_group(const char *pid_file);
 enum node_proxy_state proxy_process_state(int group, bool look_for_hang);
 /* Returns whether a worker is neither running nor waiting for clients. */
 bool proxy_process_is_stuck(long pid);
+/* Returns whether a signal or a debugger has stopped the process. */
+bool proxy_process_is_stopped(long pid);
 /* Returns whether the master has workers, and each of them is running or waiting for clients. */
 bool proxy_process_has_ready_workers(int group);
 /* Visits the processes of the group until visit() returns false.  Returns whether it has seen all of them.

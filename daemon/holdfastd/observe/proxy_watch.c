@@ -165,6 +165,7 @@ static void round_look(struct round *round, const char *pid_file)
         look.state = proxy_process_state(look.group, false);
     look.has_ready_workers =
         !is_haproxy && round->seeks_listeners && proxy_process_has_ready_workers(look.group);
+    look.is_master_stopped = round->seeks_listeners && proxy_process_is_stopped(look.group);
     if (!is_haproxy && round->seeks_listeners)
         look.has_listened = proxy_sockets_look(look.group, NULL);
     hf_grow(&round->looks.at, &round->looks.capacity, round->looks.count + 1, sizeof(look));
@@ -206,13 +207,16 @@ static void proxy_watch_report(struct proxy_watch *watch, const struct round *ro
     struct memo *memo = xmlHashLookup(watch->memos, BAD_CAST look->resource);
 
     proxy_watch_find_closed(watch, round, look, last);
-    if (!round->seeks_listeners && last != NULL)
+    if (!round->seeks_listeners && last != NULL) {
         look->has_ready_workers = last->has_ready_workers;
+        look->is_master_stopped = last->is_master_stopped && last->group == look->group;
+    }
     if (look->state == PROXY_UNSEEN && last != NULL) /* it was not asked in this round */
         look->state = last->state == PROXY_CLOSED ? PROXY_RUNS : last->state;
     if (last == NULL || watch->repeats || (memo != NULL && memo->has_news) ||
         last->is_pushing != look->is_pushing || last->state != look->state || last->group != look->group ||
-        last->has_ready_workers != look->has_ready_workers)
+        last->has_ready_workers != look->has_ready_workers ||
+        last->is_master_stopped != look->is_master_stopped)
         watch->step(watch->context, &(struct node_event){.type = NODE_PROXY, .proxy = look});
     if (memo != NULL)
         memo->has_news = false;

@@ -268,7 +268,7 @@ static void conditions_count_outage(struct node *node, struct watched *watched, 
 {
     const xmlNode *last = history_last(executor_history_of(node, watched->resource));
     bool is_running = conditions_is_running(node, watched->resource);
-    bool is_ill = now->state == CONDITION_DOWN || now->has_worsened || watched->has_failed ||
+    bool is_ill = now->state == CONDITION_DOWN || watched->is_worse || watched->has_failed ||
                   (watched->is_ill && !is_running);
     bool relapses =
         is_ill && !watched->is_ill && watched->ill_at != 0 && node->now < watched->ill_at + RELAPSE_MS;

@@ -51,6 +51,7 @@ void proxy_health_take(const struct node *node, struct watched *watched, const s
     proxy_health_await_move(node, watched, look->state);
     watched->state = look->state;
     watched->has_ready_workers = look->has_ready_workers;
+    watched->is_master_stopped = look->is_master_stopped;
     if (look->clients == NULL)
         return;
     proxy_views_take(node, watched, look);
@@ -116,6 +117,17 @@ static void proxy_health_report_busy(struct node *node, const struct watched *wa
     proxy_health_report(node, watched, NODE_BUSY_TROUBLE, text);
 }
 
+static void proxy_health_report_master(struct node *node, const struct watched *watched, bool is_stopped)
+{
+    HF_CLEANUP(hf_freep) char *text = NULL;
+
+    if (is_stopped)
+        text = hf_asprintf("the master process of %s is stopped, so it cannot be reloaded\n"
+                           "hint: send it SIGCONT on that node",
+                           watched->resource);
+    proxy_health_report(node, watched, NODE_MASTER_TROUBLE, text);
+}
+
 /* For the outages that no monitor reports.  `outage' follows the name, or is NULL. */
 static void proxy_health_report_outage(struct node *node, const struct watched *watched, const char *outage)
 {
@@ -152,6 +164,7 @@ void proxy_health_withdraw(struct node *node, struct watched *watched)
     proxy_health_report_pause(node, watched, false);
     proxy_health_report_rival(node, watched, false);
     proxy_health_report_busy(node, watched, false);
+    proxy_health_report_master(node, watched, false);
     proxy_health_report_outage(node, watched, NULL);
 }
 
@@ -264,16 +277,23 @@ static bool proxy_health_is_late(struct node *node, struct watched *watched)
     return watched->is_late;
 }
 
-static bool proxy_health_has_worsened(const struct node *node, struct watched *watched, struct condition now)
+/* A backend that fails while the VIP is elsewhere has not driven the VIP away. */
+static void proxy_health_compare_with_best(const struct node *node, struct watched *watched,
+                                           struct condition *now)
 {
     struct condition *best = &watched->best;
 
     if (conditions_is_at_rest(node, watched->resource))
         best->state = CONDITION_UNKNOWN;
-    if (now.state == CONDITION_UP &&
-        (best->state != CONDITION_UP || now.backends != best->backends || now.doubtful < best->doubtful))
-        *best = now;
-    return best->state == CONDITION_UP && now.empty > best->doubtful;
+    if (now->state == CONDITION_UP &&
+        (best->state != CONDITION_UP || now->backends != best->backends || now->doubtful < best->doubtful))
+        *best = *now;
+    watched->is_worse = best->state == CONDITION_UP && now->empty > best->doubtful;
+    if (best->state != CONDITION_UP || now->doubtful <= best->doubtful)
+        watched->has_failed_clients = false;
+    else if (watched->is_worse && now->empty > watched->condition.empty)
+        watched->has_failed_clients |= proxy_health_is_awaited(node, watched);
+    now->has_worsened = watched->has_failed_clients;
 }
 
 struct condition proxy_health_judge(struct node *node, struct watched *watched, bool is_left_alone)
@@ -293,9 +313,11 @@ struct condition proxy_health_judge(struct node *node, struct watched *watched, 
     proxy_health_report_pause(node, watched, now.paused > 0 && watched->state == PROXY_ANSWERS);
     proxy_health_report_rival(node, watched, proxy_views_have_rival(watched));
     proxy_health_report_busy(node, watched, proxy_health_is_busy(node, watched));
+    proxy_health_report_master(node, watched,
+                               watched->is_master_stopped && conditions_is_running(node, watched->resource));
     if (is_left_alone)
         now = (struct condition){.doubtful = watched->has_backends ? CONDITION_ALL : 0};
-    now.has_worsened = proxy_health_has_worsened(node, watched, now);
+    proxy_health_compare_with_best(node, watched, &now);
     proxy_health_announce(node, watched, now);
     /* A restart would not help a useless proxy, so only its VIPs need to know. */
     is_useless = !is_left_alone && conditions_is_running(node, watched->resource) &&

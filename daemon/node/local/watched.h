@@ -23,8 +23,10 @@ struct watched {
 
     /* The rest is about proxies. */
     enum node_proxy_state state; /* at the last look */
-    bool has_ready_workers;
-    struct condition best; /* of this instance with its present backends, or CONDITION_UNKNOWN */
+    bool has_ready_workers, is_master_stopped;
+    struct condition best;   /* of this instance with its present backends, or CONDITION_UNKNOWN */
+    bool is_worse;           /* it is known to lack more than that */
+    bool has_failed_clients; /* it became so while it had a VIP, and is not known to have recovered */
     struct proxy_view *views;
     char *paused;      /* the names of such frontends, or NULL */
     char *rivals;      /* as in the last look, or NULL */

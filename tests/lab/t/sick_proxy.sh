@@ -754,6 +754,36 @@ equal "nothing has moved" 0 "$(moves)"
 unblock_servers n1 && unblock_servers n2
 check "stickiness is on again" hf n1 configure rsc_defaults resource-stickiness=50000
 
+story "likewise after a move that has left a constraint"
+start_over
+check "the move" hf n1 --wait=60 resource move vip n1 --for 10min
+block_servers n1
+within 8 "n2 serves" is_served_by n2
+sleep 1
+mark
+block_servers n2
+sleep 6
+equal "nothing has moved" 0 "$(moves)"
+unblock_servers n1
+within 10 "the move applies when n1 has recovered" is_served_by n1
+unblock_servers n2
+check "it is cleared" hf n1 --wait=60 resource clear vip
+
+story "only the master process hangs"
+start_over
+master=$(on n1 cat /run/resource-agents/holdfast-haproxy-haproxy/pid)
+on n1 kill -STOP "$master"
+within 5 "status reports it" status_has n2 'n1: the master process of haproxy is stopped'
+check "n1 still serves" is_served_by n1
+on n1 kill -CONT "$master"
+within 5 "the report ends" is_well
+
+story "the owner's guard hangs"
+on n1 pkill -STOP -x holdfast-guard
+within 5 "n2 serves" is_served_by n2
+within 1 "status names the guard by then" status_has n2 'holdfast-guard is not responding on n1'
+on n1 pkill -CONT -x holdfast-guard
+
 story "the runner hangs, and the proxy dies"
 start_over
 on n1 pkill -STOP -x holdfast-runner
