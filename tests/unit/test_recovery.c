@@ -111,6 +111,16 @@ static void an_attempt_that_is_slow_to_fail_is_not_repeated_at_once(void **state
     recovery_free(recovery);
 }
 
+static void a_move_that_has_failed_counts_as_the_attempt(void **state)
+{
+    struct recovery *recovery = recovery_new();
+    struct sched_barred barred = {.resource = "web", .node = "n2", .last = WALL, .holds_vip = true};
+
+    recovery_planned(recovery, &barred, 1, 0, WALL);
+    assert_int_equal(recovery_urgent_deadline(recovery), 60000);
+    recovery_free(recovery);
+}
+
 static void a_proxy_that_a_vip_needs_is_retried_at_once_and_only_there(void **state)
 {
     struct recovery *recovery = recovery_new();
@@ -311,6 +321,7 @@ int main(void)
         cmocka_unit_test(a_failure_that_holds_a_vip_is_cleared_once_in_each_outage),
         cmocka_unit_test(an_attempt_that_is_slow_to_fail_is_not_repeated_at_once),
         cmocka_unit_test(a_proxy_that_a_vip_needs_is_retried_at_once_and_only_there),
+        cmocka_unit_test(a_move_that_has_failed_counts_as_the_attempt),
         cmocka_unit_test(a_change_may_be_the_cure),
         cmocka_unit_test(an_attempt_has_an_end),
         cmocka_unit_test(who_loses_its_last_place_is_not_kept_waiting),

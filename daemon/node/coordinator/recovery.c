@@ -193,6 +193,13 @@ static void recovery_note_relapse(struct recovery *recovery, const struct sched_
         recovery_begin_outage(trouble, now, began);
 }
 
+/* Whether a move has just ended with an instance that never worked.  That move was the node's attempt. */
+static bool recovery_has_turned_back(const struct sched_barred *barred, int64_t wall)
+{
+    return !barred->idle && barred->last >= wall - 1 && !barred->is_untried &&
+           barred->worked_until < barred->last - TRIED_S;
+}
+
 /* Returns the node's chance when a plan begins to report a failure on it.  A service can take longer to fail
  * than a VIP needs to count as served, so a chance that was taken is judged by its outcome. */
 static enum chance recovery_next_chance(const struct trouble *trouble, const struct sched_barred *barred,
@@ -210,7 +217,7 @@ static enum chance recovery_next_chance(const struct trouble *trouble, const str
     case CHANCE_OPEN:
         break;
     }
-    return CHANCE_OPEN;
+    return recovery_has_turned_back(barred, wall) ? CHANCE_LOST : CHANCE_OPEN;
 }
 
 static void recovery_note(struct recovery *recovery, const struct sched_barred *barred, const char *node,
