@@ -29,7 +29,7 @@ struct sched_input {
     int utc_offset;        /* seconds east of UTC: for date specifications and times without a zone */
     int transition_id;     /* the number that the graph gets */
     bool under_way;        /* pending operations will end, and count as steps that are still to be done */
-    bool probes_first;     /* the coordinator's rules, as for probes and sick proxies; otherwise Pacemaker's */
+    bool probes_first;     /* the coordinator's rules for probes and sick nodes, not Pacemaker's */
     bool status_only;      /* unpack and stop: no decisions, an empty graph; for `holdfast status` */
     bool frozen;           /* nothing is started, and what runs goes on, whatever no-quorum-policy is */
     bool steady;           /* what runs stays unless something is against it: nothing moves for balance alone */

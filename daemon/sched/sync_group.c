@@ -320,8 +320,7 @@ static bool is_moved_to(const struct candidate *candidate)
     return candidate->placed.time != 0 || candidate->requested;
 }
 
-/* A preference for a node that is sick too, or may be, would make the group move back and forth.  A backend
- * that has never worked is no sign of sickness. */
+/* A preference for a node that is sick too, or may be, would make the group move back and forth. */
 static bool gains_nothing(const struct candidate *candidate, const struct candidate *owner)
 {
     if (owner->faults > 0 && candidate->faults > 0)
