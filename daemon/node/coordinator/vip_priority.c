@@ -2,6 +2,7 @@
  */
 #include <strings.h>
 
+#include "daemon/node/base/modes.h"
 #include "daemon/node/coordinator/private.h"
 
 enum {
@@ -63,6 +64,11 @@ void vip_priorities_repeat(struct controller *controller, const char *node_id)
             controller->told[i].priority = -1;
 }
 
+static bool has_stopped_its_vips(const struct node *node, uint32_t id)
+{
+    return node_left_cleanly(node, id) && !modes_in_maintenance(node, id) && !modes_is_all_unmanaged(node);
+}
+
 /* The guard of an absent node may still bid, if that node keeps its VIPs without quorum or has only lost its
  * daemon. */
 static bool knows_all_rivals(const struct node *node, const struct sched_output *plan)
@@ -70,7 +76,8 @@ static bool knows_all_rivals(const struct node *node, const struct sched_output 
     bool stops = strcasecmp(node_property(node, "no-quorum-policy", "stop"), "stop") == 0;
 
     for (size_t i = 0; i < node->n_names; i++)
-        if (!node_is_member(node, node->names[i].id) && (!stops || node_is_heard(node, node->names[i].id)))
+        if (!node_is_member(node, node->names[i].id) && !has_stopped_its_vips(node, node->names[i].id) &&
+            (!stops || node_is_heard(node, node->names[i].id)))
             return false;
     return sched_status(plan)->have_quorum;
 }

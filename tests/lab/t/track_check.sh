@@ -35,6 +35,18 @@ start_dns n1
 within 30 "the cluster is well again" is_well
 check "it is moved to n1" hf n1 --wait=60 resource move vip n1
 
+story "the backup has been shut down, and the owner's server dies"
+on n2 pkill -TERM -x holdfastd
+check "its daemon has left" await_exit n2 holdfastd
+within 10 "status knows that" status_has 'n2 is offline'
+before=$(promotions)
+signal_dns n1 KILL
+check "the VIP is not offered in vain" loses_little
+equal "it has kept its lock" "$before" "$(promotions)"
+start_dns n1
+lab start n2
+within 30 "the cluster is well again" is_well
+
 story "the owner's server hangs"
 signal_dns n1 STOP
 within 6 "n2 has the VIP" has_vip n2
