@@ -199,11 +199,12 @@ static void look_at_unit_program(struct survey *survey, const char *program, con
 static void look_at_settings(struct survey *survey, const char *name, const char *resource)
 {
     static const char wanted[] =
-        "LoadState,KillMode,ExecStart,RootDirectory,RootImage,BindPaths,BindReadOnlyPaths";
+        "LoadState,NeedDaemonReload,KillMode,ExecStart,RootDirectory,RootImage,BindPaths,BindReadOnlyPaths";
     HF_CLEANUP(hf_freep) char *unit = unit_full_name(name), *program = NULL;
     HF_CLEANUP(hf_freep) char *properties = unit_properties_ask(survey, unit, wanted);
     HF_CLEANUP(hf_freep) char *state = unit_properties_get(properties, "LoadState");
     HF_CLEANUP(hf_freep) char *mode = unit_properties_get(properties, "KillMode");
+    HF_CLEANUP(hf_freep) char *outdated = unit_properties_get(properties, "NeedDaemonReload");
 
     if (is_masked(name))
         SURVEY_FACT(survey, FACT_BOOT, name, "masked", resource);
@@ -212,7 +213,8 @@ static void look_at_settings(struct survey *survey, const char *name, const char
     else
         program = strcmp(state, "loaded") == 0 ? program_in_properties(properties) : program_in_file(unit);
     look_at_unit_program(survey, program, resource);
-    if (strcmp(state, "bad-setting") == 0 || strcmp(state, "error") == 0)
+    /* A start reloads systemd first, so the error of an outdated unit says nothing about it. */
+    if ((strcmp(state, "bad-setting") == 0 || strcmp(state, "error") == 0) && strcmp(outdated, "yes") != 0)
         SURVEY_FACT(survey, FACT_AGENT_MISSING, resource, name, "invalid-unit");
     if (!survey->published && has_suffix(unit, ".service") &&
         (strcmp(mode, "process") == 0 || strcmp(mode, "none") == 0))

@@ -86,6 +86,16 @@ check "and is not called healthy during the first attempts" never_healthy 8
 override n1 && override n2
 start_over
 
+story "its unit file is removed, and restored without a reload"
+on n1 sh -c 'mv /etc/systemd/system/shop.service /root && systemctl daemon-reload && pkill -KILL -x socat'
+within 6 "n2 serves" is_served_by n2
+within 15 "status reports the missing unit" status_has 'the unit of .*shop is not installed'
+on n1 mv /root/shop.service /etc/systemd/system
+within 10 "that report ends" status_lacks 'the unit of .*shop is not installed'
+sleep 5
+check "and no other replaces it" status_lacks 'cannot load the unit'
+start_over
+
 story "it hangs"
 on n1 systemctl kill --signal=STOP shop
 within 8 "n2 serves" is_served_by n2
