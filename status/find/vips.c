@@ -25,13 +25,24 @@ static bool has_sound_node(const struct status_vip *vip)
     return false;
 }
 
-/* Failures, constraints or the faults of its sync group can keep a VIP off a node that has no fault. */
-static bool can_escape(const struct status_report *report, const struct status_vip *vip)
+static bool is_coming(const struct status_report *report, const struct status_vip *vip)
 {
     for (int i = 0; i < report->n_services && !vip->is_anycast; i++)
         if (strcmp(report->services[i].primitive, vip->id) == 0 && !report->services[i].is_coming)
             return false;
-    return has_sound_node(vip);
+    return true;
+}
+
+/* Failures, constraints or the faults of its sync group can keep a VIP off a node that has no fault. */
+static bool can_escape(const struct status_report *report, const struct status_vip *vip)
+{
+    return is_coming(report, vip) && has_sound_node(vip);
+}
+
+/* It has no owner for a lease, which would otherwise look like a move. */
+static bool is_offered_in_vain(const struct status_report *report, const struct status_vip *vip)
+{
+    return vip->owner == NULL && !vip->is_anycast && !has_sound_node(vip) && is_coming(report, vip);
 }
 
 static void set_fault_remedy(const struct status_report *report, struct finding *finding)
@@ -108,7 +119,7 @@ static void find_on_node(const struct status_report *report, const struct status
 {
     /* An owner keeps the VIP despite a fault if no node is better, but something that clients need is
      * missing. */
-    bool stuck = node == vip->owner && !can_escape(report, vip);
+    bool stuck = node == vip->owner ? !can_escape(report, vip) : is_offered_in_vain(report, vip);
 
     find_lowered(vip, node, findings);
     if (!find_bgp_fault(report, vip, node, findings) && node->unfit)

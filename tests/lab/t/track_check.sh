@@ -47,6 +47,22 @@ start_dns n1
 lab start n2
 within 30 "the cluster is well again" is_well
 
+story "the backup has been shut down during its maintenance, so its guard might still take the VIP"
+check "the maintenance" hf n1 --wait=60 node maintenance n2
+on n2 pkill -TERM -x holdfastd
+check "its daemon has left" await_exit n2 holdfastd
+on n2 pkill -KILL -x holdfast-guard
+sleep 2
+signal_dns n1 KILL
+polled=$(on n1 timeout 5 sh -c 'while :; do holdfast status --brief | paste -s; sleep 0.1; done')
+check "the VIP is offered" test "$(grep -c "promoted nowhere" <<<"$polled")" -gt 0
+equal "and is never called degraded meanwhile" 0 "$(grep -c '(degraded).*n1 has a fault.*promoted nowhere' <<<"$polled")"
+start_dns n1
+lab start n2
+check "the maintenance ends" hf n1 --wait=60 node ready n2
+within 30 "the cluster is well again" is_well
+check "it is moved to n1" hf n1 --wait=60 resource move vip n1
+
 story "the owner's server hangs"
 signal_dns n1 STOP
 within 6 "n2 has the VIP" has_vip n2
