@@ -9,6 +9,7 @@
 #include "daemon/cib/query.h"
 #include "daemon/node/base/modes.h"
 #include "daemon/node/local/private.h"
+#include "daemon/sched/condition.h"
 #include "daemon/sched/history.h"
 #include "daemon/sched/sched.h"
 
@@ -99,6 +100,13 @@ bool evictions_has_just_left(const struct node *node, const char *resource)
     return false;
 }
 
+static bool evictions_lacks_servers(const struct node *node, uint32_t member, const char *proxy)
+{
+    HF_CLEANUP(hf_freep) char *name = hf_asprintf(HISTORY_CONDITION "%s", proxy);
+
+    return condition_parse(cib_transient(node_cib_state(node, member), name)).lacks_all_servers;
+}
+
 /* Whether that member could run the resource instead of this node.  It does not count if the resource has
  * failed there for good since this time, in epoch seconds.  With 0, even a failure that no restart has
  * followed counts. */
@@ -108,7 +116,8 @@ static bool evictions_is_replacement(const struct node *node, uint32_t member, c
     return member != node->self && !modes_in_standby(node, member) && !modes_in_maintenance(node, member) &&
            !sched_lacks_node_lease(node_cib_state(node, member)) &&
            !sched_lacks_runner(node_cib_state(node, member)) && !node_is_late(node, member) &&
-           !evictions_has_failed_on(node, member, resource, since);
+           !evictions_has_failed_on(node, member, resource, since) &&
+           !evictions_lacks_servers(node, member, resource);
 }
 
 static bool evictions_has_replacement(const struct node *node, const char *resource, int64_t since)

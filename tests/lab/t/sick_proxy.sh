@@ -390,6 +390,19 @@ within 3 "n1 serves again" is_served_by n1
 equal "nothing has moved" 0 "$(moves)"
 unblock_servers n2
 
+story "it dies twice, and the other one has no server"
+start_over
+block_servers n2
+within 10 "status reports that" status_has n1 'all backend servers.*from n2'
+mark
+for failure in 1 2; do
+    signal_proxy n1 KILL
+    sleep 3
+    check "n1 serves after failure $failure" is_served_by n1
+done
+equal "nothing has moved" 0 "$(moves)"
+unblock_servers n2
+
 story "the servers return on a node that a move has asked for"
 start_over
 within 20 "the file is loaded again" eval "! listens n1 10.77.0.109:80"
