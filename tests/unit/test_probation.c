@@ -67,6 +67,18 @@ static void a_proven_instance_moves_at_once_unless_it_has_a_threshold(void **sta
     assert_int_equal(wait_for(REMEDY_MOVE, &second, with(REFUGE_UNTRIED)), TIMEOUT);
 }
 
+static void a_restart_after_a_crash_has_the_usual_limit(void **state)
+{
+    struct probation probation = started(ORIGIN_HERE);
+
+    probation_passes(&probation);
+    probation_crashes(&probation);
+    restart(&probation, ORIGIN_HERE);
+    assert_int_equal(wait_for(REMEDY_MOVE, &probation, with(REFUGE_UNTRIED)), 6000);
+    restart(&probation, ORIGIN_HERE);
+    assert_int_equal(wait_for(REMEDY_MOVE, &probation, with(REFUGE_UNTRIED)), TIMEOUT);
+}
+
 static void a_move_is_owed_until_a_node_is_eligible(void **state)
 {
     struct probation probation = failing();
@@ -194,6 +206,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_proven_instance_moves_at_once_unless_it_has_a_threshold),
+        cmocka_unit_test(a_restart_after_a_crash_has_the_usual_limit),
         cmocka_unit_test(a_move_is_owed_until_a_node_is_eligible),
         cmocka_unit_test(a_move_that_has_led_back_is_repeated_only_after_a_change),
         cmocka_unit_test(a_move_from_a_healthy_node_is_undone_early),

@@ -263,6 +263,8 @@ void checks_note_failure(const struct node *node, const char *resource)
         return;
     check->doubt_until = node->now + DOUBT_MS;
     check->has_crashed = check->failure == FAILURE_NONE;
+    if (check->has_crashed)
+        probation_crashes(&check->probation);
 }
 
 static bool checks_was_started(const struct node *node, const struct check *check)

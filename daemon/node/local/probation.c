@@ -30,6 +30,9 @@ void probation_start(struct probation *probation, enum probation_origin origin, 
 {
     enum probation_cause cause = origin == ORIGIN_HEALTHY_NODE ? CAUSE_MOVE : CAUSE_START;
 
+    probation->outage.has_crashed &= origin == ORIGIN_HERE;
+    if (probation->outage.has_crashed)
+        cause = CAUSE_CRASH;
     probation->outage.owes_move &= origin == ORIGIN_HERE;
     probation_begin(probation, PROBATION_STARTING, probation->outage.owes_move ? CAUSE_NO_REFUGE : cause,
                     now);
@@ -48,6 +51,7 @@ void probation_runs(struct probation *probation, int64_t since)
         probation->phase != PROBATION_AWAY)
         return;
     probation->phase = PROBATION_NEW;
+    probation->outage.has_crashed = false;
     probation->runs_since = since;
 }
 
@@ -59,6 +63,12 @@ void probation_ended(struct probation *probation, bool is_unexpected, int64_t no
         probation_begin(probation, PROBATION_AWAY, CAUSE_BY_HAND, now);
     else if (probation->phase != PROBATION_AWAY)
         probation->phase = probation->cause != CAUSE_UNKNOWN ? PROBATION_STARTING : PROBATION_ABSENT;
+}
+
+void probation_crashes(struct probation *probation)
+{
+    probation->outage.has_crashed =
+        probation->phase == PROBATION_PROVEN || probation->phase == PROBATION_AWAY;
 }
 
 void probation_new_check(struct probation *probation, bool was_serving, int64_t now)
@@ -103,7 +113,7 @@ bool probation_has_failed(const struct probation *probation)
 int64_t probation_start_age(const struct probation *probation, int64_t now)
 {
     if (probation->cause != CAUSE_START && probation->cause != CAUSE_MOVE &&
-        probation->cause != CAUSE_NO_REFUGE)
+        probation->cause != CAUSE_CRASH && probation->cause != CAUSE_NO_REFUGE)
         return PROBATION_UNTIMED;
     return probation->phase == PROBATION_NEW ? now - probation->runs_since : 0;
 }
@@ -116,6 +126,8 @@ int64_t probation_late_at(const struct probation *probation, const struct circum
         seen->usual_ms != PROBATION_UNTIMED ? GRACE_MS + SLOWNESS * seen->usual_ms : seen->start_timeout_ms;
 
     if ((probation->cause == CAUSE_MOVE && seen->is_origin_healthy) || probation->cause == CAUSE_INHERITED)
+        return probation->runs_since + allowed_ms;
+    if (probation->cause == CAUSE_CRASH && !seen->has_threshold && !seen->is_move_futile)
         return probation->runs_since + allowed_ms;
     if (probation->cause == CAUSE_NO_REFUGE && !seen->is_move_futile)
         return probation->runs_since + GRACE_MS;
@@ -157,12 +169,13 @@ static enum remedy probation_remedy_new(const struct probation *probation, const
                                                                                  : REMEDY_NONE;
 }
 
-/* An instance was serving until it was restarted by hand, so failures on other nodes belong to an earlier
- * outage. */
+/* An instance was serving until it crashed or was restarted by hand, so failures on other nodes belong to an
+ * earlier outage. */
 static bool probation_may_leave_early(const struct probation *probation, const struct circumstances *seen)
 {
     return seen->refuge == REFUGE_UNTRIED ||
-           (seen->refuge != REFUGE_NONE && probation->cause == CAUSE_BY_HAND);
+           (seen->refuge != REFUGE_NONE &&
+            (probation->cause == CAUSE_BY_HAND || probation->cause == CAUSE_CRASH));
 }
 
 enum remedy probation_remedy(const struct probation *probation, const struct circumstances *seen, int64_t now)

@@ -36,6 +36,7 @@ enum probation_cause {
     CAUSE_START,     /* by the cluster, for none of the following reasons */
     CAUSE_MOVE,      /* it has left a healthy node */
     CAUSE_NO_REFUGE, /* its predecessor has failed, and would have moved if another node had been eligible */
+    CAUSE_CRASH,     /* its predecessor has worked, and has exited by itself */
     CAUSE_BY_HAND,   /* someone has restarted the unit */
     CAUSE_INHERITED, /* before this daemon, so it has probably passed */
 };
@@ -50,7 +51,7 @@ struct probation {
     int64_t runs_since;
     struct {           /* since the check last passed */
         int64_t since; /* when a PROVEN instance first failed, or 0 */
-        bool owes_move;
+        bool owes_move, has_crashed;
         int restarts, moves; /* of NEW instances */
         int64_t stays_until; /* the next such move takes no working service along before then */
     } outage;
@@ -64,6 +65,8 @@ void probation_stop(struct probation *probation);
 void probation_runs(struct probation *probation, int64_t since);
 /* No instance runs.  is_unexpected: the cluster has not stopped it. */
 void probation_ended(struct probation *probation, bool is_unexpected, int64_t now);
+/* The monitor has failed, and not because of the check. */
+void probation_crashes(struct probation *probation);
 /* The check was added or edited. */
 void probation_new_check(struct probation *probation, bool was_serving, int64_t now);
 void probation_passes(struct probation *probation);

@@ -669,6 +669,13 @@ on n1 sh -c 'touch /run/sick && systemctl restart shop'
 within 10 "n2 serves" is_served_by n2
 on n1 rm /run/sick
 
+story "it dies, and the new instance never listens"
+start_over
+override n1 ExecStart= 'ExecStart=sleep 1000'
+on n1 pkill -KILL -x socat
+within 12 "n2 serves before the start timeout" is_served_by n2
+override n1
+
 story "it never listens after a start, and no other node is eligible"
 start_over
 check "n2 goes to standby" hf n1 --wait=60 node standby n2
