@@ -99,6 +99,7 @@ static void add_barred(struct run *run, struct resource *rsc, struct sched_barre
                 list->at[i].last = barred->last;
             return;
         }
+    barred->runs_elsewhere = !barred->idle;
     /* The retry of an idle resource clears the failures on all nodes, and with them the block. */
     if (barred->idle && find_instance(rsc, is_blocked) != NULL) {
         barred->idle = false;

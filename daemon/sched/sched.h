@@ -195,6 +195,7 @@ struct sched_barred {
     const char *node;
     int64_t last; /* epoch seconds, 0 unknown */
     bool idle;    /* an instance that should run does not run anywhere */
+    bool runs_elsewhere; /* the plan has another node for it */
     bool has_siblings;   /* idle: other instances of its clone, which is not promotable, have a node */
     const char *home;    /* idle: the node of the VIP that it follows, or NULL */
     bool has_neighbours; /* other services work behind that VIP */

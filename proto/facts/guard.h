@@ -10,10 +10,10 @@ struct guard_status;
 #define FACT_GATE_SUPPORTED "yes"
 #define FACT_GATE_NO_LOCKS "no-lock-servers"
 #define FACT_GATE_NO_GUARD "no-guard"
-#define FACT_GATE_SILENT "silent" /* follows no-guard if a lease has run out without a word from the guard   \
-                                   */
 #define FACT_GATE_NO_BPF "no-kernel-gate"
 #define FACT_GATE_NO_CGROUP "no-cgroup2"
+/* A second field after no-guard: a lease has run out without a word from the guard. */
+#define FACT_GATE_SILENT "silent"
 
 /* Appends a fact for each lock server that is unreachable or grants no locks, and one if the rest are no
  * majority. */

@@ -114,7 +114,8 @@ static void an_attempt_that_is_slow_to_fail_is_not_repeated_at_once(void **state
 static void a_move_that_has_failed_counts_as_the_attempt(void **state)
 {
     struct recovery *recovery = recovery_new();
-    struct sched_barred barred = {.resource = "web", .node = "n2", .last = WALL, .holds_vip = true};
+    struct sched_barred barred = {
+        .resource = "web", .node = "n2", .last = WALL, .holds_vip = true, .runs_elsewhere = true};
 
     recovery_planned(recovery, &barred, 1, 0, WALL);
     assert_int_equal(recovery_urgent_deadline(recovery), 60000);

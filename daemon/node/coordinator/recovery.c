@@ -196,7 +196,7 @@ static void recovery_note_relapse(struct recovery *recovery, const struct sched_
 /* Whether a move has just ended with an instance that never worked.  That move was the node's attempt. */
 static bool recovery_has_turned_back(const struct sched_barred *barred, int64_t wall)
 {
-    return !barred->idle && barred->last >= wall - 1 && !barred->is_untried &&
+    return barred->runs_elsewhere && barred->last >= wall - 1 && !barred->is_untried &&
            barred->worked_until < barred->last - TRIED_S;
 }
 
