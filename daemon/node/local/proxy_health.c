@@ -50,6 +50,7 @@ void proxy_health_take(const struct node *node, struct watched *watched, const s
         watched->busy_at = node->now + BUSY_MS;
     proxy_health_await_move(node, watched, look->state);
     watched->state = look->state;
+    watched->is_hung = watched->is_hung && look->state != PROXY_GONE;
     watched->has_ready_workers = look->has_ready_workers;
     watched->is_master_stopped = look->is_master_stopped;
     if (look->clients == NULL)
@@ -191,9 +192,20 @@ static struct condition proxy_health_suspend(struct watched *watched, enum condi
         .state = state, .doubtful = watched->has_backends && state == CONDITION_UNKNOWN ? CONDITION_ALL : 0};
 }
 
+/* Looks are discarded during a stop.  If that is lost with the runner, the proxy still hangs. */
+static enum node_proxy_state proxy_health_recall_hang(const struct node *node, struct watched *watched)
+{
+    if (history_shown_state(history_last(executor_history_of(node, watched->resource))) == OPERATION_STOPPED)
+        watched->is_hung = false;
+    if (watched->is_hung && watched->state == PROXY_UNSEEN &&
+        proxy_health_awaits_probe(node, watched->resource))
+        watched->state = PROXY_STUCK;
+    return watched->state;
+}
+
 static struct condition proxy_health_observe(struct node *node, struct watched *watched)
 {
-    enum node_proxy_state state = watched->state;
+    enum node_proxy_state state = proxy_health_recall_hang(node, watched);
     struct condition kept;
     bool is_running = conditions_is_running(node, watched->resource);
 

@@ -797,6 +797,16 @@ within 5 "n2 serves" is_served_by n2
 within 1 "status names the guard by then" status_has n2 'holdfast-guard is not responding on n1'
 on n1 pkill -CONT -x holdfast-guard
 
+story "the stop of a hung proxy is lost with the runner"
+start_over
+on n1 pkill -STOP -x holdfast-runner
+signal_proxy n1 STOP
+within 8 "n2 serves" is_served_by n2
+on n1 pkill -KILL -x holdfast-runner
+sleep 0.5
+lab start n1
+refute "status is not healthy while the proxy is probed" on n2 timeout 3 sh -c 'until holdfast status --nagios; do sleep 0.1; done'
+
 story "the runner hangs, and the proxy dies"
 start_over
 on n1 pkill -STOP -x holdfast-runner
