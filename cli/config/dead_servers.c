@@ -107,6 +107,10 @@ static xmlHashTable *read_backends(const char *configuration)
         char *rest = NULL, *keyword = strtok_r(line, " \t\r", &rest), *name = strtok_r(NULL, " \t\r", &rest);
         const char *address = strtok_r(NULL, " \t\r", &rest);
 
+        if (address != NULL && strcmp(keyword, "server-template") == 0) {
+            address = strtok_r(NULL, " \t\r", &rest); /* it follows the number of servers */
+            keyword = (char *)"server";
+        }
         if (name != NULL && (strcmp(keyword, "backend") == 0 || strcmp(keyword, "listen") == 0)) {
             servers = hf_calloc(1, sizeof(*servers));
             xmlHashUpdateEntry(backends, (const xmlChar *)name, servers, free_servers);

@@ -128,6 +128,8 @@ check "it is restored" hf n1 file restore /etc/haproxy/shop.cfg
 on n1 sh -c 'sed s/:8001/:8009/g /etc/haproxy/shop.cfg >/root/typo.cfg'
 check "a file with mistyped servers draws a warning" prints 'backend servers will have no working server' \
     hf n1 --dry-run file push /etc/haproxy/shop.cfg --from /root/typo.cfg
+on n1 sh -c 'sed "s/^ *server .*/  server-template w 2 10.77.0.250:8001 check\n  server sorry 127.0.0.1:9 backup/" /etc/haproxy/shop.cfg >/root/template.cfg'
+equal "one with a working template does not" 0 "$(hf n1 --dry-run file push /etc/haproxy/shop.cfg --from /root/template.cfg 2>&1 | grep -c 'no working server')"
 check "a new address would miss its bind line" prints 'listens on 10.77.0.111, which no VIP will have' hf n1 --dry-run resource param front set ip 10.77.0.112
 check "it gets that address" hf n1 --wait=60 resource param front set ip 10.77.0.112
 within 15 "the verdict is down without a check" exits 2 hf n1 status --nagios
