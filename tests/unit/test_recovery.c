@@ -137,6 +137,22 @@ static void a_proxy_that_a_vip_needs_is_retried_at_once_and_only_there(void **st
     recovery_free(recovery);
 }
 
+static void a_proxy_that_has_failed_again_is_retried_soon(void **state)
+{
+    struct recovery *recovery = recovery_new();
+    struct sched_barred barred = nowhere;
+    struct recovery_due due;
+
+    barred.holds_vip = true;
+    recovery_planned(recovery, &barred, 1, 0, WALL + 6);
+    assert_true(recovery_next_urgent(recovery, 0, &due));
+    recovery_planned(recovery, NULL, 0, 100, WALL + 6);
+    barred.last = WALL + 10;
+    recovery_planned(recovery, &barred, 1, 8000, WALL + 14);
+    assert_int_equal(recovery_urgent_deadline(recovery), 13000);
+    recovery_free(recovery);
+}
+
 /* The stop after a failed start takes longer than the delay of the retry. */
 static void a_failure_is_visible_before_it_is_cleared(void **state)
 {
@@ -323,6 +339,7 @@ int main(void)
         cmocka_unit_test(an_attempt_that_is_slow_to_fail_is_not_repeated_at_once),
         cmocka_unit_test(a_proxy_that_a_vip_needs_is_retried_at_once_and_only_there),
         cmocka_unit_test(a_move_that_has_failed_counts_as_the_attempt),
+        cmocka_unit_test(a_proxy_that_has_failed_again_is_retried_soon),
         cmocka_unit_test(a_change_may_be_the_cure),
         cmocka_unit_test(an_attempt_has_an_end),
         cmocka_unit_test(who_loses_its_last_place_is_not_kept_waiting),

@@ -51,6 +51,7 @@ struct trouble {
     bool stood;     /* the previous plan reported it */
     bool urgent;    /* it lost its last node, or the configuration changed */
     bool retried;   /* its failures were cleared, and it is not known to have recovered */
+    bool is_idle;   /* an instance runs nowhere, so a retry disturbs no client */
     bool holds_vip; /* clients are waiting for the retry */
     enum chance chance;
     enum attempt attempt;
@@ -116,8 +117,8 @@ static struct trouble *recovery_find(struct recovery *recovery, const char *reso
 
 static int64_t recovery_wait(const struct trouble *trouble, int64_t now)
 {
-    int64_t soonest = trouble->node == NULL ? SOONEST_MS : ELSEWHERE_SOONEST_MS;
-    int64_t latest = trouble->node == NULL ? LATEST_MS : ELSEWHERE_LATEST_MS;
+    int64_t soonest = trouble->is_idle ? SOONEST_MS : ELSEWHERE_SOONEST_MS;
+    int64_t latest = trouble->is_idle ? LATEST_MS : ELSEWHERE_LATEST_MS;
     int64_t quarter = (now - trouble->since) / 4;
 
     return quarter < soonest ? soonest : quarter > latest ? latest : quarter;
@@ -240,6 +241,9 @@ static void recovery_note(struct recovery *recovery, const struct sched_barred *
         recovery_begin_outage(trouble, now, wall);
     if (!trouble->stood && !trouble->standing)
         trouble->chance = recovery_next_chance(trouble, barred, now, wall);
+    if (node != NULL && barred->idle && !trouble->stood && trouble->chance == CHANCE_OPEN)
+        trouble->since = now;
+    trouble->is_idle = barred->idle;
     free(trouble->only_node);
     trouble->only_node = barred->has_siblings && !trouble->standing ? hf_strdup(barred->node) : NULL;
     trouble->steady_at = 0;
