@@ -485,7 +485,7 @@ static bool checks_act(struct node *node, struct check *check)
         check->failure = FAILURE_NONE; /* evictions_note() asks for it during that call */
         return is_late;
     }
-    if (remedy == REMEDY_MOVE && checks_is_in(check, PROBATION_PROVEN))
+    if (remedy == REMEDY_MOVE && probation_leaves_untried(&check->probation, node->now))
         evictions_note_untried(node, check->resource);
     check->refused = remedy == REMEDY_MOVE ? checks_configuration(node) : (struct cib_digest){0};
     check->doubt_until = node->now + DOUBT_MS;

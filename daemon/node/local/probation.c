@@ -9,6 +9,8 @@ enum {
     STOP_GRACE_MS = 2000, /* a restart by hand gets this in addition */
     RESTART_MS = 75000,   /* more than the wait for another node's turn */
     DOUBLINGS = 4,
+    BRIEF_MS = 10000, /* an instance that fails so soon has hardly worked */
+    SUSPECT_MS = 120000,
 };
 
 /* --- events --- */
@@ -189,10 +191,24 @@ enum remedy probation_remedy(const struct probation *probation, const struct cir
     return probation->phase == PROBATION_NEW ? probation_remedy_new(probation, seen, now) : REMEDY_NONE;
 }
 
+static bool probation_was_brief(const struct probation *probation, int64_t now)
+{
+    return probation->phase == PROBATION_PROVEN && now < probation->runs_since + BRIEF_MS;
+}
+
+/* If each new instance works for a moment, the nodes must not take turns for ever. */
+bool probation_leaves_untried(const struct probation *probation, int64_t now)
+{
+    return probation->phase == PROBATION_PROVEN &&
+           !(probation_was_brief(probation, now) && now < probation->suspect_until);
+}
+
 void probation_remedied(struct probation *probation, const struct circumstances *seen, enum remedy remedy,
                         int64_t now)
 {
     probation->outage.owes_move |= probation->phase == PROBATION_PROVEN && !seen->has_threshold;
+    if (probation->phase == PROBATION_PROVEN)
+        probation->suspect_until = probation_was_brief(probation, now) ? now + SUSPECT_MS : 0;
     if (probation->phase != PROBATION_NEW)
         return;
     if (probation_is_due_for_restart(probation, seen, now) && probation->outage.restarts < DOUBLINGS)

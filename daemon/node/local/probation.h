@@ -49,8 +49,9 @@ struct probation {
     enum probation_cause cause;
     int64_t began_at; /* when the start began, if it has a cause */
     int64_t runs_since;
-    struct {           /* since the check last passed */
-        int64_t since; /* when a PROVEN instance first failed, or 0 */
+    int64_t suspect_until; /* an instance has passed, and failed soon afterwards */
+    struct {               /* since the check last passed */
+        int64_t since;     /* when a PROVEN instance first failed, or 0 */
         bool owes_move, has_crashed;
         int restarts, moves; /* of NEW instances */
         int64_t stays_until; /* the next such move takes no working service along before then */
@@ -107,6 +108,8 @@ int64_t probation_late_at(const struct probation *probation, const struct circum
 /* For an instance that fails its check, or is AWAY.  The answer can change with time alone. */
 enum remedy probation_remedy(const struct probation *probation, const struct circumstances *seen,
                              int64_t now);
+/* Whether a move leaves the node without any reason to think that a restart would have failed. */
+bool probation_leaves_untried(const struct probation *probation, int64_t now);
 /* Call this once the remedy is under way. */
 void probation_remedied(struct probation *probation, const struct circumstances *seen, enum remedy remedy,
                         int64_t now);

@@ -201,6 +201,20 @@ within 10 "the cluster is down" exits 2 hf n1 status --nagios
 check "and is never called healthy during the retries" never_healthy 20
 override n1 && override n2
 
+story "each new instance fails its check after a few seconds, on both nodes"
+start_over
+for node in n1 n2; do
+    override $node 'ExecStartPre=rm -f /run/sick' ExecStart= \
+        'ExecStart=sh -c "(sleep 2; touch /run/sick) & exec socat TCP-LISTEN:80,fork,reuseaddr EXEC:/usr/local/bin/page"'
+done
+mark
+on n1 pkill -KILL -x socat
+sleep 50
+check "both logs together have only a few moves ($(moves))" test "$(moves)" -le 8
+for node in n1 n2; do override $node 'ExecStartPre=rm -f /run/sick'; done
+within 30 "a good version is served" eval "sleep 3; served"
+for node in n1 n2; do override $node && on $node rm -f /run/sick; done
+
 story "a second service fails its check everywhere, and the first then dies on the owner"
 start_over
 put_unit worker.service <<<$'[Service]\nExecStart=socat TCP-LISTEN:81,fork,reuseaddr EXEC:hostname'
@@ -671,6 +685,9 @@ on n1 rm /run/sick
 
 story "it dies, and the new instance never listens"
 start_over
+check "a new check has no history" hf n1 --wait=60 resource meta shop set check "http / port 80 timeout 930ms"
+check "a start is timed" hf n1 --wait=60 resource restart shop
+sleep 11
 override n1 ExecStart= 'ExecStart=sleep 1000'
 on n1 pkill -KILL -x socat
 within 12 "n2 serves before the start timeout" is_served_by n2
