@@ -32,6 +32,8 @@ void probation_start(struct probation *probation, enum probation_origin origin, 
 {
     enum probation_cause cause = origin == ORIGIN_HEALTHY_NODE ? CAUSE_MOVE : CAUSE_START;
 
+    if (origin == ORIGIN_HEALTHY_NODE)
+        probation->suspect_until = 0;
     probation->outage.has_crashed &= origin == ORIGIN_HERE;
     if (probation->outage.has_crashed)
         cause = CAUSE_CRASH;

@@ -49,9 +49,10 @@ struct probation {
     enum probation_cause cause;
     int64_t began_at; /* when the start began, if it has a cause */
     int64_t runs_since;
-    int64_t suspect_until; /* an instance has passed, and failed soon afterwards */
-    struct {               /* since the check last passed */
-        int64_t since;     /* when a PROVEN instance first failed, or 0 */
+    int64_t
+        suspect_until; /* an instance has passed, and failed soon afterwards; a planned move here ends that */
+    struct {           /* since the check last passed */
+        int64_t since; /* when a PROVEN instance first failed, or 0 */
         bool owes_move, has_crashed;
         int restarts, moves; /* of NEW instances */
         int64_t stays_until; /* the next such move takes no working service along before then */

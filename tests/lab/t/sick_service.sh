@@ -210,7 +210,7 @@ done
 mark
 on n1 pkill -KILL -x socat
 sleep 50
-check "both logs together have only a few moves ($(moves))" test "$(moves)" -le 8
+check "the VIP and the service have made only a few moves ($(moves))" test "$(moves)" -le 8
 for node in n1 n2; do override $node 'ExecStartPre=rm -f /run/sick'; done
 within 30 "a good version is served" eval "sleep 3; served"
 for node in n1 n2; do override $node && on $node rm -f /run/sick; done
