@@ -115,6 +115,19 @@ static void a_move_from_a_healthy_node_is_undone_early(void **state)
     assert_int_equal(wait_for(REMEDY_MOVE, &second, seen), 9000);
 }
 
+static void a_planned_restart_is_cut_short_only_by_silence(void **state)
+{
+    struct probation slow = started(ORIGIN_HERE), deaf = started(ORIGIN_HERE),
+                     moved = started(ORIGIN_ELSEWHERE);
+    struct circumstances seen = with(REFUGE_UNTRIED);
+
+    seen.verdict_at = BEGIN + 2000;
+    assert_int_equal(wait_for(REMEDY_MOVE, &slow, seen), TIMEOUT);
+    seen.is_silent = true;
+    assert_int_equal(wait_for(REMEDY_MOVE, &deaf, seen), 8000);
+    assert_int_equal(wait_for(REMEDY_MOVE, &moved, seen), TIMEOUT);
+}
+
 static void a_restart_by_hand_has_a_limit(void **state)
 {
     struct probation away = started(ORIGIN_HERE), back, stopped;
@@ -210,6 +223,7 @@ int main(void)
         cmocka_unit_test(a_move_is_owed_until_a_node_is_eligible),
         cmocka_unit_test(a_move_that_has_led_back_is_repeated_only_after_a_change),
         cmocka_unit_test(a_move_from_a_healthy_node_is_undone_early),
+        cmocka_unit_test(a_planned_restart_is_cut_short_only_by_silence),
         cmocka_unit_test(a_restart_by_hand_has_a_limit),
         cmocka_unit_test(an_instance_of_the_previous_daemon_is_not_new),
         cmocka_unit_test(restarts_become_rarer),

@@ -44,6 +44,7 @@ struct check {
         char *reason; /* of its last verdict */
     } former;
     enum check_verdict verdict;
+    int64_t verdict_at; /* ms */
     char *reason;
     enum check_failure failure; /* it has been recorded in this run */
     bool has_answered;          /* since this daemon started */
@@ -358,6 +359,8 @@ static void checks_take_verdict(struct node *node, struct check *check, const st
         probation_fails(&check->probation, node->now);
     if (check->verdict == CHECK_PASSES && evictions_is_cloned(node, check->resource))
         check->spared_until = node->now + SHARED_MS;
+    if (check->verdict != report->verdict)
+        check->verdict_at = node->now;
     check->verdict = report->verdict;
     check->has_news = true;
     free(check->reason);
@@ -442,6 +445,7 @@ static struct circumstances checks_survey(const struct node *node, const struct 
         .refuge = checks_find_refuge(node, check),
         .start_timeout_ms = checks_start_timeout(node, check),
         .usual_ms = proofs_longest(node, resource, check->text),
+        .verdict_at = check->verdict_at,
         .is_origin_healthy =
             proofs_has_healthy_node(node, resource, check->text, probation_has_failed(&check->probation)),
         .is_check_proven = checks_is_credible(node, check),

@@ -34,6 +34,8 @@ void probation_start(struct probation *probation, enum probation_origin origin, 
 
     if (origin == ORIGIN_HEALTHY_NODE)
         probation->suspect_until = 0;
+    if (origin == ORIGIN_HERE && !probation_has_failed(probation))
+        cause = CAUSE_RESTART;
     probation->outage.has_crashed &= origin == ORIGIN_HERE;
     if (probation->outage.has_crashed)
         cause = CAUSE_CRASH;
@@ -116,8 +118,8 @@ bool probation_has_failed(const struct probation *probation)
 
 int64_t probation_start_age(const struct probation *probation, int64_t now)
 {
-    if (probation->cause != CAUSE_START && probation->cause != CAUSE_MOVE &&
-        probation->cause != CAUSE_CRASH && probation->cause != CAUSE_NO_REFUGE)
+    if (probation->cause == CAUSE_UNKNOWN || probation->cause == CAUSE_BY_HAND ||
+        probation->cause == CAUSE_INHERITED)
         return PROBATION_UNTIMED;
     return probation->phase == PROBATION_NEW ? now - probation->runs_since : 0;
 }
@@ -135,6 +137,9 @@ int64_t probation_late_at(const struct probation *probation, const struct circum
         return probation->runs_since + allowed_ms;
     if (probation->cause == CAUSE_NO_REFUGE && !seen->is_move_futile)
         return probation->runs_since + GRACE_MS;
+    /* A new release may need longer until it listens or is ready, but one that ignores its clients hangs. */
+    if (probation->cause == CAUSE_RESTART && seen->is_silent && !seen->is_move_futile)
+        return seen->verdict_at + allowed_ms;
     if (probation->cause == CAUSE_BY_HAND)
         return probation->began_at + STOP_GRACE_MS +
                (allowed_ms < seen->start_timeout_ms ? allowed_ms : seen->start_timeout_ms);

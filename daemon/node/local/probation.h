@@ -34,6 +34,7 @@ enum probation_phase {
 enum probation_cause {
     CAUSE_UNKNOWN,
     CAUSE_START,     /* by the cluster, for none of the following reasons */
+    CAUSE_RESTART,   /* its predecessor was stopped here, and had not failed its check */
     CAUSE_MOVE,      /* it has left a healthy node */
     CAUSE_NO_REFUGE, /* its predecessor has failed, and would have moved if another node had been eligible */
     CAUSE_CRASH,     /* its predecessor has worked, and has exited by itself */
@@ -93,6 +94,7 @@ struct circumstances {
     enum refuge refuge;
     int64_t start_timeout_ms;
     int64_t usual_ms;       /* from a start to the first pass on the slowest node, or PROBATION_UNTIMED */
+    int64_t verdict_at;     /* since when the check has had its present verdict */
     bool is_origin_healthy; /* the node that it has left */
     bool is_check_proven;   /* on any node */
     bool is_silent;         /* the check gets no answer, and nothing else shows that the program is alive */
