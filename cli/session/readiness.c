@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "cli/config/resources.h"
 #include "daemon/cib/query.h"
 #include "daemon/sched/condition.h"
 #include "daemon/sched/history.h"
@@ -29,6 +30,13 @@ static bool is_unready_on(const xmlNode *state, const char *resource)
            condition_on(state, resource) != CONDITION_UP;
 }
 
+static bool has_check(const xmlNode *resource)
+{
+    const char *check = hf_xml_is(resource, "primitive") ? cib_meta(resource, NODE_CHECK_META) : NULL;
+
+    return check != NULL && *check != '\0';
+}
+
 static bool is_on(const char *value)
 {
     bool on = false;
@@ -46,8 +54,11 @@ static bool is_in_maintenance(const xmlNode *state, const xmlNode *primitive)
            is_on(cib_node_attribute(cib_node(root, hf_xml_get_or(state, "uname", "")), "maintenance"));
 }
 
+/* An instance without a check has never passed one, but was not failing either. */
 static bool was_unready(const xmlDoc *before, const char *node, const char *resource)
 {
+    if (before == NULL || !has_check(resource_in(before, resource)))
+        return false;
     HF_XML_EACH (state, status_of(before), "node_state")
         if (strcmp(hf_xml_get_or(state, "uname", ""), node) == 0)
             return is_unready_on(state, resource);
@@ -72,12 +83,11 @@ static struct unready find_instance(const xmlDoc *before, const xmlDoc *cib, con
 static struct unready find_among(const xmlDoc *before, const xmlDoc *cib, const xmlNode *parent)
 {
     HF_XML_EACH_ANY (child, parent) {
-        const char *check = hf_xml_is(child, "primitive") ? cib_meta(child, NODE_CHECK_META) : NULL;
         struct unready found = {0};
 
         if (hf_xml_is(child, "group"))
             found = find_among(before, cib, child);
-        else if (check != NULL && *check != '\0')
+        else if (has_check(child))
             found = find_instance(before, cib, child);
         if (found.resource != NULL)
             return found;
