@@ -2,6 +2,7 @@
 #include "daemon/cib/query.h"
 #include "daemon/sched/explain.h"
 #include "daemon/sched/history.h"
+#include "proto/guard/track.h"
 #include "proto/phrases.h"
 
 #define VIP_ATTRIBUTE "holdfast-vip-"
@@ -133,6 +134,16 @@ static const char *vip_fault(struct run *run, const struct resource *rsc, const 
     return fault == NULL || fault[strlen(VIP_FAULT)] == '\0' ? NULL : fault + strlen(VIP_FAULT);
 }
 
+/* The guard knows a tracked command or check only by its number. */
+static const char *vip_fault_words(struct run *run, const struct resource *rsc, const char *fault)
+{
+    HF_CLEANUP(hf_freep)
+    char *words = track_explain_fault(fault, cib_parameter(rsc->xml, "track_script"),
+                                      cib_parameter(rsc->xml, "track_check"));
+
+    return hf_arena_strdup(run->arena, words);
+}
+
 /* The remedy for the guard's fault, or NULL. */
 static const char *vip_remedy(struct run *run, const struct resource *rsc, const struct node *node,
                               const char *fault)
@@ -170,7 +181,7 @@ static void explain_vip(struct run *run, const struct resource *rsc, struct node
                                   .rank = SCHED_RANK_FAILURE,
                                   .kind = SCHED_CAUSE_VIP_FAULT,
                                   .root_resource = rsc->xml_id,
-                                  .cause = fault,
+                                  .cause = fault == NULL ? NULL : vip_fault_words(run, rsc, fault),
                                   .remedy = fault == NULL ? NULL : vip_remedy(run, rsc, node, fault)};
 
     if (fault != NULL && node->online)

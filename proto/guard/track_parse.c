@@ -343,5 +343,6 @@ char *track_explain_fault(const char *fault, const char *scripts, const char *ch
         return hf_strdup(fault);
     name = hf_strndup(match.subject, match.subject_length);
     entry = track_explain_item(name, scripts, checks);
-    return hf_asprintf("%s%s", entry, match.subject + match.subject_length);
+    return hf_asprintf("%.*s%s%s", (int)(match.subject - fault), fault, entry,
+                       match.subject + match.subject_length);
 }
