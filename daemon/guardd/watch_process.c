@@ -15,7 +15,7 @@
 #include "lib/log.h"
 #include "lib/pidfd.h"
 
-enum { STOP_MS = 2000, MARGIN_MS = 1000, HUNG_S = 8, LOCK_FD = 3, READY_FD = 4 };
+enum { STOP_MS = 2000, MARGIN_MS = 1000, HUNG_S = 3, LOCK_FD = 3, READY_FD = 4 };
 
 static char *lock_path(const char *id)
 {
@@ -78,6 +78,7 @@ static void stop_watcher(pid_t pid)
     if (end.fd < 0)
         return;
     hf_pidfd_signal(end.fd, SIGTERM);
+    hf_pidfd_signal(end.fd, SIGCONT);
     if (poll(&end, 1, STOP_MS) <= 0)
         hf_pidfd_signal(end.fd, SIGKILL);
     close(end.fd);

@@ -21,7 +21,7 @@
 /* This one prints the verdicts once, as soon as one check has passed or all have a result. */
 #define CHECK_ANY_COMMAND "any"
 
-enum { CHECK_REPEAT_MS = 3000, CHECK_HUNG_MS = 8000 /* without a line */ };
+enum { CHECK_REPEAT_MS = 1000, CHECK_HUNG_MS = 3000 /* without a line */ };
 
 enum check_verdict {
     CHECK_PENDING, /* there is no result yet */

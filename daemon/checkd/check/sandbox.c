@@ -18,12 +18,14 @@
 #include "lib/socket.h"
 #include "lib/wire.h"
 
-enum { WATCH_S = 2, HUNG_MS = 10 * 1000, EXIT_MS = 1000, REPLIES_AT_ONCE = 256 };
+enum { WATCH_S = 1, EXIT_MS = 1000, REPLIES_AT_ONCE = 256 };
+/* The process hangs if a result is this late.  One that has had many requests at once may only be busy. */
+enum { HUNG_MIN_MS = 1500, HUNG_EACH_MS = 100, HUNG_MAX_MS = 10 * 1000 };
 
 /* A request that has no result yet.  Its index is its id. */
 struct slot {
-    void *owner;     /* NULL: the result is not wanted */
-    int64_t hung_at; /* ms; 0: the slot is free */
+    void *owner; /* NULL: the result is not wanted */
+    int64_t due; /* ms; 0: the slot is free */
     uint32_t next_free;
 };
 
@@ -173,8 +175,7 @@ struct hf_error *sandbox_ask(struct sandbox *sandbox, void *owner, struct sessio
         return error;
     hf_grow(&sandbox->slots, &sandbox->capacity, (size_t)id + 1, sizeof(*sandbox->slots));
     sandbox->first_free = id < sandbox->count ? sandbox->slots[id].next_free : ++sandbox->count;
-    sandbox->slots[id] =
-        (struct slot){.owner = owner, .hung_at = hf_monotonic_ms() + request->left_ms + HUNG_MS};
+    sandbox->slots[id] = (struct slot){.owner = owner, .due = hf_monotonic_ms() + request->left_ms};
     return NULL;
 }
 
@@ -201,7 +202,7 @@ static void sandbox_fail(struct sandbox *sandbox, const char *reason)
 {
     sandbox_stop(sandbox);
     for (uint32_t id = 0; id < sandbox->count; id++)
-        if (sandbox->slots[id].hung_at != 0)
+        if (sandbox->slots[id].due != 0)
             sandbox_report(sandbox, id, PROBE_IMPOSSIBLE, reason, -1);
 }
 
@@ -217,7 +218,7 @@ static bool sandbox_read(struct sandbox *sandbox)
         if (got < 0)
             return errno == EAGAIN || errno == EINTR;
         if (got <= head || reply.reason[got - head - 1] != '\0' || reply.id >= sandbox->count ||
-            sandbox->slots[reply.id].hung_at == 0 || reply.outcome > PROBE_IMPOSSIBLE)
+            sandbox->slots[reply.id].due == 0 || reply.outcome > PROBE_IMPOSSIBLE)
             return false;
         sandbox_report(sandbox, reply.id, (enum probe_outcome)reply.outcome,
                        reply.outcome == PROBE_GOOD ? NULL : reply.reason,
@@ -228,13 +229,14 @@ static bool sandbox_read(struct sandbox *sandbox)
 
 static bool sandbox_is_hung(struct sandbox *sandbox)
 {
-    int64_t now = hf_monotonic_ms();
+    int64_t patience_ms = HUNG_MIN_MS + (int64_t)sandbox->count * HUNG_EACH_MS;
+    int64_t limit = hf_monotonic_ms() - (patience_ms < HUNG_MAX_MS ? patience_ms : HUNG_MAX_MS);
     uint64_t ticks;
 
     if (read(sandbox->timer, &ticks, sizeof(ticks)) <= 0)
         return false;
     for (uint32_t id = 0; id < sandbox->count; id++)
-        if (sandbox->slots[id].hung_at != 0 && sandbox->slots[id].hung_at <= now)
+        if (sandbox->slots[id].due != 0 && sandbox->slots[id].due <= limit)
             return true;
     return false;
 }

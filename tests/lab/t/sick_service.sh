@@ -346,6 +346,14 @@ start_over
 on n1 sh -c 'systemctl kill --signal=STOP shop; /usr/libexec/holdfast/restart'
 within 10 "n2 serves" is_served_by n2
 
+for program in holdfast-checkd holdfast-probe; do
+    story "it hangs together with its check's $program"
+    start_over
+    check "that program is stopped" on n1 pkill -STOP -x $program
+    on n1 systemctl kill --signal=STOP shop
+    within 9 "n2 serves" is_served_by n2
+done
+
 story "it hangs while another check is begun and ended again and again"
 start_over
 check "a second resource" hf n1 --wait=60 configure primitive idle ocf:heartbeat:Dummy meta check="tcp port 7433"
@@ -872,6 +880,23 @@ hf n1 --wait=60 resource restart shop >/dev/null 2>&1
 within 5 "n2 serves" is_served_by n2
 equal "it was started only once on n1" 1 "$(on n1 sh -c 'wc -l </run/attempts')"
 override n1
+
+story "it is restarted, and ignores its clients"
+start_over
+check "a new check has no history" hf n1 --wait=60 resource meta shop set check "http / port 80 timeout 960ms"
+check "a start is timed" hf n1 --wait=60 resource restart shop
+override n1 ExecStart= 'ExecStart=socat TCP-LISTEN:80,fork,reuseaddr "EXEC:sleep 30"'
+hf n1 --wait=60 resource restart shop >/dev/null 2>&1 &
+within 14 "n2 serves before the start timeout" is_served_by n2
+wait $!
+override n1
+
+story "a check is added while it hangs"
+start_over
+check "the check is removed" hf n1 --wait=60 resource meta shop delete check
+on n1 systemctl kill --signal=STOP shop
+check "the command warns" eval "hf n1 --wait=60 resource meta shop set check 'http / port 80' 2>&1 | grep 'has not passed its check'"
+on n1 systemctl kill --signal=CONT shop
 
 story "it is restarted, and opens its socket late"
 start_over

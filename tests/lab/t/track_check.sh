@@ -63,10 +63,19 @@ check "the maintenance ends" hf n1 --wait=60 node ready n2
 within 30 "the cluster is well again" is_well
 check "it is moved to n1" hf n1 --wait=60 resource move vip n1
 
+story "the owner's watcher hangs, and its server dies"
+check "the watcher is stopped" on n1 pkill -STOP -x holdfast-vip
+signal_dns n1 KILL
+within 16 "n2 has the VIP" has_vip n2
+start_dns n1
+within 30 "the cluster is well again" is_well
+check "it is moved to n1" hf n1 --wait=60 resource move vip n1
+
 story "the owner's server hangs"
 signal_dns n1 STOP
 within 6 "n2 has the VIP" has_vip n2
 within 20 "status names the check" status_has "the check '.*', which is tracked"
+check "so does explain" eval "hf n1 explain vip@n1 | grep \"the check 'dns example.org\""
 
 story "the check flaps on the owner, and the backup is worse"
 flap n2 &
