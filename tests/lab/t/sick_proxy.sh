@@ -15,6 +15,15 @@ break_proxy() { on "$1" sh -c 'echo "  misspelt keyword" >>/etc/haproxy/shop.cfg
 block_servers() { on "$1" nft 'add table inet path; add chain inet path out { type filter hook output priority 0; }
     add rule inet path out tcp dport 8080 reject with tcp reset'; }
 unblock_servers() { on "$1" nft delete table inet path; }
+lose_servers_in_turn() {
+    block_servers n1
+    within 8 "n2 serves" is_served_by n2
+    sleep 1
+    mark
+    block_servers n2
+    sleep 6
+    equal "nothing has moved" 0 "$(moves)"
+}
 tell_proxy() { on "$1" socat - /run/resource-agents/holdfast-haproxy-haproxy/stats.sock <<<"$2"; } # NODE COMMAND
 add_lines() { for node in n1 n2; do printf '%s # misspelt\n' "$@" | on $node tee -a /etc/haproxy/shop.cfg >/dev/null; done; }
 both_listen() { listens n1 "$1" && listens n2 "$1"; }
@@ -757,26 +766,14 @@ within 40 "both proxies have a backend that has never worked" both_listen :8409
 check "the VIP is moved away" hf n1 --wait=60 resource move vip n2
 check "and set free" hf n1 --wait=60 resource clear vip
 within 70 "the preference applies in spite of that backend" is_served_by n1
-block_servers n1
-within 8 "n2 serves" is_served_by n2
-sleep 1
-mark
-block_servers n2
-sleep 6
-equal "nothing has moved" 0 "$(moves)"
+lose_servers_in_turn
 unblock_servers n1 && unblock_servers n2
 check "stickiness is on again" hf n1 configure rsc_defaults resource-stickiness=50000
 
 story "likewise after a move that has left a constraint"
 start_over
 check "the move" hf n1 --wait=60 resource move vip n1 --for 10min
-block_servers n1
-within 8 "n2 serves" is_served_by n2
-sleep 1
-mark
-block_servers n2
-sleep 6
-equal "nothing has moved" 0 "$(moves)"
+lose_servers_in_turn
 unblock_servers n1
 within 10 "the move applies when n1 has recovered" is_served_by n1
 unblock_servers n2
