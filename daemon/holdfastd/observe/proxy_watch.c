@@ -211,7 +211,7 @@ static void proxy_watch_report(struct proxy_watch *watch, const struct round *ro
         look->has_ready_workers = last->has_ready_workers;
         look->is_master_stopped = last->is_master_stopped && last->group == look->group;
     }
-    if (look->state == PROXY_UNSEEN && last != NULL) /* it was not asked in this round */
+    if (look->state == PROXY_UNSEEN && last != NULL && last->group == look->group) /* it was not asked */
         look->state = last->state == PROXY_CLOSED ? PROXY_RUNS : last->state;
     if (last == NULL || watch->repeats || (memo != NULL && memo->has_news) ||
         last->is_pushing != look->is_pushing || last->state != look->state || last->group != look->group ||
@@ -220,6 +220,19 @@ static void proxy_watch_report(struct proxy_watch *watch, const struct round *ro
         watch->step(watch->context, &(struct node_event){.type = NODE_PROXY, .proxy = look});
     if (memo != NULL)
         memo->has_news = false;
+}
+
+/* What a stopped proxy has said about its servers must not count for the next instance. */
+static void proxy_watch_report_stops(struct proxy_watch *watch, const struct round *round)
+{
+    for (size_t i = 0; i < watch->reported.count; i++) {
+        const struct node_proxy *last = &watch->reported.at[i];
+        struct node_proxy look = {.resource = last->resource, .state = PROXY_UNSEEN};
+
+        if ((last->state == PROXY_ANSWERS || last->state == PROXY_RUNS) &&
+            looks_find(&round->looks, last->resource) == NULL)
+            watch->step(watch->context, &(struct node_event){.type = NODE_PROXY, .proxy = &look});
+    }
 }
 
 /* After a reload, HAProxy calls every server up until its first check.  That must not look like a recovery.
@@ -249,6 +262,7 @@ static void round_done(void *context, struct hf_job *head)
         proxy_watch_take_facts(watch, round, now);
     for (size_t i = 0; i < round->looks.count; i++)
         proxy_watch_report(watch, round, &round->looks.at[i]);
+    proxy_watch_report_stops(watch, round);
     watch->repeats = false;
     looks_clear(&watch->reported);
     watch->reported = round->looks;

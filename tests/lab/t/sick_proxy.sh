@@ -770,7 +770,24 @@ lose_servers_in_turn
 unblock_servers n1 && unblock_servers n2
 check "stickiness is on again" hf n1 configure rsc_defaults resource-stickiness=50000
 
-story "likewise after a move that has left a constraint"
+story "the preferred node loses its servers while it is in standby, and returns"
+start_over
+check "the move is cleared" hf n1 --wait=60 resource clear vip
+check "stickiness is off" hf n1 configure rsc_defaults resource-stickiness=0
+for round in 1 2 3 4 5; do
+    within 70 "n1 serves" is_served_by n1
+    check "standby $round" hf n1 --wait=60 node standby n1
+    block_servers n1
+    sleep 1
+    token=$(lock_token n2)
+    check "it ends" hf n1 --wait=60 node online n1
+    sleep 3
+    equal "the VIP has stayed on n2" "$token" "$(lock_token n2)"
+    unblock_servers n1
+done
+check "stickiness is on again" hf n1 configure rsc_defaults resource-stickiness=50000
+
+story "the target of a move with a constraint loses its servers, and the other node then does too"
 start_over
 check "the move" hf n1 --wait=60 resource move vip n1 --for 10min
 lose_servers_in_turn
