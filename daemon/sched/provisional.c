@@ -7,6 +7,7 @@
  *
  * A probe may hang, so the recovery of a failed resource, a requested stop, the move of a VIP off a sick node
  * and a move after a VIP wait only for the resources that would have to stop first. */
+#include "daemon/sched/history.h"
 #include "daemon/sched/model.h"
 
 static bool provisional_awaits(const struct action *action)
@@ -22,13 +23,15 @@ static bool provisional_is_departure(const struct action *action)
            (action->task == TASK_STOP || action->task == TASK_DEMOTE || action->task == TASK_MIGRATE_TO);
 }
 
-/* Whether a VIP is known to be promoted on another node or unpromoted on this one, and is to stay so. */
+/* Whether a VIP is known to be promoted on another node or unpromoted on this one, and is to stay so.  A node
+ * without its daemon does not record that it has lost a VIP. */
 static bool provisional_stays_elsewhere(const struct resource *rsc, const struct node *node)
 {
     for (int i = 0; i < rsc->children.n; i++)
         if (provisional_stays_elsewhere(rsc->children.at[i], node))
             return true;
     return rsc->children.n == 0 && sc_is_vip(rsc) && rsc->active.n == 1 && rsc->next_role == rsc->orig_role &&
+           sc_attr(&rsc->active.at[0]->attrs, HISTORY_LEFT_ALONE) == NULL &&
            rsc->orig_role == (rsc->active.at[0] == node ? ROLE_UNPROMOTED : ROLE_PROMOTED);
 }
 
