@@ -76,6 +76,7 @@ static void guard_take_result(struct guard *guard, const struct guard_event *eve
     case GUARD_DO_CHECK:
         COPY_TEXT(guard->gate_fault, fault == NULL ? "" : fault);
         steps_check_all(guard);
+        calls_check_all(guard);
         health_check_all(guard, event->network);
         break;
     case GUARD_DO_MACVLAN:

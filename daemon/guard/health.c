@@ -332,15 +332,19 @@ static bool health_may_have_route(const struct vip *vip)
     return family_all_master(vip) || (group->lock != NULL && group->served_unsound && !group->lock->taken);
 }
 
+bool health_misses_daemon(const struct guard *guard, int64_t time)
+{
+    return time - DAEMON_GONE_MS * MS >= guard->unattended_since ||
+           time - DAEMON_HUNG_MS * MS >= guard->attended_at;
+}
+
 static bool health_lacks_daemon(const struct guard *guard, const struct vip *vip)
 {
     /* A backup must know that it is no better before the owner offers the VIP. */
     int64_t now = guard->now + (family_any_master(vip->group) ? 0 : BACKUP_LEAD_MS * MS);
 
-    if (!(vip->told_flags & VIP_NEEDS_DAEMON) || vip->group->right != VRRP_RIGHT_LOCK)
-        return false;
-    return now - DAEMON_GONE_MS * MS >= guard->unattended_since ||
-           now - DAEMON_HUNG_MS * MS >= guard->attended_at;
+    return (vip->told_flags & VIP_NEEDS_DAEMON) && vip->group->right == VRRP_RIGHT_LOCK &&
+           health_misses_daemon(guard, now);
 }
 
 void health_judge(struct guard *guard, struct vip *vip)

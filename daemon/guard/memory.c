@@ -32,7 +32,9 @@ static size_t memory_room_for_vip(const struct vip_config *config)
 static void memory_reserve_for(struct guard *guard, const struct vip_config *vips, size_t vip_count,
                                const struct guard_want *wants, size_t want_count)
 {
-    size_t servers = guard->settings.lease.servers, locks = vip_count + want_count, addresses = 0;
+    size_t calls =
+        guard->vips.count + vip_count < VIP_CALLS_MAX ? guard->vips.count + vip_count : VIP_CALLS_MAX;
+    size_t servers = guard->settings.lease.servers, locks = vip_count + want_count + calls, addresses = 0;
     size_t families = FAMILIES_MAX * (guard->vips.count + vip_count), annexes = 0;
 
     guard->room = ROOM_ALWAYS + servers * ROOM_PER_SERVER +
@@ -94,12 +96,23 @@ static void memory_reserve_node_lease(struct guard *guard, uint32_t node, const 
     free(wants);
 }
 
+static void memory_reserve_call(struct guard *guard, const struct vip_priority *order)
+{
+    char name[GUARD_NAME_MAX + 1];
+
+    vip_call_lock(name, order->id);
+    if ((order->flags & VIP_HEEDS_CALL) && calls_are_possible(guard))
+        lease_reserve(guard->lease, name, &guard->lease_updates);
+}
+
 static void memory_reserve_order(struct guard *guard, const struct guard_frame *frame)
 {
     if (frame->type == GUARD_SET_NODE_LEASE)
         memory_reserve_node_lease(guard, frame->node_order.node, &(struct orders){0});
     if (frame->type == GUARD_VIP_START)
         memory_reserve_for(guard, &frame->vip, 1, NULL, 0);
+    if (frame->type == GUARD_VIP_PRIORITY)
+        memory_reserve_call(guard, &frame->vip_priority);
     if (frame->type == GUARD_WANT)
         memory_reserve_for(guard, NULL, 0, &frame->want, 1);
     if (guard_is_agents_order(frame->type))

@@ -65,6 +65,7 @@ struct health {
     int16_t track_amount[VIP_TRACKS_MAX]; /* the weight that a tracked file has now */
     bool fit;                             /* it can serve */
     bool sound;                           /* it has a carrier, and no unweighted tracked item is down */
+    bool is_called;                       /* its call lock was taken at the last look (calls.c) */
     uint8_t faults;                       /* the number of failed requirements */
     uint8_t priority;                     /* including the weights of tracked items */
     enum bgp_condition bgp;               /* as last reported by the BGP watcher */
@@ -249,6 +250,7 @@ struct guard {
     bool lease_changed; /* since clients were told */
     struct sorted locks;
     struct lock *changed_locks;
+    bool watches_calls;
     uint64_t losses, top_token;
     struct server *servers;
     struct guard_alone alone;
@@ -479,10 +481,18 @@ void group_tick(struct guard *guard, struct group *group);
 /* Updates the group's lock, VRRP state and timer after any change. */
 void group_settle(struct guard *guard, struct group *group);
 
+/* --- calls.c: the cluster asks for a VIP while holdfastd is away --- */
+
+bool calls_are_possible(const struct guard *guard);
+/* About once a second, before health_check_all(). */
+void calls_check_all(struct guard *guard);
+
 /* --- health.c: whether a VIP can serve here --- */
 
 /* Records the state of the VIP's interfaces. */
 void health_look(const struct guard *guard, struct vip *vip, const struct guard_network *network);
+/* Whether holdfastd will have been away for too long at that time. */
+bool health_misses_daemon(const struct guard *guard, int64_t time);
 /* Derives the VIP's health from the recorded state. */
 void health_judge(struct guard *guard, struct vip *vip);
 /* Calls health_judge() and acts on the result. */

@@ -426,6 +426,7 @@ static void dispatch(struct node *node, const struct node_event *event)
         quorum_locks(node, event->own_locks.list, event->own_locks.count);
         leases_locks(node, event->own_locks.list, event->own_locks.count);
         absent_locks(node, event->own_locks.list, event->own_locks.count);
+        vip_calls_locks(node, event->own_locks.list, event->own_locks.count);
         break;
     case NODE_LEASE_NEWS:
         own_lease_news(node, event);

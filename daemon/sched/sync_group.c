@@ -460,9 +460,10 @@ static void avoid_barred_followers(struct run *run, struct sync_group *group)
 }
 
 /* A tracked item that is down may or may not matter to clients, but a node where nothing works is no better.
- */
+ * Services that are unmanaged only for lack of the owner's daemon can follow their VIP. */
 static void avoid_useless_nodes(struct run *run, struct sync_group *group)
 {
+    bool may_follow = group->owner != NULL && sc_attr(&group->owner->attrs, HISTORY_LEFT_ALONE) != NULL;
     bool any_serves = false;
 
     for (int n = 0; n < run->nodes.n; n++) {
@@ -474,7 +475,8 @@ static void avoid_useless_nodes(struct run *run, struct sync_group *group)
     }
     for (int n = 0; n < run->nodes.n; n++) {
         struct candidate *candidate = &group->nodes[n];
-        bool strands = candidate->company.stranded > 0 && !candidate->owns && !is_moved_to(candidate);
+        bool strands =
+            candidate->company.stranded > 0 && !may_follow && !candidate->owns && !is_moved_to(candidate);
 
         candidate->useless =
             any_serves && (candidate->overruled || strands) && sc_vip_serves_nobody(&candidate->company);

@@ -777,3 +777,15 @@ struct gate_address vip_address_key(const struct vip_config *vip, unsigned place
 
     return vip_has_layer2(vip) ? guard_address_key(address, vip->interface) : *address;
 }
+
+#define CALL_LOCK_PREFIX "call/"
+
+void vip_call_lock(char lock[GUARD_NAME_MAX + 1], const char *vip)
+{
+    snprintf(lock, GUARD_NAME_MAX + 1, CALL_LOCK_PREFIX "%.*s", GUARD_NAME_MAX - (int)strlen(CALL_LOCK_PREFIX), vip);
+}
+
+bool vip_is_call_lock(const char *lock)
+{
+    return strncmp(lock, CALL_LOCK_PREFIX, strlen(CALL_LOCK_PREFIX)) == 0;
+}

@@ -223,7 +223,13 @@ enum vip_priority_flag {
     VIP_RELEASE = 4,      /* act as on VIP_DEMOTE, once */
     VIP_TAKES_LOCKS = 8,  /* gated services follow the VIP, and no other resource on this node has a lock */
     VIP_UNREADY = 16,     /* its proxy or service would be down here, so bid like a node with a fault */
+    VIP_HEEDS_CALL = 32,  /* the VIP is here, and can leave without holdfastd when its call lock is taken */
 };
+
+/* The coordinator takes a VIP's call lock to ask an owner without holdfastd for it (daemon/guard/calls.c). */
+enum { VIP_CALLS_MAX = 64 }; /* a guard with more VIPs heeds no call */
+void vip_call_lock(char lock[GUARD_NAME_MAX + 1], const char *vip);
+bool vip_is_call_lock(const char *lock);
 
 /* From holdfastd: the priority derived from the scheduler's scores. */
 struct vip_priority {

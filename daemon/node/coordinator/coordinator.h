@@ -109,6 +109,11 @@ void controller_settle(struct node *node, uint32_t from, uint64_t ticket);
 /* A member has delivered the updates that it had pending when a client began to wait. */
 void controller_caught_up(struct node *node, uint32_t member, const struct node_message *message);
 
+/* --- vip_calls.c --- */
+
+/* Handles NODE_OWN_LOCKS. */
+void vip_calls_locks(struct node *node, const struct node_own_lock *locks, size_t count);
+
 /* --- vip_move.c --- */
 
 /* Handles a request from a client on node from to move a VIP. */

@@ -183,6 +183,7 @@ static void adopt(struct node *node, struct sched_output *plan, struct hf_error 
     lost_planned(node, controller->plan);
     controller->awaits_takeover = lost_awaited(node) || sched_awaits_proxy(controller->plan);
     vip_distribute(node, controller->plan);
+    vip_calls_planned(node, controller->plan);
     lease_terms_distribute(node, controller->plan);
     succession_planned(node);
     controller->walk = transition_new(sched_graph(controller->plan));

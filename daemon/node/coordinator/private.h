@@ -8,6 +8,7 @@
 #include "daemon/node/quorum/quorum.h"
 #include "daemon/sched/sched.h"
 #include "daemon/transition/transition.h"
+#include "proto/guard/vip.h"
 
 /* A running fencing operation of this coordinator, and its record in the CIB. */
 struct fencing_record {
@@ -85,6 +86,11 @@ struct absent_nodes {
     int64_t deciding_since; /* ms; 0: this node does not coordinate a partition with quorum */
 };
 
+struct vip_calls {
+    char locks[VIP_CALLS_MAX][GUARD_NAME_MAX + 1];
+    size_t count;
+};
+
 /* The state that every member keeps, whether or not it coordinates. */
 struct coordinator {
     int transition;        /* the last number; a daemon never uses one twice */
@@ -94,6 +100,7 @@ struct coordinator {
     /* Missing nodes, so that a new coordinator need not restart the wait */
     struct absences absences;
     struct absent_nodes absent;
+    struct vip_calls calls;
     struct lost_machine *lost;
     size_t n_lost, lost_capacity;
     int64_t lost_tracked_since; /* ms: a missing machine without an entry was lost before this time */
@@ -459,6 +466,10 @@ bool controller_idle(const struct node *node);
 void succession_planned(struct node *node);
 void succession_run(struct node *node);
 int64_t succession_deadline(const struct node *node);
+
+/* --- vip_calls.c --- */
+
+void vip_calls_planned(struct node *node, const struct sched_output *plan);
 
 /* --- vip_failover.c --- */
 

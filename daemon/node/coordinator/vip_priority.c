@@ -98,7 +98,9 @@ static int flags_of(const struct sched_promotion *list, int count, int rank, boo
     if (rank == 0 && own->promoted && knows_rivals && !has_sound)
         flags |= VIP_UNRIVALLED;
     if (own->is_portable && has_other)
-        flags |= VIP_NEEDS_DAEMON | (is_owner && own->followers > 0 ? VIP_TAKES_LOCKS : 0);
+        flags |= VIP_NEEDS_DAEMON;
+    if (own->is_portable && is_owner)
+        flags |= VIP_HEEDS_CALL | (own->followers > 0 ? VIP_TAKES_LOCKS : 0);
     return flags | (own->is_portable && !own->is_ready && !is_owner ? VIP_UNREADY : 0);
 }
 

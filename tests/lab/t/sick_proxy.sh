@@ -871,6 +871,8 @@ on n1 pkill -KILL -x holdfastd
 sleep 18
 within 4 "n1 still serves" is_served_by n1
 unblock_servers n2
+break_proxy n1
+within 15 "n2 serves once it has a server" is_served_by n2
 check "the daemon is started" lab start n1
 
 story "the nodes are cut apart, and the owner then loses its servers"

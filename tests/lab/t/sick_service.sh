@@ -20,6 +20,10 @@ override() { # NODE [LINE...]: replaces the drop-in of shop.service
     printf '%s\n' '[Service]' "${@:2}" | on "$1" install -D -m 644 /dev/stdin /run/systemd/system/shop.service.d/test.conf
     on "$1" systemctl daemon-reload
 }
+end_daemon() { # NODE
+    on "$1" sh -c 'mkdir -p /run/systemd/system/holdfastd.service.d && cd /run/systemd/system/holdfastd.service.d &&
+        printf "[Service]\nRestart=no\n" >once.conf && systemctl daemon-reload && pkill -KILL -x holdfastd'
+}
 slow_generator() { printf '#!/bin/sh\nsleep %s\n' "$2" | on "$1" install -D /dev/stdin /run/systemd/system-generators/slow; } # NODE SECONDS
 
 story "a service with a check"
@@ -724,12 +728,35 @@ within 60 "both nodes are members" online n1 n1 n2
 
 story "holdfastd stays away"
 start_over
-on n1 sh -c 'mkdir -p /run/systemd/system/holdfastd.service.d && cd /run/systemd/system/holdfastd.service.d &&
-    printf "[Service]\nRestart=no\n" >once.conf && systemctl daemon-reload && pkill -KILL -x holdfastd'
+end_daemon n1
 within 20 "n2 serves" is_served_by n2
 on n1 systemctl start holdfastd
 within 40 "n1 stops its instance" is_down n1 shop
 within 10 "clients are served" served
+
+story "holdfastd stays away, and the VIP is probed on its new owner"
+start_over
+end_daemon n1
+within 20 "n2 serves" is_served_by n2
+sleep 3
+pid=$(on n2 systemctl show -p MainPID --value shop)
+check "the refresh" hf n2 resource refresh vip
+sleep 3
+equal "the service has not been restarted" "$pid" "$(on n2 systemctl show -p MainPID --value shop)"
+on n1 systemctl start holdfastd
+within 40 "n1 stops its instance" is_down n1 shop
+
+story "holdfastd stays away while the other node is in standby, and that node returns"
+start_over
+check "the standby" hf n1 --wait=60 node standby n2
+end_daemon n1
+sleep 14
+check "n1 still serves" is_served_by n1
+check "the standby ends" hf n2 node online n2
+within 15 "n2 serves" is_served_by n2
+on n1 systemctl start holdfastd
+within 40 "n1 stops its instance" is_down n1 shop
+within 10 "the call has ended" eval "! on n2 holdfast-guard --status | grep call/ && ! on n1 holdfast-guard --status | grep call/"
 
 story "a second service can start nowhere"
 start_over
