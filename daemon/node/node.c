@@ -528,7 +528,7 @@ const struct node_effect *node_step(struct node *node, const struct node_event *
     if (node->now >= node->bundle_at)
         node_send_bundle(node);
     silence_settle(node);
-    yield_if_failed(node, evictions_leave_nothing);
+    yield_if_failed(node, controller_has_no_work(node), evictions_leave_nothing);
     yield_settle(node, own_lease_is_supported(node), own_lease_is_unused);
     *count = node->n_effects;
     return node->effects;

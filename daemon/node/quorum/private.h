@@ -41,6 +41,7 @@ struct yield {
     int64_t standby_due;  /* ms: the offer of a lone node in standby; 0: none, INT64_MAX: it was made */
     int64_t alone_since;  /* epoch seconds: when the other node was lost; 0: it is not */
     int64_t failed_after; /* ms: a lone node whose services have failed makes no offer before this time */
+    bool has_had_turn;    /* it has finished its plans since it gained quorum */
 };
 
 /* Why a partition without quorum waits longer than usual before it stops its resources. */

@@ -81,19 +81,22 @@ static bool yield_is_cut_off(struct node *node)
            !node_left_cleanly(node, node->names[node->names[0].id == node->self].id);
 }
 
-/* A survivor that has an old failure is about to retry the service, and needs quorum for that. */
-void yield_if_failed(struct node *node, bool (*has_failed)(const struct node *, int64_t))
+/* A survivor that has an old failure is about to retry the service, and needs quorum for that.  A node that
+ * has just gained quorum does not know what it can serve until it has started everything. */
+void yield_if_failed(struct node *node, bool has_no_work, bool (*has_failed)(const struct node *, int64_t))
 {
     struct yield *yield = &node->quorum->yield;
 
+    yield->has_had_turn =
+        cib_replica_quorate(node->replica) && (yield->has_had_turn || has_no_work || !yield_is_cut_off(node));
     if (!yield_is_cut_off(node)) {
-        yield->alone_since = 0;
+        yield->alone_since = yield->failed_after = 0;
         return;
     }
     if (yield->alone_since == 0)
         yield->alone_since = node->wall;
     if (node->now < yield->failed_after || !node->quorum->lock.owned || yield->state == YIELD_RELEASED ||
-        node_fencing_enabled(node) ||
+        !yield->has_had_turn || node_fencing_enabled(node) ||
         !has_failed(node, node->wall < yield->alone_since + RETRIED_S ? yield->alone_since : 0))
         return;
     yield->failed_after = node->now + FAILED_OFFER_MS;

@@ -884,6 +884,26 @@ within 40 "n2 serves" is_served_by n2
 unblock_servers n1
 check "the link is repaired" lab heal
 
+story "the nodes are cut apart, the owner's proxy dies, and that of a second VIP can start nowhere"
+start_over
+check "that VIP" hf n1 --wait=60 configure vip 10.77.0.101/24 id=second
+check "is on n1" hf n1 --wait=60 resource move second n1
+check "its proxy" hf n1 configure primitive hopeless ocf:heartbeat:Dummy state=/missing/state
+check "is cloned" hf n1 configure clone hopeless-clone hopeless
+check "and followed" hf n1 configure colocation proxied 1000: second-clone:Promoted hopeless-clone
+within 20 "status reports it" status_has n1 'hopeless-clone is not running'
+check "the link is cut" lab cut n1 n2
+within 30 "n1 continues alone" online n1 n1
+within 20 "n2 has stopped its proxy" eval "! on n2 pgrep -x haproxy"
+break_proxy n1
+within 20 "n2 serves" is_served_by n2
+sleep 5
+check "and keeps quorum" is_served_by n2
+check "the link is repaired" lab heal
+within 30 "the nodes are together again" online n1 n1 n2
+on n1 sed -i /misspelt/d /etc/haproxy/shop.cfg
+check "that VIP is deleted" hf n1 configure delete --force proxied hopeless-clone hopeless second-clone second
+
 story "corosync hangs, and the proxy dies"
 start_over
 on n1 pkill -STOP -x corosync
