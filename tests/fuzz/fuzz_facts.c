@@ -1,7 +1,7 @@
 /* fuzz_facts.c - the facts of two nodes, through the debouncer and the finders, and HAProxy's statistics.
  *
  * Links: daemon/holdfastd/observe/backend_facts.c libstatus.a libfence.a libsched.a libcib.a libschema.a
- * Links: libholdfast.a */
+ * Links: libguardproto.a libholdfast.a */
 #include <stdlib.h>
 #include <string.h>
 
