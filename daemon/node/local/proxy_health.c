@@ -236,15 +236,18 @@ static struct condition proxy_health_observe(struct node *node, struct watched *
     return kept;
 }
 
-/* The monitor of a hung proxy would need several seconds more to come to the same result. */
+/* The monitor of a hung proxy would need several seconds more to come to the same result.  A check may have
+ * failed first, but that leads to a restart only if it has recorded a failure. */
 static void proxy_health_announce(struct node *node, struct watched *watched, struct condition now)
 {
     const char *reason = watched->state == PROXY_CLOSED
                              ? "it has stopped listening for clients"
                              : "HAProxy does not answer on its stats socket, or an old worker hangs";
+    bool was_down = watched->is_down;
 
+    watched->is_down = now.state == CONDITION_DOWN;
     watched->is_hung = watched->is_hung && now.state != CONDITION_UP;
-    if (now.state != CONDITION_DOWN || watched->condition.state == CONDITION_DOWN)
+    if (!watched->is_down || was_down || checks_failure(node, watched->resource) != FAILURE_NONE)
         return;
     node_log(node, LOG_WARNING, "%s does not serve clients on this node", watched->resource);
     watched->is_hung = proxy_health_is_mute(watched->state) &&

@@ -39,6 +39,7 @@ struct watched {
     int64_t stop_by;   /* ms: it is down, and should have been told to stop by then; or 0 */
     int64_t leave_at;  /* ms: it is down, and its VIPs should have left by then; or 0 */
     bool is_hung;      /* that has been recorded as a failure */
+    bool is_down;      /* by its own looks, whatever its check says */
 };
 
 /* Has the conditions examined again at that time, if it is in the future. */
