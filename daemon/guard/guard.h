@@ -55,6 +55,7 @@ struct guard_interface {
     bool up, carrier;
     const struct gate_address *addresses;
     size_t address_count;
+    uint8_t mac[VRRP_MAC_LENGTH];
 };
 
 /* The interfaces that VIPs are on or track.  One that is not listed does not exist. */

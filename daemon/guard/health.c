@@ -96,6 +96,7 @@ void health_look(const struct guard *guard, struct vip *vip, const struct guard_
     const struct guard_interface *adverts = health_interface(network, vip_advert_interface(config));
 
     vip->health.ifindex = interface->ifindex;
+    memcpy(vip->health.mac, interface->mac, sizeof(vip->health.mac));
     vip->health.up = interface->up;
     vip->health.carrier = interface->carrier && adverts->carrier;
     vip->health.adverts_fail = !adverts->up || (interface->carrier && !adverts->carrier);
@@ -457,11 +458,25 @@ static void health_restore_macvlans(struct guard *guard, const struct vip *vip,
             family_macvlan(guard, &vip->families[i], true);
 }
 
+/* A bond with fail_over_mac changes its MAC address, and so may an administrator. */
+static void health_announce_new_mac(struct guard *guard, const struct vip *vip,
+                                    const struct guard_network *network)
+{
+    const struct guard_interface *interface = health_interface(network, vip->config.interface);
+
+    if (!vip_has_layer2(&vip->config) || memcmp(interface->mac, vip->health.mac, sizeof(interface->mac)) == 0)
+        return;
+    for (unsigned i = 0; i < vip->config.address_count && interface->ifindex != 0; i++)
+        if (vip->addresses[i]->gate == GATE_OPEN)
+            health_defend(guard, vip->addresses[i]);
+}
+
 void health_check_all(struct guard *guard, const struct guard_network *network)
 {
     for (size_t i = 0; i < guard->vips.count; i++) {
         struct vip *vip = guard->vips.items[i];
 
+        health_announce_new_mac(guard, vip, network);
         health_look(guard, vip, network);
         health_restore_macvlans(guard, vip, network);
         health_probe(guard, vip);

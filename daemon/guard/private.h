@@ -59,6 +59,7 @@ enum role { ROLE_STANDING_BACK, ROLE_CANDIDATE, ROLE_PROMOTED, ROLE_STOPPING };
 /* Whether a VIP can serve here (health.c). */
 struct health {
     int ifindex;                   /* of its interface; 0: there is none */
+    uint8_t mac[VRRP_MAC_LENGTH];  /* likewise */
     bool up, carrier;              /* carrier: on the advert interface too */
     bool adverts_up, adverts_fail; /* the advert interface is up; it is the one without a carrier */
     bool track_down[VIP_TRACKS_MAX];

@@ -17,6 +17,7 @@ struct guard_interface *survey_interface(struct survey *survey, const char *name
     survey->seen.interfaces = survey->interfaces;
     interface = &survey->interfaces[survey->seen.count++];
     *interface = (struct guard_interface){.ifindex = found.ifindex, .up = found.up, .carrier = found.carrier};
+    memcpy(interface->mac, found.mac, sizeof(interface->mac));
     guard_copy(interface->name, sizeof(interface->name), name);
     return interface;
 }

@@ -187,6 +187,27 @@ for signal in USR1 TTOU; do
     within 10 "status names the cause" eval "hf n1 status | grep 'stopped listening'"
 done
 
+story "it no longer listens, has a check, and no other node is eligible"
+start_over
+add_lines "frontend local" "  bind :8411" "  default_backend servers"
+within 40 "both proxies listen on all addresses" both_listen :8411
+check "the check" hf n1 --wait=60 resource meta haproxy set check "http / port 8411"
+check "the standby" hf n1 --wait=60 node standby n2
+sleep 2
+on client sh -c "setsid sh -c '{ printf GET; sleep 20; } | socat - TCP:$vip:80' >/dev/null 2>&1 </dev/null &"
+within 5 "a client is connected" eval "on n1 ss -Htn state established src $vip:80 | grep ."
+on n1 pkill -TTOU -n -f "$serving_haproxy"
+within 3 "it refuses clients" exits 7 on client curl -s "$vip"
+within 9 "it is restarted" is_served_by n1
+check "the standby ends" hf n1 --wait=60 node online n2
+check "the check is removed" hf n1 --wait=60 resource meta haproxy delete check
+
+story "the owner gets a new MAC address"
+start_over
+check "it is changed" on n1 ip link set eth0 address 02:00:00:77:00:01
+within 2 "the client learns it" eval "on client ip neighbour show $vip | grep 02:00:00:77:00:01"
+for machine in n2 arb client; do on $machine ip neighbour flush 10.77.0.1; done
+
 story "the clients' frontend is disabled, and a statistics page remains"
 start_over
 on n1 sh -c 'printf "frontend stats # misspelt\n  bind :8405 # misspelt\n" >>/etc/haproxy/shop.cfg'
