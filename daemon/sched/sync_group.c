@@ -25,6 +25,7 @@ struct candidate {
     bool lockless;   /* it could not get the lock */
     bool banned;     /* a member must not be promoted here */
     bool starting;   /* a member has not finished starting */
+    bool unscored;   /* a member's agent has set no score yet, so only constraints speak for the node */
     bool untested;   /* its guard cannot have reported the faults of a member yet */
     bool promoted;   /* the history of a member says so, rightly or not */
     int64_t lost_at; /* when the guard has given up a member by itself, if that was a moment ago; or 0 */
@@ -209,6 +210,7 @@ static void add_instance(struct run *run, struct candidate *candidate, struct re
     candidate->banned |= !silent && instance->promotion_priority < 0;
     candidate->unfit |= instance->fitness == VIP_UNFIT;
     candidate->starting |= silent || !sc_nodes_have(&instance->active, node);
+    candidate->unscored |= instance->unscored;
     candidate->untested |= !sc_nodes_have(&instance->active, node) || (instance->flags & RSC_START_PENDING);
     candidate->promoted |= instance->superseded || instance->orig_role == ROLE_PROMOTED;
     if (candidate->lost_at == 0)
@@ -340,7 +342,8 @@ static void hold_back(struct run *run, struct sync_group *group)
         return;
     for (int n = 0; n < run->nodes.n; n++) {
         struct candidate *candidate = &group->nodes[n];
-        bool waits = group->members.n > 1 && (candidate->starting || owner->starting);
+        bool waits = (group->members.n > 1 && (candidate->starting || owner->starting)) ||
+                     (run->input->probes_first && candidate->unscored && candidate->untested);
 
         if (candidate->untested && candidate->faults < owner->faults && !owner->unfit &&
             run->input->probes_first) {

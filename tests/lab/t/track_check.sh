@@ -151,6 +151,20 @@ within 30 "the cluster is well" is_well
 check "the preference is deleted" hf n1 --wait=60 configure delete vip-prefers-n1
 check "it is moved to n1" hf n1 --wait=60 resource move vip n1
 
+story "a strongly preferred node returns from standby"
+check "the move is cleared" hf n1 --wait=60 resource clear vip
+check "n1 is preferred" hf n1 --wait=60 configure location vip-prefers-n1 vip-clone role=Promoted inf: n1
+check "the standby" hf n1 --wait=60 node standby n1
+signal_dns n1 STOP
+before=$(promotions)
+check "it ends while the server hangs" hf n1 --wait=60 node online n1
+equal "the VIP has not moved" "${before:-no promotions}" "$(promotions)"
+check "another standby" hf n1 --wait=60 node standby n1
+signal_dns n1 CONT
+check "it ends" hf n1 node online n1
+within 2 "n1 has the VIP" has_vip n1
+check "the preference is deleted" hf n1 --wait=60 configure delete vip-prefers-n1
+
 story "the owner's server closes its port, and the backup's a moment later"
 within 30 "the cluster is well" is_well
 signal_dns n1 KILL
