@@ -280,8 +280,10 @@ static void conditions_count_outage(struct node *node, struct watched *watched, 
     watched->is_ill = is_ill;
     now->has_relapsed = node->now < watched->steady_at;
     watched->has_failed = false;
-    /* A probe hides a working instance for a moment, which must not restart its trial. */
-    if (!is_running && (is_ill || history_shown_state(last) == OPERATION_STOPPED))
+    /* A probe hides a working instance for a moment, which must not restart its trial.  Nor must the planned
+     * stop of one that has passed it. */
+    if (!is_running &&
+        (is_ill || (history_shown_state(last) == OPERATION_STOPPED && node->now < watched->trusted_at)))
         watched->trusted_at = INT64_MAX;
     else if (is_running && watched->trusted_at == INT64_MAX)
         watched->trusted_at = node->now + TRIAL_MS;

@@ -488,6 +488,19 @@ break_proxy n2
 within 4 "n1 serves" is_served_by n1
 wait $!
 
+story "a proxy has failed twice and recovered, and returns from standby while the other is dead"
+start_over
+for round in 1 2; do
+    signal_proxy n2 KILL
+    sleep 2
+    within 15 "n2 has recovered from failure $round" is_well
+    sleep 4
+done
+check "the standby" hf n1 --wait=60 node standby n2
+break_proxy n1
+check "it ends" hf n1 node online n2
+within 2 "n2 serves" is_served_by n2
+
 story "a standby leaves a client of the node's own address its time"
 start_over
 add_lines "frontend own" "  bind :8407" "  default_backend servers"
