@@ -34,7 +34,7 @@ enum probation_phase {
 enum probation_cause {
     CAUSE_UNKNOWN,
     CAUSE_START,     /* by the cluster, for none of the following reasons */
-    CAUSE_RESTART,   /* its predecessor was stopped here, and had not failed its check */
+    CAUSE_RESTART,   /* it has not come from another node, and follows no failed check */
     CAUSE_MOVE,      /* it has left a healthy node */
     CAUSE_NO_REFUGE, /* its predecessor has failed, and would have moved if another node had been eligible */
     CAUSE_CRASH,     /* its predecessor has worked, and has exited by itself */
