@@ -637,6 +637,9 @@ void sc_sync_group_decide(struct run *run, struct sync_group *group);
 bool sc_is_vip(const struct resource *rsc);
 /* Whether it is the clone of a VIP that all nodes serve at once. */
 bool sc_is_anycast(const struct resource *clone);
+/* Whether the VIP follows this cloned proxy, which can start without the address.  An order that starts the proxy after
+ * the promotion would keep it from running on the backups, so none of them could show that it is healthy. */
+bool sc_vip_needs_proxy_first(struct run *run, const struct resource *vip, const struct resource *proxy);
 int sc_vip_faults(struct run *run, const struct resource *rsc, const struct node *node);
 /* Whether the guard reports a fault that is not merely a tracked item. */
 bool sc_vip_has_own_fault(struct run *run, const struct resource *rsc, const struct node *node);

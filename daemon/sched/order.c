@@ -163,6 +163,11 @@ static void unpack_simple(struct run *run, const xmlNode *xml)
     enum symmetry symmetry = symmetry_of(run, xml, kind, NULL);
     unsigned flags = flags_for(kind, first_task, symmetry);
     int minimum = minimum_instances(first, xml);
+    if (first_task == TASK_PROMOTE && then_task == TASK_START && sc_vip_needs_proxy_first(run, first, then)) {
+        sc_warn(run, "constraint %s is ignored, because %s goes only where %s is already running", id,
+                first->id, then->id);
+        return;
+    }
     if (minimum > 0)
         order_minimum(run, id, first, first_task, then, then_task, flags, minimum);
     else

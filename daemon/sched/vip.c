@@ -29,6 +29,29 @@ bool sc_is_anycast(const struct resource *clone)
     return vip != NULL && sc_is_vip(vip) && sc_eq(cib_parameter(vip->xml, "announce"), "anycast");
 }
 
+static bool binds_any_address(const struct resource *proxy)
+{
+    const char *setting = cib_parameter(proxy->xml, "ip_nonlocal_bind");
+    bool binds = true;
+
+    return sc_eq(proxy->provider, "holdfast") &&
+           (sc_eq(proxy->type, "haproxy") || sc_eq(proxy->type, "nginx")) &&
+           (!hf_parse_bool(setting, &binds) || binds);
+}
+
+bool sc_vip_needs_proxy_first(struct run *run, const struct resource *vip, const struct resource *proxy)
+{
+    if (!run->input->probes_first || vip->children.n == 0 || !sc_is_vip(vip->children.at[0]) ||
+        proxy->kind != KIND_CLONE || proxy->children.n == 0 || !binds_any_address(proxy->children.at[0]))
+        return false;
+    HF_XML_EACH (colocation, cib_section(vip->xml, "constraints"), "rsc_colocation")
+        if (sc_eq(hf_xml_get(colocation, "rsc"), vip->id) &&
+            sc_eq(hf_xml_get(colocation, "with-rsc"), proxy->id) &&
+            sc_score_or(run, hf_xml_get(colocation, "score"), 0) > 0)
+            return true;
+    return false;
+}
+
 static const char *said_of(struct run *run, const struct resource *rsc, const struct node *node,
                            const char *prefix)
 {

@@ -202,6 +202,15 @@ within 9 "it is restarted" is_served_by n1
 check "the standby ends" hf n1 --wait=60 node online n2
 check "the check is removed" hf n1 --wait=60 resource meta haproxy delete check
 
+story "an order starts the proxy after the VIP, and the owner loses its servers"
+start_over
+check "the order" hf n1 --wait=60 configure order late Mandatory: vip-clone:promote haproxy-clone:start
+check "the backup's proxy keeps running" listens n2 :80
+block_servers n1
+within 8 "n2 serves" is_served_by n2
+unblock_servers n1
+check "the order is deleted" hf n1 --wait=60 configure delete late
+
 story "the owner gets a new MAC address"
 start_over
 check "it is changed" on n1 ip link set eth0 address 02:00:00:77:00:01
