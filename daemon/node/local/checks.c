@@ -20,6 +20,8 @@ enum {
     SHARED_MS = 1200,    /* when a common cause begins, they all fail within this time */
     HOPELESS_MS = 30000, /* less than the time between two offers of quorum */
     REPORT_MS = 1500,    /* a new instance that fails its check for this long is reported */
+    SOCKET_MS = 2000,    /* the first monitor of a gated service waits this long for a socket */
+    VERIFY_MS = 1000,    /* for a monitor to verify the gate */
 };
 
 struct check {
@@ -33,7 +35,7 @@ struct check {
     int64_t stopped_at;   /* epoch seconds, or 0; a cleanup erases this from the history */
     int64_t outage_at;    /* epoch seconds: the first start since the check last passed, or 0 */
     int64_t doubt_until;  /* ms: an instance has failed, so its successor is reported until it passes */
-    int64_t trusted_at;   /* ms: a clone that has recovered attracts no VIP until then */
+    int64_t trusted_at;   /* ms: an instance that has begun to pass counts as unproven until then */
     int64_t spared_until; /* ms: a clone that has failed keeps its VIP until then */
     int64_t repaired_by;  /* ms: a repair that has preceded a cleanup shows by then */
     struct cib_digest refused; /* the configuration when the last instance was to move */
@@ -326,6 +328,13 @@ static int64_t checks_start_timeout(const struct node *node, const struct check 
     return start->timeout_ms;
 }
 
+/* The last monitor of a slow service has found no socket, and so has not verified its gate. */
+static void checks_verify_gate(struct node *node, struct check *check)
+{
+    node_hurry(node, check->resource);
+    check->trusted_at = node->now + VERIFY_MS;
+}
+
 /* The start itself counts towards the usual time, but the wait for a lock does not.  An instance that passes
  * after its start timeout has probably been repaired. */
 static void checks_take_pass(struct node *node, struct check *check)
@@ -339,6 +348,9 @@ static void checks_take_pass(struct node *node, struct check *check)
     proofs_add(node, check->resource, check->text, age_ms != PROBATION_UNTIMED ? start_ms + age_ms : age_ms);
     if (checks_is_failing(check) && evictions_is_cloned(node, check->resource))
         check->trusted_at = node->now + RECOVERY_MS;
+    else if (checks_is_in(check, PROBATION_NEW) && checks_is_failing(check) &&
+             node->now >= check->probation.runs_since + SOCKET_MS)
+        checks_verify_gate(node, check);
     probation_passes(&check->probation);
     free(HF_STEAL(check->former.text));
     check->failure = FAILURE_NONE;

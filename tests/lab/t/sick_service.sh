@@ -930,6 +930,7 @@ start_over
 override n1 ExecStart= 'ExecStart=sh -c "sleep 6; exec socat TCP-LISTEN:80,fork,reuseaddr EXEC:/usr/local/bin/page"'
 refute "the command reports no failure" eval "hf n1 --wait=60 resource restart shop 2>&1 | grep 'has failed'"
 check "n1 serves" is_served_by n1
+check "and status has no objection to its gate" status_lacks 'monitor objects'
 override n1
 check "a new check has no history" hf n1 --wait=60 resource meta shop set check "http / port 80 timeout 940ms"
 
