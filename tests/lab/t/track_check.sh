@@ -59,6 +59,7 @@ check "the VIP is offered" test "$(grep -c "promoted nowhere" <<<"$polled")" -gt
 equal "and is never called degraded meanwhile" 0 "$(grep -c '(degraded).*n1 has a fault.*promoted nowhere' <<<"$polled")"
 start_dns n1
 lab start n2
+within 30 "n2 has joined" online n1 n1 n2
 check "the maintenance ends" hf n1 --wait=60 node ready n2
 within 30 "the cluster is well again" is_well
 check "it is moved to n1" hf n1 --wait=60 resource move vip n1
