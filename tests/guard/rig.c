@@ -392,8 +392,8 @@ struct rig *rig_new(void)
                                             .servers = {"arbiter"},
                                             .cluster = "web",
                                             .gate.kernel = true};
-    rig->eth[0] = (struct guard_interface){"eth0", 2, true, true, own, HF_ARRAY_LENGTH(own)};
-    rig->eth[1] = (struct guard_interface){"eth1", 3, true, true, own, HF_ARRAY_LENGTH(own)};
+    rig->eth[0] = (struct guard_interface){"eth0", 2, true, true, own, HF_ARRAY_LENGTH(own), {0}};
+    rig->eth[1] = (struct guard_interface){"eth1", 3, true, true, own, HF_ARRAY_LENGTH(own), {0}};
     rig->table =
         table_new(&(struct table_config){.incarnation = frame_extended_incarnation(0), .now = rig->now});
     rig->rival = lease_new(&rig->settings.lease);

@@ -322,8 +322,8 @@ static void guard_event(struct machine *machine, struct guard_event event)
 {
     const struct gate_address own = {{[10] = 0xff, 0xff, 192, 0, 2, (uint8_t)(machine->number + 1)}};
     const bool up = !machine->link_down;
-    const struct guard_interface interfaces[] = {{"eth0", 2, up, up, &own, 1},
-                                                 {"eth1", 3, up, up && !machine->no_carrier, &own, 1}};
+    const struct guard_interface interfaces[] = {{"eth0", 2, up, up, &own, 1, {0}},
+                                                 {"eth1", 3, up, up && !machine->no_carrier, &own, 1, {0}}};
     const struct guard_network network = {interfaces, HF_ARRAY_LENGTH(interfaces)};
     struct sim_guard *guard = machine->guard;
     struct guard_update update;
