@@ -342,9 +342,11 @@ static void hold_back(struct run *run, struct sync_group *group)
         return;
     for (int n = 0; n < run->nodes.n; n++) {
         struct candidate *candidate = &group->nodes[n];
-        bool waits = (group->members.n > 1 && (candidate->starting || owner->starting)) ||
-                     (run->input->probes_first && candidate->unscored && candidate->untested);
+        bool is_unknown = run->input->probes_first && candidate->unscored && candidate->untested;
+        bool waits = is_unknown || (group->members.n > 1 && (candidate->starting || owner->starting));
 
+        if (is_unknown && candidate->score > owner->score)
+            sc_recheck(run, run->now + FAULT_REPORT_S); /* the start may set no score */
         if (candidate->untested && candidate->faults < owner->faults && !owner->unfit &&
             run->input->probes_first) {
             sc_recheck(run, run->now + FAULT_REPORT_S);
