@@ -132,6 +132,24 @@ static int company_count_absent(const struct search *search, const char *name, s
     return most - own.backends;
 }
 
+/* A proxy that is down is no better for having no empty backend to report. */
+static int company_count_unreported(const struct search *search, const struct resource *proxy)
+{
+    const char *name = hf_arena_printf(search->run->arena, HISTORY_CONDITION "%s", company_primitive(proxy));
+    const struct nodes *nodes = &search->run->nodes;
+    bool is_reported = company_condition(search, name, search->node).empty > 0 &&
+                       sc_nodes_have(&proxy->active, search->node);
+    int most = 0;
+
+    for (int i = 0; !is_reported && i < nodes->n; i++) {
+        struct condition other = company_condition(search, name, nodes->at[i]);
+
+        if (nodes->at[i]->online && other.empty > most)
+            most = other.empty;
+    }
+    return most;
+}
+
 /* Takes in what the node has observed about a running instance.  Returns whether it may serve. */
 static bool company_examine(struct search *search, const struct resource *rsc)
 {
@@ -228,6 +246,7 @@ static void company_add_proxies(struct search *search, struct resource *clone)
             continue;
         company_lacks(search, with->primary);
         search->company->lacks_proxy |= company_is_cloned(with);
+        search->company->doubtful += company_count_unreported(search, with->primary);
         if (company_is_cloned(with) && !sc_will_be_on(sc_top(with->primary), search->node))
             search->company->sick = with->primary;
     }

@@ -28,7 +28,7 @@
 struct cluster {
     const char *constraints;
     int owner_of_b;
-    const char *n1_says; /* an attribute, as NAME='...' VALUE='...', or NULL */
+    const char *n1_says, *n2_says; /* an attribute, as NAME='...' VALUE='...', or NULL */
 };
 
 static const char proxy_is_down[] = "name='" HISTORY_CONDITION "proxy' value='down 0 0 0 0 0'";
@@ -46,14 +46,16 @@ static void add_history(struct hf_buf *xml, const char *id, const char *type, co
 
 static void add_node(struct hf_buf *xml, int number, struct cluster cluster)
 {
+    const char *says = number == 1 ? cluster.n1_says : cluster.n2_says;
+
     hf_buf_printf(xml,
                   "<node_state id='%d' uname='n%d' in_ccm='true' crmd='online' join='member' "
                   "expected='member'><transient_attributes><instance_attributes id='t%d'>"
                   "<nvpair id='master-a' name='master-a' value='1000'/>"
                   "<nvpair id='master-b' name='master-b' value='1000'/>",
                   number, number, number);
-    if (number == 1 && cluster.n1_says != NULL)
-        hf_buf_printf(xml, "<nvpair id='said' %s/>", cluster.n1_says);
+    if (says != NULL)
+        hf_buf_printf(xml, "<nvpair id='said' %s/>", says);
     hf_buf_puts(xml, "</instance_attributes></transient_attributes><lrm><lrm_resources>");
     add_history(xml, "a", "VIP", number == 1 ? "promote" : "start");
     add_history(xml, "b", "VIP", number == cluster.owner_of_b ? "promote" : "start");
@@ -113,8 +115,8 @@ static void vips_that_prefer_to_be_apart_share_the_healthy_node(void **state)
 {
     const char *apart = WITH_PROXY("a") WITH_PROXY("b") WITH("b", "a", "-5000");
 
-    expect_owners("n1", "n2", (struct cluster){apart, 1, NULL});
-    expect_owners("n2", "n2", (struct cluster){apart, 2, proxy_is_down});
+    expect_owners("n1", "n2", (struct cluster){apart, 1, NULL, NULL});
+    expect_owners("n2", "n2", (struct cluster){apart, 2, proxy_is_down, NULL});
 }
 
 static void a_negative_preference_is_not_a_ban(void **state)
@@ -127,8 +129,8 @@ static void a_negative_preference_is_not_a_ban(void **state)
     };
 
     for (size_t i = 0; i < HF_ARRAY_LENGTH(preferences); i++) {
-        expect_owners("n1", "n1", (struct cluster){preferences[i], 1, NULL});
-        expect_owners("n2", "n1", (struct cluster){preferences[i], 1, proxy_is_down});
+        expect_owners("n1", "n1", (struct cluster){preferences[i], 1, NULL, NULL});
+        expect_owners("n2", "n1", (struct cluster){preferences[i], 1, proxy_is_down, NULL});
     }
 }
 
@@ -136,23 +138,33 @@ static void a_ban_keeps_a_vip_on_a_sick_node(void **state)
 {
     const char *ban = WITH_PROXY("a") AVOIDS_N2("rsc='a-clone' role='Promoted'", "-INFINITY");
 
-    expect_owners("n1", "n1", (struct cluster){ban, 1, proxy_is_down});
+    expect_owners("n1", "n1", (struct cluster){ban, 1, proxy_is_down, NULL});
+}
+
+static void a_dead_proxy_is_no_better_than_one_without_servers(void **state)
+{
+    const char *fails_check = "name='" HISTORY_CONDITION "proxy' value='down 4 4 0 0 0'";
+
+    expect_owners("n1", "n1", (struct cluster){WITH_PROXY("a"), 1, fails_check, proxy_is_down});
+    expect_owners(
+        "n1", "n1",
+        (struct cluster){WITH_PROXY("a") AVOIDS_N2("rsc='proxy-clone'", "-INFINITY"), 1, fails_check, NULL});
 }
 
 static void a_tied_vip_takes_the_other_one_along(void **state)
 {
     const char *tied = WITH_PROXY("b") WITH("b", "a", "INFINITY");
 
-    expect_owners("n1", "n1", (struct cluster){tied, 1, NULL});
-    expect_owners("n2", "n2", (struct cluster){tied, 1, proxy_is_down});
-    expect_owners("n2", "n2", (struct cluster){tied, 1, b_has_fault});
+    expect_owners("n1", "n1", (struct cluster){tied, 1, NULL, NULL});
+    expect_owners("n2", "n2", (struct cluster){tied, 1, proxy_is_down, NULL});
+    expect_owners("n2", "n2", (struct cluster){tied, 1, b_has_fault, NULL});
 }
 
 static void the_ban_of_a_stopped_service_moves_nothing(void **state)
 {
     const char *ban = FOLLOWS_A("idle") "<rsc_location id='l' rsc='idle' node='n1' score='-INFINITY'/>";
 
-    expect_owners("n1", "n1", (struct cluster){ban, 1, NULL});
+    expect_owners("n1", "n1", (struct cluster){ban, 1, NULL, NULL});
 }
 
 int main(void)
@@ -161,6 +173,7 @@ int main(void)
         cmocka_unit_test(vips_that_prefer_to_be_apart_share_the_healthy_node),
         cmocka_unit_test(a_negative_preference_is_not_a_ban),
         cmocka_unit_test(a_ban_keeps_a_vip_on_a_sick_node),
+        cmocka_unit_test(a_dead_proxy_is_no_better_than_one_without_servers),
         cmocka_unit_test(a_tied_vip_takes_the_other_one_along),
         cmocka_unit_test(the_ban_of_a_stopped_service_moves_nothing),
     };
