@@ -34,7 +34,7 @@ void probation_start(struct probation *probation, enum probation_origin origin, 
 
     if (origin == ORIGIN_HEALTHY_NODE)
         probation->suspect_until = 0;
-    if (origin == ORIGIN_HERE && !probation_has_failed(probation))
+    if (origin == ORIGIN_HERE && (!probation_has_failed(probation) || probation->outage.has_lost_proven))
         cause = CAUSE_RESTART;
     probation->outage.has_crashed &= origin == ORIGIN_HERE;
     if (probation->outage.has_crashed)
@@ -57,7 +57,7 @@ void probation_runs(struct probation *probation, int64_t since)
         probation->phase != PROBATION_AWAY)
         return;
     probation->phase = PROBATION_NEW;
-    probation->outage.has_crashed = false;
+    probation->outage.has_crashed = probation->outage.has_lost_proven = false;
     probation->runs_since = since;
 }
 
@@ -213,9 +213,11 @@ bool probation_leaves_untried(const struct probation *probation, int64_t now)
 void probation_remedied(struct probation *probation, const struct circumstances *seen, enum remedy remedy,
                         int64_t now)
 {
-    probation->outage.owes_move |= probation->phase == PROBATION_PROVEN && !seen->has_threshold;
-    if (probation->phase == PROBATION_PROVEN)
+    if (probation->phase == PROBATION_PROVEN) {
+        probation->outage.owes_move |= !seen->has_threshold;
+        probation->outage.has_lost_proven = true;
         probation->suspect_until = probation_was_brief(probation, now) ? now + SUSPECT_MS : 0;
+    }
     if (probation->phase != PROBATION_NEW)
         return;
     if (probation_is_due_for_restart(probation, seen, now) && probation->outage.restarts < DOUBLINGS)

@@ -34,7 +34,7 @@ enum probation_phase {
 enum probation_cause {
     CAUSE_UNKNOWN,
     CAUSE_START,     /* by the cluster, for none of the following reasons */
-    CAUSE_RESTART,   /* it has not come from another node, and follows no failed check */
+    CAUSE_RESTART,   /* it has not come from another node, and follows no instance that never passed */
     CAUSE_MOVE,      /* it has left a healthy node */
     CAUSE_NO_REFUGE, /* its predecessor has failed, and would have moved if another node had been eligible */
     CAUSE_CRASH,     /* its predecessor has worked, and has exited by itself */
@@ -55,8 +55,9 @@ struct probation {
     struct {           /* since the check last passed */
         int64_t since; /* when a PROVEN instance first failed, or 0 */
         bool owes_move, has_crashed;
-        int restarts, moves; /* of NEW instances */
-        int64_t stays_until; /* the next such move takes no working service along before then */
+        bool has_lost_proven; /* the last instance has passed its check, and then failed it */
+        int restarts, moves;  /* of NEW instances */
+        int64_t stays_until;  /* the next such move takes no working service along before then */
     } outage;
 };
 

@@ -918,6 +918,15 @@ within 14 "n2 serves before the start timeout" is_served_by n2
 wait $!
 override n1
 
+story "it has a migration threshold, and hangs again after the restart"
+start_over
+check "the threshold" hf n1 --wait=60 resource meta shop set migration-threshold 3
+override n1 ExecStart= 'ExecStart=socat TCP-LISTEN:80,fork,reuseaddr "EXEC:sleep 30"'
+on n1 systemctl kill --signal=STOP shop
+within 16 "n2 serves before the start timeout" is_served_by n2
+override n1
+check "the threshold is removed" hf n1 --wait=60 resource meta shop delete migration-threshold
+
 story "a check is added while it hangs"
 start_over
 check "the check is removed" hf n1 --wait=60 resource meta shop delete check
