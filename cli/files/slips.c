@@ -5,6 +5,7 @@
 
 #include "cli/config/dead_servers.h"
 #include "cli/files/store.h"
+#include "daemon/cib/unbound.h"
 #include "lib/print.h"
 #include "lib/process/program.h"
 #include "proto/haproxy/listeners.h"
@@ -28,18 +29,25 @@ static bool has_expired(const char *contents)
            result.output.length > 0; /* an unreadable one prints nothing */
 }
 
+static bool is_covered(const char *listener, const char *listeners)
+{
+    HF_CLEANUP(hf_freep) char *list = hf_strdup(listeners);
+
+    for (char *rest = list, *word; (word = strsep(&rest, " ")) != NULL;)
+        if (cib_listener_covers(word, listener))
+            return true;
+    return false;
+}
+
 static bool warn_of_lost_listeners(const char *path, const char *before, const char *after)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf old = {0}, new = {0};
     bool has_warned = false;
 
     haproxy_listeners_add(&old, before);
-    hf_buf_putc(&new, ' ');
     haproxy_listeners_add(&new, after);
     for (char *rest = old.data, *word; (word = strsep(&rest, " ")) != NULL;) {
-        HF_CLEANUP(hf_freep) char *padded = hf_asprintf(" %s ", word);
-
-        if (*word == '\0' || strstr(new.data, padded) != NULL)
+        if (*word == '\0' || is_covered(word, hf_buf_text(&new)))
             continue;
         has_warned = true;
         hf_print_message("holdfast: warning: %s no longer has 'bind %s'\n"

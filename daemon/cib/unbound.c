@@ -73,6 +73,19 @@ static bool may_accept(const char *listener, const char *address)
     return cib_binds_address(listener, address) || !cib_listener_is_specific(listener);
 }
 
+bool cib_listener_covers(const char *listener, const char *other)
+{
+    const char *port = strrchr(listener, ':'), *other_port = strrchr(other, ':');
+    struct in6_addr address;
+
+    if (port == NULL || other_port == NULL || strcmp(port, other_port) != 0)
+        return strcmp(listener, other) == 0;
+    if (is_ipv4_wildcard(listener))
+        return is_ipv4_wildcard(other) || (read_listener(other, &address) && IN6_IS_ADDR_V4MAPPED(&address));
+    return strcmp(listener, other) == 0 ||
+           (read_listener(listener, &address) && IN6_IS_ADDR_UNSPECIFIED(&address));
+}
+
 static bool may_serve(const char *listener, const xmlNode *vip)
 {
     HF_CLEANUP(hf_freep) char *list = hf_strdup(cib_parameter(vip, "ip"));

@@ -22,6 +22,8 @@ bool cib_binds_port(const xmlNode *proxy, const char *port);
 /* Whether HOST:PORT names one address.  Clients may also arrive by a wildcard, a name, a socket, or another
  * program on the same machine. */
 bool cib_listener_is_specific(const char *listener);
+/* Whether HOST:PORT receives the clients of another one, as a wildcard does. */
+bool cib_listener_covers(const char *listener, const char *other);
 /* Whether a word of `bind', HOST:PORT, has the address of a word of `ip', ADDRESS[/PREFIX]. */
 bool cib_binds_address(const char *listener, const char *address);
 

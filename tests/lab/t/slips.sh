@@ -137,7 +137,10 @@ check "and its old one again" hf n1 --wait=60 resource param front set ip 10.77.
 on n1 sed -i '/bind 10.77.0.111:80/a bind 10.77.0.12:8443' /etc/haproxy/shop.cfg
 check "a second port gets a mistyped address" hf n1 file push
 within 20 "it is reported" prints 'it binds 10.77.0.12:8443' hf n1 cluster health
-on n1 sed -i s/10.77.0.111/10.77.0.11/ /etc/haproxy/shop.cfg
+on n1 sed -i s/10.77.0.12:8443/:8443/ /etc/haproxy/shop.cfg
+check "a wildcard replaces it" eval "hf n1 file push >$scratch/push 2>&1"
+refute "without a warning" grep 'no longer has' "$scratch/push"
+on n1 sed -i -e s/:8443/10.77.0.12:8443/ -e s/10.77.0.111/10.77.0.11/ /etc/haproxy/shop.cfg
 check "a mistyped bind line draws a warning" prints "no longer has 'bind 10.77.0.111:80'" hf n1 file push
 within 20 "the verdict is down" prints 'DOWN .*no bind line has the address' hf n1 cluster health
 on n1 sh -c 'cd /root && openssl req -config /dev/null -new -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=www -keyout key -out csr &&
