@@ -16,6 +16,7 @@
 #include "cli/config/modes.h"
 #include "cli/config/resources.h"
 #include "cli/config/shared_units.h"
+#include "cli/config/stuck_vips.h"
 #include "cli/crm/acl_rules.h"
 #include "cli/crm/edit.h"
 #include "proto/runner/protocol.h"
@@ -25,6 +26,7 @@
 #include "lib/print.h"
 #include "lib/xml.h"
 #include "proto/alert.h"
+#include "proto/guard/track.h"
 #include "proto/guard/vip_options.h"
 #include "proto/guard/vip_parameters.h"
 
@@ -171,41 +173,68 @@ static bool is_in_promotable(const xmlNode *primitive)
     return cib_is_promotable(primitive->parent) || cib_is_promotable(primitive->parent->parent);
 }
 
-/* endpoint is ADDRESS, ADDRESS:PORT or [ADDRESS]:PORT. */
-static bool is_vip_endpoint(const xmlNode *cib, const char *endpoint)
+/* endpoint is ADDRESS, ADDRESS:PORT or [ADDRESS]:PORT.  Every node has an anycast address itself. */
+static bool is_endpoint_of(const xmlNode *vip, const char *endpoint)
 {
-    HF_CLEANUP(hf_freep) char *with_port = hf_asprintf("%s:0", endpoint);
+    HF_CLEANUP(hf_freep) char *with_port = hf_asprintf("%s:0", endpoint), *list = NULL;
 
-    HF_XML_EACH (clone, cib_section(cib, "resources"), "clone") {
-        const xmlNode *vip = resource_member(clone);
-        HF_CLEANUP(hf_freep) char *list = NULL;
-
-        if (!resource_is_own(vip, "VIP") || strcmp(parameter(vip, "announce"), "anycast") == 0)
-            continue;
-        list = hf_strdup(parameter(vip, "ip"));
-        for (char *rest = list, *word; (word = strsep(&rest, " \t\n,")) != NULL;)
-            if (cib_binds_address(endpoint, word) || cib_binds_address(with_port, word))
-                return true;
-    }
+    if (!resource_is_own(vip, "VIP") || strcmp(parameter(vip, "announce"), "anycast") == 0)
+        return false;
+    list = hf_strdup(parameter(vip, "ip"));
+    for (char *rest = list, *word; (word = strsep(&rest, " \t\n,")) != NULL;)
+        if (cib_binds_address(endpoint, word) || cib_binds_address(with_port, word))
+            return true;
     return false;
 }
 
-static struct hf_error *refuse_check_of_vip(const xmlNode *primitive, const char *check)
+/* Returns what follows `at' in a check, or NULL.  The caller frees the result. */
+static char *endpoint_of(const char *check)
 {
     HF_CLEANUP(hf_freep) char *text = hf_strdup(check);
     struct words words = {.text = text};
 
-    if (!hf_xml_is(primitive->parent, "clone") && !hf_xml_is(primitive->parent->parent, "clone"))
-        return NULL;
     for (const char *word; (word = words_keyword(&words)) != NULL;)
-        if (strcmp(word, "at") == 0 && (word = words_next(&words)) != NULL &&
-            is_vip_endpoint(primitive, word))
-            return hf_error_new(
-                HF_REFUSED,
-                "the check of a clone cannot ask a VIP, because all nodes would test its owner\n"
-                "hint: let the program also listen on 127.0.0.1, and leave out 'at %s'",
-                word);
+        if (strcmp(word, "at") == 0)
+            return hf_strdup(words_next(&words));
     return NULL;
+}
+
+static struct hf_error *refuse_endpoint(const char *rule, const char *endpoint)
+{
+    return hf_error_new(HF_REFUSED,
+                        "%s, because all nodes would test its owner\n"
+                        "hint: let the program also listen on 127.0.0.1, and leave out 'at %s'",
+                        rule, endpoint);
+}
+
+static struct hf_error *refuse_check_of_vip(const xmlNode *primitive, const char *check)
+{
+    HF_CLEANUP(hf_freep) char *endpoint = endpoint_of(check);
+
+    if (endpoint == NULL ||
+        (!hf_xml_is(primitive->parent, "clone") && !hf_xml_is(primitive->parent->parent, "clone")))
+        return NULL;
+    HF_XML_EACH (clone, cib_section(primitive, "resources"), "clone")
+        if (is_endpoint_of(resource_member(clone), endpoint))
+            return refuse_endpoint("the check of a clone cannot ask a VIP", endpoint);
+    return NULL;
+}
+
+static struct hf_error *refuse_tracked(const xmlNode *vip, const char *entries)
+{
+    HF_CLEANUP(hf_freep) char *text = hf_strdup(entries);
+    struct hf_error *error = check_verify_tracked(entries);
+    struct track_entry entry;
+
+    for (char *rest = text; error == NULL && track_has_next(&rest);) {
+        HF_CLEANUP(hf_freep) char *endpoint = NULL;
+
+        error = track_parse_check(&rest, &entry);
+        endpoint = error == NULL ? endpoint_of(entry.subject) : NULL;
+        if (endpoint != NULL && is_endpoint_of(vip, endpoint))
+            error = refuse_endpoint("track_check cannot ask its own VIP", endpoint);
+    }
+    return error;
 }
 
 static struct hf_error *refuse_check(void *context, const xmlNode *old, const xmlNode *primitive)
@@ -215,7 +244,7 @@ static struct hf_error *refuse_check(void *context, const xmlNode *old, const xm
     struct hf_error *error = NULL;
 
     if (is_new_value(tracked, cib_parameter(old, "track_check")))
-        error = check_verify_tracked(tracked);
+        error = refuse_tracked(primitive, tracked);
     if (error == NULL && is_new_value(own, cib_meta(old, "check")))
         error = is_in_promotable(primitive)
                     ? hf_error_new(HF_REFUSED, "a promotable clone cannot have a check\n"
@@ -507,6 +536,7 @@ void review_warn(const xmlNode *before, const xmlNode *after)
     gated_each_warning(before, after, print_warning, NULL);
     shared_units_each_warning(before, after, print_warning, NULL);
     idle_vips_each_warning(before, after, print_warning, NULL);
+    stuck_vips_each_warning(before, after, print_warning, NULL);
     modes_warn_of_deletions(before, after);
     HF_XML_EACH (alert, hf_xml_child(after, "alerts"), "alert")
         review_alert(before, alert);

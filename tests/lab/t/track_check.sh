@@ -21,6 +21,7 @@ start_dns n1 && start_dns n2
 check "fencing is off" hf n1 configure property stonith-enabled=false
 check "a wrong check is refused" says "'evry' is not an option" hf n1 configure vip "$vip/24" track_check="dns example.org evry 1s"
 check "so is a command" says 'expected a network check' hf n1 configure vip "$vip/24" track_check="command true"
+check "and one that asks the VIP" says 'its own VIP' hf n1 configure vip "$vip/24" track_check="tcp port 25; http / at $vip"
 check "it is configured" hf n1 --wait=60 configure vip "$vip/24" track_check="dns example.org every 1s timeout 1s"
 within 30 "the cluster is well" is_well
 check "it is moved to n1" hf n1 --wait=60 resource move vip n1

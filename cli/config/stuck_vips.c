@@ -1,0 +1,100 @@
+/* stuck_vips.c - see stuck_vips.h. */
+#include "cli/config/stuck_vips.h"
+
+#include <string.h>
+
+#include <libxml/hash.h>
+
+#include "cli/config/resources.h"
+#include "daemon/cib/query.h"
+#include "lib/alloc.h"
+#include "lib/xml.h"
+#include "proto/attributes.h"
+
+struct search {
+    xmlHashTable *resources; /* the outermost ones, by id */
+    xmlHashTable *followed;  /* the clones that VIPs follow, by the ids of both */
+    xmlHashTable *known;     /* the constraints that need no further warning */
+    void (*visit)(void *context, const char *message);
+    void *context;
+};
+
+static const xmlChar *stuck_vips_key(const xmlNode *element, const char *attribute)
+{
+    return (const xmlChar *)hf_xml_get_or(element, attribute, "");
+}
+
+static bool stuck_vips_has(const xmlNode *element, const char *attribute, const char *value)
+{
+    return strcmp(hf_xml_get_or(element, attribute, ""), value) == 0;
+}
+
+static bool stuck_vips_is_movable(const xmlNode *resource)
+{
+    return hf_xml_is(resource, "clone") && resource_is_vip(resource) && !resource_is_anycast(resource);
+}
+
+static bool stuck_vips_is_news(const struct search *search, xmlNode *constraint)
+{
+    return xmlHashAddEntry(search->known, stuck_vips_key(constraint, "id"), constraint) == 0 &&
+           search->visit != NULL;
+}
+
+static void stuck_vips_take_colocation(const struct search *search, xmlNode *colocation)
+{
+    const xmlChar *id = stuck_vips_key(colocation, "rsc"), *with_id = stuck_vips_key(colocation, "with-rsc");
+    const xmlNode *resource = xmlHashLookup(search->resources, id);
+    const xmlNode *with = xmlHashLookup(search->resources, with_id);
+    HF_CLEANUP(hf_freep) char *message = NULL;
+
+    if (resource == NULL || with == NULL || *stuck_vips_key(colocation, "score") == '-')
+        return;
+    if (stuck_vips_is_movable(resource) && hf_xml_is(with, "clone") && !cib_is_promotable(with))
+        xmlHashAddEntry2(search->followed, id, with_id, colocation);
+    if (!stuck_vips_is_movable(with) || !resource_is_own(resource, "haproxy") ||
+        cib_meta(resource, NODE_CHECK_META) != NULL || !stuck_vips_is_news(search, colocation))
+        return;
+    message = hf_asprintf("%s will stay on a node where %s has lost its servers\n"
+                          "hint: let the VIP follow a clone of the proxy, or set the proxy's meta attribute "
+                          "'check' to a request that reaches a server",
+                          with_id, id);
+    search->visit(search->context, message);
+}
+
+static void stuck_vips_take_order(const struct search *search, xmlNode *order)
+{
+    const xmlChar *vip = stuck_vips_key(order, "first"), *clone = stuck_vips_key(order, "then");
+    HF_CLEANUP(hf_freep) char *message = NULL;
+
+    if (!stuck_vips_has(order, "first-action", "promote") || !stuck_vips_has(order, "then-action", "start") ||
+        xmlHashLookup2(search->followed, vip, clone) == NULL || !stuck_vips_is_news(search, order))
+        return;
+    message = hf_asprintf("order %s starts %s after %s, which goes only where %s is already running\n"
+                          "hint: delete the order; it is either ignored, or keeps the VIP on a sick node",
+                          stuck_vips_key(order, "id"), clone, vip, clone);
+    search->visit(search->context, message);
+}
+
+static void stuck_vips_search(struct search search, const xmlNode *configuration)
+{
+    search.resources = xmlHashCreate(0);
+    search.followed = xmlHashCreate(0);
+    HF_XML_EACH_ANY (resource, cib_section(configuration, "resources"))
+        xmlHashAddEntry(search.resources, stuck_vips_key(resource, "id"), resource);
+    HF_XML_EACH (colocation, cib_section(configuration, "constraints"), "rsc_colocation")
+        stuck_vips_take_colocation(&search, colocation);
+    HF_XML_EACH (order, cib_section(configuration, "constraints"), "rsc_order")
+        stuck_vips_take_order(&search, order);
+    xmlHashFree(search.resources, NULL);
+    xmlHashFree(search.followed, NULL);
+}
+
+void stuck_vips_each_warning(const xmlNode *before, const xmlNode *after,
+                             void (*visit)(void *context, const char *message), void *context)
+{
+    xmlHashTable *known = xmlHashCreate(0);
+
+    stuck_vips_search((struct search){.known = known}, before);
+    stuck_vips_search((struct search){.known = known, .visit = visit, .context = context}, after);
+    xmlHashFree(known, NULL);
+}

@@ -1,0 +1,19 @@
+Constraints with which a VIP would stay on a sick node draw a warning, once.
+$ holdfast --force configure haproxy 192.0.2.12/24 to 192.0.2.21:80 >/dev/null
+$ holdfast configure order late Mandatory: vip-clone:promote haproxy-clone:start
+holdfast: warning: order late starts haproxy-clone after vip-clone, which goes only where haproxy-clone is already running
+hint: delete the order; it is either ignored, or keeps the VIP on a sick node
+Created constraint late.
+$ holdfast configure order early Optional: haproxy-clone:start vip-clone:promote
+Created constraint early.
+$ holdfast --force configure primitive single ocf:holdfast:haproxy
+Created resource single.
+$ holdfast configure colocation single-with-vip inf: single vip-clone:Promoted
+holdfast: warning: vip-clone will stay on a node where single has lost its servers
+hint: let the VIP follow a clone of the proxy, or set the proxy's meta attribute 'check' to a request that reaches a server
+Created constraint single-with-vip.
+$ holdfast configure delete single-with-vip; holdfast resource meta single set check 'http /'
+Deleted constraint single-with-vip.
+Set meta attribute 'check' on resource single.
+$ holdfast configure colocation single-with-vip inf: single vip-clone:Promoted
+Created constraint single-with-vip.
