@@ -81,6 +81,17 @@ static void a_threshold_does_not_prolong_a_second_hang(void **state)
     assert_int_equal(wait_for(REMEDY_MOVE, &probation, seen), TIMEOUT);
 }
 
+static void a_restart_that_overtakes_the_remedy_does_not_prolong_a_hang(void **state)
+{
+    struct probation probation = failing();
+    struct circumstances seen = with(REFUGE_UNTRIED);
+
+    seen.is_silent = true;
+    seen.verdict_at = BEGIN + 1000;
+    restart(&probation, ORIGIN_HERE);
+    assert_int_equal(wait_for(REMEDY_MOVE, &probation, seen), 7000);
+}
+
 static void a_restart_after_a_crash_has_the_usual_limit(void **state)
 {
     struct probation probation = started(ORIGIN_HERE);
@@ -234,6 +245,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_proven_instance_moves_at_once_unless_it_has_a_threshold),
         cmocka_unit_test(a_threshold_does_not_prolong_a_second_hang),
+        cmocka_unit_test(a_restart_that_overtakes_the_remedy_does_not_prolong_a_hang),
         cmocka_unit_test(a_restart_after_a_crash_has_the_usual_limit),
         cmocka_unit_test(a_move_is_owed_until_a_node_is_eligible),
         cmocka_unit_test(a_move_that_has_led_back_is_repeated_only_after_a_change),

@@ -38,7 +38,7 @@ struct check {
     int64_t trusted_at;   /* ms: an instance that has begun to pass counts as unproven until then */
     int64_t spared_until; /* ms: a clone that has failed keeps its VIP until then */
     int64_t repaired_by;  /* ms: a repair that has preceded a cleanup shows by then */
-    struct cib_digest refused; /* the configuration when the last instance was to move */
+    struct cib_digest refused; /* the configuration when an instance was last to move in this outage */
     struct {
         char *text; /* NULL: there is none */
         uint64_t run;
@@ -355,6 +355,7 @@ static void checks_take_pass(struct node *node, struct check *check)
     free(HF_STEAL(check->former.text));
     check->failure = FAILURE_NONE;
     check->outage_at = 0;
+    check->refused = (struct cib_digest){0};
 }
 
 static void checks_take_verdict(struct node *node, struct check *check, const struct check_report *report)

@@ -96,8 +96,10 @@ void probation_passes(struct probation *probation)
 
 void probation_fails(struct probation *probation, int64_t now)
 {
-    if (probation->phase == PROBATION_PROVEN && probation->outage.since == 0)
-        probation->outage.since = now;
+    if (probation->phase != PROBATION_PROVEN || probation->outage.since != 0)
+        return;
+    probation->outage.since = now;
+    probation->outage.has_lost_proven = true;
 }
 
 void probation_former_check(struct probation *probation, bool fails, int64_t now)
@@ -215,7 +217,6 @@ void probation_remedied(struct probation *probation, const struct circumstances 
 {
     if (probation->phase == PROBATION_PROVEN) {
         probation->outage.owes_move |= !seen->has_threshold;
-        probation->outage.has_lost_proven = true;
         probation->suspect_until = probation_was_brief(probation, now) ? now + SUSPECT_MS : 0;
     }
     if (probation->phase != PROBATION_NEW)

@@ -918,6 +918,22 @@ within 14 "n2 serves before the start timeout" is_served_by n2
 wait $!
 override n1
 
+story "likewise after it has left that node and returned, without a change of the configuration"
+start_over
+on n1 touch /run/sick
+within 8 "n2 serves" is_served_by n2
+on n1 rm /run/sick
+check "the cleanup" hf n1 --wait=60 resource cleanup
+on n2 touch /run/sick
+within 12 "n1 serves" is_served_by n1
+on n2 rm /run/sick
+check "another cleanup" hf n1 --wait=60 resource cleanup
+override n1 ExecStart= 'ExecStart=socat TCP-LISTEN:80,fork,reuseaddr "EXEC:sleep 30"'
+hf n1 --wait=60 resource restart shop >/dev/null 2>&1 &
+within 14 "n2 serves before the start timeout" is_served_by n2
+wait $!
+override n1
+
 story "it has a migration threshold, and hangs again after the restart"
 start_over
 check "the threshold" hf n1 --wait=60 resource meta shop set migration-threshold 3
