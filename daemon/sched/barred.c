@@ -122,6 +122,24 @@ static bool is_candidate(const struct run *run, struct resource *rsc, const stru
            node->online && !node->unclean && !node->standby && !node->maintenance;
 }
 
+const char *sc_final_on_fail(struct run *run, struct resource *rsc, const char *operation,
+                             int64_t interval_ms)
+{
+    const char *setting =
+        sc_attr(&sc_op_config(run, rsc, sc_task_parse(operation), operation, interval_ms)->meta, "on-fail");
+
+    return !sc_eq(operation, "stop") && (sc_ieq(setting, "block") || sc_ieq(setting, "stop")) ? setting
+                                                                                              : NULL;
+}
+
+/* No instance of a clone is marked if on-fail=stop applies only to one node. */
+static bool has_asked_for_stop(struct run *run, struct resource *rsc, const struct failed_op *failed)
+{
+    const char *operation = hf_xml_get_or(failed->xml, "operation", "");
+
+    return sc_ieq(sc_final_on_fail(run, rsc, operation, sc_xml_long(failed->xml, "interval", 0)), "stop");
+}
+
 /* For a resource that runs elsewhere, clearing a failure could move it.  Therefore only a failed probe is
  * listed, and a failure that keeps a VIP on a sick node. */
 static void look_at(struct run *run, const struct failed_op *failed, struct barred_list *list)
@@ -130,7 +148,7 @@ static void look_at(struct run *run, const struct failed_op *failed, struct barr
     struct node *node = failed->node;
     bool idle, holds_vip;
 
-    if (!is_candidate(run, rsc, node))
+    if (!is_candidate(run, rsc, node) || has_asked_for_stop(run, rsc, failed))
         return;
     /* A failed promotion that does not ban the node has its own retries (failed_promotions.c). */
     if (sc_eq(sc_get(failed->xml, "operation"), "promote") && sc_will_be_on(sc_top(rsc), node))
@@ -164,7 +182,7 @@ static bool is_known_to_be_stopped(struct run *run, const struct resource *rsc, 
 static bool is_for_a_person(struct run *run, struct resource *rsc, const struct node *node,
                             const char *counted)
 {
-    const char *interval = strrchr(counted, '_'), *name, *on_fail;
+    const char *interval = strrchr(counted, '_'), *name;
     int64_t ms = 0;
 
     if (interval == NULL || !hf_parse_int64(interval + 1, &ms))
@@ -172,8 +190,7 @@ static bool is_for_a_person(struct run *run, struct resource *rsc, const struct 
     name = hf_arena_strndup(run->arena, counted, (size_t)(interval - counted));
     if (sc_eq(name, "stop"))
         return !is_known_to_be_stopped(run, rsc, node);
-    on_fail = sc_attr(&sc_op_config(run, rsc, sc_task_parse(name), name, ms)->meta, "on-fail");
-    return sc_ieq(on_fail, "block") || sc_ieq(on_fail, "stop");
+    return sc_final_on_fail(run, rsc, name, ms) != NULL;
 }
 
 static bool waits_for_a_person(struct run *run, struct resource *rsc, const struct node *node,

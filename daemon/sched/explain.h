@@ -23,6 +23,8 @@ const char *sc_confirm_remedy(struct run *run, const struct node *node);
 bool sc_is_asked(const char *node, const struct node *there);
 /* Describes the resource's last failure on the node, as in "start failed: ...".  NULL if there is none. */
 const char *sc_failure_text(struct run *run, const struct resource *rsc, const struct node *node);
+/* A clause that begins with a semicolon, if on-fail keeps the resource down after that failure; or "". */
+const char *sc_on_fail_words(struct run *run, const struct resource *rsc, const struct node *there);
 /* The latest failure of the resource or one of its members on the node, even if it is over; or NULL. */
 const struct status_failure *sc_last_failure(const struct run *run, const struct resource *rsc,
                                              const struct node *node);

@@ -211,6 +211,19 @@ static bool can_start(const struct resource *rsc)
     return false;
 }
 
+const char *sc_on_fail_words(struct run *run, const struct resource *rsc, const struct node *there)
+{
+    const struct status_failure *failure = last_failure(run, rsc, there);
+    const char *setting = failure != NULL ? sc_final_on_fail(run, (struct resource *)rsc, failure->operation,
+                                                             failure->interval_ms)
+                                          : NULL;
+    bool applies = sc_ieq(setting, "stop") ? is_banned(rsc, there) : (rsc->flags & RSC_BLOCKED) != 0;
+
+    return setting != NULL && applies
+               ? hf_arena_printf(run->arena, "; on-fail=%s prevents a recovery", setting)
+               : "";
+}
+
 static void explain_on(struct run *run, struct resource *rsc, struct node *there, struct reasons *list)
 {
     int64_t last = 0;
@@ -237,7 +250,8 @@ static void explain_on(struct run *run, struct resource *rsc, struct node *there
         reason.score = -SC_INFINITY;
     }
     sc_failure_remedy(run, rsc, there, &reason);
-    reason.cause = hf_arena_printf(run->arena, "%s%s", how != NULL ? how : "the resource failed",
+    reason.cause = hf_arena_printf(run->arena, "%s%s%s", how != NULL ? how : "the resource failed",
+                                   sc_on_fail_words(run, rsc, there),
                                    count > 0 ? count_words(run, rsc, there, count, last, banned) : "");
     sc_add_reason(list, reason);
 }

@@ -57,7 +57,8 @@ static void blocked_words(struct run *run, const struct resource *rsc, struct sc
         if (how == NULL || (rsc->active.n > 0 && !sc_nodes_have(&rsc->active, run->by_name.at[i])))
             continue;
         reason->node = run->by_name.at[i]->name;
-        reason->cause = hf_arena_printf(run->arena, "%s; the resource is blocked", how);
+        reason->cause = hf_arena_printf(run->arena, "%s; the resource is blocked%s", how,
+                                        sc_on_fail_words(run, rsc, run->by_name.at[i]));
         sc_failure_remedy(run, rsc, run->by_name.at[i], reason);
     }
 }

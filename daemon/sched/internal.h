@@ -176,6 +176,8 @@ bool sc_threshold_reached(struct run *run, struct resource *rsc, struct node *no
 
 /* --- barred.c --- */
 
+/* Returns "block" or "stop" if that is the on-fail of an operation other than a stop; otherwise NULL. */
+const char *sc_final_on_fail(struct run *run, struct resource *rsc, const char *operation, int64_t interval_ms);
 /* Whether a counted failure on the node stays until an administrator clears it. */
 bool sc_needs_cleanup(struct run *run, struct resource *rsc, const struct node *node);
 
@@ -637,6 +639,9 @@ void sc_sync_group_decide(struct run *run, struct sync_group *group);
 bool sc_is_vip(const struct resource *rsc);
 /* Whether it is the clone of a VIP that all nodes serve at once. */
 bool sc_is_anycast(const struct resource *clone);
+/* Whether an outermost resource that is not promotable is colocated with a VIP, in either direction.  Its failure on one
+ * node must not keep it from serving on another. */
+bool sc_belongs_with_vip(struct run *run, const struct resource *top);
 /* Whether the VIP follows this cloned proxy, which can start without the address.  An order that starts the proxy after
  * the promotion would keep it from running on the backups, so none of them could show that it is healthy. */
 bool sc_vip_needs_proxy_first(struct run *run, const struct resource *vip, const struct resource *proxy);

@@ -761,6 +761,7 @@ struct run {
     int n_instances, n_disabled, n_blocked;
     int64_t recheck_by;
     bool awaits_proxy; /* for sched_awaits_proxy() */
+    struct colocated *colocated; /* NULL until sc_belongs_with_vip() needs it */
     struct resources coming_proxies; /* instances whose start can change the choice of a VIP's node */
     struct {
         const char **at;

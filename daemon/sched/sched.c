@@ -3,6 +3,7 @@
 
 #include <limits.h>
 
+#include "daemon/cib/colocated.h"
 #include "daemon/sched/model.h"
 #include "lib/error.h"
 
@@ -128,6 +129,7 @@ void sched_output_free(struct sched_output *output)
 {
     if (output == NULL)
         return;
+    colocated_freep(&output->run.colocated);
     xmlFreeDoc(output->run.scratch);
     xmlFreeDoc(output->run.own_doc);
     hf_arena_free(output->run.arena);

@@ -491,6 +491,14 @@ static bool is_too_late_to_block(const struct event *event)
            sc_is_unknown_to_majority(event->run, event->rsc, event->node, sc_xml_long(event->op->xml, "last-rc-change", 0));
 }
 
+/* Pacemaker applies on-fail=stop to the whole clone, so a backup's failure would stop the proxy that serves. */
+static bool stops_only_here(const struct event *event)
+{
+    struct resource *top = sc_top(event->rsc);
+
+    return sc_is_anonymous_clone(top) && (sc_is_vip(event->rsc) || sc_belongs_with_vip(event->run, top));
+}
+
 static void failure_handling(struct event *event, enum on_fail *on_fail, enum role *fail_role)
 {
     const struct op_config *config =
@@ -503,6 +511,10 @@ static void failure_handling(struct event *event, enum on_fail *on_fail, enum ro
         *on_fail = FAIL_BLOCK; /* Pacemaker repeats the stop without a pause. */
     if (*on_fail == FAIL_BLOCK && event->task != TASK_STOP && is_too_late_to_block(event))
         *on_fail = FAIL_RESTART;
+    if (*on_fail == FAIL_STOP && stops_only_here(event)) {
+        *on_fail = FAIL_BAN;
+        sc_score_node(event->run, sc_top(event->rsc), event->node, -SC_INFINITY, SC_NOTE_ON_FAIL_BAN);
+    }
     if (*on_fail == FAIL_STOP || (*on_fail == FAIL_RESET_REMOTE && event->rsc->remote_reconnect_ms > 0))
         *fail_role = ROLE_STOPPED;
     else
@@ -683,6 +695,8 @@ static void handle_failure(struct event *event, const struct past_op **last_fail
     failed(event, configured, fail_role, last_failure, on_fail);
     if (event->status == EXEC_ERROR_HARD)
         sc_score_node(event->run, top, event->node, -SC_INFINITY, SC_NOTE_HARD_ERROR);
+    else if (event->status == EXEC_ERROR_FATAL && sc_belongs_with_vip(event->run, sc_top(event->rsc)))
+        sc_score_node(event->run, top, event->node, -SC_INFINITY, SC_NOTE_FATAL_ERROR); /* often a local file is at fault */
     else if (event->status == EXEC_ERROR_FATAL)
         sc_score_all(event->run, top, -SC_INFINITY, SC_NOTE_FATAL_ERROR);
 }

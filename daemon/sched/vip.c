@@ -6,6 +6,7 @@
  * creating one. */
 #include <stdlib.h>
 
+#include "daemon/cib/colocated.h"
 #include "daemon/cib/query.h"
 #include "daemon/sched/history.h"
 #include "daemon/sched/model.h"
@@ -27,6 +28,26 @@ bool sc_is_anycast(const struct resource *clone)
         clone->kind == KIND_CLONE && clone->children.n > 0 ? clone->children.at[0] : NULL;
 
     return vip != NULL && sc_is_vip(vip) && sc_eq(cib_parameter(vip->xml, "announce"), "anycast");
+}
+
+static bool is_clone_of_vip(const struct resource *top)
+{
+    return top->kind == KIND_CLONE && top->children.n > 0 && sc_is_vip(top->children.at[0]);
+}
+
+bool sc_belongs_with_vip(struct run *run, const struct resource *top)
+{
+    if (top->flags & RSC_PROMOTABLE)
+        return false;
+    for (int i = 0; i < run->resources.n; i++) {
+        if (!is_clone_of_vip(run->resources.at[i]))
+            continue;
+        if (run->colocated == NULL)
+            run->colocated = colocated_new(run->config);
+        if (colocated_with(run->colocated, top->xml_id, run->resources.at[i]->xml_id))
+            return true;
+    }
+    return false;
 }
 
 static bool binds_any_address(const struct resource *proxy)

@@ -292,9 +292,9 @@ $ with 's|name="monitor" interval="10s"/>|name="monitor" interval="10s" on-fail=
 db on n1:
   now: failed on n1
   next: no change
-          0  n1: monitor failed: it went away (Not running); the resource is blocked
+          0  n1: monitor failed: it went away (Not running); the resource is blocked; on-fail=block prevents a recovery
              hint: holdfast resource cleanup db
          50  n1: location constraint loc prefers this node
              hint: holdfast configure delete loc
-          0  n1: monitor failed: it went away (Not running); 2 failures, last at 2023-11-14 22:13:20Z; migration-threshold is 3
+          0  n1: monitor failed: it went away (Not running); on-fail=block prevents a recovery; 2 failures, last at 2023-11-14 22:13:20Z; migration-threshold is 3
              hint: holdfast resource cleanup db

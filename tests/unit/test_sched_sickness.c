@@ -151,6 +151,61 @@ static void a_dead_proxy_is_no_better_than_one_without_servers(void **state)
         (struct cluster){WITH_PROXY("a") AVOIDS_N2("rsc='proxy-clone'", "-INFINITY"), 1, fails_check, NULL});
 }
 
+/* Adds a failed monitor to a resource's history on a node, with on-fail set for all operations. */
+static void add_failure(xmlDoc *cib, const char *id, const char *node, const char *code, const char *on_fail)
+{
+    xmlNode *root = xmlDocGetRootElement(cib);
+    xmlNode *state = hf_xml_child_by_id(hf_xml_child(root, "status"), "node_state", node + 1);
+    xmlNode *history =
+        hf_xml_child_by_id(hf_xml_child(hf_xml_child(state, "lrm"), "lrm_resources"), "lrm_resource", id);
+    HF_CLEANUP(hf_freep)
+    char *op =
+        hf_asprintf("<lrm_rsc_op id='%s_last_failure_0' operation_key='%s_monitor_5000' operation='monitor' "
+                    "call-id='2' transition-key='2:1:0:00000000-0000-0000-0000-000000000000' rc-code='%s' "
+                    "op-status='0' interval='5000'/>",
+                    id, id, code);
+    HF_CLEANUP(hf_freep)
+    char *defaults =
+        hf_asprintf("<op_defaults><meta_attributes id='d'><nvpair id='f' name='on-fail' value='%s'/>"
+                    "</meta_attributes></op_defaults>",
+                    on_fail);
+    xmlNode *added;
+
+    assert_int_equal(xmlParseInNodeContext(history, op, (int)strlen(op), 0, &added), XML_ERR_OK);
+    xmlAddChild(history, added);
+    assert_int_equal(xmlParseInNodeContext(root, defaults, (int)strlen(defaults), 0, &added), XML_ERR_OK);
+    xmlAddChild(hf_xml_child(root, "configuration"), added);
+}
+
+/* Returns how many instances of the proxy the plan stops after one has failed on the node. */
+static int count_stops(const char *constraints, const char *node, const char *code, const char *on_fail,
+                       int retries)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = make_cib((struct cluster){constraints, 1, NULL, NULL});
+    const struct sched_change *changes;
+    struct sched_output *output;
+    int count, stops = 0;
+
+    add_failure(cib, "proxy", node, code, on_fail);
+    assert_null(sched_run(cib, &(struct sched_input){.now = 1, .probes_first = true}, &output));
+    changes = sched_changes(output, &count);
+    for (int i = 0; i < count; i++)
+        stops += strcmp(changes[i].what, "Stop") == 0 && strncmp(changes[i].resource, "proxy", 5) == 0;
+    sched_barred(output, &count);
+    assert_int_equal(count, retries);
+    sched_output_free(output);
+    return stops;
+}
+
+static void a_failure_stops_the_proxy_of_a_vip_only_on_its_node(void **state)
+{
+    assert_int_equal(count_stops(WITH_PROXY("a"), "n1", "7", "stop", 0), 1);
+    assert_int_equal(count_stops(WITH_PROXY("a"), "n2", "1", "stop", 0), 1);
+    assert_int_equal(count_stops(WITH_PROXY("a"), "n2", "6", "restart", 1), 1);
+    assert_int_equal(count_stops("", "n2", "1", "stop", 0), 2);
+    assert_int_equal(count_stops("", "n2", "6", "restart", 1), 2);
+}
+
 static void a_tied_vip_takes_the_other_one_along(void **state)
 {
     const char *tied = WITH_PROXY("b") WITH("b", "a", "INFINITY");
@@ -174,6 +229,7 @@ int main(void)
         cmocka_unit_test(a_negative_preference_is_not_a_ban),
         cmocka_unit_test(a_ban_keeps_a_vip_on_a_sick_node),
         cmocka_unit_test(a_dead_proxy_is_no_better_than_one_without_servers),
+        cmocka_unit_test(a_failure_stops_the_proxy_of_a_vip_only_on_its_node),
         cmocka_unit_test(a_tied_vip_takes_the_other_one_along),
         cmocka_unit_test(the_ban_of_a_stopped_service_moves_nothing),
     };

@@ -211,6 +211,21 @@ within 8 "n2 serves" is_served_by n2
 unblock_servers n1
 check "the order is deleted" hf n1 --wait=60 configure delete late
 
+story "the backup's proxy dies, and its monitor has on-fail=stop"
+start_over
+check "the setting" hf n1 --wait=60 configure op_defaults on-fail=stop
+mark
+signal_proxy n2 KILL
+within 10 "status reports it" status_has n1 'haproxy.* n2'
+sleep 7
+check "n1 serves" is_served_by n1
+equal "nothing has moved" 0 "$(moves)"
+refute "the proxy is not retried" listens n2 :80
+start_over
+signal_proxy n1 KILL
+within 3 "n2 serves when the owner's dies" is_served_by n2
+check "the setting is removed" hf n1 --wait=60 configure op_defaults on-fail=restart
+
 story "the owner gets a new MAC address"
 start_over
 check "it is changed" on n1 ip link set eth0 address 02:00:00:77:00:01

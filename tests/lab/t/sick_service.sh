@@ -943,6 +943,15 @@ within 16 "n2 serves before the start timeout" is_served_by n2
 override n1
 check "the threshold is removed" hf n1 --wait=60 resource meta shop delete migration-threshold
 
+story "it dies, and on-fail forbids a recovery"
+for setting in stop block; do
+    start_over
+    check "on-fail=$setting" hf n1 --wait=60 configure op_defaults on-fail=$setting
+    on n1 pkill -KILL -x socat
+    within 8 "status names it" eval "hf n1 status --brief | grep 'on-fail=$setting'"
+done
+check "the setting is undone" hf n1 --wait=60 configure op_defaults on-fail=restart
+
 story "a check is added while it hangs"
 start_over
 check "the check is removed" hf n1 --wait=60 resource meta shop delete check
