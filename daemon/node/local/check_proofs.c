@@ -80,15 +80,17 @@ static int64_t proofs_stopped_at(const xmlNode *state, const char *resource)
 }
 
 /* Whether the resource's VIP, or anything else that belongs with it, is known not to work on that node.  A
- * node whose only fault is the VIP's is still better than one where the service has failed. */
-static bool proofs_is_sick(const xmlNode *state, const char *resource, bool has_failed_here)
+ * node whose only fault is the VIP's is still better than one where the service has failed.  So is one that
+ * fails another service, but only once, or the two services would take turns. */
+static bool proofs_is_sick(const xmlNode *state, const char *resource, enum probation_setback here)
 {
     HF_CLEANUP(colocated_freep) struct colocated *sets = colocated_new(state);
 
     CIB_EACH_TRANSIENT (pair, state, "fail-count-") {
         HF_CLEANUP(hf_freep) char *failed = hf_strndup(pair.suffix, strcspn(pair.suffix, "#"));
 
-        if (strcmp(pair.value, "INFINITY") == 0 && colocated_with(sets, failed, resource))
+        if (strcmp(pair.value, "INFINITY") == 0 && colocated_with(sets, failed, resource) &&
+            (here != SETBACK_FAILED || strcmp(failed, resource) == 0))
             return true;
     }
     CIB_EACH_TRANSIENT (pair, state, HISTORY_CONDITION) {
@@ -99,29 +101,29 @@ static bool proofs_is_sick(const xmlNode *state, const char *resource, bool has_
             return true;
     }
     CIB_EACH_TRANSIENT (pair, state, HISTORY_UNFIT)
-        if (!has_failed_here && colocated_with(sets, pair.suffix, resource))
+        if (here == SETBACK_NONE && colocated_with(sets, pair.suffix, resource))
             return true;
     return false;
 }
 
 static bool proofs_is_healthy(const struct node *node, uint32_t member, const char *resource,
-                              const char *check, bool has_failed_here)
+                              const char *check, enum probation_setback here)
 {
     return member != node->self && proofs_of(node, member, resource, check).ready_ms != PROBATION_UNTIMED &&
-           !proofs_is_sick(node_cib_state(node, member), resource, has_failed_here);
+           !proofs_is_sick(node_cib_state(node, member), resource, here);
 }
 
 bool proofs_has_healthy_node(const struct node *node, const char *resource, const char *check,
-                             bool has_failed_here)
+                             enum probation_setback here)
 {
     for (size_t i = 0; i < node->n_members; i++)
-        if (proofs_is_healthy(node, node->members[i].id, resource, check, has_failed_here))
+        if (proofs_is_healthy(node, node->members[i].id, resource, check, here))
             return true;
     return false;
 }
 
 enum probation_origin proofs_origin(const struct node *node, const char *resource, const char *check,
-                                    int64_t stopped_here, bool has_failed_here)
+                                    int64_t stopped_here, enum probation_setback here)
 {
     int64_t latest = stopped_here;
     uint32_t origin = node->self;
@@ -136,7 +138,7 @@ enum probation_origin proofs_origin(const struct node *node, const char *resourc
     }
     if (origin == node->self)
         return ORIGIN_HERE;
-    return latest >= node->wall - MOVE_S && proofs_is_healthy(node, origin, resource, check, has_failed_here)
+    return latest >= node->wall - MOVE_S && proofs_is_healthy(node, origin, resource, check, here)
                ? ORIGIN_HEALTHY_NODE
                : ORIGIN_ELSEWHERE;
 }

@@ -284,26 +284,6 @@ static void checks_await_verdict(const struct node *node, struct check *check)
                                   : "it has not answered since it last failed");
 }
 
-void checks_note_call(const struct node *node, const struct operation *call)
-{
-    struct check *check = checks_find(node, call->resource);
-
-    if (check != NULL && strcmp(call->task, "stop") == 0) {
-        probation_stop(&check->probation);
-        check->stopped_at = node->wall;
-    }
-    if (check == NULL || strcmp(call->task, "start") != 0)
-        return;
-    probation_start(&check->probation,
-                    proofs_origin(node, check->resource, check->text, check->stopped_at,
-                                  probation_has_failed(&check->probation)),
-                    node->now);
-    check->outage_at = check->outage_at != 0 ? check->outage_at : node->wall;
-    checks_await_verdict(node, check);
-    if (evictions_has_just_left(node, call->resource))
-        check->doubt_until = node->now + DOUBT_MS;
-}
-
 /* A cleanup often follows a repair, which the last verdict does not show yet.  One that erases a failure
  * before the end of the stop has cancelled the move, so a start here says nothing about other nodes. */
 void checks_note_cleanup(const struct node *node, const char *resource, bool erases_failure)
@@ -460,7 +440,7 @@ static struct circumstances checks_survey(const struct node *node, const struct 
         .usual_ms = proofs_longest(node, resource, check->text),
         .verdict_at = check->verdict_at,
         .is_origin_healthy =
-            proofs_has_healthy_node(node, resource, check->text, probation_has_failed(&check->probation)),
+            proofs_has_healthy_node(node, resource, check->text, probation_setback(&check->probation)),
         .is_check_proven = checks_is_credible(node, check),
         .is_silent = check->verdict == CHECK_TIMES_OUT && !(is_proxy && conditions_is_alive(node, resource)),
         .is_move_futile = cib_digest_equal(checks_configuration(node), check->refused),
@@ -508,6 +488,39 @@ static bool checks_act(struct node *node, struct check *check)
     check->doubt_until = node->now + DOUBT_MS;
     probation_remedied(&check->probation, &seen, remedy, node->now);
     return is_late;
+}
+
+/* If another service's failure cuts a hopeless start short, this node must not pass for untried. */
+static void checks_note_unfinished(struct node *node, const struct check *check)
+{
+    struct circumstances seen;
+
+    if (check->run == 0 || !checks_is_failing(check) || check->failure != FAILURE_NONE)
+        return;
+    seen = checks_survey(node, check);
+    if (probation_is_overdue(&check->probation, &seen, node->now))
+        evictions_follow_neighbour(node, check->resource);
+}
+
+void checks_note_call(struct node *node, const struct operation *call)
+{
+    struct check *check = checks_find(node, call->resource);
+
+    if (check != NULL && strcmp(call->task, "stop") == 0) {
+        checks_note_unfinished(node, check);
+        probation_stop(&check->probation);
+        check->stopped_at = node->wall;
+    }
+    if (check == NULL || strcmp(call->task, "start") != 0)
+        return;
+    probation_start(&check->probation,
+                    proofs_origin(node, check->resource, check->text, check->stopped_at,
+                                  probation_setback(&check->probation)),
+                    node->now);
+    check->outage_at = check->outage_at != 0 ? check->outage_at : node->wall;
+    checks_await_verdict(node, check);
+    if (evictions_has_just_left(node, call->resource))
+        check->doubt_until = node->now + DOUBT_MS;
 }
 
 /* --- looks --- */

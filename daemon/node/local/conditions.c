@@ -353,7 +353,7 @@ void conditions_settle(struct node *node)
     node_status_update(node, &update, 0);
 }
 
-void conditions_note_call(const struct node *node, const struct operation *call)
+void conditions_note_call(struct node *node, const struct operation *call)
 {
     struct watched *watched = *conditions_find(&node->local->conditions->list, call->resource);
     bool is_start = strcmp(call->task, "start") == 0;

@@ -209,6 +209,26 @@ void evictions_evict(struct node *node, const struct operation *op)
     node_status_update(node, &update, 0);
 }
 
+void evictions_follow_neighbour(struct node *node, const char *resource)
+{
+    HF_CLEANUP(colocated_freep) struct colocated *sets = colocated_new(node_cib(node));
+    const xmlNode *state = node_cib_state(node, node->self);
+    bool has_left = false;
+
+    CIB_EACH_TRANSIENT (pair, state, "fail-count-") {
+        HF_CLEANUP(hf_freep) char *other = hf_strndup(pair.suffix, strcspn(pair.suffix, "#"));
+
+        has_left |= strcmp(pair.value, "INFINITY") == 0 && strcmp(other, resource) != 0 &&
+                    node_last_failure(state, other) >= node->wall - OUTAGE_S &&
+                    colocated_with(sets, other, resource);
+    }
+    if (!has_left || !evictions_may_move(node, resource, true))
+        return;
+    node_log(node, LOG_WARNING, "%s has not passed its check since its start, which counts as a failed start",
+             resource);
+    evictions_evict(node, &(struct operation){.resource = resource, .task = "start"});
+}
+
 static void evictions_mark(struct node *node, const char *prefix, const char *resource)
 {
     HF_CLEANUP(hf_freep) char *name = hf_asprintf("%s%s", prefix, resource);

@@ -108,13 +108,13 @@ bool audit_differs(struct node *node, const struct operation_result *entries, si
 bool proofs_exist(const struct node *node, const char *resource, const char *check);
 /* The longest time that any node needs from a start to the first pass, or PROBATION_UNTIMED. */
 int64_t proofs_longest(const struct node *node, const char *resource, const char *check);
-/* Whether the resource has passed on another node, and nothing of its VIP is known to fail there.  That node
- * may be in standby. */
+/* Whether the resource has passed on another node, and that node is a better place for its VIP.  It may
+ * be in standby. */
 bool proofs_has_healthy_node(const struct node *node, const char *resource, const char *check,
-                             bool has_failed_here);
+                             enum probation_setback here);
 /* For a start that is about to begin.  stopped_here is in epoch seconds, or 0. */
 enum probation_origin proofs_origin(const struct node *node, const char *resource, const char *check,
-                                    int64_t stopped_here, bool has_failed_here);
+                                    int64_t stopped_here, enum probation_setback here);
 void proofs_add(struct node *node, const char *resource, const char *check, int64_t ready_ms);
 void proofs_withdraw(struct node *node, const char *resource);
 
@@ -132,7 +132,7 @@ void checks_drop_unconfigured(struct node *node);
 enum condition_state checks_look(struct node *node, const char *resource, enum condition_state published);
 bool checks_follows_restart_by_hand(const struct node *node, const char *resource);
 void checks_note_cleanup(const struct node *node, const char *resource, bool erases_failure);
-void checks_note_call(const struct node *node, const struct operation *call);
+void checks_note_call(struct node *node, const struct operation *call);
 void checks_note_failure(const struct node *node, const char *resource);
 /* Call this after checks_look(). */
 void checks_write_list(struct node *node);
@@ -162,7 +162,7 @@ void conditions_free(struct conditions *conditions);
 /* Has the conditions and checks examined at the end of this step. */
 void conditions_stir(struct node *node);
 /* Call this for each operation that is sent to the runner. */
-void conditions_note_call(const struct node *node, const struct operation *call);
+void conditions_note_call(struct node *node, const struct operation *call);
 /* Whether a hang has been recorded as the failure of the proxy. */
 bool conditions_is_hung(const struct node *node, const char *proxy);
 /* Whether a stop belongs to the restart or replacement of a proxy that a VIP on this node follows. */
@@ -205,6 +205,8 @@ bool evictions_may_roam(const struct node *node, const char *resource);
 /* Publishes that the resource leaves without an attempt to restart it, so the node may still be able to run
  * it. */
 void evictions_note_untried(struct node *node, const char *resource);
+/* Counts a failed start, if another service of the resource's VIP has just had to leave this node. */
+void evictions_follow_neighbour(struct node *node, const char *resource);
 /* Gives the operation an infinite failcount on this node. */
 void evictions_evict(struct node *node, const struct operation *op);
 

@@ -34,7 +34,8 @@ void probation_start(struct probation *probation, enum probation_origin origin, 
 
     if (origin == ORIGIN_HEALTHY_NODE)
         probation->suspect_until = 0;
-    if (origin == ORIGIN_HERE && (!probation_has_failed(probation) || probation->outage.has_lost_proven))
+    if (origin == ORIGIN_HERE &&
+        (probation_setback(probation) == SETBACK_NONE || probation->outage.has_lost_proven))
         cause = CAUSE_RESTART;
     probation->outage.has_crashed &= origin == ORIGIN_HERE;
     if (probation->outage.has_crashed)
@@ -113,9 +114,11 @@ void probation_former_check(struct probation *probation, bool fails, int64_t now
     }
 }
 
-bool probation_has_failed(const struct probation *probation)
+enum probation_setback probation_setback(const struct probation *probation)
 {
-    return probation->outage.since != 0 || probation->outage.moves > 0;
+    if (probation->outage.moves > 0)
+        return SETBACK_GIVEN_UP;
+    return probation->outage.since != 0 ? SETBACK_FAILED : SETBACK_NONE;
 }
 
 int64_t probation_start_age(const struct probation *probation, int64_t now)
@@ -128,10 +131,21 @@ int64_t probation_start_age(const struct probation *probation, int64_t now)
 
 /* --- remedies --- */
 
+static int64_t probation_usual_limit(const struct circumstances *seen)
+{
+    return seen->usual_ms != PROBATION_UNTIMED ? GRACE_MS + SLOWNESS * seen->usual_ms
+                                               : seen->start_timeout_ms;
+}
+
+bool probation_is_overdue(const struct probation *probation, const struct circumstances *seen, int64_t now)
+{
+    return probation->phase == PROBATION_NEW && seen->is_check_proven &&
+           now >= probation->runs_since + probation_usual_limit(seen);
+}
+
 int64_t probation_late_at(const struct probation *probation, const struct circumstances *seen)
 {
-    int64_t allowed_ms =
-        seen->usual_ms != PROBATION_UNTIMED ? GRACE_MS + SLOWNESS * seen->usual_ms : seen->start_timeout_ms;
+    int64_t allowed_ms = probation_usual_limit(seen);
 
     if ((probation->cause == CAUSE_MOVE && seen->is_origin_healthy) || probation->cause == CAUSE_INHERITED)
         return probation->runs_since + allowed_ms;

@@ -77,8 +77,11 @@ void probation_passes(struct probation *probation);
 void probation_fails(struct probation *probation, int64_t now);
 /* The check that preceded an edit has a verdict.  It counts as failing only if the new one fails too. */
 void probation_former_check(struct probation *probation, bool fails, int64_t now);
-/* Whether an instance has failed since the check last passed. */
-bool probation_has_failed(const struct probation *probation);
+
+/* What has happened on this node since the check last passed. */
+enum probation_setback { SETBACK_NONE, SETBACK_FAILED, SETBACK_GIVEN_UP /* a new instance has moved away */ };
+
+enum probation_setback probation_setback(const struct probation *probation);
 /* How long an instance has been running, if the cluster has started it and it has yet to pass; or
  * PROBATION_UNTIMED. */
 int64_t probation_start_age(const struct probation *probation, int64_t now);
@@ -107,6 +110,8 @@ struct circumstances {
 
 enum remedy { REMEDY_NONE, REMEDY_RESTART, REMEDY_MOVE };
 
+/* Whether an instance would usually have passed by now. */
+bool probation_is_overdue(const struct probation *probation, const struct circumstances *seen, int64_t now);
 /* When an instance that has yet to pass is late enough to move to an untried node. */
 int64_t probation_late_at(const struct probation *probation, const struct circumstances *seen);
 /* For an instance that fails its check, or is AWAY.  The answer can change with time alone. */

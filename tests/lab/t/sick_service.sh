@@ -997,12 +997,32 @@ put_unit tardy.service <<<$'[Service]\nExecStart=sh -c "test ! -e /run/cold || s
 check "that service" hf n1 --wait=60 configure service tardy with vip check="tcp port 84" start-timeout=5s
 on n2 touch /run/cold
 on n1 touch /run/sick
-sleep 36 # each node has had its turn
+within 8 "n2 serves" is_served_by n2
+within 12 "n1 gets another attempt" has_vip n1
+within 12 "which ends before the start timeout" is_served_by n2
+sleep 20 # each node has had its turn
 mark
 sleep 30
 equal "the VIP has come to rest" 0 "$(moves)"
 on n1 rm /run/sick && on n2 rm /run/cold
 check "that service is deleted" hf n1 --wait=60 configure delete tardy
+
+story "a second service fails its check everywhere, and the first then fails on its new node"
+start_over
+put_unit worker.service <<<$'[Service]\nExecStart=socat TCP-LISTEN:81,fork,reuseaddr EXEC:hostname'
+on client sh -c 'setsid timeout 120 socat TCP-LISTEN:8081,fork,reuseaddr EXEC:true >/dev/null 2>&1 &'
+check "that service" hf n1 --wait=60 configure service worker with vip check="tcp at 10.77.0.250 port 8081" start-timeout=12s
+within 30 "the cluster is well" is_well
+on client pkill -f TCP-LISTEN:8081
+within 15 "n2 serves" is_served_by n2
+sleep 7
+on n2 touch /run/sick
+within 8 "n1 serves" is_served_by n1
+mark
+sleep 20
+equal "the VIP stays" 0 "$(moves)"
+on n2 rm /run/sick
+check "that service is deleted" hf n1 --wait=60 configure delete worker
 
 story "a command waits until a slow service passes its check"
 start_over
