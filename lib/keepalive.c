@@ -15,7 +15,7 @@ enum { MESSAGES_IN_LIMIT = 3, START_MS = 120000, US_PER_MS = 1000, NS_PER_MS = 1
 
 static int64_t keepalive_interval_ns(const struct hf_keepalive *keepalive)
 {
-    return keepalive->limit_ms * NS_PER_MS / MESSAGES_IN_LIMIT;
+    return keepalive->limit_ms * NS_PER_MS / keepalive->messages;
 }
 
 /* Each message repeats the limit, because an earlier one may have been lost. */
@@ -39,7 +39,8 @@ void hf_keepalive_init(struct hf_keepalive *keepalive)
     int64_t limit_ms = limit_us == NULL ? 0 : strtoll(limit_us, NULL, 10) / US_PER_MS;
     size_t length;
 
-    *keepalive = (struct hf_keepalive){.manager.sun_family = AF_UNIX, .due = INT64_MAX};
+    *keepalive =
+        (struct hf_keepalive){.manager.sun_family = AF_UNIX, .messages = MESSAGES_IN_LIMIT, .due = INT64_MAX};
     if (path == NULL || limit_ms <= 0 || limit_ms > INT32_MAX)
         return;
     length = strnlen(path, sizeof(keepalive->manager.sun_path));

@@ -16,7 +16,8 @@ struct hf_keepalive {
     socklen_t manager_length;
     int64_t limit_ms; /* 0: systemd expects no message */
     int64_t extra_ms;
-    int64_t due; /* CLOCK_BOOTTIME, ns; INT64_MAX if systemd expects no message */
+    int messages; /* within the limit; more of them make the time until a restart more predictable */
+    int64_t due;  /* CLOCK_BOOTTIME, ns; INT64_MAX if systemd expects no message */
     qb_loop_t *loop;
 };
 

@@ -63,6 +63,7 @@
 #define NAME "holdfastd"
 #define COROSYNC_WAIT_NS 1000000000
 #define USUAL_NOTICE_MS 6600 /* the unit's WatchdogSec= allows for a call to corosync that takes so long */
+#define KEEPALIVES 9 /* one a second, so that little of that limit has passed when such a call begins */
 
 struct options {
     bool foreground, verbose;
@@ -923,6 +924,7 @@ int main(int argc, char **argv)
     if (status >= 0)
         return status;
     hf_keepalive_init(&daemon.keepalive);
+    daemon.keepalive.messages = KEEPALIVES;
     hf_keepalive_hide();
     hf_xml_init();
     umask(027);
