@@ -40,6 +40,29 @@ static bool stuck_vips_is_news(const struct search *search, xmlNode *constraint)
            search->visit != NULL;
 }
 
+/* Nodes report the condition of a resource, and not that of numbered instances. */
+static char *stuck_vips_review_clone(const xmlNode *vip, const xmlNode *clone)
+{
+    bool is_unique = false;
+
+    hf_parse_bool(cib_meta(clone, "globally-unique"), &is_unique);
+    if (!is_unique || !resource_is_own(resource_member(clone), "haproxy"))
+        return NULL;
+    return hf_asprintf("%s will stay on a node where %s has lost its servers, and leave late if it hangs\n"
+                       "hint: delete the meta attribute globally-unique",
+                       hf_xml_get_or(vip, "id", ""), hf_xml_get_or(clone, "id", ""));
+}
+
+static char *stuck_vips_review_follower(const xmlNode *vip, const xmlNode *follower)
+{
+    if (!resource_is_own(follower, "haproxy") || cib_meta(follower, NODE_CHECK_META) != NULL)
+        return NULL;
+    return hf_asprintf("%s will stay on a node where %s has lost its servers\n"
+                       "hint: let the VIP follow a clone of the proxy, or set the proxy's meta attribute "
+                       "'check' to a request that reaches a server",
+                       hf_xml_get_or(vip, "id", ""), hf_xml_get_or(follower, "id", ""));
+}
+
 static void stuck_vips_take_colocation(const struct search *search, xmlNode *colocation)
 {
     const xmlChar *id = stuck_vips_key(colocation, "rsc"), *with_id = stuck_vips_key(colocation, "with-rsc");
@@ -49,16 +72,14 @@ static void stuck_vips_take_colocation(const struct search *search, xmlNode *col
 
     if (resource == NULL || with == NULL || *stuck_vips_key(colocation, "score") == '-')
         return;
-    if (stuck_vips_is_movable(resource) && hf_xml_is(with, "clone") && !cib_is_promotable(with))
+    if (stuck_vips_is_movable(with)) {
+        message = stuck_vips_review_follower(with, resource);
+    } else if (stuck_vips_is_movable(resource) && hf_xml_is(with, "clone") && !cib_is_promotable(with)) {
         xmlHashAddEntry2(search->followed, id, with_id, colocation);
-    if (!stuck_vips_is_movable(with) || !resource_is_own(resource, "haproxy") ||
-        cib_meta(resource, NODE_CHECK_META) != NULL || !stuck_vips_is_news(search, colocation))
-        return;
-    message = hf_asprintf("%s will stay on a node where %s has lost its servers\n"
-                          "hint: let the VIP follow a clone of the proxy, or set the proxy's meta attribute "
-                          "'check' to a request that reaches a server",
-                          with_id, id);
-    search->visit(search->context, message);
+        message = stuck_vips_review_clone(resource, with);
+    }
+    if (message != NULL && stuck_vips_is_news(search, colocation))
+        search->visit(search->context, message);
 }
 
 static void stuck_vips_take_order(const struct search *search, xmlNode *order)

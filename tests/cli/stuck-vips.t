@@ -17,3 +17,7 @@ Deleted constraint single-with-vip.
 Set meta attribute 'check' on resource single.
 $ holdfast configure colocation single-with-vip inf: single vip-clone:Promoted
 Created constraint single-with-vip.
+$ holdfast resource meta haproxy-clone set globally-unique true
+holdfast: warning: vip-clone will stay on a node where haproxy-clone has lost its servers, and leave late if it hangs
+hint: delete the meta attribute globally-unique
+Set meta attribute globally-unique=true on clone haproxy-clone.

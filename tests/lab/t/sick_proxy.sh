@@ -246,6 +246,7 @@ start_over
 add_lines "frontend stats" "  bind :8405" "  stats enable" "backend minor" "  server a 127.0.0.1:8083 check inter 500"
 on n1 sh -c 'setsid timeout 40 socat TCP-LISTEN:8083,fork,reuseaddr /dev/null >/dev/null 2>&1 </dev/null &'
 within 20 "status reports that backend" status_has n1 'haproxy/minor.*from n2'
+within 20 "the owner has loaded the file too" listens n1 :8405
 tell_proxy n1 'disable frontend clients'
 within 10 "n2 serves" is_served_by n2
 on n1 sh -c 'echo "enable frontend clients" | socat - /run/resource-agents/holdfast-haproxy-haproxy/stats.sock; pkill -x socat'
