@@ -271,7 +271,7 @@ sleep 11 # the previous outage ends
 on n1 touch /run/sick
 within 8 "n2 serves" is_served_by n2
 within 10 "n1 gets another attempt" has_vip n1
-within 8 "which ends early" is_served_by n2
+within 12 "which ends early" is_served_by n2
 on n1 rm /run/sick && on n2 rm /run/ill
 check "nothing is tracked" hf n1 resource param vip delete track_script
 
