@@ -19,9 +19,17 @@ static bool read_address(const char *text, size_t length, struct in6_addr *addre
     return inet_pton(AF_INET6, copy, address) == 1;
 }
 
-static bool read_listener(const char *word, struct in6_addr *address)
+/* HAProxy allows quotes, and a family or protocol in front, as in ipv4@ and quic6@. */
+static const char *skip_prefix(const char *listener)
 {
-    const char *port = strrchr(word, ':');
+    const char *at = strchr(listener, '@');
+
+    return at != NULL ? at + 1 : listener + strspn(listener, "\"'");
+}
+
+static bool read_listener(const char *listener, struct in6_addr *address)
+{
+    const char *word = skip_prefix(listener), *port = strrchr(word, ':');
     size_t brackets = *word == '[' ? 2 : 0;
 
     return port != NULL && (size_t)(port - word) >= brackets &&
@@ -124,7 +132,7 @@ bool cib_listeners_miss(const char *listeners, const xmlNode *vip)
     return has_any;
 }
 
-bool cib_listeners_may_serve(const char *listeners, const void *vip)
+bool cib_listeners_may_serve(const char *listeners, const xmlNode *vip)
 {
     HF_CLEANUP(hf_freep) char *list = hf_strdup(listeners);
 
@@ -166,8 +174,7 @@ static bool is_own(const xmlNode *primitive, const char *type)
            strcmp(hf_xml_get_or(primitive, "type", ""), type) == 0;
 }
 
-/* Indexes the primitives of this type by the ids of their clones. */
-static xmlHashTable *index_clones(const xmlNode *cib, const char *type)
+xmlHashTable *cib_index_own_clones(const xmlNode *cib, const char *type)
 {
     xmlHashTable *index = xmlHashCreate(0);
 
@@ -180,7 +187,7 @@ static xmlHashTable *index_clones(const xmlNode *cib, const char *type)
 
 void cib_each_followed_proxy(const xmlNode *cib, cib_proxy_visitor *visit, void *context)
 {
-    xmlHashTable *vips = index_clones(cib, "VIP"), *proxies = index_clones(cib, "haproxy");
+    xmlHashTable *vips = cib_index_own_clones(cib, "VIP"), *proxies = cib_index_own_clones(cib, "haproxy");
 
     HF_XML_EACH (colocation, cib_section(cib, "constraints"), "rsc_colocation") {
         const xmlNode *vip = xmlHashLookup(vips, (const xmlChar *)hf_xml_get_or(colocation, "rsc", ""));

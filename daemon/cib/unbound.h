@@ -2,8 +2,13 @@
 #ifndef HF_CIB_UNBOUND_H
 #define HF_CIB_UNBOUND_H
 
+#include <libxml/hash.h>
 #include <libxml/tree.h>
 #include <stdbool.h>
+
+/* Indexes the primitives of one of Holdfast's agents by the ids of their clones.  The caller frees the table.
+ */
+xmlHashTable *cib_index_own_clones(const xmlNode *cib, const char *type);
 
 /* vip and proxy are primitives. */
 typedef void cib_proxy_visitor(void *context, const xmlNode *vip, const xmlNode *proxy);
@@ -14,9 +19,8 @@ void cib_each_followed_proxy(const xmlNode *cib, cib_proxy_visitor *visit, void 
 bool cib_listeners_miss(const char *listeners, const xmlNode *vip);
 /* The same for the parameter `bind' of a proxy whose configuration is generated. */
 bool cib_is_unbound(const xmlNode *vip, const xmlNode *proxy);
-/* Whether a client of the VIP may arrive at one of those, if only through another frontend.  This is a
- * haproxy_chooser. */
-bool cib_listeners_may_serve(const char *listeners, const void *vip);
+/* Whether a client of the VIP may arrive at one of those, if only through another frontend. */
+bool cib_listeners_may_serve(const char *listeners, const xmlNode *vip);
 /* Whether a proxy with a generated configuration listens on this port, such as "80". */
 bool cib_binds_port(const xmlNode *proxy, const char *port);
 /* Whether HOST:PORT names one address.  Clients may also arrive by a wildcard, a name, a socket, or another

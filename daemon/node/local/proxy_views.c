@@ -1,11 +1,12 @@
 /* proxy_views.c - finds what an HAProxy that runs lacks, for each VIP that follows it.
  *
- * A VIP's view has the frontends that may accept its clients, and the backends that those use.  The first
- * view has all frontends.  It applies to a VIP that follows the proxy in any other way.
+ * A VIP's view has the frontends that may accept its clients or those of its riders, and the backends that
+ * those use.  The first view has all frontends.  It applies to a VIP that follows the proxy in any other way.
  *
  * When all nodes lose the same servers, each notices at a different time.  A node therefore reports its doubt
  * at the first failed check, but calls a backend empty only when the others must have noticed too. */
 #include "daemon/cib/query.h"
+#include "daemon/cib/riders.h"
 #include "daemon/cib/unbound.h"
 #include "daemon/node/local/watched.h"
 
@@ -67,14 +68,26 @@ struct viewing {
     struct watched *watched;
     const xmlNode *proxy;
     const struct node_proxy *look;
+    const struct riders *riders;
+    const xmlNode *vip; /* whose view is being taken */
     struct proxy_view *old;
 };
 
-static struct haproxy_tally views_tally(const struct node_proxy *look, const xmlNode *vip)
+static bool views_chooses(const char *listeners, const void *context)
 {
+    const struct viewing *viewing = context;
+
+    return cib_listeners_may_serve(listeners, viewing->vip) ||
+           riders_may_arrive(viewing->riders, viewing->vip, listeners);
+}
+
+static struct haproxy_tally views_tally(const struct viewing *viewing, bool is_whole)
+{
+    const struct node_proxy *look = viewing->look;
+
     if (look->state != PROXY_ANSWERS)
         return (struct haproxy_tally){0};
-    return haproxy_tally(look->health, look->clients, vip != NULL ? cib_listeners_may_serve : NULL, vip);
+    return haproxy_tally(look->health, look->clients, is_whole ? NULL : views_chooses, viewing);
 }
 
 /* Moves the VIP's view from the old list to the new one, or creates it. */
@@ -111,12 +124,12 @@ static void views_take_vip(void *context, const xmlNode *vip, const xmlNode *pro
 
     if (proxy != viewing->proxy)
         return;
+    viewing->vip = vip;
     view = views_claim(viewing, hf_xml_get_or(vip, "id", ""));
     is_unbound = cib_binding_of(vip, look->clients) != BINDING_SERVED;
-    view_take(viewing->node, view, views_tally(look, is_unbound ? NULL : vip), viewing->watched->ill_at != 0);
+    view_take(viewing->node, view, views_tally(viewing, is_unbound), viewing->watched->ill_at != 0);
     view_take_rivals(viewing->node, view,
-                     look->rivals != NULL && *look->rivals != '\0' &&
-                         cib_listeners_may_serve(look->rivals, vip));
+                     look->rivals != NULL && *look->rivals != '\0' && views_chooses(look->rivals, viewing));
     is_unbound = is_unbound && cib_parameter(proxy, "servers") == NULL;
     if (look->is_pushing || is_unbound == view->is_unbound)
         return;
@@ -126,14 +139,16 @@ static void views_take_vip(void *context, const xmlNode *vip, const xmlNode *pro
 
 void proxy_views_take(const struct node *node, struct watched *watched, const struct node_proxy *look)
 {
+    HF_CLEANUP(riders_freep) struct riders *riders = riders_new(node_cib(node));
     struct viewing viewing = {.node = node,
                               .watched = watched,
                               .proxy = cib_document_find(cib_replica_document(node->replica), look->resource),
-                              .look = look};
+                              .look = look,
+                              .riders = riders};
 
     if (watched->views == NULL)
         watched->views = hf_calloc(1, sizeof(*watched->views));
-    view_take(node, watched->views, views_tally(look, NULL), watched->ill_at != 0);
+    view_take(node, watched->views, views_tally(&viewing, true), watched->ill_at != 0);
     viewing.old = HF_STEAL(watched->views->next);
     cib_each_followed_proxy(node_cib(node), views_take_vip, &viewing);
     proxy_views_free(viewing.old);
