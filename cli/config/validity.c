@@ -167,20 +167,41 @@ static struct hf_error *index_unchanged(void *context, const xmlNode *old, const
     return NULL;
 }
 
+static const struct addresses *earlier_addresses(struct validity *validity)
+{
+    if (validity->earlier == NULL)
+        validity->earlier = addresses_new(hf_xml_child(validity->before, "resources"));
+    return validity->earlier;
+}
+
+/* Both VIPs would be reloaded at once, and the guard refuses an address that the other one still has. */
+static struct hf_error *check_handover(struct validity *validity, const xmlNode *vip,
+                                       const struct addresses *known)
+{
+    HF_CLEANUP(hf_freep) char *address = NULL;
+    const char *id = addresses_rival(earlier_addresses(validity), vip, known, &address);
+    const xmlNode *giver = id != NULL ? resource_in(vip->doc, id) : NULL;
+
+    if (!resource_is_own(giver, "VIP") || is_stopped(giver))
+        return NULL;
+    return hf_error_new(HF_REFUSED,
+                        "address %s cannot pass from %s to another running VIP in one change\n"
+                        "hint: first remove it from %s",
+                        address, id, id);
+}
+
 /* The guard probes before a VIP starts, but a running one takes a new address at once. */
 static struct hf_error *check_neighbours(struct validity *validity, const xmlNode *vip)
 {
     HF_CLEANUP(hf_freep) char *list = hf_strdup(cib_parameter(vip, "ip"));
 
-    if (validity->earlier == NULL)
-        validity->earlier = addresses_new(hf_xml_child(validity->before, "resources"));
     for (char *rest = list, *word; (word = strsep(&rest, " \t\n,")) != NULL;) {
         const char *text = strsep(&word, "/");
         struct gate_address address;
         HF_CLEANUP(hf_error_freep) struct hf_error *error = guard_address_parse(text, &address);
         uint8_t mac[6];
 
-        if (error == NULL && addresses_owner(validity->earlier, text, NULL) == NULL &&
+        if (error == NULL && addresses_owner(earlier_addresses(validity), text, NULL) == NULL &&
             validity->probes++ < PROBES_MAX && neighbour_answers(&address, mac))
             return hf_error_new(HF_REFUSED,
                                 "another machine (%02x:%02x:%02x:%02x:%02x:%02x) has the address %s\n"
@@ -195,6 +216,7 @@ static struct hf_error *check_addresses(struct validity *validity, const xmlNode
 {
     HF_CLEANUP(addresses_freep) struct addresses *known = addresses_new(NULL);
     HF_CLEANUP(hf_freep) char *address = NULL;
+    struct hf_error *error;
     const char *owner;
 
     addresses_add(known, old);
@@ -211,10 +233,12 @@ static struct hf_error *check_addresses(struct validity *validity, const xmlNode
     addresses_add(validity->resources, primitive);
     if (owner != NULL)
         return hf_error_new(HF_REFUSED, "address %s already belongs to resource %s", address, owner);
-    return validity->is_local && resource_is_own(old, "VIP") && !is_stopped(old) &&
-                   !is_set(primitive, "announce")
+    if (!resource_is_own(old, "VIP") || is_stopped(old))
+        return NULL;
+    error = check_handover(validity, primitive, known);
+    return error == NULL && validity->is_local && !is_set(primitive, "announce")
                ? check_neighbours(validity, primitive)
-               : NULL;
+               : error;
 }
 
 /* --- VIPs --- */

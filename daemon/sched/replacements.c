@@ -5,7 +5,8 @@
  * before, so an exclusive resource waits unless it has run at the same time as the deleted one.
  *
  * A new VIP may likewise have the address of a deleted one.  The two have different locks, so only the order
- * keeps them from answering at the same time. */
+ * keeps them from answering at the same time.  An address can also pass from a deleted VIP to a changed one,
+ * or from a changed VIP to a new one. */
 #include "daemon/sched/history.h"
 #include "daemon/sched/takeover.h"
 
@@ -169,8 +170,10 @@ static void order_new_resources(struct run *run, const struct resources *deleted
 
 struct deleted_vips {
     struct actions stops;
-    struct action *stopped; /* follows all stops, to save edges */
-    const char *obstacle;   /* names a VIP that a possible owner will not stop */
+    struct action *stopped;  /* follows all stops, to save edges */
+    struct actions reloads;  /* of the VIPs that remain */
+    struct action *reloaded; /* likewise */
+    const char *obstacle;    /* names a VIP that a possible owner will not stop */
 };
 
 static bool is_deleted_vip_running(struct run *run, const struct history *history, bool *promoted)
@@ -221,15 +224,43 @@ static void find_deleted_vips(struct run *run, struct node *node, struct deleted
     }
 }
 
+static struct action *follow_all(struct run *run, const struct actions *actions, const char *name)
+{
+    struct action *last = sc_pseudo_global(run, name);
+
+    last->flags &= ~(unsigned)ACT_OPTIONAL;
+    for (int i = 0; i < actions->n; i++)
+        sc_order_actions(run, actions->at[i], last, AR_ORDERED);
+    return last;
+}
+
 static struct action *all_stopped(struct run *run, struct deleted_vips *deleted)
 {
-    if (deleted->stopped != NULL)
-        return deleted->stopped;
-    deleted->stopped = sc_pseudo_global(run, "deleted_vips_stopped");
-    deleted->stopped->flags &= ~(unsigned)ACT_OPTIONAL;
-    for (int i = 0; i < deleted->stops.n; i++)
-        sc_order_actions(run, deleted->stops.at[i], deleted->stopped, AR_ORDERED);
+    if (deleted->stopped == NULL)
+        deleted->stopped = follow_all(run, &deleted->stops, "deleted_vips_stopped");
     return deleted->stopped;
+}
+
+static void order_changed_vips(struct run *run, struct deleted_vips *deleted, const struct resources *list)
+{
+    for (int i = 0; i < list->n; i++) {
+        struct resource *rsc = list->at[i];
+        struct action *reload =
+            (rsc->flags & RSC_RELOAD) && sc_is_vip(rsc) ? sc_first_action(rsc, TASK_RELOAD, NULL) : NULL;
+
+        order_changed_vips(run, deleted, &rsc->children);
+        if (reload != NULL && deleted->stops.n > 0)
+            sc_order_actions(run, all_stopped(run, deleted), reload, AR_ORDERED);
+        if (reload != NULL)
+            SC_PUSH(run, &deleted->reloads, reload);
+    }
+}
+
+static struct action *all_reloaded(struct run *run, struct deleted_vips *deleted)
+{
+    if (deleted->reloaded == NULL)
+        deleted->reloaded = follow_all(run, &deleted->reloads, "changed_vips_reloaded");
+    return deleted->reloaded;
 }
 
 static void order_new_vips(struct run *run, struct deleted_vips *deleted, const struct resources *list)
@@ -245,6 +276,8 @@ static void order_new_vips(struct run *run, struct deleted_vips *deleted, const 
             sc_await_deleted(start, deleted->obstacle);
         else if (deleted->stops.n > 0)
             sc_order_actions(run, all_stopped(run, deleted), start, AR_ORDERED);
+        if (deleted->reloads.n > 0 && has_never_run(run, rsc))
+            sc_order_actions(run, all_reloaded(run, deleted), start, AR_ORDERED);
     }
 }
 
@@ -254,7 +287,8 @@ static void order_replaced_vips(struct run *run)
 
     for (int i = 0; i < run->nodes.n; i++)
         find_deleted_vips(run, run->nodes.at[i], &deleted);
-    if (deleted.obstacle != NULL || deleted.stops.n > 0)
+    order_changed_vips(run, &deleted, &run->resources);
+    if (deleted.obstacle != NULL || deleted.stops.n > 0 || deleted.reloads.n > 0)
         order_new_vips(run, &deleted, &run->resources);
 }
 
