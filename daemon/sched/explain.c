@@ -274,15 +274,21 @@ struct sched_reason sc_main_reason(struct run *run, struct resource *rsc, const 
     return first;
 }
 
-struct sched_reason sc_own_reason(struct run *run, struct resource *rsc, const char *node)
+struct sched_reason sc_barring_reason(struct run *run, struct resource *rsc, const char *node,
+                                      bool prefers_own)
 {
     struct reasons list = collect(run, rsc, node);
     HF_CLEANUP(hf_freep) struct sched_reason *all = list.at;
+    int count = list.n;
 
-    for (int i = 0; i < list.n; i++)
-        if (all[i].rank < SCHED_RANK_SCORE && all[i].on == NULL)
+    list.n = 0;
+    for (int i = 0; i < count; i++)
+        if (all[i].rank < SCHED_RANK_SCORE && all[i].score <= 0)
+            all[list.n++] = all[i];
+    for (int i = 0; prefers_own && i < list.n; i++)
+        if (all[i].on == NULL)
             return all[i];
-    return sc_main_reason(run, rsc, node);
+    return list.n > 0 ? first_reason(&list) : (struct sched_reason){.rank = SCHED_RANK_SCORE};
 }
 
 struct sched_reason *sched_explain(struct sched_output *output, const char *resource, const char *node,

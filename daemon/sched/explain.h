@@ -67,7 +67,9 @@ void sc_explain_limits(struct run *run, const struct resource *rsc, const char *
 
 /* The main root cause why rsc is not on node (NULL: on any node).  Its cause is NULL if none is found. */
 struct sched_reason sc_main_reason(struct run *run, struct resource *rsc, const char *node);
-/* The same, but prefers a cause that would remain if the resources that rsc follows were on that node. */
-struct sched_reason sc_own_reason(struct run *run, struct resource *rsc, const char *node);
+/* Why the resource could not run on the node.  A preference for another node is no such reason.  With
+ * prefers_own, one that concerns the resource itself comes before those of the resources that it needs. */
+struct sched_reason sc_barring_reason(struct run *run, struct resource *rsc, const char *node,
+                                      bool prefers_own);
 
 #endif

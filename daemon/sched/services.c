@@ -419,8 +419,7 @@ static struct sched_reason missing_spare(struct run *run, struct resource *rsc, 
     }
     if (candidate == NULL)
         return reason;
-    reason = can_host(culprit, candidate, false) ? sc_main_reason(run, culprit, candidate->name)
-                                                 : sc_own_reason(run, culprit, candidate->name);
+    reason = sc_barring_reason(run, culprit, candidate->name, !can_host(culprit, candidate, false));
     if (reason.kind != SCHED_CAUSE_NODE_ABSENT || reason.node == NULL)
         reason.node = candidate->name;
     if (reason.kind == SCHED_CAUSE_NODE_MAINTENANCE && reason.root_node != NULL)

@@ -738,6 +738,62 @@ within 2 "and has both" eval "hf n1 resource locate second | grep -x n2"
 unblock_servers n1
 check "it is deleted" hf n1 --wait=60 configure delete together proxied second-clone second
 
+story "likewise if it does not follow the proxy itself"
+for tie in sync_group colocation; do
+    start_over
+    on client sh -c 'setsid timeout 60 socat TCP-LISTEN:8085,fork,reuseaddr /dev/null >/dev/null 2>&1 </dev/null &'
+    add_lines "frontend api" "  bind 10.77.0.101:8409" "  default_backend api" "backend api" "  server a 10.77.0.250:8085 check inter 500"
+    check "that VIP" hf n1 --wait=60 configure vip 10.77.0.101/24 id=second
+    if [ $tie = sync_group ]; then
+        for id in vip second; do check "$id joins a sync group" hf n1 --wait=60 resource param $id set sync_group both; done
+    else
+        check "it must be with the first" hf n1 --wait=60 configure colocation together inf: second-clone:Promoted vip-clone:Promoted
+    fi
+    check "both are on n1" hf n1 --wait=60 resource move vip n1
+    within 40 "both proxies have its frontend" both_listen :8409
+    within 20 "the cluster is well" is_well
+    on n1 nft 'add table inet path; add chain inet path out { type filter hook output priority 0; }
+        add rule inet path out tcp dport 8085 reject with tcp reset'
+    within 8 "it moves" eval "hf n1 resource locate second | grep -x n2"
+    unblock_servers n1
+    on client pkill -f TCP-LISTEN:8085
+    check "it is deleted" hf n1 --wait=60 configure delete second-clone second
+    hf n1 --wait=60 resource param vip delete sync_group >/dev/null
+done
+
+story "a frontend for another address has a prefix, and the owner loses its backend"
+start_over
+on client sh -c 'setsid timeout 60 socat TCP-LISTEN:8085,fork,reuseaddr /dev/null >/dev/null 2>&1 </dev/null &'
+add_lines "frontend api" "  bind ipv4@10.77.0.101:8409" "  default_backend api" "backend api" "  server a 10.77.0.250:8085 check inter 500"
+within 40 "both proxies have it" both_listen :8409
+mark
+on n1 nft 'add table inet path; add chain inet path out { type filter hook output priority 0; }
+    add rule inet path out tcp dport 8085 reject with tcp reset'
+within 15 "status reports it" status_has n1 'haproxy/api'
+sleep 3
+equal "nothing has moved" 0 "$(moves)"
+unblock_servers n1
+on client pkill -f TCP-LISTEN:8085
+
+story "one change gives the address of a second VIP to the first"
+start_over
+hf n1 configure show >"$scratch/one.crm"
+sed "s|ip=$vip|ip=\"$vip 10.77.0.101\"|" "$scratch/one.crm" >"$scratch/merged.crm"
+check "that VIP" hf n1 --wait=60 configure vip 10.77.0.101/24 id=second
+hf n1 configure show >"$scratch/two.crm"
+sed "s/ip=$vip/ip=X/; s/ip=10.77.0.101/ip=$vip/; s/ip=X/ip=10.77.0.101/" "$scratch/two.crm" >"$scratch/swapped.crm"
+check "a swap is refused" says 'cannot pass from' hf n1 apply - <"$scratch/swapped.crm"
+for round in 1 2 3; do
+    on n1 pkill -STOP -x holdfast-runner
+    check "they are merged in round $round" hf n1 --force apply - <"$scratch/merged.crm"
+    sleep 1
+    on n1 pkill -CONT -x holdfast-runner
+    within 5 "n1 has the address" eval "hf n1 cluster settle && on n1 ip address show | grep -F 10.77.0.101/"
+    check "they are split again" hf n1 --wait=60 apply - <"$scratch/two.crm"
+    check "without a failure" is_well
+done
+check "that VIP is deleted" hf n1 --wait=60 configure delete second-clone second
+
 story "the owner loses its servers, and is reloaded again and again"
 start_over
 on n1 sed -i.good '/default-server/d' /etc/haproxy/shop.cfg

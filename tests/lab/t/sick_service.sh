@@ -952,6 +952,19 @@ for setting in stop block; do
 done
 check "the setting is undone" hf n1 --wait=60 configure op_defaults on-fail=restart
 
+story "it is in a sticky group, whose first member has failed on the other node"
+start_over
+put_unit worker.service <<<$'[Service]\nExecStartPre=test ! -e /run/lazy\nExecStart=socat TCP-LISTEN:81,fork,reuseaddr EXEC:hostname'
+hf n1 configure show >"$scratch/plain.crm"
+check "that member" hf n1 --wait=60 configure service worker with vip
+check "the group" hf n1 --wait=60 configure group both worker shop meta resource-stickiness=INFINITY
+on n1 sh -c 'touch /run/lazy; systemctl kill worker'
+within 10 "n2 serves" is_served_by n2
+within 10 "status names that member" status_has 'worker cannot run on n1'
+check "and does not blame the stickiness" status_lacks 'fail over.*stickiness'
+on n1 rm /run/lazy
+check "the group is removed" hf n1 --wait=60 --force apply - <"$scratch/plain.crm"
+
 story "a check is added while it hangs"
 start_over
 check "the check is removed" hf n1 --wait=60 resource meta shop delete check
