@@ -26,15 +26,17 @@ void check_watch_add(struct hf_buf *list, const char *name, const char *check)
 
 void check_report_print(struct hf_buf *out, const struct check_report *report)
 {
-    hf_buf_printf(out, "%s %u %s ", verdict_words[report->verdict], report->lag_ms, report->name);
+    hf_buf_printf(out, "%s %u %u %s ", verdict_words[report->verdict], report->lag_ms, report->silence_ms,
+                  report->name);
     finish_line(out, report->reason != NULL ? report->reason : "");
 }
 
 bool check_report_parse(char *line, struct check_report *report)
 {
-    const char *word = strsep(&line, " "), *lag = strsep(&line, " ");
+    const char *word = strsep(&line, " "), *lag = strsep(&line, " "), *silence = strsep(&line, " ");
 
     report->lag_ms = lag != NULL ? (uint32_t)strtoul(lag, NULL, 10) : 0;
+    report->silence_ms = silence != NULL ? (uint32_t)strtoul(silence, NULL, 10) : 0;
     report->name = strsep(&line, " ");
     report->reason = line;
     for (size_t i = 0; line != NULL && i < HF_ARRAY_LENGTH(verdict_words); i++) {

@@ -2,8 +2,8 @@
  *
  * The program runs checks of the local machine: those of a VIP's track_check, and those in the meta attribute
  * `check' of a resource.  Its standard input has a line "NAME CHECK" for each.  It prints a line "VERDICT
- * LAG NAME REASON" whenever a verdict changes, and repeats all of them periodically to show that it is alive.
- * It exits when its reader does. */
+ * LAG SILENCE NAME REASON" whenever a verdict changes, and repeats all of them periodically to show that it
+ * is alive. It exits when its reader does. */
 #ifndef HF_PROTO_CHECKD_WATCH_H
 #define HF_PROTO_CHECKD_WATCH_H
 
@@ -34,7 +34,9 @@ enum check_verdict {
 struct check_report {
     enum check_verdict verdict;
     const char *name, *reason;
-    uint32_t lag_ms; /* how much later another node can reach this verdict for the same cause */
+    uint32_t lag_ms;     /* how much later another node can reach this verdict for the same cause */
+    uint32_t silence_ms; /* since the first request that has timed out, even if the verdict has yet to follow;
+                            or 0 */
 };
 
 /* Appends a line of the program's input.  The name has no blanks. */

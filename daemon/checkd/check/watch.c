@@ -25,7 +25,8 @@ struct watched {
     enum check_verdict verdict;
     char *reason;
     uint32_t lag_ms;
-    int64_t eager_until; /* ms; 0 after the first pass */
+    int64_t silent_since; /* ms: when the first request began that has timed out, or 0 */
+    int64_t eager_until;  /* ms; 0 after the first pass */
 };
 
 struct watch {
@@ -49,15 +50,27 @@ static void watch_set(struct watch *watch, struct watched *watched, enum check_v
     watch->report_at = 0;
 }
 
+/* A hung program still accepts connections, so the lack of an answer shows only in the time. */
+static bool watch_has_timed_out(const struct check_job *job, enum probe_outcome outcome)
+{
+    return outcome == PROBE_SILENT || job->took_ms >= job->check->timeout_ms * 9 / 10;
+}
+
+static void watch_note_silence(struct watch *watch, struct watched *watched, bool is_silent)
+{
+    if (is_silent == (watched->silent_since != 0))
+        return;
+    watched->silent_since = is_silent ? hf_monotonic_ms() - watched->job->took_ms : 0;
+    watch->report_at = 0;
+}
+
 static enum check_verdict watch_verdict(const struct check_job *job, enum probe_outcome outcome)
 {
     if (outcome == PROBE_IMPOSSIBLE)
         return CHECK_UNUSABLE;
     if (job->verdict != VERDICT_BAD)
         return job->verdict == VERDICT_GOOD ? CHECK_PASSES : CHECK_PENDING;
-    /* A hung program still accepts connections, so the lack of an answer shows only in the time. */
-    return outcome == PROBE_SILENT || job->took_ms >= job->check->timeout_ms * 9 / 10 ? CHECK_TIMES_OUT
-                                                                                      : CHECK_FAILS;
+    return watch_has_timed_out(job, outcome) ? CHECK_TIMES_OUT : CHECK_FAILS;
 }
 
 /* A port that closes on this machine says nothing about the others.  Any other result, including a port that
@@ -85,6 +98,9 @@ static void watch_on_result(void *context, struct check_job *job, enum probe_out
         struct watched *watched = users[i];
 
         watch_set(watch, watched, watch_verdict(job, outcome), reason != NULL ? reason : job->reason);
+        watch_note_silence(watch, watched,
+                           outcome != PROBE_IMPOSSIBLE && reason != NULL &&
+                               watch_has_timed_out(job, outcome));
         watched->lag_ms = watch_lag(watched, outcome);
         if (job->verdict == VERDICT_GOOD)
             watched->eager_until = 0;
@@ -173,9 +189,13 @@ static bool watch_report(struct watch *watch)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf lines = {0};
 
-    for (const struct watched *each = watch->list; each != NULL; each = each->next)
+    for (const struct watched *each = watch->list; each != NULL; each = each->next) {
+        int64_t silence_ms = each->silent_since != 0 ? hf_monotonic_ms() - each->silent_since : 0;
+
         check_report_print(&lines,
-                           &(struct check_report){each->verdict, each->name, each->reason, each->lag_ms});
+                           &(struct check_report){each->verdict, each->name, each->reason, each->lag_ms,
+                                                  silence_ms < INT32_MAX ? (uint32_t)silence_ms : INT32_MAX});
+    }
     watch->report_at = hf_monotonic_ms() + CHECK_REPEAT_MS;
     return hf_write_all(STDOUT_FILENO, lines.data, lines.length) == 0;
 }

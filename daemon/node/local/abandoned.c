@@ -121,6 +121,15 @@ void abandoned_note_action(struct node *node, const struct operation *action)
     abandoned_add(node, action, true, is_patient ? INT64_MAX : node->now + grace);
 }
 
+void abandoned_note_hang(struct node *node, const char *resource)
+{
+    struct abandoned *entry = *abandoned_find(node, resource);
+
+    if (entry != NULL && entry->due == INT64_MAX && !entry->is_given_up && !entry->is_blocked &&
+        abandoned_is_wanted(node, resource))
+        entry->due = node->now + GRACE_MS;
+}
+
 void abandoned_note_own_stop(struct node *node, const struct operation *stop)
 {
     if (*abandoned_find(node, stop->resource) != NULL)

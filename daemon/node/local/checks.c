@@ -21,6 +21,7 @@ enum {
     HOPELESS_MS = 30000, /* less than the time between two offers of quorum */
     REPORT_MS = 1500,    /* a new instance that fails its check for this long is reported */
     SOCKET_MS = 2000,    /* the first monitor of a gated service waits this long for a socket */
+    WITNESS_MS = 5000,   /* a check runs this far into a stop, so that its last request gets a result */
     VERIFY_MS = 1000,    /* for a monitor to verify the gate */
 };
 
@@ -45,8 +46,13 @@ struct check {
         bool fails;
         char *reason; /* of its last verdict */
     } former;
+    struct {
+        uint64_t run;  /* of the working instance that is being stopped, or 0 */
+        int64_t since; /* ms */
+    } stopping;
     enum check_verdict verdict;
     int64_t verdict_at; /* ms */
+    bool is_unanswered; /* its last request has timed out, whatever the verdict is */
     char *reason;
     enum check_failure failure; /* it has been recorded in this run */
     bool has_answered;          /* since this daemon started */
@@ -237,8 +243,8 @@ void checks_write_list(struct node *node)
     for (const struct check *check = checks->list; check != NULL; check = check->next) {
         char name[24];
 
-        snprintf(name, sizeof(name), "%" PRIu64, check->run);
-        if (check->run != 0)
+        snprintf(name, sizeof(name), "%" PRIu64, check->run != 0 ? check->run : check->stopping.run);
+        if (check->run != 0 || check->stopping.run != 0)
             check_watch_add(&list, name, check->text);
         snprintf(name, sizeof(name), "%" PRIu64, check->former.run);
         if (check->former.text != NULL && check->former.run != 0)
@@ -343,6 +349,7 @@ static void checks_take_verdict(struct node *node, struct check *check, const st
     if (!check->has_answered)
         conditions_stir(node);
     check->has_answered = true;
+    check->is_unanswered = report->silence_ms != 0;
     if (report->verdict == check->verdict && check->reason != NULL &&
         strcmp(report->reason, check->reason) == 0)
         return;
@@ -386,6 +393,8 @@ void checks_take(struct node *node, const struct check_report *report)
     for (struct check *check = node->local->checks->list; check != NULL; check = check->next) {
         if (check->former.text != NULL && check->former.run == run)
             checks_take_former(node, check, report);
+        if (check->stopping.run == run && node->now - report->silence_ms < check->stopping.since)
+            abandoned_note_hang(node, check->resource);
         if (check->run == run)
             checks_take_verdict(node, check, report);
     }
@@ -508,6 +517,10 @@ void checks_note_call(struct node *node, const struct operation *call)
 
     if (check != NULL && strcmp(call->task, "stop") == 0) {
         checks_note_unfinished(node, check);
+        check->stopping.run = checks_is_in(check, PROBATION_PROVEN) ? check->run : 0;
+        check->stopping.since = node->now;
+        if (checks_is_unanswered(node, check->resource))
+            abandoned_note_hang(node, check->resource);
         probation_stop(&check->probation);
         check->stopped_at = node->wall;
     }
@@ -537,6 +550,9 @@ static enum condition_state checks_suspend(struct node *node, struct check *chec
 
     if (check->is_reported && !(is_stopped && checks_is_in(check, PROBATION_PROVEN)))
         check->doubt_until = node->now + DOUBT_MS;
+    if (is_stopped ||
+        (check->stopping.run != 0 && checks_is_past(node, check, check->stopping.since + WITNESS_MS)))
+        check->stopping.run = 0;
     check->run = check->former.run = 0;
     check->former.fails = false;
     checks_report(node, check, is_starting || (check->is_reported && !is_stopped));
@@ -563,7 +579,8 @@ static void checks_begin_run(const struct node *node, struct check *check, enum 
 {
     check->run = ++node->local->checks->runs;
     check->failure = FAILURE_NONE;
-    check->has_crashed = false;
+    check->has_crashed = check->is_unanswered = false;
+    check->stopping.run = 0;
     probation_runs(&check->probation,
                    node->now - (check->is_inherited ? checks_age_ms(node, check->resource) : 0));
     if (check->probation.cause == CAUSE_INHERITED && !checks_is_proven(node, check))
@@ -612,6 +629,13 @@ enum check_failure checks_failure(const struct node *node, const char *resource)
     const struct check *check = checks_find(node, resource);
 
     return check != NULL ? check->failure : FAILURE_NONE;
+}
+
+bool checks_is_unanswered(const struct node *node, const char *resource)
+{
+    const struct check *check = checks_find(node, resource);
+
+    return check != NULL && check->run != 0 && checks_is_in(check, PROBATION_PROVEN) && check->is_unanswered;
 }
 
 bool checks_fails(const struct node *node, const char *resource)

@@ -143,6 +143,8 @@ enum check_failure { FAILURE_NONE, FAILURE_ANSWER, FAILURE_SILENCE, FAILURE_REST
 enum check_failure checks_failure(const struct node *node, const char *resource);
 /* Whether the running instance has passed its check, and now fails it. */
 bool checks_fails(const struct node *node, const char *resource);
+/* Whether such an instance has ignored the last request of its check, even if that has no verdict yet. */
+bool checks_is_unanswered(const struct node *node, const char *resource);
 /* Whether the last instance has never passed a check that is known to be right. */
 bool checks_awaits_first_pass(const struct node *node, const char *resource);
 /* Whether the check runs, but has had no verdict since this daemon started. */
@@ -600,6 +602,8 @@ void failed_stops_free(struct node *node);
 /* --- abandoned.c --- */
 
 void abandoned_note_action(struct node *node, const struct operation *action);
+/* The instance that is being stopped had already ceased to answer its check. */
+void abandoned_note_hang(struct node *node, const char *resource);
 void abandoned_note_own_stop(struct node *node, const struct operation *stop);
 /* Answers the probe of an abandoned instance.  Returns false for any other action. */
 bool abandoned_take_probe(struct node *node, const struct operation *action);

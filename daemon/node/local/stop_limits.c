@@ -2,6 +2,7 @@
  *
  * A hung program would ignore its stop until the timeout.  A proxy that is restarted refuses new clients for
  * as long as it serves the old ones. */
+#include "daemon/node/base/modes.h"
 #include "daemon/node/local/private.h"
 #include "proto/systemd/unit.h"
 
@@ -35,6 +36,10 @@ void stop_limits_add(const struct node *node, struct operation *call)
         stop_limits_set(call, DRAIN_PARAM, DRAIN_MS);
     failure =
         stop_limits_is_hung(node, call->resource) ? FAILURE_SILENCE : checks_failure(node, call->resource);
+    /* One timeout is less evidence than a verdict, so it counts only if clients are waiting for a move. */
+    if (failure == FAILURE_NONE && checks_is_unanswered(node, call->resource) &&
+        !modes_is_disabled(node, call->resource) && evictions_may_move(node, call->resource, true))
+        failure = FAILURE_ANSWER;
     if (failure != FAILURE_NONE)
         stop_limits_set(call, UNIT_KILL_PARAM,
                         failure == FAILURE_SILENCE  ? KILL_HUNG_MS

@@ -965,6 +965,37 @@ check "and does not blame the stickiness" status_lacks 'fail over.*stickiness'
 on n1 rm /run/lazy
 check "the group is removed" hf n1 --wait=60 --force apply - <"$scratch/plain.crm"
 
+story "it hangs just before a move, and so does its stop"
+start_over
+override n1 'ExecStop=sleep 18'
+on n1 sh -c 'systemctl kill --signal=STOP shop; sleep 1; holdfast resource move vip n2' >/dev/null 2>&1 &
+within 7 "n2 serves" is_served_by n2
+wait $!
+override n1
+within 30 "the old instance ends" is_down n1 shop
+start_over
+override n1 'ExecStop=sleep 7'
+hf n1 resource move vip n2 >/dev/null 2>&1 &
+sleep 5
+check "one that has answered until then gets its time to stop" status_lacks 'could not be stopped'
+within 15 "n2 serves" is_served_by n2
+wait $!
+override n1
+
+story "it is not gated, and misses a request just before a move"
+start_over
+check "the gate is removed" hf n1 --wait=60 resource meta shop set gated false
+check "its check is patient" hf n1 --wait=60 resource meta shop set check "http / port 80 fall 9"
+within 10 "it passes" has_passed
+override n1 'ExecStop=sleep 60'
+on n1 sh -c 'systemctl kill --signal=STOP shop; sleep 2.5; holdfast resource move vip n2' >/dev/null 2>&1 &
+within 13 "n2 serves" is_served_by n2
+wait $!
+override n1
+check "the check is restored" hf n1 --wait=60 resource meta shop set check "http / port 80"
+check "so is the gate" hf n1 --wait=60 resource meta shop set gated true
+check "by a restart" hf n1 --wait=60 resource restart shop
+
 story "a check is added while it hangs"
 start_over
 check "the check is removed" hf n1 --wait=60 resource meta shop delete check
@@ -1006,6 +1037,8 @@ override n2
 
 story "each node fails another service of the VIP"
 start_over
+check "a new check has no history" hf n1 --wait=60 resource meta shop set check "http / port 80 timeout 910ms"
+check "a start is timed" hf n1 --wait=60 resource restart shop
 put_unit tardy.service <<<$'[Service]\nExecStart=sh -c "test ! -e /run/cold || sleep 1000; exec socat TCP-LISTEN:84,fork,reuseaddr EXEC:hostname"'
 check "that service" hf n1 --wait=60 configure service tardy with vip check="tcp port 84" start-timeout=5s
 on n2 touch /run/cold
