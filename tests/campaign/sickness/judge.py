@@ -50,6 +50,7 @@ def idle_moves(moves, visits, looks, begin):
     return idle
 
 
-def futile_moves(moves, looks):
-    """The moves while no node could serve.  The first two may be needed to find that out."""
-    return [(time, former) for time, former in moves if not any(look.able for look in looks if abs(look.time - time) < 2)][2:]
+def futile_moves(moves, visits, looks):
+    """The moves while no node could serve, and those that brought no page before the next.  Two may be needed to find that out."""
+    fruitless = [move for move, following in itertools.pairwise(moves) if not any(move[0] < visit < following[0] for visit in visits)]
+    return [move for move in moves if move in fruitless or not any(look.able for look in looks if abs(look.time - move[0]) < 2)][2:]

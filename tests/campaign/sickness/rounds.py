@@ -68,8 +68,8 @@ class Campaign:
     def judge_phase(self, name, begin, target, may_move):
         limit = (target + self.options.lease / 1000 - 0.3) * PATIENCE  # The targets are those for the default lease.
         looks, wait = self.watch(begin, limit)
-        moves = self.probes.moves(begin)
-        needless = judge.futile_moves(moves, looks) + ([] if may_move else judge.idle_moves(moves, self.probes.visits(), looks, begin))
+        moves, visits = self.probes.moves(begin), self.probes.visits()
+        needless = judge.futile_moves(moves, visits, looks) + ([] if may_move else judge.idle_moves(moves, visits, looks, begin))
         self.report.say(f"{name}: clients waited {wait:.1f} s, {len(moves)} moves" + ("" if looks[-1].able else ", and no node can serve"))
         if wait > limit:
             self.report.violation(judge.SERVED, f"{name}: clients waited {wait:.1f} s, not {limit:.1f} s; probes found {self.probes.complaints}")
