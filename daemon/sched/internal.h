@@ -665,6 +665,7 @@ struct vip_company {
     int missing;
     const struct resource *first; /* of those that are missing, or NULL */
     bool lacks_follower;          /* one of them is a service that is barred from the node */
+    int hopeless;                 /* those that are barred for another reason than a failure, so no retry helps */
     bool lacks_proxy;             /* one of them is a cloned proxy */
     bool is_coming;               /* one of them is a proxy that the cluster is starting there */
     bool has_failure;             /* one of them has failed there, or a proxy is short of servers */

@@ -508,6 +508,17 @@ static void avoid_serverless_nodes(struct run *run, struct sync_group *group)
             group->nodes[n].lack = owner->lack + 1;
 }
 
+/* A service that has failed on the owner will be retried there.  If the VIP meanwhile went to a preferred
+ * node that may not even start it, each retry would bring the VIP back. */
+static void avoid_hopeless_nodes(struct run *run, struct sync_group *group)
+{
+    const struct candidate *owner = group->owner == NULL ? NULL : &group->nodes[group->owner->index];
+
+    for (int n = 0; owner != NULL && n < run->nodes.n; n++)
+        if (group->nodes[n].lack == owner->lack && group->nodes[n].company.hopeless > owner->company.hopeless)
+            group->nodes[n].lack++;
+}
+
 static void compare_company(struct run *run, struct sync_group *group)
 {
     bool is_needed = needs_company(run, group);
@@ -523,6 +534,7 @@ static void compare_company(struct run *run, struct sync_group *group)
     for (int n = 0; n < run->nodes.n; n++)
         group->nodes[n].lack = sc_vip_lack(&group->nodes[n].company, owners_empty(group));
     avoid_serverless_nodes(run, group);
+    avoid_hopeless_nodes(run, group);
     overrule_moves(run, group);
     avoid_ailing_proxies(run, group);
     avoid_barred_followers(run, group);

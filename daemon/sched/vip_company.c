@@ -69,9 +69,14 @@ static void company_add_service(struct search *search, struct resource *rsc)
         company_add_service(search, rsc->children.at[i]);
     if (rsc->kind != KIND_GROUP && (rsc->flags & RSC_MANAGED) &&
         (placement == NULL || placement->score <= -SC_INFINITY)) {
+        bool has_failed = sc_last_failure(search->run, rsc, search->node) != NULL;
+
         company_lacks(search, rsc);
         search->company->lacks_follower = true;
-        search->company->has_failure |= sc_last_failure(search->run, rsc, search->node) != NULL;
+        search->company->has_failure |= has_failed;
+        search->company->hopeless +=
+            !has_failed &&
+            !sc_threshold_reached(search->run, rsc, search->run->nodes.at[search->node->index], NULL);
     }
     if (rsc->kind == KIND_PRIMITIVE && !(rsc->flags & RSC_MANAGED) && rsc->active.n > 0 &&
         !sc_nodes_have(&rsc->active, search->node))

@@ -758,6 +758,20 @@ on n1 systemctl start holdfastd
 within 40 "n1 stops its instance" is_down n1 shop
 within 10 "the call has ended" eval "! on n2 holdfast-guard --status | grep call/ && ! on n1 holdfast-guard --status | grep call/"
 
+story "it cannot start on the only node that may run it, and the VIP prefers the other"
+start_over
+check "it is banned from n2" hf n1 --wait=60 resource ban shop n2
+check "the VIP's move is forgotten" hf n1 --wait=60 resource clear vip
+check "the VIP prefers n2" hf n1 --wait=60 configure load update - <<<'location liked vip-clone role=Promoted 5000: n2'
+mark
+on n1 sh -c 'touch /run/broken; pkill -KILL -x socat'
+sleep 12
+refute "the VIP stays for the retries" moves
+on n1 rm /run/broken
+within 15 "n1 serves again" is_served_by n1
+check "the preference is deleted" hf n1 --wait=60 configure delete liked
+check "the ban is cleared" hf n1 --wait=60 resource clear shop
+
 story "a second service can start nowhere"
 start_over
 printf '[Service]\nExecStartPre=test ! -e /mnt/broken\nExecStart=sleep 1000\n' | put_unit worker.service
