@@ -35,7 +35,9 @@ static const struct wording {
     {SC_NOTE_PREEMPT_DELAY, SCHED_RANK_SCORE, SCHED_CAUSE_OTHER,
      "the node has not been free of faults for preempt_delay yet", NULL},
     {SC_NOTE_DOUBTED, SCHED_RANK_SCORE, SCHED_CAUSE_OTHER,
-     "the node or its proxy is not healthy, or has failed twice and not worked for a minute since", NULL},
+     "the node, its proxy or its service is not healthy, or has failed twice and not worked for a minute "
+     "since",
+     NULL},
     {SC_NOTE_NO_TABLE, SCHED_RANK_SCORE, SCHED_CAUSE_OTHER,
      "the node has not yet received the gateway's connection table", NULL},
     {SC_NOTE_NO_LOCKS, SCHED_RANK_RULE, SCHED_CAUSE_OTHER,

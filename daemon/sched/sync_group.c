@@ -328,8 +328,9 @@ static bool gains_nothing(const struct candidate *candidate, const struct candid
     if (owner->faults > 0 && candidate->faults > 0)
         return true;
     return owner->company.missing <= candidate->company.missing &&
-           (candidate->company.lacks_proxy || candidate->company.has_relapsed ||
-            candidate->company.has_worsened || candidate->company.suspect > owner->company.empty);
+           (candidate->company.lacks_proxy || candidate->company.lacks_follower ||
+            candidate->company.has_relapsed || candidate->company.has_worsened ||
+            candidate->company.suspect > owner->company.empty);
 }
 
 /* A node that is not ready cannot take the group away by its scores.  It still wins by having fewer faults.

@@ -16,6 +16,7 @@ struct search {
     bool owns;       /* the VIP is on the node now */
     const char *vip; /* the primitive whose proxies are being examined */
     struct resources seen;
+    struct resources admitted; /* the services whose own scores allow the node */
     struct vip_company *company;
 };
 
@@ -57,26 +58,40 @@ static bool company_is_gated(struct run *run, const struct resource *rsc)
            shared_storage_of(run->config, rsc->xml_id) == NULL;
 }
 
+/* cause is the service itself, or a resource that it needs. */
+static void company_bar(struct search *search, const struct resource *service, struct resource *cause)
+{
+    struct run *run = search->run;
+    bool has_failed = sc_last_failure(run, cause, search->node) != NULL;
+
+    company_lacks(search, service);
+    search->company->lacks_follower = true;
+    search->company->has_failure |= has_failed;
+    search->company->hopeless +=
+        !has_failed && !sc_threshold_reached(run, cause, run->nodes.at[search->node->index], NULL);
+}
+
+static bool company_admits(const struct search *search, const struct resource *service)
+{
+    const struct placement *placement = sc_placement(&service->allowed, search->node);
+
+    return placement != NULL && placement->score > -SC_INFINITY &&
+           (search->owns || !search->node->maintenance);
+}
+
 static void company_add_service(struct search *search, struct resource *rsc)
 {
-    const struct placement *placement = sc_placement(&rsc->allowed, search->node);
-
     if (company_is_vip(rsc) || sc_is_disabled(rsc) || !company_is_new(search, rsc))
         return;
     search->company->followers++;
     search->company->silenced += company_is_gated(search->run, rsc);
     for (int i = 0; rsc->kind == KIND_GROUP && i < rsc->children.n; i++)
         company_add_service(search, rsc->children.at[i]);
-    if (rsc->kind != KIND_GROUP && (rsc->flags & RSC_MANAGED) &&
-        (placement == NULL || placement->score <= -SC_INFINITY)) {
-        bool has_failed = sc_last_failure(search->run, rsc, search->node) != NULL;
-
-        company_lacks(search, rsc);
-        search->company->lacks_follower = true;
-        search->company->has_failure |= has_failed;
-        search->company->hopeless +=
-            !has_failed &&
-            !sc_threshold_reached(search->run, rsc, search->run->nodes.at[search->node->index], NULL);
+    if (rsc->kind != KIND_GROUP && (rsc->flags & RSC_MANAGED)) {
+        if (company_admits(search, rsc))
+            SC_PUSH(search->run, &search->admitted, rsc);
+        else
+            company_bar(search, rsc, rsc);
     }
     if (rsc->kind == KIND_PRIMITIVE && !(rsc->flags & RSC_MANAGED) && rsc->active.n > 0 &&
         !sc_nodes_have(&rsc->active, search->node))
@@ -335,6 +350,54 @@ static void company_add_tied_vips(struct search *search, struct resource *clone)
     company->silenced = own.silenced;
 }
 
+/* --- other resources that the services must be with, or apart from --- */
+
+/* Such a resource cannot be placed before the VIP. */
+static bool company_depends_on_vip(struct search *search, struct resource *rsc)
+{
+    struct colocations list = sc_this_with(search->run, rsc);
+    bool depends = company_is_vip(rsc);
+
+    if (depends || !company_is_new(search, rsc))
+        return depends;
+    for (int i = 0; !depends && i < list.n; i++)
+        depends = company_depends_on_vip(search, sc_top(list.at[i]->primary));
+    for (int i = 0; !depends && i < rsc->children.n; i++)
+        depends = company_depends_on_vip(search, rsc->children.at[i]);
+    return depends;
+}
+
+/* A clone must already run on another node, for the same reason as a proxy. */
+static bool company_is_broken(const struct search *search, const struct colocation *with)
+{
+    struct search own = {.run = search->run,
+                         .node = search->node,
+                         .owns = search->owns,
+                         .vip = search->vip,
+                         .company = &(struct vip_company){0}};
+    bool is_need = with->score >= SC_INFINITY;
+
+    if ((!is_need && with->score > -SC_INFINITY) || with->attribute != NULL ||
+        sc_top(with->primary)->kind == KIND_BUNDLE || company_depends_on_vip(&own, sc_top(with->primary)))
+        return false;
+    sc_assign(search->run, sc_top(with->primary), NULL, true);
+    return is_need != company_is_there(&own, with->primary, with->primary_role == ROLE_PROMOTED,
+                                       is_need && company_is_cloned(with) && !search->owns);
+}
+
+static void company_add_needs(struct search *search, struct resource *service)
+{
+    struct colocations list = sc_this_with(search->run, service);
+
+    for (int i = 0; i < list.n; i++)
+        if (list.at[i]->dependent_role != ROLE_PROMOTED && company_is_broken(search, list.at[i])) {
+            company_bar(search, service, list.at[i]->primary);
+            return;
+        }
+}
+
+/* --- all of them --- */
+
 struct resources sc_vip_companions(struct run *run, struct resource *clone)
 {
     struct search search = {.run = run, .node = run->nodes.at[0], .company = &(struct vip_company){0}};
@@ -355,6 +418,8 @@ void sc_vip_company(struct run *run, struct resource *clone, const struct node *
     company_add_proxies(&search, clone);
     company_add_followers(&search, clone);
     company_add_tied_vips(&search, clone);
+    for (int i = 0; run->input->probes_first && i < search.admitted.n; i++)
+        company_add_needs(&search, search.admitted.at[i]);
 }
 
 bool sc_vip_can_leave_alone(const struct vip_company *company)

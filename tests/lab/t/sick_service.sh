@@ -758,19 +758,74 @@ on n1 systemctl start holdfastd
 within 40 "n1 stops its instance" is_down n1 shop
 within 10 "the call has ended" eval "! on n2 holdfast-guard --status | grep call/ && ! on n1 holdfast-guard --status | grep call/"
 
-story "it cannot start on the only node that may run it, and the VIP prefers the other"
+prefer_n2() {
+    check "the VIP's move is forgotten" hf n1 --wait=60 resource clear vip
+    check "the VIP prefers n2" hf n1 --wait=60 configure load update - <<<'location liked vip-clone role=Promoted 5000: n2'
+}
+is_retried_in_place() {
+    mark
+    on n1 sh -c 'touch /run/broken; pkill -KILL -x socat'
+    sleep 7
+    on n1 rm /run/broken
+    within 15 "n1 serves again" is_served_by n1
+    refute "the VIP has stayed for the retries" moves
+    check "the preference is deleted" hf n1 --wait=60 configure delete liked
+}
+
+story "it cannot start, and is banned from the VIP's preferred node"
 start_over
-check "it is banned from n2" hf n1 --wait=60 resource ban shop n2
-check "the VIP's move is forgotten" hf n1 --wait=60 resource clear vip
-check "the VIP prefers n2" hf n1 --wait=60 configure load update - <<<'location liked vip-clone role=Promoted 5000: n2'
-mark
-on n1 sh -c 'touch /run/broken; pkill -KILL -x socat'
-sleep 12
-refute "the VIP stays for the retries" moves
-on n1 rm /run/broken
-within 15 "n1 serves again" is_served_by n1
-check "the preference is deleted" hf n1 --wait=60 configure delete liked
+check "the ban" hf n1 --wait=60 resource ban shop n2
+prefer_n2
+is_retried_in_place
 check "the ban is cleared" hf n1 --wait=60 resource clear shop
+
+story "it cannot start, and the VIP's preferred node is in maintenance"
+start_over
+check "the maintenance begins" hf n1 --wait=60 node maintenance n2
+prefer_n2
+is_retried_in_place
+check "the maintenance ends" hf n1 --wait=60 node ready n2
+
+story "it cannot start, and the VIP's preferred node lacks its unit"
+start_over
+on n2 sh -c 'mv /etc/systemd/system/shop.service /root && systemctl daemon-reload'
+check "a probe finds that out" hf n1 --wait=60 resource refresh shop
+prefer_n2
+is_retried_in_place
+on n2 sh -c 'mv /root/shop.service /etc/systemd/system && systemctl daemon-reload'
+
+story "it needs a resource that cannot run on the VIP's preferred node"
+start_over
+check "that resource" hf n1 --wait=60 configure load update - <<'CRM'
+primitive disk ocf:heartbeat:Dummy
+location local-disk disk -inf: n2
+colocation shop-with-disk inf: shop disk
+CRM
+prefer_n2
+check "n1 still serves" is_served_by n1
+check "a move says why it has no effect" says 'shop would be down' hf n1 --wait=60 resource move vip n2
+check "n1 serves nevertheless" is_served_by n1
+check "all that is deleted" hf n1 --wait=60 --force configure delete liked shop-with-disk local-disk disk
+
+story "it needs a clone that fails on the preferred node"
+start_over
+put_unit cache.service <<<$'[Service]\nExecStartPre=test ! -e /run/no-cache\nExecStart=sleep 1000'
+check "that clone" hf n1 --wait=60 configure load update - <<'CRM'
+primitive cache systemd:cache op monitor interval=5s
+clone caches cache
+colocation shop-with-cache inf: shop caches
+location liked vip-clone role=Promoted 5000: n1
+CRM
+within 20 "the cluster is well" is_well
+on n1 sh -c 'touch /run/no-cache; systemctl kill cache'
+within 5 "n2 serves" is_served_by n2
+mark
+check "the clone is retried" hf n1 --wait=60 resource cleanup cache
+refute "that does not bring the VIP back" moves
+on n1 rm /run/no-cache
+check "it is repaired" hf n1 --wait=60 resource cleanup cache
+within 15 "n1 serves again" is_served_by n1
+check "all that is deleted" hf n1 --wait=60 --force configure delete liked shop-with-cache caches cache
 
 story "a second service can start nowhere"
 start_over
