@@ -17,6 +17,8 @@
 #include "lib/fnv.h"
 #include "lib/netlink.h"
 
+enum { LOOPBACK_INDEX = 1 }; /* in every network namespace */
+
 struct listeners {
     struct inet_diag_msg *at;
     size_t count, capacity;
@@ -32,6 +34,8 @@ static bool is_on_loopback(const struct inet_diag_msg *socket)
 {
     struct in6_addr address;
 
+    if (socket->id.idiag_if == LOOPBACK_INDEX)
+        return true;
     memcpy(&address, socket->id.idiag_src, sizeof(address));
     return socket->idiag_family == AF_INET ? address.s6_addr[0] == IN_LOOPBACKNET
                                            : IN6_IS_ADDR_LOOPBACK(&address);

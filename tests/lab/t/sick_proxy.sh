@@ -415,6 +415,14 @@ check "both are reloaded" hf n1 resource reload haproxy
 within 20 "the cluster is well" is_well
 equal "the VIP has not left n1" 0 "$(since_mark 'moved from n1')"
 
+story "the owner's file ties its port to the loopback interface"
+start_over
+on n1 sed -i "s/$vip:80/& interface lo/" /etc/haproxy/shop.cfg
+within 20 "n2 has the VIP" has_vip n2
+check "status is not healthy" exits 1 hf n1 status --nagios
+on n1 sed -i 's/ interface lo//' /etc/haproxy/shop.cfg
+check "the proxies are reloaded" hf n1 resource reload haproxy
+
 story "an inactive branch has a foreign address"
 start_over
 add_lines ".if defined(NOWHERE)" "listen other" "  bind 10.77.0.119:8443" "  server a 10.77.0.250:8080" ".endif" \
