@@ -160,6 +160,13 @@ static void proxy_check_listeners(struct survey *survey, const struct strings *f
     }
 }
 
+static const char *proxy_main_file(const xmlNode *primitive)
+{
+    const char *config = cib_parameter(primitive, "config");
+
+    return config != NULL ? config : "default";
+}
+
 static void proxy_add_facts(struct survey *survey, const xmlNode *primitive, const struct facts *found,
                             bool was_in_trial)
 {
@@ -192,7 +199,7 @@ static void proxy_add_facts(struct survey *survey, const xmlNode *primitive, con
     proxy_check_listeners(survey, &files, primitive);
     proxy_add_files(survey, &files, primitive);
     if (!shared)
-        SURVEY_FACT(survey, FACT_FILES_LISTED, id);
+        SURVEY_FACT(survey, FACT_FILES_LISTED, id, proxy_main_file(primitive));
 }
 
 static bool has_parameter_rules(const xmlNode *primitive)

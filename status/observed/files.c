@@ -107,6 +107,17 @@ static void compare_copy(const struct observed *observed, const struct copy *cop
         set_copy_remedy(finding, source, path, !fact_is(best->fact, RESOURCE, ""));
 }
 
+/* After a change of the parameter `config', one node may still report the files of the former one.  Released
+ * versions do not send that parameter. */
+static bool lists_same_files(const struct machine *machine, const struct machine *other, const char *resource)
+{
+    const struct fact *own = facts_find(&machine->facts, FACT_FILES_LISTED, resource, NULL);
+    const struct fact *theirs = facts_find(&other->facts, FACT_FILES_LISTED, resource, NULL);
+
+    return own != NULL && (theirs == NULL || fact_is(own, 1, "") || fact_is(theirs, 1, "") ||
+                           fact_is(own, 1, theirs->field[1]));
+}
+
 /* Only the first machine that lists a file starts its comparison. */
 static void compare_file(const struct observed *observed, const struct machine *first,
                          const struct fact *file)
@@ -122,7 +133,7 @@ static void compare_file(const struct observed *observed, const struct machine *
         if ((fact != NULL && machine < first) ||
             facts_find(&machine->facts, FACT_CHANGING, path, NULL) != NULL)
             return;
-        if ((fact != NULL || facts_find(&machine->facts, FACT_FILES_LISTED, resource, NULL) != NULL) &&
+        if ((fact != NULL || lists_same_files(machine, first, resource)) &&
             observed_matters(observed, machine, resource))
             copies[count++] = (struct copy){machine, fact};
     }

@@ -205,6 +205,8 @@ static void test_files(void **state)
     assert_found(FILE_X, "file\t/x\t22\t300\tproxy\tother-key\n", 0, "");
     assert_found(FILE_X, "file\t/x\t-\t0\tproxy\n", 1, "/x is missing on b");
     assert_found(FILE_X, "files-listed\tproxy\n", 1, "/x is missing or unused on b");
+    assert_found(FILE_X "files-listed\tproxy\t/x\n", "files-listed\tproxy\t/x\n", 1, "missing or unused");
+    assert_found(FILE_X "files-listed\tproxy\t/x\n", "files-listed\tproxy\t/y\n", 0, "");
     assert_found(FILE_X, "files-listed\tproxy\nchanging\t/x\n", 0, "");
     assert_found(FILE_X, "", 0, "");
     assert_found("file\t/x\t-\t0\n", "file\t/x\t-\t0\n", 0, "");
