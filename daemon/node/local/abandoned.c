@@ -103,6 +103,13 @@ static bool abandoned_lacks_runner(const struct node *node)
     return !executor_is_attached(node) || observations_runner_hangs(node);
 }
 
+/* The stop can overtake the record of the failure that has caused it. */
+static bool abandoned_was_working(const struct node *node, const char *resource)
+{
+    return history_shows_serving(executor_history_of(node, resource), false) &&
+           checks_failure(node, resource) == FAILURE_NONE && !units_is_down(node, resource);
+}
+
 /* A working service gets its time to stop, unless nothing can stop it. */
 void abandoned_note_action(struct node *node, const struct operation *action)
 {
@@ -115,8 +122,8 @@ void abandoned_note_action(struct node *node, const struct operation *action)
         abandoned_end(node, link);
     if (!is_stop || (!was_given_up && !abandoned_may_be(node, action->resource)))
         return;
-    is_patient = !was_given_up && !abandoned_lacks_runner(node) &&
-                 history_shows_serving(executor_history_of(node, action->resource), false);
+    is_patient =
+        !was_given_up && !abandoned_lacks_runner(node) && abandoned_was_working(node, action->resource);
     grace = stop_limits_is_hung(node, action->resource) ? HUNG_GRACE_MS : GRACE_MS;
     abandoned_add(node, action, true, is_patient ? INT64_MAX : node->now + grace);
 }
