@@ -169,6 +169,20 @@ static void a_restart_by_hand_has_a_limit(void **state)
     assert_int_equal(wait_for(REMEDY_NONE, &stopped, with(REFUGE_UNTRIED)), NEVER);
 }
 
+static void a_restart_does_not_excuse_a_hang(void **state)
+{
+    struct probation stuck = started(ORIGIN_HERE), back;
+
+    probation_passes(&stuck);
+    probation_ended(&stuck, true, BEGIN);
+    probation_had_hung(&stuck, BEGIN + 300);
+    probation_had_hung(&stuck, BEGIN + 900);
+    back = stuck;
+    assert_int_equal(wait_for(REMEDY_MOVE, &stuck, with(REFUGE_UNTRIED)), 1000);
+    probation_runs(&back, BEGIN + 950);
+    assert_int_equal(wait_for(REMEDY_MOVE, &back, with(REFUGE_UNTRIED)), 8000);
+}
+
 static void an_instance_of_the_previous_daemon_is_not_new(void **state)
 {
     struct probation found = {0}, absent;
@@ -252,6 +266,7 @@ int main(void)
         cmocka_unit_test(a_move_from_a_healthy_node_is_undone_early),
         cmocka_unit_test(a_planned_restart_is_cut_short_only_by_silence),
         cmocka_unit_test(a_restart_by_hand_has_a_limit),
+        cmocka_unit_test(a_restart_does_not_excuse_a_hang),
         cmocka_unit_test(an_instance_of_the_previous_daemon_is_not_new),
         cmocka_unit_test(restarts_become_rarer),
         cmocka_unit_test(a_check_that_has_never_passed_restarts_only_what_hangs),

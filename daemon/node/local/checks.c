@@ -383,6 +383,14 @@ static void checks_take_former(struct node *node, struct check *check, const str
     conditions_stir(node);
 }
 
+/* The instance had ceased to answer before its stop began, whoever has begun that. */
+static void checks_note_hang(struct node *node, struct check *check)
+{
+    abandoned_note_hang(node, check->resource);
+    probation_had_hung(&check->probation, node->now);
+    conditions_stir(node);
+}
+
 /* A restart of the program must not erase the verdicts. */
 void checks_take(struct node *node, const struct check_report *report)
 {
@@ -394,7 +402,7 @@ void checks_take(struct node *node, const struct check_report *report)
         if (check->former.text != NULL && check->former.run == run)
             checks_take_former(node, check, report);
         if (check->stopping.run == run && node->now - report->silence_ms < check->stopping.since)
-            abandoned_note_hang(node, check->resource);
+            checks_note_hang(node, check);
         if (check->run == run)
             checks_take_verdict(node, check, report);
     }
@@ -462,6 +470,8 @@ static struct circumstances checks_survey(const struct node *node, const struct 
 
 static char *checks_explain(const struct node *node, const struct check *check)
 {
+    if (probation_is_stuck(&check->probation))
+        return hf_strdup("it had stopped answering, and a restart outside the cluster did not bring it back");
     if (check->run == 0)
         return hf_strdup("its unit was restarted outside the cluster, and did not come back in time");
     if (check->former.text != NULL && check->former.fails && check->former.reason != NULL)
@@ -471,6 +481,13 @@ static char *checks_explain(const struct node *node, const struct check *check)
         return hf_asprintf("its check has failed: %s", check->reason);
     return hf_asprintf("its check has not passed within %" PRId64 " s: %s",
                        (node->now - check->probation.runs_since) / 1000, check->reason);
+}
+
+static enum check_failure checks_classify(const struct check *check, const struct circumstances *seen)
+{
+    if (check->run == 0)
+        return probation_is_stuck(&check->probation) ? FAILURE_SILENCE : FAILURE_RESTART;
+    return seen->is_silent ? FAILURE_SILENCE : FAILURE_ANSWER;
 }
 
 /* Returns whether the instance is late.  Nothing tells this node when another one becomes eligible. */
@@ -486,7 +503,7 @@ static bool checks_act(struct node *node, struct check *check)
         !checks_is_past(node, check, check->repaired_by))
         return is_late;
     reason = checks_explain(node, check);
-    check->failure = check->run == 0 ? FAILURE_RESTART : seen.is_silent ? FAILURE_SILENCE : FAILURE_ANSWER;
+    check->failure = checks_classify(check, &seen);
     if (!evictions_fail_monitor(node, check->resource, reason, remedy == REMEDY_MOVE)) {
         check->failure = FAILURE_NONE; /* evictions_note() asks for it during that call */
         return is_late;
@@ -511,16 +528,21 @@ static void checks_note_unfinished(struct node *node, const struct check *check)
         evictions_follow_neighbour(node, check->resource);
 }
 
+static void checks_witness_stop(struct node *node, struct check *check, bool has_worked)
+{
+    check->stopping.run = has_worked ? check->run : 0;
+    check->stopping.since = node->now;
+    if (check->stopping.run != 0 && check->is_unanswered)
+        checks_note_hang(node, check);
+}
+
 void checks_note_call(struct node *node, const struct operation *call)
 {
     struct check *check = checks_find(node, call->resource);
 
     if (check != NULL && strcmp(call->task, "stop") == 0) {
         checks_note_unfinished(node, check);
-        check->stopping.run = checks_is_in(check, PROBATION_PROVEN) ? check->run : 0;
-        check->stopping.since = node->now;
-        if (checks_is_unanswered(node, check->resource))
-            abandoned_note_hang(node, check->resource);
+        checks_witness_stop(node, check, checks_is_in(check, PROBATION_PROVEN));
         probation_stop(&check->probation);
         check->stopped_at = node->wall;
     }
@@ -553,11 +575,13 @@ static enum condition_state checks_suspend(struct node *node, struct check *chec
     if (is_stopped ||
         (check->stopping.run != 0 && checks_is_past(node, check, check->stopping.since + WITNESS_MS)))
         check->stopping.run = 0;
-    check->run = check->former.run = 0;
-    check->former.fails = false;
     checks_report(node, check, is_starting || (check->is_reported && !is_stopped));
     if (is_stopped || units_is_down(node, check->resource))
         probation_ended(&check->probation, is_expected, node->now);
+    if (check->run != 0 && checks_is_in(check, PROBATION_AWAY))
+        checks_witness_stop(node, check, true);
+    check->run = check->former.run = 0;
+    check->former.fails = false;
     if (check->has_crashed && checks_is_in(check, PROBATION_AWAY))
         probation_stop(&check->probation);
     /* The monitor of a unit that someone is restarting would wait for systemd for minutes. */

@@ -7,6 +7,7 @@ enum {
     GRACE_MS = 3000, /* a start is late after this time, plus SLOWNESS times its usual duration */
     SLOWNESS = 3,
     STOP_GRACE_MS = 2000, /* a restart by hand gets this in addition */
+    HUNG_GRACE_MS = 700,  /* or only this, if clients were already waiting */
     RESTART_MS = 75000,   /* more than the wait for another node's turn */
     DOUBLINGS = 4,
     BRIEF_MS = 10000, /* an instance that fails so soon has hardly worked */
@@ -70,6 +71,17 @@ void probation_ended(struct probation *probation, bool is_unexpected, int64_t no
         probation_begin(probation, PROBATION_AWAY, CAUSE_BY_HAND, now);
     else if (probation->phase != PROBATION_AWAY)
         probation->phase = probation->cause != CAUSE_UNKNOWN ? PROBATION_STARTING : PROBATION_ABSENT;
+}
+
+void probation_had_hung(struct probation *probation, int64_t now)
+{
+    if (probation->phase == PROBATION_AWAY && probation->outage.hung_at == 0)
+        probation->outage.hung_at = now;
+}
+
+bool probation_is_stuck(const struct probation *probation)
+{
+    return probation->phase == PROBATION_AWAY && probation->outage.hung_at != 0;
 }
 
 void probation_crashes(struct probation *probation)
@@ -156,6 +168,8 @@ int64_t probation_late_at(const struct probation *probation, const struct circum
     /* A new release may need longer until it listens or is ready, but one that ignores its clients hangs. */
     if (probation->cause == CAUSE_RESTART && seen->is_silent && !seen->is_move_futile)
         return seen->verdict_at + allowed_ms;
+    if (probation_is_stuck(probation))
+        return probation->outage.hung_at + HUNG_GRACE_MS;
     if (probation->cause == CAUSE_BY_HAND)
         return probation->began_at + STOP_GRACE_MS +
                (allowed_ms < seen->start_timeout_ms ? allowed_ms : seen->start_timeout_ms);

@@ -54,6 +54,7 @@ struct probation {
         suspect_until; /* an instance has passed, and failed soon afterwards; a planned move here ends that */
     struct {           /* since the check last passed */
         int64_t since; /* when a PROVEN instance first failed, or 0 */
+        int64_t hung_at; /* when an instance that someone is restarting was found to have hung before, or 0 */
         bool owes_move, has_crashed;
         bool has_lost_proven; /* the last instance has passed its check, and then failed it */
         int restarts, moves;  /* of NEW instances */
@@ -69,6 +70,10 @@ void probation_stop(struct probation *probation);
 void probation_runs(struct probation *probation, int64_t since);
 /* No instance runs.  is_unexpected: the cluster has not stopped it. */
 void probation_ended(struct probation *probation, bool is_unexpected, int64_t now);
+/* The instance had ceased to answer before it began to stop. */
+void probation_had_hung(struct probation *probation, int64_t now);
+/* Whether someone is restarting such an instance. */
+bool probation_is_stuck(const struct probation *probation);
 /* The monitor has failed, and not because of the check. */
 void probation_crashes(struct probation *probation);
 /* The check was added or edited. */

@@ -472,6 +472,15 @@ on n1 systemctl restart --no-block shop
 within 12 "n2 serves" is_served_by n2
 override n1
 
+for delay in 1.1 2.2; do
+    story "it hangs, is restarted by hand $delay s later, and its stop hangs too"
+    start_over
+    override n1 'ExecStop=sleep 60'
+    on n1 sh -c "systemctl kill --signal=STOP shop; sleep $delay; systemctl restart --no-block shop"
+    within 4 "n2 serves" is_served_by n2
+    override n1
+done
+
 story "a preferred node that is still sick has forgotten the failure"
 start_over
 check "n1 is preferred" hf n1 configure location liked vip-clone role=Promoted 100: n1
