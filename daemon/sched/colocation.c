@@ -760,18 +760,10 @@ void sc_block_dependents(struct run *run, struct action *action)
 
 /* --- everything that must be together --- */
 
-static bool listed(const struct resources *list, const struct resource *rsc)
-{
-    for (int i = 0; i < list->n; i++)
-        if (list->at[i] == rsc)
-            return true;
-    return false;
-}
-
 static void colocated_plain(struct run *run, struct resource *rsc, const struct resource *orig,
                             struct resources *list)
 {
-    if (listed(list, rsc))
+    if (sc_resources_have(list, rsc))
         return;
     SC_PUSH(run, list, rsc);
     struct colocations colocations = sc_this_with(run, rsc);

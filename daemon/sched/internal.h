@@ -548,6 +548,7 @@ struct resource *sc_rsc_find(const struct run *run, const char *id);
 struct resource *sc_constraint_rsc(const struct run *run, const char *id);
 void sc_history_id(struct run *run, struct resource *rsc, const char *id);
 struct resource *sc_top(const struct resource *rsc);
+bool sc_resources_have(const struct resources *list, const struct resource *rsc);
 struct resource *sc_bundle_of(const struct resource *rsc);
 bool sc_is_bundled(const struct resource *rsc);
 bool sc_is_ancestor(const struct resource *ancestor, const struct resource *rsc);
@@ -685,10 +686,17 @@ const struct resource *sc_vip_ailing_proxy(struct run *run, struct resource *clo
                                            bool starting);
 /* Requests another run if one of these proxies is being started.  Call it after the orderings have updated the actions. */
 void sc_await_proxies(struct run *run);
-/* The cloned proxies that the VIP follows, and the services that follow it. */
+/* Whether the resource is a VIP, or a clone or group that begins with one. */
+bool sc_is_or_holds_vip(const struct resource *rsc);
+/* The services that follow the VIP, directly or through each other. */
+struct resources sc_vip_services(struct run *run, struct resource *clone);
+/* Those services, and the cloned proxies that the VIP follows. */
 struct resources sc_vip_companions(struct run *run, struct resource *clone);
 /* Adds the services and proxies that would be down if the VIP were promoted on the node, which it `owns' now or not. */
 void sc_vip_company(struct run *run, struct resource *clone, const struct node *node, bool owns,
+                    struct vip_company *company);
+/* Likewise, but only the proxies. */
+void sc_vip_proxies(struct run *run, struct resource *clone, const struct node *node, bool owns,
                     struct vip_company *company);
 /* Whether the VIP has proxies or services, and would be served elsewhere without any action of the node's daemon. */
 bool sc_vip_can_leave_alone(const struct vip_company *company);
@@ -696,15 +704,17 @@ bool sc_vip_can_leave_alone(const struct vip_company *company);
 bool sc_vip_serves_nobody(const struct vip_company *company);
 /* Corrects is_portable in run->promotions.  Call it when all resources have their nodes. */
 void sc_vip_compare_locks(struct run *run);
-/* Whether the VIP follows a clone, which can run on a node before the VIP does. */
 /* Whether a VIP's colocation makes it follow a proxy that runs on several nodes. */
 bool sc_is_with_cloned_proxy(const struct colocation *with);
+/* Whether the VIP follows a clone, which can run on a node before the VIP does. */
 bool sc_vip_has_cloned_proxy(struct run *run, struct resource *clone);
 /* Orders nodes by how badly they would serve.  A doubt counts up to the number of backends that are `empty' on the node
  * to compare with, so it cancels an advantage and nothing else. */
 int sc_vip_lack(const struct vip_company *company, int empty);
 /* Keeps an anycast address off the nodes whose proxies serve worse than another node's. */
 void sc_anycast_avoid_sick(struct run *run, struct resource *clone);
+
+/* --- vip_retries.c --- */
 /* Sets barred->home and has_neighbours for a resource that runs nowhere. */
 void sc_vip_home(struct run *run, struct resource *rsc, struct sched_barred *barred);
 /* Whether the VIP that a running service follows would do better on the node, if the service could run there. */

@@ -45,6 +45,14 @@ struct resource *sc_top(const struct resource *rsc)
     return (struct resource *)rsc;
 }
 
+bool sc_resources_have(const struct resources *list, const struct resource *rsc)
+{
+    for (int i = 0; i < list->n; i++)
+        if (list->at[i] == rsc)
+            return true;
+    return false;
+}
+
 struct resource *sc_bundle_of(const struct resource *rsc)
 {
     while (rsc != NULL && rsc->kind != KIND_BUNDLE)

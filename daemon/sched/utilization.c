@@ -71,14 +71,6 @@ static const char *shortage(struct run *run, const struct node *node, const stru
     return "the node has no room";
 }
 
-static bool listed(const struct resources *list, const struct resource *rsc)
-{
-    for (int i = 0; i < list->n; i++)
-        if (list->at[i] == rsc)
-            return true;
-    return false;
-}
-
 /* What rsc, not assigned yet, takes; members that all lists anyway are left to it. */
 static void add_needs(struct run *run, const struct resource *rsc, const struct resources *all,
                       struct attrs *needed);
@@ -90,7 +82,7 @@ static void add_group(struct run *run, const struct resource *rsc, const struct 
 
     for (int i = 0; i < (whole ? rsc->children.n : 1); i++) {
         const struct resource *member = rsc->children.at[i];
-        if ((member->flags & RSC_UNASSIGNED) && !listed(all, member))
+        if ((member->flags & RSC_UNASSIGNED) && !sc_resources_have(all, member))
             add_needs(run, member, all, needed);
     }
 }
@@ -103,12 +95,12 @@ static void add_clone(struct run *run, const struct resource *rsc, const struct 
     for (int i = 0; i < rsc->children.n; i++) {
         const struct resource *child = rsc->children.at[i];
         bool member = false;
-        if (listed(all, child)) {
+        if (sc_resources_have(all, child)) {
             existing = true;
             continue;
         }
         for (int m = 0; m < child->children.n && !member; m++)
-            member = listed(all, child->children.at[m]);
+            member = sc_resources_have(all, child->children.at[m]);
         if (member) {
             add_needs(run, child, all, needed);
             existing = true;
@@ -188,7 +180,7 @@ struct node *sc_ban_insufficient(struct run *run, struct resource *rsc)
     if (run->placement_default)
         return NULL;
     sc_colocated_resources(run, rsc, NULL, &together);
-    if (!listed(&together, rsc))
+    if (!sc_resources_have(&together, rsc))
         SC_PUSH(run, &together, rsc);
     for (int i = together.n - 1; i >= 0; i--)
         add_needs(run, together.at[i], &together, &needed);

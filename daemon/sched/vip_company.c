@@ -22,9 +22,8 @@ struct search {
 
 static bool company_is_new(struct search *search, struct resource *rsc)
 {
-    for (int i = 0; i < search->seen.n; i++)
-        if (search->seen.at[i] == rsc)
-            return false;
+    if (sc_resources_have(&search->seen, rsc))
+        return false;
     SC_PUSH(search->run, &search->seen, rsc);
     return true;
 }
@@ -35,9 +34,9 @@ static void company_lacks(struct search *search, const struct resource *rsc)
         search->company->first = rsc;
 }
 
-static bool company_is_vip(const struct resource *rsc)
+bool sc_is_or_holds_vip(const struct resource *rsc)
 {
-    return rsc->children.n > 0 ? company_is_vip(rsc->children.at[0]) : sc_is_vip(rsc);
+    return rsc->children.n > 0 ? sc_is_or_holds_vip(rsc->children.at[0]) : sc_is_vip(rsc);
 }
 
 static const char *company_primitive(const struct resource *rsc)
@@ -81,7 +80,7 @@ static bool company_admits(const struct search *search, const struct resource *s
 
 static void company_add_service(struct search *search, struct resource *rsc)
 {
-    if (company_is_vip(rsc) || sc_is_disabled(rsc) || !company_is_new(search, rsc))
+    if (sc_is_or_holds_vip(rsc) || sc_is_disabled(rsc) || !company_is_new(search, rsc))
         return;
     search->company->followers++;
     search->company->silenced += company_is_gated(search->run, rsc);
@@ -108,7 +107,7 @@ static void company_add_followers(struct search *search, struct resource *rsc)
         const struct colocation *with = list.at[i];
 
         if (with->score >= SC_INFINITY && with->attribute == NULL && sc_has_influence(with, NULL) &&
-            (with->primary_role == ROLE_PROMOTED || !company_is_vip(rsc)))
+            (with->primary_role == ROLE_PROMOTED || !sc_is_or_holds_vip(rsc)))
             company_add_service(search, with->dependent);
     }
 }
@@ -226,7 +225,7 @@ static bool company_is_there(struct search *search, struct resource *rsc, bool p
 
 static bool company_is_proxy(const struct colocation *with)
 {
-    return with->score > 0 && with->attribute == NULL && !company_is_vip(with->primary) &&
+    return with->score > 0 && with->attribute == NULL && !sc_is_or_holds_vip(with->primary) &&
            sc_top(with->primary)->kind != KIND_BUNDLE;
 }
 
@@ -356,7 +355,7 @@ static void company_add_tied_vips(struct search *search, struct resource *clone)
 static bool company_depends_on_vip(struct search *search, struct resource *rsc)
 {
     struct colocations list = sc_this_with(search->run, rsc);
-    bool depends = company_is_vip(rsc);
+    bool depends = sc_is_or_holds_vip(rsc);
 
     if (depends || !company_is_new(search, rsc))
         return depends;
@@ -398,16 +397,29 @@ static void company_add_needs(struct search *search, struct resource *service)
 
 /* --- all of them --- */
 
-struct resources sc_vip_companions(struct run *run, struct resource *clone)
+struct resources sc_vip_services(struct run *run, struct resource *clone)
 {
     struct search search = {.run = run, .node = run->nodes.at[0], .company = &(struct vip_company){0}};
-    struct colocations list = sc_this_with(run, clone);
 
     company_add_followers(&search, clone);
+    return search.seen;
+}
+
+struct resources sc_vip_companions(struct run *run, struct resource *clone)
+{
+    struct search search = {.run = run, .seen = sc_vip_services(run, clone)};
+    struct colocations list = sc_this_with(run, clone);
+
     for (int i = 0; i < list.n; i++)
         if (sc_is_with_cloned_proxy(list.at[i]))
             company_is_new(&search, list.at[i]->primary);
     return search.seen;
+}
+
+void sc_vip_proxies(struct run *run, struct resource *clone, const struct node *node, bool owns,
+                    struct vip_company *company)
+{
+    company_add_proxies(&(struct search){.run = run, .node = node, .owns = owns, .company = company}, clone);
 }
 
 void sc_vip_company(struct run *run, struct resource *clone, const struct node *node, bool owns,
@@ -497,122 +509,4 @@ void sc_anycast_avoid_sick(struct run *run, struct resource *clone)
             instance->priority = instance->promotion_priority = -SC_INFINITY;
         }
     }
-}
-
-/* --- where to retry a service --- */
-
-static struct resource *company_find_vip(struct search *search, struct resource *rsc)
-{
-    struct colocations list = sc_this_with(search->run, rsc);
-    struct resource *vip = NULL;
-
-    for (int i = 0; vip == NULL && i < list.n; i++) {
-        const struct colocation *with = list.at[i];
-
-        if (with->score < SC_INFINITY || with->attribute != NULL || !company_is_new(search, with->primary))
-            continue;
-        if (!company_is_vip(with->primary))
-            vip = company_find_vip(search, with->primary);
-        else if (with->primary_role == ROLE_PROMOTED)
-            vip = with->primary;
-    }
-    return vip;
-}
-
-/* Returns the VIP that the service follows, and sets search->node to its owner; or returns NULL. */
-static struct resource *company_find_home(struct search *search, struct resource *rsc)
-{
-    struct resource *vip = sc_top(rsc)->kind == KIND_CLONE ? NULL : company_find_vip(search, rsc);
-
-    for (int i = 0; vip != NULL && i < vip->children.n; i++)
-        if (vip->children.at[i]->next_role == ROLE_PROMOTED)
-            search->node = vip->children.at[i]->assigned;
-    search->seen.n = 0;
-    return search->node != NULL ? vip : NULL;
-}
-
-void sc_vip_home(struct run *run, struct resource *rsc, struct sched_barred *barred)
-{
-    struct vip_company company = {0};
-    struct search search = {.run = run, .company = &company};
-    struct resource *vip = company_find_home(&search, rsc);
-
-    if (vip == NULL)
-        return;
-    barred->home = search.node->name;
-    barred->has_neighbours = sc_vip_has_cloned_proxy(run, vip);
-    company_add_followers(&search, vip);
-    for (int i = 0; i < search.seen.n; i++)
-        barred->has_neighbours |=
-            search.seen.at[i]->kind == KIND_PRIMITIVE && search.seen.at[i]->assigned != NULL;
-}
-
-/* The services have been placed by now, so their scores no longer tell where they could run. */
-static struct vip_company company_if_forgiven(struct run *run, struct resource *vip, struct node *node,
-                                              bool owns)
-{
-    struct vip_company company = {0}, ignored = {0};
-    struct search services = {.run = run, .node = node, .company = &ignored};
-
-    company_add_proxies(&(struct search){.run = run, .node = node, .owns = owns, .company = &company}, vip);
-    company_add_followers(&services, vip);
-    for (int i = 0; i < services.seen.n; i++) {
-        struct resource *rsc = services.seen.at[i];
-
-        company.missing += rsc->kind == KIND_PRIMITIVE && rsc->assigned == NULL &&
-                           sc_threshold_reached(run, rsc, node, NULL);
-    }
-    return company;
-}
-
-static int company_count_faults(struct run *run, const struct resource *vip, const struct node *node)
-{
-    for (int i = 0; i < vip->children.n; i++)
-        if (vip->children.at[i]->assigned == node)
-            return sc_vip_faults(run, vip->children.at[i], node);
-    return 0;
-}
-
-bool sc_vip_is_held_back(struct run *run, struct resource *rsc, struct node *node)
-{
-    struct search search = {.run = run};
-    struct resource *vip =
-        sc_threshold_reached(run, rsc, node, NULL) ? company_find_home(&search, rsc) : NULL;
-    struct vip_company own, other;
-
-    if (vip == NULL || search.node == node || !sc_will_be_on(vip, node))
-        return false;
-    own = company_if_forgiven(run, vip, sc_node_find(run, search.node->name), true);
-    other = company_if_forgiven(run, vip, node, false);
-    if (company_count_faults(run, vip, node) < company_count_faults(run, vip, search.node))
-        return sc_vip_lack(&other, own.empty) <= sc_vip_lack(&own, 0);
-    return sc_vip_lack(&other, own.empty) < sc_vip_lack(&own, 0);
-}
-
-static bool company_lacks_proxy_on(struct run *run, struct resource *vip, const struct node *owner)
-{
-    struct vip_company company = {0};
-
-    company_add_proxies(&(struct search){.run = run, .node = owner, .owns = true, .company = &company}, vip);
-    return company.missing > 0 || company.empty > 0;
-}
-
-bool sc_vip_needs_proxy_on(struct run *run, struct resource *proxy, const struct node *node)
-{
-    struct colocations list = sc_with_this(run, sc_top(proxy));
-
-    for (int i = 0; i < list.n; i++) {
-        struct resource *vip = list.at[i]->dependent;
-
-        if (!sc_is_with_cloned_proxy(list.at[i]) || !company_is_vip(vip) || !sc_will_be_on(vip, node))
-            continue;
-        for (int k = 0; k < vip->children.n; k++) {
-            const struct resource *instance = vip->children.at[k];
-
-            if (instance->next_role == ROLE_PROMOTED && instance->assigned != NULL &&
-                instance->assigned != node && company_lacks_proxy_on(run, vip, instance->assigned))
-                return true;
-        }
-    }
-    return false;
 }
