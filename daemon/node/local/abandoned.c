@@ -17,7 +17,7 @@
 
 enum {
     GRACE_MS = 1500,
-    HUNG_GRACE_MS = 700,
+    SHORT_GRACE_MS = 700, /* for an instance that serves nobody */
     OWN_GRACE_MS = 5000,
     RETRY_MS = 10000,
     NO_RUNNER_MS = 3000,
@@ -110,6 +110,11 @@ static bool abandoned_was_working(const struct node *node, const char *resource)
            checks_failure(node, resource) == FAILURE_NONE && !units_is_down(node, resource);
 }
 
+static bool abandoned_serves_nobody(const struct node *node, const char *resource)
+{
+    return stop_limits_is_hung(node, resource) || units_is_down(node, resource);
+}
+
 /* A working service gets its time to stop, unless nothing can stop it. */
 void abandoned_note_action(struct node *node, const struct operation *action)
 {
@@ -124,7 +129,7 @@ void abandoned_note_action(struct node *node, const struct operation *action)
         return;
     is_patient =
         !was_given_up && !abandoned_lacks_runner(node) && abandoned_was_working(node, action->resource);
-    grace = stop_limits_is_hung(node, action->resource) ? HUNG_GRACE_MS : GRACE_MS;
+    grace = abandoned_serves_nobody(node, action->resource) ? SHORT_GRACE_MS : GRACE_MS;
     abandoned_add(node, action, true, is_patient ? INT64_MAX : node->now + grace);
 }
 

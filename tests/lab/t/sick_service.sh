@@ -160,6 +160,15 @@ check "its gate has closed $waited ms after the failure" test "$waited" -gt 0 -a
 within 40 "the report ends" status_lacks 'could not be stopped yet'
 override n1
 
+story "it dies and cannot restart, and its unit is slow to clean up"
+start_over
+override n1 'ExecStopPost=sleep 1.3'
+on n1 sh -c 'touch /run/broken; pkill -KILL -x socat'
+within 2 "n2 serves" is_served_by n2
+within 40 "the report ends" status_lacks 'could not be stopped yet'
+on n1 rm /run/broken
+override n1
+
 story "failed starts are not fatal"
 check "the property is set" hf n1 --wait=60 configure property start-failure-is-fatal=false
 start_over
