@@ -5,14 +5,24 @@
 #include <string.h>
 
 #include "lib/alloc.h"
-#include "proto/haproxy/stat.h"
 
 /* --- reading a reply --- */
 
-/* "UP 2/3" has two of three failures left before it is down, and "DOWN 1/2" has passed one of two checks. */
-static enum haproxy_servers server_state(const char *const row[STAT_COLUMNS])
+const char *haproxy_server_state(const struct haproxy_clients *clients, const char *const row[STAT_COLUMNS])
 {
-    const char *state = haproxy_stat_state(row), *status = row[STAT_STATUS];
+    const char *state = haproxy_stat_state(row);
+
+    if (strcmp(state, "up") == 0 && strcmp(row[STAT_WEIGHT], "0") == 0 &&
+        !haproxy_clients_is_unbalanced(clients, row[STAT_BACKEND]))
+        return "draining";
+    return state;
+}
+
+/* "UP 2/3" has two of three failures left before it is down, and "DOWN 1/2" has passed one of two checks. */
+static enum haproxy_servers server_health(const struct haproxy_clients *clients,
+                                          const char *const row[STAT_COLUMNS])
+{
+    const char *state = haproxy_server_state(clients, row), *status = row[STAT_STATUS];
     char *slash;
     long left = strtol(status + strcspn(status, " "), &slash, 10);
     long failures = *slash == '/' ? strtol(slash + 1, NULL, 10) - left : 0;
@@ -26,7 +36,7 @@ static enum haproxy_servers server_state(const char *const row[STAT_COLUMNS])
         return *slash == '/' ? SERVERS_DOUBTFUL : SERVERS_FAILED;
     if (strcmp(state, "checking") == 0)
         return SERVERS_DOUBTFUL;
-    if (strcmp(state, "up") != 0 || strcmp(row[STAT_WEIGHT], "0") == 0)
+    if (strcmp(state, "up") != 0)
         return SERVERS_DISABLED;
     /* A server that passes its first check after a start or a recovery is still short of full health. */
     if (failures == 0 || strstr(row[STAT_CHECK], "OK") != NULL)
@@ -59,7 +69,8 @@ static const struct haproxy_backend *health_find(const struct haproxy_health *he
     return bsearch(&key, health->backends, health->n_backends, sizeof(key), backend_compare);
 }
 
-static struct haproxy_health health_read(char *text, const struct haproxy_health *before)
+static struct haproxy_health health_read(char *text, const struct haproxy_clients *clients,
+                                         const struct haproxy_health *before)
 {
     struct haproxy_stat reader = haproxy_stat_begin(text);
     struct haproxy_health health = {0};
@@ -77,7 +88,7 @@ static struct haproxy_health health_read(char *text, const struct haproxy_health
             enum haproxy_servers *set =
                 strcmp(row[STAT_BACKUP], "1") == 0 ? &backend.backup : &backend.regular;
 
-            *set = better_of(*set, server_state(row));
+            *set = better_of(*set, server_health(clients, row));
             backend.had_servers = true;
         } else {
             const struct haproxy_backend *was = health_find(before, row[STAT_BACKEND]);
@@ -110,12 +121,13 @@ static bool health_equal(const struct haproxy_health *one, const struct haproxy_
     return true;
 }
 
-bool haproxy_health_update(struct haproxy_health *health, const char *stat)
+bool haproxy_health_update(struct haproxy_health *health, const struct haproxy_clients *clients,
+                           const char *stat)
 {
     HF_CLEANUP(hf_freep) char *text = hf_strdup(stat);
     HF_CLEANUP(haproxy_health_clear) struct haproxy_health before = *health;
 
-    *health = health_read(text, &before);
+    *health = health_read(text, clients, &before);
     return !health_equal(health, &before);
 }
 

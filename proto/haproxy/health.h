@@ -7,6 +7,7 @@
 #include <stddef.h>
 
 #include "proto/haproxy/listeners.h"
+#include "proto/haproxy/stat.h"
 
 /* The state of the best server in a set. */
 enum haproxy_servers {
@@ -35,8 +36,12 @@ struct haproxy_health {
     size_t n_frontends, n_backends;
 };
 
+/* Like haproxy_stat_state(), but "draining" if the server's weight keeps new clients away. */
+const char *haproxy_server_state(const struct haproxy_clients *clients, const char *const row[STAT_COLUMNS]);
+
 /* Takes in a reply to HAPROXY_STAT_REQUEST, and returns whether anything has changed. */
-bool haproxy_health_update(struct haproxy_health *health, const char *stat);
+bool haproxy_health_update(struct haproxy_health *health, const struct haproxy_clients *clients,
+                           const char *stat);
 void haproxy_health_clear(struct haproxy_health *health);
 
 /* Counts the backends that some frontends use.  Backup servers often serve only an error page, so the regular

@@ -125,6 +125,52 @@ static void note_disabled(struct haproxy_clients *clients, const char *section)
         hf_buf_printf(&clients->disabled, " %s ", name);
 }
 
+/* Returns -1 if the line sets no weight. */
+static long weight_of(const char *line)
+{
+    HF_CLEANUP(hf_freep) char *copy = hf_strndup(line, strcspn(line, "#\n"));
+
+    for (char *rest = copy, *word; (word = strsep(&rest, BLANKS)) != NULL;)
+        if (strcmp(word, "weight") == 0 && rest != NULL)
+            return strtol(rest, NULL, 10);
+    return -1;
+}
+
+static bool is_backup(const char *line)
+{
+    HF_CLEANUP(hf_freep) char *copy = hf_strndup(line, strcspn(line, "#\n"));
+    int position = 0;
+
+    for (char *rest = copy, *word; (word = strsep(&rest, BLANKS "\r")) != NULL; position += *word != '\0')
+        if (position > 1 && strcmp(word, "backup") == 0)
+            return true;
+    return false;
+}
+
+static bool has_weighted_server(const char *section)
+{
+    long inherited = 1;
+
+    for (const char *line = section; *line != '\0'; line = next_line(line)) {
+        long weight = weight_of(line);
+
+        if (begins_with_any(line, (const char *const[]){"default-server", NULL}) && weight >= 0)
+            inherited = weight;
+        if (begins_with_any(line, (const char *const[]){"server", "server-template", NULL}) &&
+            (weight >= 0 ? weight : inherited) > 0 && !is_backup(line))
+            return true;
+    }
+    return false;
+}
+
+static void note_unbalanced(struct haproxy_clients *clients, const char *section)
+{
+    HF_CLEANUP(hf_freep) char *name = argument_of(section);
+
+    if (has_line(section, (const char *const[]){"use-server", NULL}) && !has_weighted_server(section))
+        hf_buf_printf(&clients->unbalanced, " %s ", name);
+}
+
 static void add_backends(struct hf_buf *list, const char *section)
 {
     for (const char *line = section; *line != '\0'; line = next_line(line)) {
@@ -273,6 +319,7 @@ static void add_section(struct haproxy_clients *clients, const char *section)
         add_backends(&clients->inherited, section);
     }
     add_local_servers(&clients->local_servers, section);
+    note_unbalanced(clients, section);
     clients->lacks_backend |= lacks_backend;
     clients->left_out += is_left_out;
     if (is_proxy)
@@ -325,6 +372,13 @@ const struct haproxy_route *haproxy_clients_route(const struct haproxy_clients *
     return route;
 }
 
+bool haproxy_clients_is_unbalanced(const struct haproxy_clients *clients, const char *backend)
+{
+    HF_CLEANUP(hf_freep) char *word = hf_asprintf(" %s ", backend);
+
+    return strstr(hf_buf_text(&clients->unbalanced), word) != NULL;
+}
+
 void haproxy_clients_clear(struct haproxy_clients *clients)
 {
     for (size_t i = 0; i < clients->n_routes; i++) {
@@ -336,6 +390,7 @@ void haproxy_clients_clear(struct haproxy_clients *clients)
     free(clients->routes);
     hf_buf_free(&clients->listeners);
     hf_buf_free(&clients->disabled);
+    hf_buf_free(&clients->unbalanced);
     hf_buf_free(&clients->inherited);
     hf_buf_free(&clients->local_servers);
     *clients = (struct haproxy_clients){0};

@@ -35,6 +35,7 @@ struct haproxy_clients {
     int left_out;
     bool lacks_backend;          /* one of them is left out for that reason */
     struct hf_buf disabled;      /* the names of such backends, each between blanks */
+    struct hf_buf unbalanced;    /* likewise, see haproxy_clients_is_unbalanced() */
     struct hf_buf inherited;     /* the backends that `defaults' sections name */
     struct hf_buf local_servers; /* "ADDRESS BACKEND " for each server on this machine */
     bool inherits_route;         /* such a section tells the frontends what to do with requests */
@@ -44,6 +45,8 @@ struct haproxy_clients {
 void haproxy_clients_add(struct haproxy_clients *clients, const char *configuration);
 /* Returns NULL if the files do not show such a frontend. */
 const struct haproxy_route *haproxy_clients_route(const struct haproxy_clients *clients, const char *name);
+/* Whether the files give all regular servers of a backend the weight 0, and choose one with `use-server'. */
+bool haproxy_clients_is_unbalanced(const struct haproxy_clients *clients, const char *backend);
 void haproxy_clients_clear(struct haproxy_clients *clients);
 
 #endif

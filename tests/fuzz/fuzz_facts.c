@@ -24,7 +24,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     const struct status_fresh_facts fresh = {"a", text};
 
     hf_xml_init();
-    backend_facts_add_haproxy(&backends, "proxy", text);
+    backend_facts_add_haproxy(&backends, "proxy", &(struct haproxy_clients){0}, text);
     debounce_set(&debounce, text, 0);
     debounce_set(&debounce, text + strlen(text) / 2, 1);
     debounce_write(&debounce, DEBOUNCE_MS, &published);

@@ -29,7 +29,7 @@ static struct haproxy_tally tally_of(const char *configuration, const char *stat
     HF_CLEANUP(haproxy_health_clear) struct haproxy_health health = {0};
 
     haproxy_clients_add(&clients, configuration);
-    haproxy_health_update(&health, stat);
+    haproxy_health_update(&health, &clients, stat);
     return haproxy_tally(&health, &clients, address != NULL ? has_address : NULL, address);
 }
 
@@ -168,15 +168,40 @@ static void a_disabled_backend_is_stripped_if_a_frontend_names_it(void **state)
     assert_int_equal(tally_of("frontend web\n  use_backend %[var(proc.live)]\n", stat, NULL).stripped, 0);
 }
 
+static void servers_without_weight_work_if_only_rules_choose_them(void **state)
+{
+#define RULE "listen web\n  use-server a if { path_beg /api }\n"
+    static const struct {
+        const char *configuration, *servers;
+        int failed;
+    } cases[] = {
+        {RULE "  server a 10.0.0.1 weight 0\n", "web,a,UP,0,L4OK\n", 0},
+        {RULE "  server a 10.0.0.1 weight 0\n", "web,a,DOWN,0,L4CON\n", 1},
+        {RULE "  default-server\tweight  0\r\n  server a 10.0.0.1\r\n", "web,a,UP,0,L4OK\n", 0},
+        {RULE "  server a 10.0.0.1 weight 0\n  server b 10.0.0.2 backup\r\n", "web,a,UP,0,L4OK\n", 0},
+        {RULE "  server a 10.0.0.1 weight 0\n  server backup 10.0.0.2 # weight 0\n",
+         "web,a,UP,0,L4OK\nweb,backup,DOWN,1,L4CON\n", 1},
+        {"listen web\n  server a 10.0.0.1 weight 0\n", "web,a,UP,0,L4OK\n", 1},
+    };
+#undef RULE
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(cases); i++) {
+        HF_CLEANUP(hf_freep) char *stat = hf_asprintf(HEAD OPEN("web") "%s" END("web"), cases[i].servers);
+
+        assert_int_equal(tally_of(cases[i].configuration, stat, NULL).failed, cases[i].failed);
+    }
+}
+
 static void a_backend_that_has_lost_its_server_lines_is_remembered(void **state)
 {
     HF_CLEANUP(haproxy_health_clear) struct haproxy_health health = {0};
+    const struct haproxy_clients clients = {0};
     struct haproxy_tally tally;
 
-    assert_true(haproxy_health_update(&health, HEAD OPEN("web") WORKS("app") END("deny")));
-    assert_true(haproxy_health_update(&health, HEAD OPEN("web") END("app") END("deny")));
-    assert_false(haproxy_health_update(&health, HEAD OPEN("web") END("app") END("deny")));
-    tally = haproxy_tally(&health, &(struct haproxy_clients){0}, NULL, NULL);
+    assert_true(haproxy_health_update(&health, &clients, HEAD OPEN("web") WORKS("app") END("deny")));
+    assert_true(haproxy_health_update(&health, &clients, HEAD OPEN("web") END("app") END("deny")));
+    assert_false(haproxy_health_update(&health, &clients, HEAD OPEN("web") END("app") END("deny")));
+    tally = haproxy_tally(&health, &clients, NULL, NULL);
     assert_int_equal(tally.bare, 2);
     assert_int_equal(tally.stripped, 1);
 }
@@ -192,6 +217,7 @@ int main(void)
         cmocka_unit_test(a_frontend_that_the_file_has_twice_may_use_any_backend),
         cmocka_unit_test(a_paused_frontend_cuts_off_only_what_no_other_uses),
         cmocka_unit_test(a_disabled_backend_is_stripped_if_a_frontend_names_it),
+        cmocka_unit_test(servers_without_weight_work_if_only_rules_choose_them),
         cmocka_unit_test(a_backend_that_has_lost_its_server_lines_is_remembered),
     };
 

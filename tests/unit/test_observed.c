@@ -67,7 +67,7 @@ static void test_server_states(void **state)
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;
 
     backend_facts_add_haproxy(
-        &facts, "p",
+        &facts, "p", &(struct haproxy_clients){0},
         "# pxname,svname,status,weight,check_status\n"
         "good,a,UP,1,* INI\nbad,b,DOWN 1/2,1,L4CON\nbad,c,UP,0,L4OK\nbad,d,MAINT,1,\n\n");
     assert_true(facts.checking);
@@ -83,7 +83,7 @@ static void test_unresolved_servers(void **state)
 {
     HF_CLEANUP(backend_facts_clear) struct backend_facts facts = {0};
 
-    backend_facts_add_haproxy(&facts, "p",
+    backend_facts_add_haproxy(&facts, "p", &(struct haproxy_clients){0},
                               "# pxname,svname,status,weight,check_status\n"
                               "spare,a,UP,1,L4OK\nspare,b,MAINT (resolution),1,\n"
                               "lost,c,MAINT (resolution),1,\n\n");

@@ -5,7 +5,7 @@
 
 #include "lib/xml.h"
 #include "proto/facts/facts.h"
-#include "proto/haproxy/stat.h"
+#include "proto/haproxy/health.h"
 
 enum { SERVERS_NAMED = 4 };
 
@@ -64,7 +64,8 @@ static unsigned backend_finish(struct backend_facts *facts, const char *resource
     return usable;
 }
 
-void backend_facts_add_haproxy(struct backend_facts *facts, const char *resource, const char *stat)
+void backend_facts_add_haproxy(struct backend_facts *facts, const char *resource,
+                               const struct haproxy_clients *clients, const char *stat)
 {
     HF_CLEANUP(hf_freep) char *copy = hf_strdup(stat);
     struct haproxy_stat reader = haproxy_stat_begin(copy);
@@ -73,15 +74,11 @@ void backend_facts_add_haproxy(struct backend_facts *facts, const char *resource
     unsigned usable = 0;
 
     while (haproxy_stat_next(&reader, row)) {
-        const char *state = haproxy_stat_state(row);
-
         if (strcmp(backend.name, row[STAT_BACKEND]) != 0)
             usable += backend_finish(facts, resource, &backend, "");
         backend.name = row[STAT_BACKEND];
-        if (strcmp(state, "up") == 0 && strcmp(row[STAT_WEIGHT], "0") == 0)
-            state = "draining";
         backend.unresolved = backend.unresolved || strcmp(row[STAT_STATUS], "MAINT (resolution)") == 0;
-        backend_count(facts, &backend, row[STAT_SERVER], state);
+        backend_count(facts, &backend, row[STAT_SERVER], haproxy_server_state(clients, row));
     }
     usable += backend_finish(facts, resource, &backend, "");
     FACT_WRITE(&facts->counts, FACT_BALANCER, resource, "haproxy", FACT_NUMBER(usable));

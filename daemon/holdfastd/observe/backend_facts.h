@@ -7,6 +7,7 @@
 #include <stdbool.h>
 
 #include "lib/buf.h"
+#include "proto/haproxy/listeners.h"
 
 struct backend_facts {
     struct hf_buf counts;  /* for FACTS_BACKENDS */
@@ -15,7 +16,8 @@ struct backend_facts {
 };
 
 /* stat is HAProxy's reply to HAPROXY_STAT_REQUEST. */
-void backend_facts_add_haproxy(struct backend_facts *facts, const char *resource, const char *stat);
+void backend_facts_add_haproxy(struct backend_facts *facts, const char *resource,
+                               const struct haproxy_clients *clients, const char *stat);
 /* reply is holdfast-checkd's reply to <status/>. */
 void backend_facts_add_ipvs(struct backend_facts *facts, const xmlNode *reply);
 void backend_facts_clear(struct backend_facts *facts);

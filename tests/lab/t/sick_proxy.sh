@@ -265,6 +265,21 @@ within 20 "status names it on both nodes" status_has n1 'n1: a frontend of hapro
 within 20 "the cluster is not down" exits 1 hf n1 status --nagios
 for node in n1 n2; do tell_proxy $node 'enable frontend legacy'; done
 
+story "the only server has the weight 0, and a rule chooses it"
+start_over
+for node in n1 n2; do
+    on $node sed -i.before 's/^ *server \([^ ]*\) .*/  use-server \1 if TRUE\n& weight 0/' /etc/haproxy/shop.cfg
+done
+check "the file is loaded" hf n1 --wait=60 resource reload haproxy
+within 10 "the backup has that weight" eval "tell_proxy n2 'get weight servers/10.77.0.250:8080' | grep '^0'"
+sleep 3
+check "the cluster is well" is_well
+block_servers n1
+within 10 "n2 serves" is_served_by n2
+unblock_servers n1
+for node in n1 n2; do on $node mv /etc/haproxy/shop.cfg.before /etc/haproxy/shop.cfg; done
+check "the former file is loaded" hf n1 --wait=60 resource reload haproxy
+
 story "a backend is disabled on the backup, and the owner loses a minor one"
 start_over
 on client sh -c 'setsid timeout 60 socat TCP-LISTEN:8084,fork,reuseaddr /dev/null >/dev/null 2>&1 </dev/null &'
