@@ -31,6 +31,7 @@ enum {
     LISTEN_WAIT_MS = 2000, /* a service may open its sockets after its start action has returned */
     SETTLE_MS = 500,       /* a packet socket may follow the first IP socket */
     LISTEN_POLL_MS = 20,
+    RECHECK_MS = 200,     /* how often to ask systemd meanwhile whether the unit has failed */
     FLUSH_MAX_MS = 5000,  /* how long a stop waits for data that the service has written */
     FLUSH_IDLE_MS = 1000, /* the same, if no peer accepts any of it */
     FLUSH_POLL_MS = 50,
@@ -334,6 +335,21 @@ static int run_monitor(struct launch *launch, bool *in_slice)
     return code == GATE_UNIT_RESTARTING ? RUNNER_OCF_OK : code;
 }
 
+/* Waits briefly for the first socket of a new instance.  Returns whether that is still worth waiting for. */
+static bool awaits_first_socket(struct launch *launch)
+{
+    const struct record *record = &launch->record;
+    int64_t until = hf_boottime_ms() + RECHECK_MS;
+
+    while (record->token != 0 && !record->had_sockets && record->leak == NULL &&
+           hf_boottime_ms() < record->bound_at + LISTEN_WAIT_MS && observe(launch).has_processes) {
+        if (hf_boottime_ms() >= until)
+            return true;
+        hf_sleep_ms(LISTEN_POLL_MS);
+    }
+    return false;
+}
+
 /* Returns why the gate does not cover the running instance, or NULL if it does. */
 static const char *find_objection(struct launch *launch, bool in_slice)
 {
@@ -408,6 +424,11 @@ static int monitor(struct launch *launch, int serving)
     HF_CLEANUP(hf_freep) char *reason = NULL;
     const char *objection;
 
+    /* A process that the unit has left behind would hide its failure. */
+    while (launch->is_unit && code == serving && awaits_first_socket(launch)) {
+        in_slice = false;
+        code = run_monitor(launch, &in_slice);
+    }
     if (code != serving && code != degraded) {
         if (launch->record.cgroup != NULL)
             observe(launch);

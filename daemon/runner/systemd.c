@@ -44,6 +44,8 @@ enum { DEFAULT_TIMEOUT_MS = 20000, RETRY_MS = 200, SIGNAL_WAIT_US = 30 * 1000 * 
 enum {
     STOP_POLL_MS = 50,
     KILL_ANSWER_MS = 200, /* for systemd to kill a unit, before that is done without it */
+    ORPHANS_MS = 300,     /* for the processes that a failed start has left behind */
+    ORPHANS_WATCH_MS = 20000,
 };
 
 static const char drop_in[] = "[Unit]\n"
@@ -74,6 +76,7 @@ struct job {
     char *result; /* NULL until it was removed */
     int64_t kill_at; /* ms: a stop kills the unit's processes then; 0: never */
     bool has_killed;
+    bool kills_orphans;
     pid_t *killer; /* the process that kills them if systemd does not */
 };
 
@@ -263,9 +266,18 @@ static int unit_state(sd_bus *bus, const char *unit, const char *property, char 
     return code;
 }
 
+/* They have served no client, and systemd would wait for them for the whole of TimeoutStopSec=. */
+static void kill_orphans_of_start(sd_bus *bus, const char *unit)
+{
+    if (!unit_has_failed_to_start(bus, unit) || !unit_awaits_orphans(bus, unit, ORPHANS_MS))
+        return;
+    fprintf(stderr, "killing the processes that the failed start of %s has left behind\n", unit);
+    sd_bus_call_method(bus, MANAGER, "KillUnit", NULL, NULL, "ssi", unit, "all", SIGKILL);
+}
+
 /* Waits until the unit is neither on its way up nor down; the runner's timeout bounds it.  A unit that waits
  * for an automatic restart has failed.  It does not count as stopped, because systemd will start it again. */
-static int settled_state(sd_bus *bus, const char *unit, char **state)
+static int settled_state(sd_bus *bus, const char *unit, bool kills_orphans, char **state)
 {
     while (true) {
         HF_CLEANUP(hf_freep) char *detail = NULL;
@@ -281,6 +293,8 @@ static int settled_state(sd_bus *bus, const char *unit, char **state)
             return code;
         if (strcmp(detail, "auto-restart") == 0 || strcmp(detail, "auto-restart-queued") == 0)
             return complain(RUNNER_OCF_ERROR, unit, "it exited, and systemd is about to restart it");
+        if (kills_orphans)
+            kill_orphans_of_start(bus, unit);
         hf_sleep_ms(100);
     }
 }
@@ -293,7 +307,7 @@ static bool is_active(const char *state)
 static int probe(sd_bus *bus, const char *unit)
 {
     HF_CLEANUP(hf_freep) char *state = NULL;
-    int code = settled_state(bus, unit, &state);
+    int code = settled_state(bus, unit, false, &state);
 
     if (code != 0)
         return code;
@@ -410,14 +424,22 @@ static void unblock_stop(sd_bus *bus, const char *unit, struct job *job)
         reload(bus, turn);
 }
 
-static void await_stop_or_kill(sd_bus *bus, const char *unit, struct job *job)
+static void await_job_or_kill(sd_bus *bus, const char *unit, struct job *job)
 {
-    while (job->kill_at != 0 && job->result == NULL) {
+    int64_t now = hf_monotonic_ms(), look_at = now + RETRY_MS;
+    int64_t watch_until = job->kills_orphans ? now + ORPHANS_WATCH_MS : 0;
+
+    while ((job->kill_at != 0 || now < watch_until) && job->result == NULL) {
         int number = sd_bus_process(bus, NULL);
 
         if (number < 0 || (number == 0 && sd_bus_wait(bus, RETRY_MS * 1000 / 4) < 0))
             return;
         kill_if_due(bus, unit, job);
+        now = hf_monotonic_ms();
+        if (job->kills_orphans && now >= look_at && job->result == NULL) {
+            kill_orphans_of_start(bus, unit);
+            look_at = now + RETRY_MS;
+        }
     }
 }
 
@@ -440,10 +462,10 @@ static int run_job(sd_bus *bus, const char *method, const char *unit, struct job
     if (number >= 0)
         job->path = hf_strdup(path);
     sd_bus_message_unref(reply);
-    if (number >= 0 && strcmp(method, "StopUnit") == 0) {
+    if (number >= 0 && strcmp(method, "StopUnit") == 0)
         unblock_stop(bus, unit, job);
-        await_stop_or_kill(bus, unit, job);
-    }
+    if (number >= 0)
+        await_job_or_kill(bus, unit, job);
     /* Signals that came meanwhile are kept by the library until they are processed, here. */
     while (number >= 0 && job->result == NULL) {
         number = sd_bus_process(bus, NULL);
@@ -475,6 +497,7 @@ static int start(sd_bus *bus, const char *unit, struct job *job)
 {
     int code = put_drop_in(bus, unit, timeout_ms() / 4);
 
+    job->kills_orphans = true;
     if (code == 0)
         code = run_job(bus, "StartUnit", unit, job);
     if (code != 0)
@@ -482,7 +505,7 @@ static int start(sd_bus *bus, const char *unit, struct job *job)
 
     HF_CLEANUP(hf_freep) char *state = NULL;
 
-    code = settled_state(bus, unit, &state);
+    code = settled_state(bus, unit, true, &state);
     if (code != 0)
         return code;
     return is_active(state) ? RUNNER_OCF_OK : complain_of_failure(bus, RUNNER_OCF_ERROR, unit, state);
@@ -512,6 +535,7 @@ static int stop_unit(sd_bus *bus, const char *unit, struct job *job)
     /* The drop-in overrides the refusal, but a unit that the cluster has not started lacks it. */
     if (relations_refuses_manual_stop(bus, unit) && put_drop_in(bus, unit, 0) == ASK_AGAIN)
         return ASK_AGAIN;
+    job->kills_orphans = unit_has_failed_to_start(bus, unit); /* the stop itself may make a young unit fail */
 
     int code = run_job(bus, "StopUnit", unit, job);
 

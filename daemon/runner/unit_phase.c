@@ -11,6 +11,7 @@
 
 /* By default, systemd gives up on a stop or a start after 90 s.  A unit may have turned that off. */
 enum { STUCK_MS = 120 * 1000 };
+enum { START_MS = 10 * 1000 }; /* a unit that fails sooner has failed to start */
 enum { REREADS_MAX = 5 };
 enum { CGROUP_FILE_MAX = 64 * 1024 };
 
@@ -96,6 +97,51 @@ enum unit_phase unit_phase(sd_bus *bus, const char *unit)
             break;
     }
     return phase;
+}
+
+static bool phase_has_text(sd_bus *bus, const char *path, const char *interface, const char *property,
+                           const char *wanted)
+{
+    HF_CLEANUP(hf_freep) char *text = systemd_get_text(bus, path, interface, property);
+
+    return text != NULL && strcmp(text, wanted) == 0;
+}
+
+bool unit_has_failed_to_start(sd_bus *bus, const char *unit)
+{
+    HF_CLEANUP(hf_freep) char *path = systemd_unit_path(unit), *result = NULL;
+    uint64_t began_us, ended_us;
+
+    if (!phase_has_text(bus, path, SYSTEMD_UNIT, "ActiveState", "deactivating"))
+        return false;
+    result = systemd_get_text(bus, path, SYSTEMD ".Service", "Result");
+    began_us = phase_time(bus, path, "InactiveExitTimestampMonotonic");
+    ended_us = phase_time(bus, path, "ActiveExitTimestampMonotonic");
+    return result != NULL && strcmp(result, "success") != 0 &&
+           ended_us < began_us + START_MS * UINT64_C(1000);
+}
+
+static bool phase_lacks_process(sd_bus *bus, const char *path, const char *property)
+{
+    uint32_t pid = 1;
+
+    sd_bus_get_property_trivial(bus, SYSTEMD, path, SYSTEMD ".Service", property, NULL, 'u', &pid);
+    return pid == 0;
+}
+
+bool unit_awaits_orphans(sd_bus *bus, const char *unit, int64_t for_ms)
+{
+    HF_CLEANUP(hf_freep) char *path = systemd_unit_path(unit);
+    int may_kill = 0;
+
+    if (!phase_has_text(bus, path, SYSTEMD_UNIT, "SubState", "stop-sigterm") &&
+        !phase_has_text(bus, path, SYSTEMD_UNIT, "SubState", "final-sigterm"))
+        return false;
+    sd_bus_get_property_trivial(bus, SYSTEMD, path, SYSTEMD ".Service", "SendSIGKILL", NULL, 'b', &may_kill);
+    return may_kill && phase_lacks_process(bus, path, "MainPID") &&
+           phase_lacks_process(bus, path, "ControlPID") &&
+           hf_monotonic_ms() - (int64_t)(phase_time(bus, path, "StateChangeTimestampMonotonic") / 1000) >=
+               for_ms;
 }
 
 /* With the other values of KillMode, processes such as ssh sessions are meant to outlive their service. */

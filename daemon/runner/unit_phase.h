@@ -13,6 +13,11 @@ enum unit_phase {
 };
 
 enum unit_phase unit_phase(sd_bus *bus, const char *unit);
+/* Whether systemd is cleaning up after a service that has failed in its start or just after it. */
+bool unit_has_failed_to_start(sd_bus *bus, const char *unit);
+/* Whether the service's own process and its commands have ended, and systemd has waited this long for other
+ * processes, which it will kill in the end. */
+bool unit_awaits_orphans(sd_bus *bus, const char *unit, int64_t for_ms);
 /* Whether a process that should have ended has outlived its service.  That happens with SendSIGKILL=no or
  * KillMode=none, or if it hangs in the kernel. */
 bool unit_is_abandoned(sd_bus *bus, const char *unit);

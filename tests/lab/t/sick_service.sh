@@ -169,6 +169,16 @@ within 40 "the report ends" status_lacks 'could not be stopped yet'
 on n1 rm /run/broken
 override n1
 
+story "a release exits before it listens, and leaves a process that ignores SIGTERM"
+printf '%s\n' '#!/bin/sh' 'env --ignore-signal=TERM sleep 300 &' 'sleep 0.1; exit 1' | on n1 install /dev/stdin /usr/local/bin/release
+for type in exec notify; do
+    start_over
+    override n1 Type=$type ExecStart= ExecStart=/usr/local/bin/release
+    on n1 pkill -KILL -x socat
+    within 3 "n2 serves with Type=$type" is_served_by n2
+    override n1
+done
+
 story "failed starts are not fatal"
 check "the property is set" hf n1 --wait=60 configure property start-failure-is-fatal=false
 start_over
