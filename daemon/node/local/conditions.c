@@ -11,6 +11,8 @@
 #include "daemon/sched/history.h"
 
 enum {
+    RESTART_MS = 1500,
+    CRASH_LOOP_MS = 10000,
     RELAPSE_MS = 600000, /* a second outage within this time is a relapse */
     STEADY_MS = 60000,   /* after which a resource must be up for this long to attract a VIP */
     TRIAL_MS = 3000,     /* or for this long, if the VIP's node does not serve */
@@ -83,7 +85,7 @@ bool conditions_is_at_rest(const struct node *node, const char *resource)
 bool conditions_fail_vip(const struct node *node, struct colocated *sets, const char *vip)
 {
     for (const struct watched *each = node->local->conditions->list; each != NULL; each = each->next)
-        if ((each->condition.state == CONDITION_DOWN ||
+        if (((each->condition.state == CONDITION_DOWN && node->now >= each->restart_by) ||
              (each->condition.empty > 0 && proxy_views_serve_nobody(each, vip))) &&
             evictions_is_cloned(node, each->resource) && colocated_with(sets, each->resource, vip))
             return true;
@@ -295,6 +297,18 @@ static void conditions_count_outage(struct node *node, struct watched *watched, 
     }
 }
 
+/* A lone node that offered its quorum at once could not restart the resource until it had quorum back.  A
+ * crash loop gets no such time. */
+static void conditions_allow_restart(struct node *node, struct watched *watched, enum condition_state now)
+{
+    if (now != CONDITION_DOWN)
+        return;
+    if (watched->condition.state != CONDITION_DOWN &&
+        (watched->restart_by == 0 || node->now >= watched->restart_by + CRASH_LOOP_MS))
+        watched->restart_by = node->now + RESTART_MS;
+    conditions_look_by(node, watched->restart_by);
+}
+
 static void conditions_look(struct node *node, struct watched *watched, const char *id, struct hf_buf *update)
 {
     HF_CLEANUP(hf_freep) char *name = hf_asprintf(HISTORY_CONDITION "%s", watched->resource);
@@ -312,6 +326,7 @@ static void conditions_look(struct node *node, struct watched *watched, const ch
     if (checked > now.state)
         now.state = checked;
     conditions_count_outage(node, watched, &now);
+    conditions_allow_restart(node, watched, now.state);
     watched->condition = now;
     conditions_report_unseen(node, watched, watched->is_inherited && conditions_is_unseen(node, watched));
     condition_print(&text, now);

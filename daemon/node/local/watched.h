@@ -19,6 +19,7 @@ struct watched {
     bool is_ill, has_failed; /* the latter: since the last look */
     int64_t ill_at;          /* ms: when it was last down or had lost a backend, or 0 */
     int64_t trusted_at;      /* ms: when its trial after a relapse ends */
+    int64_t restart_by;      /* ms: until then, a restart is likely to end its outage; or 0 */
     int64_t steady_at;       /* ms: when the relapse is forgotten */
 
     /* The rest is about proxies. */

@@ -30,6 +30,7 @@ both_listen() { listens n1 "$1" && listens n2 "$1"; }
 lock_token() { on "$1" holdfast-guard --status --json | jq '.locks[] | select(.lock == "vip/vip" and .state == "owning") | .token'; }
 is_prompt() { timeout $((2 * ${HOLDFAST_PATIENCE:-1})) lab exec "$1" holdfast status --brief; [ $? != 124 ]; } # NODE
 probes() { lab log "$1" holdfastd | grep -c 'cleanup: probing haproxy'; } # NODE
+offers() { lab log "$1" holdfastd | grep -c 'offering the lock'; } # NODE
 is_replaced() { on "$1" pgrep -x "$2" | grep -vx "$3"; } # NODE PROGRAM PID
 
 # Repairs both proxies, and returns the VIP to n1.
@@ -1013,10 +1014,15 @@ break_proxy n1
 within 15 "n2 serves once it has a server" is_served_by n2
 check "the daemon is started" lab start n1
 
-story "the nodes are cut apart, and the owner then loses its servers"
+story "the nodes are cut apart, and the owner's proxy crashes and then loses its servers"
 start_over
 check "the link is cut" lab cut n1 n2
 within 30 "n1 continues alone" online n1 n1
+within 20 "n2 has stopped its proxy" eval "! on n2 pgrep -x haproxy"
+offered=$(offers n1)
+signal_proxy n1 KILL
+within 5 "the proxy is restarted" is_served_by n1
+equal "n1 has kept quorum" "$offered" "$(offers n1)"
 block_servers n1
 within 40 "n2 serves" is_served_by n2
 unblock_servers n1
