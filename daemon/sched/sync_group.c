@@ -36,6 +36,7 @@ struct candidate {
     bool owns;       /* the group is promoted here now */
     bool no_table;   /* the group is a gateway, and the node lacks its connection table */
     bool overruled;  /* more of the group's services can run on another node, whatever moves and scores say */
+    bool strands;    /* the owner is sick, but has a working service that could not follow */
     bool useless;    /* it would serve no client, unlike a node whose only faults are tracked items */
     bool cut_off;    /* it has a fault other than a tracked item */
     const struct resource *ailing; /* a proxy that has failed here or is still starting, or NULL */
@@ -304,6 +305,8 @@ static int compare_candidates(const struct candidate *a, const struct candidate 
         return a->useless ? 1 : -1;
     if (a->faults != b->faults)
         return a->faults < b->faults ? -1 : 1;
+    if (a->strands != b->strands)
+        return a->strands ? 1 : -1;
     if (a->overruled != b->overruled)
         return a->overruled ? 1 : -1;
     if (placed != 0)
@@ -465,11 +468,29 @@ static void avoid_barred_followers(struct run *run, struct sync_group *group)
         group->nodes[n].overruled |= group->nodes[n].company.lacks_follower && group->nodes[n].lack > least;
 }
 
-/* A tracked item that is down may or may not matter to clients, but a node where nothing works is no better.
- * Services that are unmanaged only for lack of the owner's daemon can follow their VIP. */
-static void avoid_useless_nodes(struct run *run, struct sync_group *group)
+/* Services that are unmanaged only for lack of the owner's daemon can follow their VIP. */
+static bool would_strand(const struct sync_group *group, const struct candidate *candidate)
 {
     bool may_follow = group->owner != NULL && sc_attr(&group->owner->attrs, HISTORY_LEFT_ALONE) != NULL;
+
+    return candidate->company.stranded > 0 && !may_follow && !candidate->owns && !is_moved_to(candidate);
+}
+
+/* The failure of one service must not cut off another one that works, whatever it does to the scores. */
+static void avoid_stranding(struct run *run, struct sync_group *group)
+{
+    const struct candidate *owner = group->owner == NULL ? NULL : &group->nodes[group->owner->index];
+
+    if (owner == NULL || owner->lack == 0 || owner->company.stranded > 0)
+        return;
+    for (int n = 0; n < run->nodes.n; n++)
+        group->nodes[n].strands = would_strand(group, &group->nodes[n]);
+}
+
+/* A tracked item that is down may or may not matter to clients, but a node where nothing works is no better.
+ */
+static void avoid_useless_nodes(struct run *run, struct sync_group *group)
+{
     bool any_serves = false;
 
     for (int n = 0; n < run->nodes.n; n++) {
@@ -481,11 +502,9 @@ static void avoid_useless_nodes(struct run *run, struct sync_group *group)
     }
     for (int n = 0; n < run->nodes.n; n++) {
         struct candidate *candidate = &group->nodes[n];
-        bool strands =
-            candidate->company.stranded > 0 && !may_follow && !candidate->owns && !is_moved_to(candidate);
 
-        candidate->useless =
-            any_serves && (candidate->overruled || strands) && sc_vip_serves_nobody(&candidate->company);
+        candidate->useless = any_serves && (candidate->overruled || would_strand(group, candidate)) &&
+                             sc_vip_serves_nobody(&candidate->company);
     }
 }
 
@@ -539,6 +558,7 @@ static void compare_company(struct run *run, struct sync_group *group)
     overrule_moves(run, group);
     avoid_ailing_proxies(run, group);
     avoid_barred_followers(run, group);
+    avoid_stranding(run, group);
     avoid_useless_nodes(run, group);
 }
 

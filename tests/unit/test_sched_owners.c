@@ -17,6 +17,9 @@
 #include "lib/xml.h"
 
 #define DUMMY(id) "<primitive id='" id "' class='ocf' provider='holdfast' type='Dummy'/>"
+#define UNMANAGED(id)                                                                                        \
+    "<primitive id='" id "' class='ocf' provider='holdfast' type='Dummy'><meta_attributes id='m" id "'>"     \
+    "<nvpair id='u" id "' name='is-managed' value='false'/></meta_attributes></primitive>"
 #define PROMOTABLE(id, type)                                                                                 \
     "<clone id='" id "s'><meta_attributes id='m" id "'><nvpair id='p" id                                     \
     "' name='promotable' value='true'/>"                                                                     \
@@ -32,7 +35,8 @@
 #define WITH(rsc, other)                                                                                     \
     "<rsc_colocation id='" rsc other "' score='INFINITY' rsc='" rsc "' with-rsc='" other "'/>"
 #define FOLLOWS(rsc)                                                                                         \
-    "<rsc_colocation id='follows' score='INFINITY' rsc='" rsc "' with-rsc='vips' with-rsc-role='Promoted'/>"
+    "<rsc_colocation id='follows-" rsc "' score='INFINITY' rsc='" rsc                                        \
+    "' with-rsc='vips' with-rsc-role='Promoted'/>"
 #define WITH_PRIMARY(standby)                                                                                \
     "<rsc_colocation id='writes' score='INFINITY' rsc='shop' with-rsc='dbs' with-rsc-role='Promoted'/>"      \
     "<rsc_location id='reads' rsc='dbs' role='Promoted' node='" standby "' score='-INFINITY'/>"
@@ -52,7 +56,8 @@ struct choice {
     const char *resources, *constraints, *defaults, *says[2];
     unsigned lacks_service, lacks_need, lacks_proxy; /* on these nodes */
     bool is_order;                                   /* an administrator has moved the VIP to n2 */
-    bool is_group; /* its other member cannot run without the service's needs either */
+    bool is_group;  /* its other member cannot run without the service's needs either */
+    bool is_pinned; /* another service of the VIP works, and cannot leave n1 */
 };
 
 static const struct choice choices[][CHOICES_MAX] = {
@@ -70,6 +75,10 @@ static const struct choice choices[][CHOICES_MAX] = {
          .resources = VIP_CLONE "<group id='g'>" DUMMY("mid") DUMMY("shop") "</group>" OTHERS,
          .constraints = FOLLOWS("g"),
          .is_group = true},
+        {.name = "unmanaged neighbour",
+         .resources = VIP_CLONE UNMANAGED("mid") DUMMY("shop") OTHERS,
+         .constraints = FOLLOWS("mid") FOLLOWS("shop"),
+         .is_pinned = true},
     },
     {
         {.name = "no preference"},
@@ -128,7 +137,7 @@ static const struct choice choices[][CHOICES_MAX] = {
 struct cluster {
     struct hf_buf name, resources, constraints, defaults, says[2];
     unsigned lacks_service, lacks_need, lacks_proxy;
-    bool is_order, is_group;
+    bool is_order, is_group, is_pinned;
 };
 
 static void cluster_clear(struct cluster *cluster)
@@ -164,6 +173,7 @@ static bool cluster_choose(struct cluster *cluster, size_t number)
         append(&cluster->says[1], choice->says[1]);
         cluster->lacks_service |= choice->lacks_service | choice->lacks_need;
         cluster->lacks_need |= choice->lacks_need;
+        cluster->is_pinned |= choice->is_pinned;
         cluster->is_group |= choice->is_group;
         cluster->lacks_proxy |= choice->lacks_proxy;
         cluster->is_order |= choice->is_order;
@@ -254,6 +264,8 @@ static const char *judge(const struct cluster *cluster, struct sched_output *out
 
     if (owner == 0)
         return "the VIP has no owner";
+    if (cluster->is_pinned && lack(cluster, N1) > 0 && !cluster->is_order)
+        return owner == N2 ? "the VIP leaves a service that works" : NULL;
     if (lack(cluster, owner) > lack(cluster, owner == N1 ? N2 : N1))
         return "the other node would do better";
     if (owner == N2 && lack(cluster, N2) > 0 && lack(cluster, N2) == lack(cluster, N1) && !cluster->is_order)

@@ -888,6 +888,18 @@ within 15 "status names the ban" status_has 'stays with anchor, which cannot mov
 on n1 rm /run/broken
 check "that service is deleted" hf n1 --wait=60 --force configure delete anchor
 
+story "it cannot start, and another service is not managed"
+start_over
+check "that service is configured" hf n1 --wait=60 configure service anchor with vip
+check "it is unmanaged" hf n1 --wait=60 resource unmanage anchor
+on n1 sh -c 'touch /run/broken; pkill -KILL -x socat'
+within 15 "status names the cause" status_has 'stays with anchor, .*not managed'
+check "the VIP has stayed" has_vip n1
+check "that service is managed again" hf n1 resource manage anchor
+within 15 "n2 serves" is_served_by n2
+on n1 rm /run/broken
+check "that service is deleted" hf n1 --wait=60 --force configure delete anchor
+
 story "it cannot start, and is itself banned from the other node"
 start_over
 check "the ban" hf n1 --wait=60 resource ban shop n2
