@@ -448,9 +448,17 @@ static const char *verb_for(const char *task)
     return NULL;
 }
 
+/* The VIP may have moved on before the cluster records the first move. */
+static struct takeover *takeover_by(struct timeline *timeline, const char *node, const char *vip)
+{
+    HF_CLEANUP(hf_freep) char *topic = hf_asprintf("takeover by %s", node);
+
+    return state_of(timeline, topic, vip, sizeof(struct takeover));
+}
+
 static void note_takeover(struct timeline *timeline, const struct logged *line)
 {
-    struct takeover *takeover = state_of(timeline, "takeover", line->record.subject, sizeof(*takeover));
+    struct takeover *takeover = takeover_by(timeline, writer_of(timeline, line), line->record.subject);
 
     *takeover = (struct takeover){line, timeline->chapter, timeline->count};
 }
@@ -461,14 +469,11 @@ static void describe_move(struct timeline *timeline, const struct logged *line,
                           const struct event_record *move)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf text = {0};
-    struct takeover *takeover = state_of(timeline, "takeover", move->subject, sizeof(*takeover));
-    const struct logged *taken = takeover->line;
+    struct takeover *takeover = takeover_by(timeline, move->node, move->subject);
+    const struct logged *taken = takeover->chapter == timeline->chapter ? takeover->line : NULL;
     size_t count = timeline->count;
 
-    if (taken != NULL && strcmp(writer_of(timeline, taken), move->node) == 0)
-        takeover->line = NULL;
-    if (takeover->line != NULL || takeover->chapter != timeline->chapter)
-        taken = NULL;
+    takeover->line = NULL;
     event_record_describe_move(&text, move);
     if (!is_news(timeline, "owner", move->subject, move->node, THIS_CHAPTER))
         return;

@@ -203,6 +203,17 @@ static void test_a_failover_and_a_boot_are_shown_when_they_happened(void **state
                               "  00:00:31  a          b joined the cluster\n");
 }
 
+static void test_a_quick_return_follows_the_first_move(void **state)
+{
+    const struct node_log logs[] = {
+        {"a", AT("@taken\tvip", 3, 2, 2000) AT("@moved\tvip\t\ta\tb", 3, 4, 2100)},
+        {"b", AT("@taken\tvip", 3, 1, 1000) AT("@moved\tvip\t\tb\ta", 3, 3, 2010)}};
+    HF_CLEANUP(hf_freep) char *text = tell(logs, 2, NULL);
+
+    assert_string_equal(text, "1970-01-01 00:00:01  b: vip moved from a to b\n"
+                              "  00:00:02  a          vip moved from b to a\n");
+}
+
 static void test_a_recovery_is_timed_from_the_first_failure(void **state)
 {
     expect_last("started on a (recovered 12.0 s after the failure was detected)",
@@ -284,6 +295,7 @@ int main(void)
         cmocka_unit_test(test_a_restart_after_an_unrecorded_start_is_no_move),
         cmocka_unit_test(test_a_node_that_boots_alone_joins_later),
         cmocka_unit_test(test_a_failover_and_a_boot_are_shown_when_they_happened),
+        cmocka_unit_test(test_a_quick_return_follows_the_first_move),
         cmocka_unit_test(test_a_recovery_is_timed_from_the_first_failure),
         cmocka_unit_test(test_a_removed_resource_has_no_previous_node),
         cmocka_unit_test(test_a_daemon_that_left_may_still_run),
