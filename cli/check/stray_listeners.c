@@ -32,7 +32,7 @@ static bool is_local(const struct ifaddrs *list, const char *listener)
 
 static bool is_of_resource(const struct addresses *addresses, const char *listener)
 {
-    const char *host = listener + (*listener == '[');
+    const char *word = cib_listener_skip_prefix(listener), *host = word + (*word == '[');
     HF_CLEANUP(hf_freep) char *address = hf_strndup(host, (size_t)(strrchr(listener, ':') - host));
 
     address[strcspn(address, "]")] = '\0';

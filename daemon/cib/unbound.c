@@ -19,8 +19,7 @@ static bool read_address(const char *text, size_t length, struct in6_addr *addre
     return inet_pton(AF_INET6, copy, address) == 1;
 }
 
-/* HAProxy allows quotes, and a family or protocol in front, as in ipv4@ and quic6@. */
-static const char *skip_prefix(const char *listener)
+const char *cib_listener_skip_prefix(const char *listener)
 {
     const char *at = strchr(listener, '@');
 
@@ -29,7 +28,7 @@ static const char *skip_prefix(const char *listener)
 
 static bool read_listener(const char *listener, struct in6_addr *address)
 {
-    const char *word = skip_prefix(listener), *port = strrchr(word, ':');
+    const char *word = cib_listener_skip_prefix(listener), *port = strrchr(word, ':');
     size_t brackets = *word == '[' ? 2 : 0;
 
     return port != NULL && (size_t)(port - word) >= brackets &&

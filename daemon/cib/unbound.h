@@ -23,6 +23,8 @@ bool cib_is_unbound(const xmlNode *vip, const xmlNode *proxy);
 bool cib_listeners_may_serve(const char *listeners, const xmlNode *vip);
 /* Whether a proxy with a generated configuration listens on this port, such as "80". */
 bool cib_binds_port(const xmlNode *proxy, const char *port);
+/* HAProxy allows quotes, and a family or protocol before HOST:PORT, as in ipv4@ and quic6@. */
+const char *cib_listener_skip_prefix(const char *listener);
 /* Whether HOST:PORT names one address.  Clients may also arrive by a wildcard, a name, a socket, or another
  * program on the same machine. */
 bool cib_listener_is_specific(const char *listener);

@@ -223,6 +223,7 @@ check "n1 serves" is_served_by n1
 equal "nothing has moved" 0 "$(moves)"
 refute "the proxy is not retried" listens n2 :80
 start_over
+sleep 3 # the backup's proxy has failed repeatedly, so it must work for that long first
 signal_proxy n1 KILL
 within 3 "n2 serves when the owner's dies" is_served_by n2
 check "the setting is removed" hf n1 --wait=60 configure op_defaults on-fail=restart
@@ -784,6 +785,12 @@ for tie in sync_group colocation; do
     check "it is deleted" hf n1 --wait=60 configure delete second-clone second
     hf n1 --wait=60 resource param vip delete sync_group >/dev/null
 done
+
+story "a second port of the VIP has a prefix"
+start_over
+add_lines "frontend api" "  bind ipv4@$vip:8410" "  default_backend servers"
+within 40 "both proxies have it" both_listen :8410
+refute "the address is not taken for a foreign one" eval "hf n2 check | grep 'neither a VIP'"
 
 story "a frontend for another address has a prefix, and the owner loses its backend"
 start_over
