@@ -16,7 +16,7 @@
 #    is_loading                 succeeds if it is still busy with that reload
 #    has_loaded                 succeeds if such a reload, which is over, has worked
 #    loaded                     runs after each start and reload
-#    unrecorded_group           prints the process group if a start was interrupted before recording it
+#    unrecorded_group           prints the process group if the file pid is missing, as after an interrupted start
 #    usual_config               the configuration file of the distribution's own service
 #
 # Files in the runtime directory:
