@@ -7,14 +7,18 @@
 
 #include "cli/config/resources.h"
 #include "daemon/cib/query.h"
+#include "daemon/cib/unbound.h"
 #include "lib/alloc.h"
 #include "lib/xml.h"
 #include "proto/attributes.h"
+#include "proto/haproxy/client.h"
+#include "proto/haproxy/listeners.h"
 
 struct search {
     xmlHashTable *resources; /* the outermost ones, by id */
     xmlHashTable *followed;  /* the clones that VIPs follow, by the ids of both */
-    xmlHashTable *known;     /* the constraints that need no further warning */
+    xmlHashTable *loose;     /* the VIPs that nothing ties to another resource, by id */
+    xmlHashTable *known;     /* the constraints and VIPs that need no further warning */
     void (*visit)(void *context, const char *message);
     void *context;
 };
@@ -34,9 +38,9 @@ static bool stuck_vips_is_movable(const xmlNode *resource)
     return hf_xml_is(resource, "clone") && resource_is_vip(resource) && !resource_is_anycast(resource);
 }
 
-static bool stuck_vips_is_news(const struct search *search, xmlNode *constraint)
+static bool stuck_vips_is_news(const struct search *search, xmlNode *element)
 {
-    return xmlHashAddEntry(search->known, stuck_vips_key(constraint, "id"), constraint) == 0 &&
+    return xmlHashAddEntry(search->known, stuck_vips_key(element, "id"), element) == 0 &&
            search->visit != NULL;
 }
 
@@ -70,6 +74,11 @@ static void stuck_vips_take_colocation(const struct search *search, xmlNode *col
     const xmlNode *with = xmlHashLookup(search->resources, with_id);
     HF_CLEANUP(hf_freep) char *message = NULL;
 
+    xmlHashRemoveEntry(search->loose, id, NULL);
+    xmlHashRemoveEntry(search->loose, with_id, NULL);
+    HF_XML_EACH (set, colocation, "resource_set")
+        HF_XML_EACH (member, set, "resource_ref")
+            xmlHashRemoveEntry(search->loose, stuck_vips_key(member, "id"), NULL);
     if (resource == NULL || with == NULL || *stuck_vips_key(colocation, "score") == '-')
         return;
     if (stuck_vips_is_movable(with)) {
@@ -96,16 +105,60 @@ static void stuck_vips_take_order(const struct search *search, xmlNode *order)
     search->visit(search->context, message);
 }
 
+/* The listeners in a file are known only where the proxy runs.  The caller frees the result. */
+static char *stuck_vips_listeners_of(const xmlNode *proxy)
+{
+    HF_CLEANUP(haproxy_clients_clear) struct haproxy_clients clients = {0};
+    HF_CLEANUP(hf_freep) char *loaded = haproxy_loaded_path(hf_xml_get_or(proxy, "id", ""));
+
+    if (cib_parameter(proxy, "servers") != NULL)
+        return hf_strdup(cib_parameter(proxy, "bind"));
+    haproxy_clients_read(&clients, loaded);
+    return hf_strdup(hf_buf_text(&clients.listeners));
+}
+
+static void stuck_vips_take_proxy(const struct search *search, const xmlNode *clone)
+{
+    HF_CLEANUP(hf_freep) char *listeners = stuck_vips_listeners_of(resource_member(clone));
+    const char *proxy = hf_xml_get_or(clone, "id", "");
+
+    HF_XML_EACH (vip, clone->parent, "clone") {
+        const char *id = hf_xml_get_or(vip, "id", "");
+        HF_CLEANUP(hf_freep) char *message = NULL;
+
+        if (xmlHashLookup(search->loose, (const xmlChar *)id) == NULL ||
+            !cib_listeners_name(listeners, resource_member(vip)) || !stuck_vips_is_news(search, vip))
+            continue;
+        message =
+            hf_asprintf("%s will stay on a node where %s is down, although that proxy serves its address\n"
+                        "hint: holdfast configure colocation %s-with-proxy 1000: %s:Promoted %s",
+                        id, proxy, hf_xml_get_or(resource_member(vip), "id", ""), id, proxy);
+        search->visit(search->context, message);
+    }
+}
+
+static void stuck_vips_take_resource(const struct search *search, xmlNode *resource)
+{
+    xmlHashAddEntry(search->resources, stuck_vips_key(resource, "id"), resource);
+    if (stuck_vips_is_movable(resource) && cib_parameter(resource_member(resource), "sync_group") == NULL)
+        xmlHashAddEntry(search->loose, stuck_vips_key(resource, "id"), resource);
+}
+
 static void stuck_vips_search(struct search search, const xmlNode *configuration)
 {
     search.resources = xmlHashCreate(0);
     search.followed = xmlHashCreate(0);
+    search.loose = xmlHashCreate(0);
     HF_XML_EACH_ANY (resource, cib_section(configuration, "resources"))
-        xmlHashAddEntry(search.resources, stuck_vips_key(resource, "id"), resource);
+        stuck_vips_take_resource(&search, resource);
     HF_XML_EACH (colocation, cib_section(configuration, "constraints"), "rsc_colocation")
         stuck_vips_take_colocation(&search, colocation);
     HF_XML_EACH (order, cib_section(configuration, "constraints"), "rsc_order")
         stuck_vips_take_order(&search, order);
+    HF_XML_EACH (clone, cib_section(configuration, "resources"), "clone")
+        if (xmlHashSize(search.loose) > 0 && resource_is_own(resource_member(clone), "haproxy"))
+            stuck_vips_take_proxy(&search, clone);
+    xmlHashFree(search.loose, NULL);
     xmlHashFree(search.resources, NULL);
     xmlHashFree(search.followed, NULL);
 }

@@ -131,6 +131,16 @@ bool cib_listeners_miss(const char *listeners, const xmlNode *vip)
     return has_any;
 }
 
+bool cib_listeners_name(const char *listeners, const xmlNode *vip)
+{
+    HF_CLEANUP(hf_freep) char *list = hf_strdup(listeners);
+
+    for (char *rest = list, *word; (word = strsep(&rest, SEPARATORS)) != NULL;)
+        if (cib_listener_is_specific(word) && may_serve(word, vip))
+            return true;
+    return false;
+}
+
 bool cib_listeners_may_serve(const char *listeners, const xmlNode *vip)
 {
     HF_CLEANUP(hf_freep) char *list = hf_strdup(listeners);

@@ -21,6 +21,8 @@ bool cib_listeners_miss(const char *listeners, const xmlNode *vip);
 bool cib_is_unbound(const xmlNode *vip, const xmlNode *proxy);
 /* Whether a client of the VIP may arrive at one of those, if only through another frontend. */
 bool cib_listeners_may_serve(const char *listeners, const xmlNode *vip);
+/* Whether one of those, which may be NULL, has an address of the VIP.  A wildcard does not count. */
+bool cib_listeners_name(const char *listeners, const xmlNode *vip);
 /* Whether a proxy with a generated configuration listens on this port, such as "80". */
 bool cib_binds_port(const xmlNode *proxy, const char *port);
 /* HAProxy allows quotes, and a family or protocol before HOST:PORT, as in ipv4@ and quic6@. */

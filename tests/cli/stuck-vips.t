@@ -21,3 +21,14 @@ $ holdfast resource meta haproxy-clone set globally-unique true
 holdfast: warning: vip-clone will stay on a node where haproxy-clone has lost its servers, and leave late if it hangs
 hint: delete the meta attribute globally-unique
 Set meta attribute globally-unique=true on clone haproxy-clone.
+$ holdfast --force configure set haproxy.bind '192.0.2.12:80 192.0.2.13:80' >/dev/null
+$ holdfast --force configure vip 192.0.2.13/24 id=second
+holdfast: warning: second-clone will stay on a node where haproxy-clone is down, although that proxy serves its address
+hint: holdfast configure colocation second-with-proxy 1000: second-clone:Promoted haproxy-clone
+Created clone second-clone and resource second (192.0.2.13).
+$ holdfast --force configure vip 192.0.2.14/24 id=unrelated
+Created clone unrelated-clone and resource unrelated (192.0.2.14).
+$ holdfast configure colocation second-with-proxy 1000: second-clone:Promoted haproxy-clone
+holdfast: warning: second-clone will stay on a node where haproxy-clone has lost its servers, and leave late if it hangs
+hint: delete the meta attribute globally-unique
+Created constraint second-with-proxy.
