@@ -192,18 +192,25 @@ static bool has_own_lock(struct run *run, const struct resource *rsc, const stru
     return last != NULL ? sc_get(last->xml, HISTORY_LEASED) != NULL : sc_ieq(sc_attr(&rsc->meta, "requires"), "lease");
 }
 
+/* A cleanup erases the history of instances that keep running. */
+static bool awaits_probe_on(struct run *run, const struct resource *rsc, const struct node *node)
+{
+    const struct past_op *last;
+
+    for (int i = 0; i < rsc->children.n; i++)
+        if (awaits_probe_on(run, rsc->children.at[i], node))
+            return true;
+    if (rsc->kind != KIND_PRIMITIVE || !node->online || !sc_was_started_on(rsc, node))
+        return false;
+    last = sc_last_change(sc_instance_history(run, node, rsc));
+    return last == NULL || (last->task == TASK_MONITOR && sc_eq(sc_op_says(last, OP_STATUS), "-1"));
+}
+
 static bool awaits_probe_of_owner(struct run *run, const struct resource *rsc)
 {
-    for (int i = 0; i < run->nodes.n; i++) {
-        const struct node *node = run->nodes.at[i];
-        const struct past_op *last;
-
-        if (!node->online || !sc_was_started_on(rsc, node))
-            continue;
-        last = sc_last_change(sc_instance_history(run, node, rsc));
-        if (last == NULL || (last->task == TASK_MONITOR && sc_eq(sc_op_says(last, OP_STATUS), "-1")))
+    for (int i = 0; i < run->nodes.n; i++)
+        if (awaits_probe_on(run, rsc, run->nodes.at[i]))
             return true;
-    }
     return false;
 }
 
@@ -364,6 +371,8 @@ static void fill_stopped(struct run *run, struct status_resource *out, const str
         struct stopped_node stopped = {disabled ? "Stopped (disabled)" : "Stopped", node};
         if (failure != NULL)
             stopped.why = hf_arena_printf(run->arena, "Stopped (%s)", failure);
+        else if (awaits_probe_on(run, rsc, node))
+            stopped.why = "Being probed";
         SC_PUSH(run, &list, stopped);
     }
     if (list.n > 0)

@@ -168,6 +168,8 @@ situation "the stop of a deleted resource hangs" 'degraded resource-blocked' \
 says "app is no longer configured, but is still being stopped on n2"
 situation "a resource awaits its probe in maintenance" 'degraded cluster-maintenance (resource-starting)' "$maintain && forget n2 app"
 same "locate does not call it stopped" "'app' is being probed, and may be running." "$(holdfast resource locate app)"
+forget n2 proxy && attribute n2 'holdfast-private-#started' proxy
+same "nor does status call an instance of a clone so" "* Being probed: [ n2 ]" "$(holdfast status | grep -o '[*] Being probed.*')"
 situation "a resource is deleted in maintenance" 'degraded cluster-maintenance' "$maintain && holdfast --force configure delete app"
 says "n2, no longer configured"
 situation "a promotable clone is deleted in maintenance" 'degraded cluster-maintenance' \
