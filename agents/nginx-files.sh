@@ -6,6 +6,7 @@ configurations() { printf '%s\n' "$OCF_RESKEY_config"; }
 # Prints `file NAME` for the configuration and its includes, `read NAME` for other files that nginx loads, such as
 # certificates and keys, and `pid VALUE` and `daemon VALUE`.  Relative names start at the main file's directory.
 # `consult NAME` is a file that nginx reads for each request, and `directory NAME` is where a wildcard looks.
+# `server` stands for such a block.
 survey() {
     awk -v main="$OCF_RESKEY_config" '
         function absolute(name) {
@@ -42,6 +43,8 @@ survey() {
                     include(absolute(word[2]), depth + 1)
                 else if (word[1] == "auth_basic_user_file")
                     print "consult " absolute(word[2])
+                else if (word[1] == "server" && n == 1)
+                    print "server"
                 else if (word[1] == "pid" || word[1] == "daemon")
                     print word[1] " " word[2]
                 else if (word[1] ~ /(certificate|certificate_key|_crl|_dhparam|_password_file|_ticket_key|_stapling_file)$/ ||

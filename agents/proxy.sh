@@ -9,6 +9,7 @@
 #    used                       lists all files and directories that the proxy reads, including missing ones
 #    check_config               sets refusal if the program rejects the configuration; runs it through $limited
 #    new_port_is_free           sets refusal if a reload would interrupt clients, because it cannot bind a port
+#    would_stop_listening       succeeds if the present files have no listener at all
 #    run_program                replaces the shell with the program
 #    answers                    succeeds if the program is serving
 #    ask_why                    runs the program again to set refusal; succeeds if it starts
@@ -435,7 +436,13 @@ follow_files() {
         return $OCF_SUCCESS
     }
     # During `holdfast file push`, the nodes reload in turn.
-    [ -e /run/holdfast/files/changing ] || load_files "$now"
+    [ ! -e /run/holdfast/files/changing ] || return $OCF_SUCCESS
+    # A file that is being written is often empty for a moment.
+    if would_stop_listening; then
+        exit_reason "the changed configuration is not loaded: $title would listen nowhere; hint: if that is intended, run 'holdfast resource reload'"
+        return $OCF_DEGRADED
+    fi
+    load_files "$now"
 }
 
 # For `holdfast file push`: reloads unless the proxy already uses these files.
