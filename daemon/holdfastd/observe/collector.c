@@ -18,8 +18,8 @@ enum {
     RETRY_TICKS = 30,  /* after a fault whose repair may not touch a watched file */
     CONFIRM_TICKS = 5, /* after a new result, which a change during the run may have falsified */
     TIMEOUT_TICKS = 120,
-    RUN_COST = 10,
-    CREDIT_LIMIT = 30 * RUN_COST,
+    RUN_COST = 4,
+    CREDIT_LIMIT = 100 * RUN_COST,
     OUTPUT_LIMIT = 8 * 1024 * 1024,
 };
 
