@@ -17,7 +17,20 @@ static bool may_be_tried(const struct run *run, struct resource *rsc)
 
     sc_target_role(rsc, &wanted);
     return (rsc->flags & RSC_MANAGED) && !(rsc->flags & (RSC_BLOCKED | RSC_REMOVED | RSC_STAYS_STOPPED)) &&
-           wanted != ROLE_STOPPED && !run->stop_all && sc_attr(&rsc->meta, "failure-timeout") == NULL;
+           wanted != ROLE_STOPPED && !run->stop_all;
+}
+
+/* A failure-timeout replaces the retries, unless the clients of a VIP would have to wait for it. */
+static bool is_left_to_timeout(struct run *run, struct resource *rsc, const struct sched_barred *barred)
+{
+    struct sched_barred placed = {0};
+
+    if (sc_attr(&rsc->meta, "failure-timeout") == NULL || barred->holds_vip)
+        return false;
+    if (!barred->idle)
+        return true;
+    sc_vip_home(run, rsc, &placed);
+    return placed.home == NULL && !sc_vip_needs_proxy_on(run, rsc, sc_node_find(run, barred->node));
 }
 
 /* Instances of an anonymous clone are interchangeable.  Returns the first one that passes the test, or NULL.
@@ -92,6 +105,8 @@ static int64_t worked_until(struct run *run, const struct sched_barred *barred)
 static void add_barred(struct run *run, struct resource *rsc, struct sched_barred *barred,
                        struct barred_list *list)
 {
+    if (is_left_to_timeout(run, rsc, barred))
+        return;
     for (int i = 0; i < list->n; i++)
         if (strcmp(list->at[i].resource, barred->resource) == 0 &&
             strcmp(list->at[i].node, barred->node) == 0) {
@@ -203,9 +218,10 @@ static bool waits_for_a_person(struct run *run, struct resource *rsc, const stru
     return false;
 }
 
-bool sc_needs_cleanup(struct run *run, struct resource *rsc, const struct node *node)
+bool sc_may_be_retried(struct run *run, struct resource *rsc, const struct node *node)
 {
-    return sc_attr(&rsc->meta, "failure-timeout") == NULL && waits_for_a_person(run, rsc, node, rsc->xml_id);
+    return (sc_attr(&rsc->meta, "failure-timeout") == NULL || sc_serves_vip(run, rsc)) &&
+           !waits_for_a_person(run, rsc, node, rsc->xml_id);
 }
 
 /* A failcount names a clone's primitive.  Without a history entry, no instance goes by that name. */

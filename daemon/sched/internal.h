@@ -178,8 +178,8 @@ bool sc_threshold_reached(struct run *run, struct resource *rsc, struct node *no
 
 /* Returns "block" or "stop" if that is the on-fail of an operation other than a stop; otherwise NULL. */
 const char *sc_final_on_fail(struct run *run, struct resource *rsc, const char *operation, int64_t interval_ms);
-/* Whether a counted failure on the node stays until an administrator clears it. */
-bool sc_needs_cleanup(struct run *run, struct resource *rsc, const struct node *node);
+/* Whether the coordinator clears its failures on the node when clients need that. */
+bool sc_may_be_retried(struct run *run, struct resource *rsc, const struct node *node);
 
 /* --- fencing.c --- */
 bool sc_any_managed(const struct resources *list);
@@ -715,6 +715,8 @@ int sc_vip_lack(const struct vip_company *company, int empty);
 void sc_anycast_avoid_sick(struct run *run, struct resource *clone);
 
 /* --- vip_retries.c --- */
+/* Whether the resource follows a VIP, or is a cloned proxy that one follows. */
+bool sc_serves_vip(struct run *run, struct resource *rsc);
 /* Sets barred->home and has_neighbours for a resource that runs nowhere. */
 void sc_vip_home(struct run *run, struct resource *rsc, struct sched_barred *barred);
 /* Whether the VIP that a running service follows would do better on the node, if the service could run there. */

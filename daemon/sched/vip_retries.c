@@ -41,6 +41,21 @@ static struct home find_home(struct run *run, struct resource *service)
     return home;
 }
 
+static bool is_vip_with_proxy(const struct colocation *with)
+{
+    return sc_is_with_cloned_proxy(with) && sc_is_or_holds_vip(with->dependent);
+}
+
+bool sc_serves_vip(struct run *run, struct resource *rsc)
+{
+    struct colocations list = sc_with_this(run, sc_top(rsc));
+
+    for (int i = 0; i < list.n; i++)
+        if (is_vip_with_proxy(list.at[i]))
+            return true;
+    return find_home(run, rsc).vip != NULL;
+}
+
 void sc_vip_home(struct run *run, struct resource *rsc, struct sched_barred *barred)
 {
     struct home home = find_home(run, rsc);
@@ -109,7 +124,7 @@ bool sc_vip_needs_proxy_on(struct run *run, struct resource *proxy, const struct
     for (int i = 0; i < list.n; i++) {
         struct resource *vip = list.at[i]->dependent;
 
-        if (!sc_is_with_cloned_proxy(list.at[i]) || !sc_is_or_holds_vip(vip) || !sc_will_be_on(vip, node))
+        if (!is_vip_with_proxy(list.at[i]) || !sc_will_be_on(vip, node))
             continue;
         for (int k = 0; k < vip->children.n; k++) {
             const struct resource *instance = vip->children.at[k];

@@ -465,7 +465,11 @@ situation "the node of that failure is banned later" 'degraded no-failover (oper
     'old_promotion_failure && holdfast configure location never sqls role=Promoted -inf: n1 && settle'
 says "constraint never forbids"
 situation "a crash loop" 'degraded resource-flapping' 'crash && crash && crash'
+situation "a failure that never expires bars a node" 'degraded resource-barred (not-on-preferred-node) (operation-failed)' \
+    'holdfast resource meta app set failure-timeout 0 && fail_start n2 app'
+same "no retry is announced" 0 "$(holdfast explain app | grep -c 'is retried')"
 situation "a failure bars a node" 'degraded resource-barred (not-on-preferred-node) (operation-failed)' 'fail_start n2 app'
+same "a retry is announced" 0 "$(holdfast explain app | grep -q 'is retried'; echo $?)"
 situation "it starts nowhere" 'down resource-stopped resource-stopped (operation-failed) (operation-failed)' \
     'fail_start n2 db && fail_start n1 db'
 situation "a retry has cleared the failures" 'down resource-stopped' 'forget n2 app && attribute n1 holdfast-trouble-retry-app retried'
