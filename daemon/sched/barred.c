@@ -10,27 +10,20 @@ struct barred_list {
     int n, capacity;
 };
 
+/* A failure-timeout replaces the retries, unless the clients of a VIP would have to wait for it. */
+static bool is_left_to_timeout(struct run *run, struct resource *rsc)
+{
+    return sc_attr(&rsc->meta, "failure-timeout") != NULL && !sc_serves_vip(run, rsc);
+}
+
 /* There is no retry in a state that an administrator has requested or must resolve. */
-static bool may_be_tried(const struct run *run, struct resource *rsc)
+static bool may_be_tried(struct run *run, struct resource *rsc)
 {
     enum role wanted = ROLE_STARTED;
 
     sc_target_role(rsc, &wanted);
     return (rsc->flags & RSC_MANAGED) && !(rsc->flags & (RSC_BLOCKED | RSC_REMOVED | RSC_STAYS_STOPPED)) &&
-           wanted != ROLE_STOPPED && !run->stop_all;
-}
-
-/* A failure-timeout replaces the retries, unless the clients of a VIP would have to wait for it. */
-static bool is_left_to_timeout(struct run *run, struct resource *rsc, const struct sched_barred *barred)
-{
-    struct sched_barred placed = {0};
-
-    if (sc_attr(&rsc->meta, "failure-timeout") == NULL || barred->holds_vip)
-        return false;
-    if (!barred->idle)
-        return true;
-    sc_vip_home(run, rsc, &placed);
-    return placed.home == NULL && !sc_vip_needs_proxy_on(run, rsc, sc_node_find(run, barred->node));
+           wanted != ROLE_STOPPED && !run->stop_all && !is_left_to_timeout(run, rsc);
 }
 
 /* Instances of an anonymous clone are interchangeable.  Returns the first one that passes the test, or NULL.
@@ -105,8 +98,6 @@ static int64_t worked_until(struct run *run, const struct sched_barred *barred)
 static void add_barred(struct run *run, struct resource *rsc, struct sched_barred *barred,
                        struct barred_list *list)
 {
-    if (is_left_to_timeout(run, rsc, barred))
-        return;
     for (int i = 0; i < list->n; i++)
         if (strcmp(list->at[i].resource, barred->resource) == 0 &&
             strcmp(list->at[i].node, barred->node) == 0) {
@@ -131,7 +122,7 @@ static void add_barred(struct run *run, struct resource *rsc, struct sched_barre
     SC_PUSH(run, list, *barred);
 }
 
-static bool is_candidate(const struct run *run, struct resource *rsc, const struct node *node)
+static bool is_candidate(struct run *run, struct resource *rsc, const struct node *node)
 {
     return rsc != NULL && rsc->kind == KIND_PRIMITIVE && may_be_tried(run, rsc) && rsc->assigned != node &&
            node->online && !node->unclean && !node->standby && !node->maintenance;
@@ -220,8 +211,7 @@ static bool waits_for_a_person(struct run *run, struct resource *rsc, const stru
 
 bool sc_may_be_retried(struct run *run, struct resource *rsc, const struct node *node)
 {
-    return (sc_attr(&rsc->meta, "failure-timeout") == NULL || sc_serves_vip(run, rsc)) &&
-           !waits_for_a_person(run, rsc, node, rsc->xml_id);
+    return !is_left_to_timeout(run, rsc) && !waits_for_a_person(run, rsc, node, rsc->xml_id);
 }
 
 /* A failcount names a clone's primitive.  Without a history entry, no instance goes by that name. */

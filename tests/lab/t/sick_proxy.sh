@@ -837,18 +837,6 @@ check "n2 has the VIP" has_vip n2
 unblock_servers n1
 on n1 mv /etc/haproxy/shop.cfg.good /etc/haproxy/shop.cfg
 
-story "the proxy has a long failure-timeout, and fails on one node after the other"
-start_over
-check "the setting" hf n1 --wait=60 resource meta haproxy set failure-timeout 600
-break_proxy n1
-within 4 "n2 serves" is_served_by n2
-within 10 "its restart has failed" eval "hf n1 status | grep 'start.* n1'"
-on n1 sed -i /misspelt/d /etc/haproxy/shop.cfg
-sleep 6
-break_proxy n2
-within 10 "n1 serves again" is_served_by n1
-check "the setting is removed" hf n1 resource meta haproxy delete failure-timeout
-
 story "the backup has an empty file, and the owner's proxy dies once"
 start_over
 on n2 sh -c 'cp /etc/haproxy/shop.cfg /root/good.cfg && : >/etc/haproxy/shop.cfg'

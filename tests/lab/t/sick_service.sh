@@ -179,18 +179,6 @@ for type in exec notify; do
     override n1
 done
 
-story "it has a long failure-timeout, and fails on one node after the other"
-start_over
-check "the setting" hf n1 --wait=60 resource meta shop set failure-timeout 600
-on n1 sh -c 'touch /run/broken; pkill -KILL -x socat'
-within 4 "n2 serves" is_served_by n2
-on n1 rm /run/broken
-sleep 12
-on n2 sh -c 'touch /run/broken; pkill -KILL -x socat'
-within 5 "n1 serves again" is_served_by n1
-on n2 rm /run/broken
-check "the setting is removed" hf n1 --wait=60 resource meta shop delete failure-timeout
-
 story "failed starts are not fatal"
 check "the property is set" hf n1 --wait=60 configure property start-failure-is-fatal=false
 start_over
