@@ -528,8 +528,14 @@ load_once() {
         refusal="the changed configuration is not loaded: $refusal"
         return 1
     fi
-    renew_worker && return
-    refusal=$(load_failure) was_tried=true
+    # If the files kill the program, the cluster may have restarted it by the time that a new worker answers.
+    reloaded=$(master_pid)
+    renew_worker && [ "$(master_pid)" = "$reloaded" ] && return
+    if [ "$(master_pid)" = "$reloaded" ]; then
+        refusal=$(load_failure) was_tried=true
+    else
+        refusal="the changed configuration passed the check, but $title exited while loading it (see its log)"
+    fi
     return 1
 }
 
@@ -541,6 +547,7 @@ new_process_within() { # SECONDS COMMAND OLD-PIDS
         for process in $($2); do
             case " $3 " in *" $process "*) ;; *) return 0 ;; esac
         done
+        [ -n "$(master_pid)" ] || return 1
         sleep 0.05
         read_clock
     done
