@@ -179,6 +179,17 @@ for type in exec notify; do
     override n1
 done
 
+story "its check asks the VIP, and a release listens only on the loopback address"
+start_over
+check "the check is changed" hf n1 --wait=60 resource meta shop set check "http / port 80 at $vip"
+within 10 "it passes" is_well
+sleep 11
+override n1 ExecStart= 'ExecStart=socat TCP-LISTEN:80,fork,reuseaddr,bind=127.0.0.1 EXEC:/usr/local/bin/page'
+on n1 systemctl restart shop
+within 30 "n2 serves" is_served_by n2
+override n1
+check "the former check is restored" hf n1 --wait=60 resource meta shop set check "http / port 80"
+
 story "failed starts are not fatal"
 check "the property is set" hf n1 --wait=60 configure property start-failure-is-fatal=false
 start_over
