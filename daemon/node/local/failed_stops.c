@@ -5,6 +5,9 @@
  * When a probe finds nothing, the node repeats the stop.  Only the success of that stop lifts the block,
  * because a probe does not show that the agent has undone everything.
  *
+ * An agent that has crashed or could not be run has said nothing about the resource, so that stop is repeated
+ * without a probe.
+ *
  * The stop of a VIP fails only for lack of a guard, and the guard's answer to a probe is conclusive.  Such a
  * failure is therefore cleaned up when the guard is back.  So is the stop that has followed a failed probe,
  * because the node has started nothing that would have to be undone. */
@@ -21,6 +24,7 @@ struct failed_stop {
     struct failed_stop *next;
     char *resource;
     int64_t since, due; /* ms */
+    bool has_crashed;
 };
 
 static struct failed_stop **failed_stops_find(struct node *node, const char *resource)
@@ -73,6 +77,7 @@ void failed_stops_note(struct node *node, const struct operation_result *result)
         *link = hf_calloc(1, sizeof(**link));
         **link = (struct failed_stop){.resource = hf_strdup(result->op.resource), .since = node->now};
     }
+    (*link)->has_crashed = result->status == RUNNER_ERROR;
     /* A stop that keeps failing raises an alert each time, so the pause doubles. */
     (*link)->due = failed_stops_due(node, node->now - (*link)->since, REPEAT_LATEST_MS);
 }
@@ -125,8 +130,14 @@ static bool failed_stops_may_act(const struct node *node, const char *resource)
 static void failed_stops_look_again(struct node *node, struct failed_stop *entry)
 {
     const struct operation *start = started_with(node, entry->resource);
+    bool may_run = start != NULL && !vip_is(start->class, start->provider, start->type);
 
-    if (start != NULL && !vip_is(start->class, start->provider, start->type)) {
+    if (may_run && entry->has_crashed) {
+        entry->has_crashed = false;
+        node_log(node, LOG_NOTICE, "repeating the stop of %s, which its agent did not complete",
+                 entry->resource);
+        leases_stop_again(node, entry->resource);
+    } else if (may_run) {
         started_recheck(node, entry->resource);
     } else if (start == NULL || vip_guard_answers(node)) {
         node_cleanup(node, entry->resource, false, false);

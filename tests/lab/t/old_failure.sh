@@ -9,7 +9,7 @@ put_agent() { # NODE
 #!/bin/sh
 case $1 in
 start) touch /run/active ;;
-stop) [ ! -e /run/stuck ] && rm -f /run/active ;;
+stop) [ ! -e /run/crashes ] || kill -KILL $$; [ ! -e /run/stuck ] && rm -f /run/active ;;
 monitor) [ -e /run/active ] || exit 7 ;;
 *) exit 3 ;;
 esac
@@ -45,6 +45,17 @@ check "a cleanup" hf n1 --wait=60 resource cleanup
 refute "the runner has forgotten the failure" grep '"kind": "failure".*"rc": 1,' <(on n1 holdfast-runner --list)
 check "n1 leaves and rejoins" rejoin true
 refute "status does not report it again" grep 'stop failed' <(hf n1 status)
+
+story "the agent crashes in a stop"
+check "the resource runs on n1" hf n1 --wait=60 resource move r n1
+check "it has no preference" hf n1 --wait=60 resource clear r
+on n1 touch /run/crashes
+check "its stop fails" says 'stop failed' hf n1 --wait=60 node standby n1
+on n1 rm /run/crashes
+within 30 "the stop is repeated, and n2 starts it" is_active n2
+check "it runs only there" is_single
+check "n1 is online again" hf n1 node online n1
+check "a cleanup" hf n1 --wait=60 resource cleanup
 
 story "it is not cleared, and the resource is started by hand during a partition"
 overcome_failed_stop
