@@ -386,6 +386,7 @@ void cib_say_ack(struct cib_replica *replica)
     else if (!replica->said_any && !message.full)
         return; /* what it was given is not on its disk yet */
     replica->said_any = replica->ack_flying = true;
+    replica->before_ack = replica->window;
     replica->said_index = message.index;
     replica->said_at = replica->now;
     replica->said_full = message.full;

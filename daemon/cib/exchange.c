@@ -179,11 +179,17 @@ static uint64_t next_tag(uint64_t tag, const char *why, cib_member member)
 void cib_exchange_expel(struct cib_replica *replica, cib_member sender, cib_member member)
 {
     if (member == replica->self) {
+        struct cib_update *update;
+
         replica->expelled = true;
         replica->phase = PHASE_NONE;
         replica->synced = false;
         cib_request_lost(replica, "this node was expelled from the group", false);
-        cib_tell(replica, CIB_UPDATE_EXPELLED)->member = member;
+        update = cib_tell(replica, CIB_UPDATE_EXPELLED);
+        update->member = member;
+        update->text = hf_strdup(sender == member && replica->before_ack > 0
+                                     ? "corosync has lost a message of this node"
+                                     : "this node was expelled for not answering in time");
         return;
     }
     if (cib_is_gone(replica, member) || cib_peer(replica, member) == NULL)

@@ -157,6 +157,7 @@ struct cib_replica {
     uint64_t next_sequence;
     int64_t deferred_until; /* ms; 0 unless all queued status updates may wait */
     unsigned window; /* own request messages not delivered */
+    unsigned before_ack; /* those of them that were sent before the last ACK */
 
     /* disk */
     struct hf_buf records; /* to be persisted at the end of the step */

@@ -109,14 +109,27 @@ static void deliver_fragment(struct cib_replica *replica, struct peer *peer,
     }
 }
 
+/* A corosync without memory drops messages that it has accepted.  Those of one sender arrive in order, so an
+ * ACK that overtakes a request shows such a loss.  The request would hold up all later ones, and nobody knows
+ * what else is lost, so the member leaves and joins anew. */
+static void take_own(struct cib_replica *replica, const struct cib_message *message)
+{
+    if (message->type == CIB_BATCH || message->type == CIB_FRAGMENT) {
+        replica->window -= replica->window > 0;
+        replica->before_ack -= replica->before_ack > 0;
+    } else if (message->type == CIB_ACK && replica->before_ack > 0) {
+        cib_multicast(replica,
+                      &(struct cib_message){.type = CIB_EXPEL, .tag = replica->tag, .member = replica->self});
+    }
+}
+
 /* What only a member that is in sync can handle. */
 static void deliver_ordered(struct cib_replica *replica, struct peer *peer, struct cib_message *message)
 {
     struct cib_request request;
 
-    if ((message->type == CIB_BATCH || message->type == CIB_FRAGMENT) && peer->member == replica->self &&
-        replica->window > 0)
-        replica->window--;
+    if (peer->member == replica->self)
+        take_own(replica, message);
     switch (message->type) {
     case CIB_BATCH:
         while (cib_get_request(&message->requests, &request))

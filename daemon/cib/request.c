@@ -364,7 +364,7 @@ void cib_request_doubt(struct cib_replica *replica)
 void cib_request_recall(struct cib_replica *replica)
 {
     cib_request_doubt(replica);
-    replica->window = 0;
+    replica->window = replica->before_ack = 0;
     replica->deferred_until = 0;
     for (size_t kind = 1; kind < HF_ARRAY_LENGTH(replica->queued); kind++) {
         struct request_list queue = replica->queued[kind];

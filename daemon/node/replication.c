@@ -206,12 +206,12 @@ static void unresponsive(struct node *node, const struct cib_update *update)
     node_replica_step(node, &expel);
 }
 
-static void expelled(struct node *node, cib_member member)
+static void expelled(struct node *node, cib_member member, const char *why)
 {
     uint32_t id = cib_member_node(member);
 
     if (member == cib_member_make(node->self, node->config.pid)) {
-        node_log(node, LOG_CRIT, "this node was expelled for not answering in time: starting again");
+        node_log(node, LOG_CRIT, "%s: starting again", why);
         node_effect_add(node, NODE_EXIT)->level = 1;
         return;
     }
@@ -282,7 +282,7 @@ void replication_update(struct node *node, struct cib_update *update)
                  update->text);
         break;
     case CIB_UPDATE_EXPELLED:
-        expelled(node, update->member);
+        expelled(node, update->member, update->text);
         break;
     case CIB_UPDATE_PROTOCOL:
         node_log(node, LOG_WARNING, "%s sent an invalid message: %s", who, update->text);

@@ -173,11 +173,20 @@ static void totem_want_token(struct host *host)
         alarm_set(&host->send, world_within(host->world, 0, 1));
 }
 
+void world_lose_messages(struct world *world, unsigned node, unsigned count)
+{
+    world->hosts[node].losses = count;
+}
+
 void world_multicast(struct world *world, unsigned node, const void *bytes, size_t length)
 {
     struct host *host = &world->hosts[node];
     struct item item = {.event = {.type = WORLD_MESSAGE, .sender = host->member}};
 
+    if (host->losses > 0) {
+        host->losses--;
+        return;
+    }
     world_note_bytes(world, bytes, length);
     hf_buf_add(&item.bytes, bytes, length);
     queue_push(&host->outbox, item);

@@ -47,6 +47,7 @@ struct host {
     world_set cut;           /* the machines that it cannot receive from */
     struct ring ring;
     cib_member listed;   /* this machine's member in the group; 0: none */
+    unsigned losses;     /* see world_lose_messages() */
     cib_member leftover; /* see world_keep_listed() */
     struct queue inbox, outbox;
     uint64_t delivered; /* position in the ring */

@@ -99,6 +99,8 @@ void world_exit_later(struct world *world, unsigned node);
 /* SIGSTOP and SIGCONT of the process: it stays in the group, and does nothing. */
 void world_freeze(struct world *world, unsigned node);
 void world_thaw(struct world *world, unsigned node);
+/* Its corosync accepts the next messages and drops them, as it does without memory. */
+void world_lose_messages(struct world *world, unsigned node, unsigned count);
 /* side[i] says on which side of the partition node i is. */
 void world_cut(struct world *world, const unsigned *side);
 void world_heal(struct world *world);
