@@ -124,7 +124,7 @@ fetching_ended() {
 
 # The command lines of masters and workers. Monitors and the health report run the same programs at any time, as in
 # `nginx -V` and `haproxy -c`, and the agents' scripts have the same names.
-serving_haproxy='^[^ ]*haproxy (.* )?-W ' serving_nginx='^nginx: '
+serving_haproxy='^[^ ]*haproxy (.* )?-W -[dD]' serving_nginx='^nginx: '
 
 identity() { # NODE: the name, process ID and start time of each process that serves clients
     on "$1" sh -c 'for pid in $(pgrep -f "$0"); do cut -d" " -f1,2,22 /proc/$pid/stat; done' "$serving_haproxy|$serving_nginx"
