@@ -111,7 +111,7 @@ static void deliver_fragment(struct cib_replica *replica, struct peer *peer,
 
 /* A corosync without memory drops messages that it has accepted.  Those of one sender arrive in order, so an
  * ACK that overtakes a request shows such a loss.  The request would hold up all later ones, and nobody knows
- * what else is lost, so the member leaves and joins anew. */
+ * what else is lost, so the member leaves and rejoins. */
 static void take_own(struct cib_replica *replica, const struct cib_message *message)
 {
     if (message->type == CIB_BATCH || message->type == CIB_FRAGMENT) {

@@ -124,7 +124,7 @@ enum cib_update_type {
     CIB_UPDATE_UNRESPONSIVE, /* member did not acknowledge within the limit; act: it is for this member to
                               * expel it (and have it fenced) */
     CIB_UPDATE_DIVERGED,     /* member's digest is not the DC's (text says where); it is being resynced */
-    CIB_UPDATE_EXPELLED,     /* member was expelled: if it is this one, the process must end and join anew
+    CIB_UPDATE_EXPELLED,     /* member was expelled: if it is this one, the process must end and rejoin
                               * (text says why); if not, say by QUORUM whether the others may decide without it */
     CIB_UPDATE_PROTOCOL,     /* a malformed message or one of another protocol version: member, text */
 };

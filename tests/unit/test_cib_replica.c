@@ -131,7 +131,7 @@ static void test_busy_member_is_waited_for(void **state)
     }
 }
 
-static void test_a_member_whose_request_is_lost_joins_anew(void **state)
+static void test_a_member_whose_request_is_lost_rejoins(void **state)
 {
     for (unsigned node = 0; node < 2; node++) {
         struct story *story = tell(2, 0);
@@ -907,7 +907,7 @@ int main(void)
         cmocka_unit_test(test_done_means_on_every_disk),
         cmocka_unit_test(test_change_outlasts_a_new_ring),
         cmocka_unit_test(test_busy_member_is_waited_for),
-        cmocka_unit_test(test_a_member_whose_request_is_lost_joins_anew),
+        cmocka_unit_test(test_a_member_whose_request_is_lost_rejoins),
         cmocka_unit_test(test_a_large_group_acknowledges_results_together),
         cmocka_unit_test(test_a_large_group_acknowledges_sooner_for_older_members),
         cmocka_unit_test(test_refusal_has_a_reason),
