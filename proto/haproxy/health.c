@@ -69,8 +69,35 @@ static const struct haproxy_backend *health_find(const struct haproxy_health *he
     return bsearch(&key, health->backends, health->n_backends, sizeof(key), backend_compare);
 }
 
+/* With `fastinter' or `fall 1', a server is down here long before the next check on another node, which looks
+ * better until then.  A set therefore stays in doubt for one interval. */
+static void servers_await_others(enum haproxy_servers *set, int64_t *due, int64_t interval_ms, int64_t now)
+{
+    if (*set != SERVERS_FAILED && *set != SERVERS_DOUBTFUL)
+        *due = 0;
+    else if (*due == 0)
+        *due = now + interval_ms;
+    if (now < *due)
+        *set = SERVERS_DOUBTFUL;
+}
+
+static void backend_recall(struct haproxy_backend *backend, const struct haproxy_clients *clients,
+                           const struct haproxy_health *before, int64_t now)
+{
+    const struct haproxy_backend *was = health_find(before, backend->name);
+    int64_t interval_ms = haproxy_clients_interval(clients, backend->name);
+
+    if (was != NULL) {
+        backend->had_servers |= was->had_servers;
+        backend->regular_due = was->regular_due;
+        backend->backup_due = was->backup_due;
+    }
+    servers_await_others(&backend->regular, &backend->regular_due, interval_ms, now);
+    servers_await_others(&backend->backup, &backend->backup_due, interval_ms, now);
+}
+
 static struct haproxy_health health_read(char *text, const struct haproxy_clients *clients,
-                                         const struct haproxy_health *before)
+                                         const struct haproxy_health *before, int64_t now)
 {
     struct haproxy_stat reader = haproxy_stat_begin(text);
     struct haproxy_health health = {0};
@@ -91,10 +118,8 @@ static struct haproxy_health health_read(char *text, const struct haproxy_client
             *set = better_of(*set, server_health(clients, row));
             backend.had_servers = true;
         } else {
-            const struct haproxy_backend *was = health_find(before, row[STAT_BACKEND]);
-
             backend.name = hf_strdup(row[STAT_BACKEND]);
-            backend.had_servers |= was != NULL && was->had_servers;
+            backend_recall(&backend, clients, before, now);
             hf_grow(&health.backends, &backends_capacity, health.n_backends + 1, sizeof(backend));
             health.backends[health.n_backends++] = backend;
             backend = (struct haproxy_backend){0};
@@ -122,12 +147,12 @@ static bool health_equal(const struct haproxy_health *one, const struct haproxy_
 }
 
 bool haproxy_health_update(struct haproxy_health *health, const struct haproxy_clients *clients,
-                           const char *stat)
+                           const char *stat, int64_t now)
 {
     HF_CLEANUP(hf_freep) char *text = hf_strdup(stat);
     HF_CLEANUP(haproxy_health_clear) struct haproxy_health before = *health;
 
-    *health = health_read(text, clients, &before);
+    *health = health_read(text, clients, &before, now);
     return !health_equal(health, &before);
 }
 

@@ -5,6 +5,7 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdint.h>
 
 #include "proto/haproxy/listeners.h"
 #include "proto/haproxy/stat.h"
@@ -13,7 +14,7 @@
 enum haproxy_servers {
     SERVERS_NONE,
     SERVERS_DISABLED, /* taken out on purpose */
-    SERVERS_FAILED,   /* down, or has failed two checks */
+    SERVERS_FAILED,   /* down, or has failed two checks; and other nodes have had time to check it too */
     SERVERS_DOUBTFUL, /* has not passed its last check */
     SERVERS_WORKING,
 };
@@ -21,6 +22,7 @@ enum haproxy_servers {
 struct haproxy_backend {
     char *name;
     enum haproxy_servers regular, backup;
+    int64_t regular_due, backup_due; /* ms: from then on, that set can count as failed; or 0 while it works */
     bool had_servers; /* in this reply or an earlier one */
 };
 
@@ -39,9 +41,9 @@ struct haproxy_health {
 /* Like haproxy_stat_state(), but "draining" if the server's weight keeps new clients away. */
 const char *haproxy_server_state(const struct haproxy_clients *clients, const char *const row[STAT_COLUMNS]);
 
-/* Takes in a reply to HAPROXY_STAT_REQUEST, and returns whether anything has changed. */
+/* Takes in a reply to HAPROXY_STAT_REQUEST, and returns whether anything has changed.  `now' is in ms. */
 bool haproxy_health_update(struct haproxy_health *health, const struct haproxy_clients *clients,
-                           const char *stat);
+                           const char *stat, int64_t now);
 void haproxy_health_clear(struct haproxy_health *health);
 
 /* Counts the backends that some frontends use.  Backup servers often serve only an error page, so the regular

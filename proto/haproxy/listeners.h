@@ -3,6 +3,7 @@
 #define HF_PROTO_HAPROXY_LISTENERS_H
 
 #include <stdbool.h>
+#include <stdint.h>
 
 #include "lib/buf.h"
 
@@ -27,10 +28,19 @@ struct haproxy_route {
     bool is_left_out;   /* it is disabled, serves only statistics or monitors, or has no backend */
 };
 
+/* How often a backend's servers are checked while they work. */
+struct haproxy_pace {
+    char *backend;
+    int64_t interval_ms; /* the longest among them */
+};
+
 /* Where clients are served.  Begin with zeros. */
 struct haproxy_clients {
     struct haproxy_route *routes; /* sorted by name */
     size_t n_routes, routes_capacity;
+    struct haproxy_pace *paces; /* sorted by backend */
+    size_t n_paces, paces_capacity;
+    int64_t inherited_interval_ms; /* from the last `defaults' section, or 0 */
     struct hf_buf listeners; /* of all sections that are not left out */
     int left_out;
     bool lacks_backend;          /* one of them is left out for that reason */
@@ -47,6 +57,8 @@ void haproxy_clients_add(struct haproxy_clients *clients, const char *configurat
 const struct haproxy_route *haproxy_clients_route(const struct haproxy_clients *clients, const char *name);
 /* Whether the files give all regular servers of a backend the weight 0, and choose one with `use-server'. */
 bool haproxy_clients_is_unbalanced(const struct haproxy_clients *clients, const char *backend);
+/* Returns the longest time between two checks of a working server, or 0 if the files show no such server. */
+int64_t haproxy_clients_interval(const struct haproxy_clients *clients, const char *backend);
 void haproxy_clients_clear(struct haproxy_clients *clients);
 
 #endif

@@ -30,8 +30,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     check_report_parse(line, &report);
     free(known_hosts_apply(text, "judge.example:7433"));
     haproxy_clients_add(&clients, text);
-    haproxy_health_update(&health, &clients, text);
-    haproxy_health_update(&health, &clients, text);
+    haproxy_health_update(&health, &clients, text, 1);
+    haproxy_health_update(&health, &clients, text, 5000);
     tally = haproxy_tally(&health, &clients, NULL, NULL);
     haproxy_health_clear(&health);
     haproxy_clients_clear(&clients);

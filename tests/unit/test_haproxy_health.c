@@ -18,6 +18,8 @@
 #define FAILS(name) name ",a,DOWN,1,L4CON\n" END(name)
 #define DISABLED(name) name ",a,MAINT,1,\n" END(name)
 
+enum { MUCH_LATER = 60000 };
+
 static bool has_address(const char *listeners, const void *address)
 {
     return strstr(listeners, address) != NULL;
@@ -29,7 +31,8 @@ static struct haproxy_tally tally_of(const char *configuration, const char *stat
     HF_CLEANUP(haproxy_health_clear) struct haproxy_health health = {0};
 
     haproxy_clients_add(&clients, configuration);
-    haproxy_health_update(&health, &clients, stat);
+    haproxy_health_update(&health, &clients, stat, 1);
+    haproxy_health_update(&health, &clients, stat, MUCH_LATER);
     return haproxy_tally(&health, &clients, address != NULL ? has_address : NULL, address);
 }
 
@@ -198,12 +201,59 @@ static void a_backend_that_has_lost_its_server_lines_is_remembered(void **state)
     const struct haproxy_clients clients = {0};
     struct haproxy_tally tally;
 
-    assert_true(haproxy_health_update(&health, &clients, HEAD OPEN("web") WORKS("app") END("deny")));
-    assert_true(haproxy_health_update(&health, &clients, HEAD OPEN("web") END("app") END("deny")));
-    assert_false(haproxy_health_update(&health, &clients, HEAD OPEN("web") END("app") END("deny")));
+    assert_true(haproxy_health_update(&health, &clients, HEAD OPEN("web") WORKS("app") END("deny"), 1));
+    assert_true(haproxy_health_update(&health, &clients, HEAD OPEN("web") END("app") END("deny"), 2));
+    assert_false(haproxy_health_update(&health, &clients, HEAD OPEN("web") END("app") END("deny"), 3));
     tally = haproxy_tally(&health, &clients, NULL, NULL);
     assert_int_equal(tally.bare, 2);
     assert_int_equal(tally.stripped, 1);
+}
+
+static void a_backend_has_the_longest_interval_of_its_servers(void **state)
+{
+    static const char file[] = "defaults\n  default-server inter 10s fastinter 500ms\n"
+                               "backend inherits\n  server a 192.0.2.9:80 check\n"
+                               "backend own\r\n  server a 192.0.2.9:80 check inter  300\r\n"
+                               "listen mixed\n  default-server inter 1s\n  server a 192.0.2.9:80 check\n"
+                               "  server-template b 2 b.example:80 check inter 1m # inter 1h\n"
+                               "backend none\n  http-request deny\n"
+                               "defaults\n"
+                               "backend usual\n  server inter 192.0.2.9:80 check\n";
+    HF_CLEANUP(haproxy_clients_clear) struct haproxy_clients clients = {0};
+
+    haproxy_clients_add(&clients, file);
+    assert_int_equal(haproxy_clients_interval(&clients, "inherits"), 10000);
+    assert_int_equal(haproxy_clients_interval(&clients, "own"), 300);
+    assert_int_equal(haproxy_clients_interval(&clients, "mixed"), 60000);
+    assert_int_equal(haproxy_clients_interval(&clients, "none"), 0);
+    assert_int_equal(haproxy_clients_interval(&clients, "usual"), 2000);
+}
+
+static void a_backend_has_failed_only_after_one_interval_of_its_own(void **state)
+{
+    static const char file[] = "backend slow\n  server a 192.0.2.9:80 check inter 10s fall 1\n"
+                               "backend fast\n  server a 192.0.2.9:81 check inter 1s fall 1\n";
+    static const struct {
+        int64_t now;
+        const char *stat;
+        int failed, doubtful;
+    } looks[] = {
+        {1000, HEAD OPEN("in") FAILS("slow") WORKS("fast"), 0, 1},
+        {2000, HEAD OPEN("in") FAILS("slow") FAILS("fast"), 0, 2},
+        {3000, HEAD OPEN("in") FAILS("slow") FAILS("fast"), 1, 2},
+        {11000, HEAD OPEN("in") FAILS("slow") FAILS("fast"), 2, 2},
+        {12000, HEAD OPEN("in") WORKS("slow") WORKS("fast"), 0, 0},
+        {13000, HEAD OPEN("in") FAILS("slow") WORKS("fast"), 0, 1},
+    };
+    HF_CLEANUP(haproxy_clients_clear) struct haproxy_clients clients = {0};
+    HF_CLEANUP(haproxy_health_clear) struct haproxy_health health = {0};
+
+    haproxy_clients_add(&clients, file);
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(looks); i++) {
+        assert_true(haproxy_health_update(&health, &clients, looks[i].stat, looks[i].now));
+        assert_int_equal(haproxy_tally(&health, &clients, NULL, NULL).failed, looks[i].failed);
+        assert_int_equal(haproxy_tally(&health, &clients, NULL, NULL).doubtful, looks[i].doubtful);
+    }
 }
 
 int main(void)
@@ -219,6 +269,8 @@ int main(void)
         cmocka_unit_test(a_disabled_backend_is_stripped_if_a_frontend_names_it),
         cmocka_unit_test(servers_without_weight_work_if_only_rules_choose_them),
         cmocka_unit_test(a_backend_that_has_lost_its_server_lines_is_remembered),
+        cmocka_unit_test(a_backend_has_the_longest_interval_of_its_servers),
+        cmocka_unit_test(a_backend_has_failed_only_after_one_interval_of_its_own),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -98,7 +98,7 @@ static void round_ask_haproxy(struct round *round, struct memo *memo, struct nod
     }
     look->state = PROXY_ANSWERS;
     backend_facts_add_haproxy(&round->facts, look->resource, &memo->clients, stat.data);
-    memo->has_news |= haproxy_health_update(&memo->health, &memo->clients, stat.data);
+    memo->has_news |= haproxy_health_update(&memo->health, &memo->clients, stat.data, hf_boottime_ms());
     round->bytes += stat.length;
 }
 
