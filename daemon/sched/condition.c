@@ -1,7 +1,7 @@
 /* condition.c - see condition.h.
  *
- * The text is "STATE EMPTY DOUBTFUL RELAPSED BARE STRIPPED BACKENDS LACKS-ALL UNBOUND PAUSED WORSENED", such
- * as "up 0 4 0 0 0 2 0 0 0 0".  Each view follows as ";VIP" with the same numbers. */
+ * The text is "STATE EMPTY DOUBTFUL RELAPSED BARE STRIPPED BACKENDS LACKS-ALL UNBOUND PAUSED WORSENED
+ * RESTARTING", such as "up 0 4 0 0 0 2 0 0 0 0 0".  Each view follows as ";VIP" with the same numbers. */
 #include "daemon/sched/condition.h"
 
 #include <stdlib.h>
@@ -16,10 +16,10 @@ static const char *const state_words[] = {[CONDITION_UNKNOWN] = "unknown",
 
 static char *condition_numbers(struct condition condition)
 {
-    return hf_asprintf(" %d %d %d %d %d %d %d %d %d %d", condition.empty, condition.doubtful,
+    return hf_asprintf(" %d %d %d %d %d %d %d %d %d %d %d", condition.empty, condition.doubtful,
                        condition.has_relapsed, condition.bare, condition.stripped, condition.backends,
                        condition.lacks_all_servers, condition.is_unbound, condition.paused,
-                       condition.has_worsened);
+                       condition.has_worsened, condition.is_restarting);
 }
 
 void condition_print(struct hf_buf *text, struct condition condition)
@@ -64,6 +64,7 @@ static struct condition condition_read(enum condition_state state, const char *n
     condition.is_unbound = take_count(&numbers) != 0;
     condition.paused = take_count(&numbers);
     condition.has_worsened = take_count(&numbers) != 0;
+    condition.is_restarting = take_count(&numbers) != 0;
     return condition;
 }
 

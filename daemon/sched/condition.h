@@ -34,6 +34,7 @@ struct condition {
     bool is_unbound;        /* no frontend listens for the VIP */
     int paused;             /* frontends that accept no clients */
     bool has_worsened;      /* it has lost something while it had a VIP, and has not regained it */
+    bool is_restarting;     /* it has just exited, and a restart is likely to end its outage */
 };
 
 /* Prints nothing if there is nothing to publish. */

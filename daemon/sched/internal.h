@@ -669,6 +669,7 @@ struct vip_company {
     int hopeless;                 /* those that are barred for another reason than a failure, so no retry helps */
     bool lacks_proxy;             /* one of them is a cloned proxy */
     bool is_coming;               /* one of them is a proxy that the cluster is starting there */
+    bool is_restarting; /* one of them is a proxy that has just exited, and should be back at once */
     bool has_failure;             /* one of them has failed there, or a proxy is short of servers */
     int stranded;                 /* unmanaged services that would have to stay on another node */
     int proxies, followers;       /* how many the VIP has */

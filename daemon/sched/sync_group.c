@@ -514,7 +514,9 @@ static int owners_empty(const struct sync_group *group)
     return group->owner == NULL ? 0 : group->nodes[group->owner->index].company.empty;
 }
 
-/* A proxy without any server is no reason to leave one that is about to be restarted. */
+/* A proxy without any server is no reason to leave one that is about to be restarted.  Nor is one that lacks
+ * a backend, as long as the restart is on time, because its clients would have to wait for the VIP to return.
+ */
 static void avoid_serverless_nodes(struct run *run, struct sync_group *group)
 {
     const struct candidate *owner = group->owner == NULL ? NULL : &group->nodes[group->owner->index];
@@ -522,10 +524,14 @@ static void avoid_serverless_nodes(struct run *run, struct sync_group *group)
     if (owner == NULL || !owner->company.lacks_proxy || owner->company.missing > 1 ||
         !sc_will_be_on(owner->company.first, group->owner))
         return;
-    for (int n = 0; n < run->nodes.n; n++)
-        if (group->nodes[n].company.lacks_all_servers && !group->nodes[n].owns &&
-            group->nodes[n].lack <= owner->lack)
-            group->nodes[n].lack = owner->lack + 1;
+    for (int n = 0; n < run->nodes.n; n++) {
+        struct candidate *candidate = &group->nodes[n];
+        bool is_worse = candidate->company.lacks_all_servers ||
+                        (candidate->company.empty > 0 && owner->company.is_restarting);
+
+        if (is_worse && !candidate->owns && candidate->lack <= owner->lack)
+            candidate->lack = owner->lack + 1;
+    }
 }
 
 /* A service that has failed on the owner will be retried there.  If the VIP meanwhile went to a preferred

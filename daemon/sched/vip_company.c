@@ -169,6 +169,15 @@ static int company_count_unreported(const struct search *search, const struct re
     return most;
 }
 
+/* If the condition is still up, the monitor has noticed the exit first, and the node's report follows. */
+static bool company_is_restarting(const struct search *search, const struct resource *proxy)
+{
+    const char *name = hf_arena_printf(search->run->arena, HISTORY_CONDITION "%s", company_primitive(proxy));
+    struct condition condition = company_condition(search, name, search->node);
+
+    return condition.is_restarting || condition.state == CONDITION_UP;
+}
+
 /* Takes in what the node has observed about a running instance.  Returns whether it may serve. */
 static bool company_examine(struct search *search, const struct resource *rsc)
 {
@@ -265,6 +274,7 @@ static void company_add_proxies(struct search *search, struct resource *clone)
             continue;
         company_lacks(search, with->primary);
         search->company->lacks_proxy |= company_is_cloned(with);
+        search->company->is_restarting |= company_is_restarting(search, with->primary);
         search->company->doubtful += company_count_unreported(search, with->primary);
         if (company_is_cloned(with) && !sc_will_be_on(sc_top(with->primary), search->node))
             search->company->sick = with->primary;

@@ -297,15 +297,19 @@ static void conditions_count_outage(struct node *node, struct watched *watched, 
     }
 }
 
-/* A lone node that offered its quorum at once could not restart the resource until it had quorum back.  A
- * crash loop gets no such time. */
-static void conditions_allow_restart(struct node *node, struct watched *watched, enum condition_state now)
+/* A restart is better than a move to a node that lacks a backend.  And a lone node that offered its quorum at
+ * once could not restart the resource until it had quorum back.  A crash loop gets no such time. */
+static void conditions_allow_restart(struct node *node, struct watched *watched, struct condition *now)
 {
-    if (now != CONDITION_DOWN)
-        return;
-    if (watched->condition.state != CONDITION_DOWN &&
-        (watched->restart_by == 0 || node->now >= watched->restart_by + CRASH_LOOP_MS))
+    bool has_exited =
+        watched->has_backends && !watched->is_hung && (watched->state == PROXY_GONE || watched->has_failed);
+
+    if ((now->state == CONDITION_DOWN || has_exited) && watched->condition.state != CONDITION_DOWN &&
+        (watched->restart_by == 0 || node->now >= watched->restart_by + CRASH_LOOP_MS)) {
         watched->restart_by = node->now + RESTART_MS;
+        watched->has_exited = has_exited;
+    }
+    now->is_restarting = watched->has_exited && now->state != CONDITION_UP && node->now < watched->restart_by;
     conditions_look_by(node, watched->restart_by);
 }
 
@@ -325,8 +329,8 @@ static void conditions_look(struct node *node, struct watched *watched, const ch
         checked = CONDITION_UNPROVEN;
     if (checked > now.state)
         now.state = checked;
+    conditions_allow_restart(node, watched, &now);
     conditions_count_outage(node, watched, &now);
-    conditions_allow_restart(node, watched, now.state);
     watched->condition = now;
     conditions_report_unseen(node, watched, watched->is_inherited && conditions_is_unseen(node, watched));
     condition_print(&text, now);

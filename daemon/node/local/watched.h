@@ -20,6 +20,7 @@ struct watched {
     int64_t ill_at;          /* ms: when it was last down or had lost a backend, or 0 */
     int64_t trusted_at;      /* ms: when its trial after a relapse ends */
     int64_t restart_by;      /* ms: until then, a restart is likely to end its outage; or 0 */
+    bool has_exited;         /* that outage began with the exit of an HAProxy, and not with a hang */
     int64_t steady_at;       /* ms: when the relapse is forgotten */
 
     /* The rest is about proxies. */
