@@ -85,6 +85,17 @@ static void add_place(struct hf_buf *list, const char *node)
     hf_buf_printf(list, "%s%s", list->length > 0 ? " " : "", node);
 }
 
+static bool lacks_proxy(const struct status_report *report, const char *vip, const char *node)
+{
+    int count = 0;
+    const struct sched_promotion *list = sched_promotions(report->plan, &count);
+
+    for (int i = 0; i < count; i++)
+        if (list[i].lacks_proxy && strcmp(list[i].resource, vip) == 0 && strcmp(list[i].node, node) == 0)
+            return true;
+    return false;
+}
+
 static struct hf_buf *list_for(const struct status_report *report, const struct status_resource *resource,
                                const char *node, struct places *places)
 {
@@ -107,7 +118,8 @@ static struct hf_buf *list_for(const struct status_report *report, const struct 
     if (status_vips_find(&report->vips, resource->id) != NULL &&
         findings_find(&report->findings, FINDING_DAEMON_NOT_RUNNING, "holdfast-guard", node) != NULL)
         return &places->ineligible;
-    if (vip != NULL && (vip->ineligible || vip->guard_down || vip->is_deposed))
+    if (vip != NULL &&
+        (vip->ineligible || vip->guard_down || vip->is_deposed || lacks_proxy(report, resource->id, node)))
         return &places->ineligible;
     if (status_vips_find(&report->vips, resource->id) != NULL &&
         sched_lacks_lock_servers(cib_node_state(report->root, node)))

@@ -69,6 +69,7 @@ start_over
 story "the proxy dies, and cannot start again"
 break_proxy n1
 within 5 "n2 serves" is_served_by n2
+within 10 "status does not call n1 ready" status_has n2 'promoted on n2, not ready on n1'
 
 story "a ban or standby keeps the VIP there"
 check "n2 is banned" hf n1 resource ban vip-clone n2
@@ -482,6 +483,45 @@ for failure in 1 2; do
 done
 equal "nothing has moved" 0 "$(moves)"
 unblock_servers n2
+
+story "the proxy dies, and the other one lacks the main backend"
+start_over
+on client sh -c 'setsid timeout 90 socat TCP-LISTEN:8083,fork,reuseaddr /dev/null >/dev/null 2>&1 </dev/null &'
+add_lines "listen minor" "  bind :8405" "  server a 10.77.0.250:8083 check inter 500"
+within 20 "both have loaded the file" both_listen :8405
+block_servers n2
+within 20 "status reports that" status_has n1 'all backend servers.*from n2'
+sleep 12 # An earlier failure would make this one a crash loop.
+mark
+signal_proxy n1 KILL
+sleep 0.5
+within 3 "n1 serves again" is_served_by n1
+sleep 3
+equal "nothing has moved" 0 "$(moves)"
+break_proxy n1
+within 5 "the VIP does leave a proxy that cannot start" has_vip n2
+unblock_servers n2
+on client pkill -f TCP-LISTEN:8083
+
+story "a server fails for both nodes, and the backup checks it much later"
+start_over
+on n1 sed -i 's/^\( *server .*\)/\1 inter 8s fall 1 # slow/' /etc/haproxy/shop.cfg
+on n2 sed -i 's/^\( *server .*\)/\1 inter 8s fall 1 # slow/' /etc/haproxy/shop.cfg
+check "the proxies are reloaded" hf n1 resource reload haproxy
+sleep 3
+mark
+block_servers n1
+within 15 "the owner has noticed it" eval "tell_proxy n1 'show stat' | grep L4CON"
+# The backup's next check is the first to fail, as if both had lost the server at the same moment.
+block_servers n2
+within 15 "status reports it" status_has n1 'all backend servers'
+sleep 10
+equal "nothing has moved" 0 "$(moves)"
+for node in n1 n2; do
+    unblock_servers $node
+    on $node sed -i 's/ inter 8s fall 1 # slow//' /etc/haproxy/shop.cfg
+done
+check "the proxies are reloaded again" hf n1 resource reload haproxy
 
 story "the servers return on a node that a move has asked for"
 start_over
