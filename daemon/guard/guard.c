@@ -340,6 +340,7 @@ void guard_orders(struct guard *guard, struct hf_buf *file)
             continue;
         guard_put_vip(vip, file);
         agents_put_tracks(vip, file);
+        owner_put_flags(vip, file);
     }
     if (guard->alive.limit_ms > 0)
         orders_put_alive(file, &guard->alive);

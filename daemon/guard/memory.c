@@ -65,6 +65,15 @@ static void memory_reserve_for(struct guard *guard, const struct vip_config *vip
     hf_grow(&guard->member_updates, &guard->member_update_capacity, families, sizeof(*guard->member_updates));
 }
 
+static void memory_reserve_call(struct guard *guard, const struct vip_priority *order)
+{
+    char name[GUARD_NAME_MAX + 1];
+
+    vip_call_lock(name, order->id);
+    if ((order->flags & VIP_HEEDS_CALL) && calls_are_possible(guard))
+        lease_reserve(guard->lease, name, &guard->lease_updates);
+}
+
 static void memory_reserve_start(struct guard *guard, const struct orders *orders, int64_t now)
 {
     struct lease_config lease = guard->settings.lease;
@@ -79,6 +88,8 @@ static void memory_reserve_start(struct guard *guard, const struct orders *order
         guard->servers = hf_calloc(lease.servers, sizeof(*guard->servers));
     }
     memory_reserve_for(guard, orders->vips, orders->vip_count, orders->wants, orders->want_count);
+    for (size_t i = 0; i < orders->priority_count && orders->vip_count <= VIP_CALLS_MAX; i++)
+        memory_reserve_call(guard, &orders->priorities[i]);
 }
 
 /* At the start, the inherited orders are not in the sets yet, so they are counted again. */
@@ -94,15 +105,6 @@ static void memory_reserve_node_lease(struct guard *guard, uint32_t node, const 
     node_lease_name_lock(node, &wants[orders->want_count]);
     memory_reserve_for(guard, orders->vips, orders->vip_count, wants, orders->want_count + 1);
     free(wants);
-}
-
-static void memory_reserve_call(struct guard *guard, const struct vip_priority *order)
-{
-    char name[GUARD_NAME_MAX + 1];
-
-    vip_call_lock(name, order->id);
-    if ((order->flags & VIP_HEEDS_CALL) && calls_are_possible(guard))
-        lease_reserve(guard->lease, name, &guard->lease_updates);
 }
 
 static void memory_reserve_order(struct guard *guard, const struct guard_frame *frame)

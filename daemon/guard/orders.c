@@ -16,6 +16,7 @@ void orders_clear(struct orders *orders)
     free(orders->wants);
     free(orders->vips);
     free(orders->tracks);
+    free(orders->priorities);
     *orders = (struct orders){0};
 }
 
@@ -42,6 +43,12 @@ static void orders_add_track(struct orders *orders, const struct vip_order *trac
 {
     hf_grow(&orders->tracks, &orders->track_capacity, orders->track_count + 1, sizeof(*track));
     orders->tracks[orders->track_count++] = *track;
+}
+
+static void orders_add_priority(struct orders *orders, const struct vip_priority *priority)
+{
+    hf_grow(&orders->priorities, &orders->priority_capacity, orders->priority_count + 1, sizeof(*priority));
+    orders->priorities[orders->priority_count++] = *priority;
 }
 
 static void put_frame(struct hf_buf *buf, const struct guard_frame *frame)
@@ -82,6 +89,11 @@ void orders_put_track(struct hf_buf *buf, const struct vip_order *track)
     put_frame(buf, &(struct guard_frame){.type = GUARD_VIP_TRACK, .vip_order = *track});
 }
 
+void orders_put_priority(struct hf_buf *buf, const struct vip_priority *priority)
+{
+    put_frame(buf, &(struct guard_frame){.type = GUARD_VIP_PRIORITY, .vip_priority = *priority});
+}
+
 void orders_put_alive(struct hf_buf *buf, const struct guard_alive *alive)
 {
     put_frame(buf, &(struct guard_frame){.type = GUARD_ALIVE, .alive = *alive});
@@ -103,6 +115,9 @@ static struct hf_error *take_order(struct orders *orders, const struct guard_fra
         return NULL;
     case GUARD_VIP_TRACK:
         orders_add_track(orders, &frame->vip_order);
+        return NULL;
+    case GUARD_VIP_PRIORITY:
+        orders_add_priority(orders, &frame->vip_priority);
         return NULL;
     case GUARD_ALIVE:
         orders->alive = frame->alive;

@@ -16,6 +16,8 @@ struct orders {
     size_t vip_count, vip_capacity;
     struct vip_order *tracks; /* the tracked scripts that are down, or have an amount */
     size_t track_count, track_capacity;
+    struct vip_priority *priorities; /* of the VIPs that have flags for an absence of holdfastd */
+    size_t priority_count, priority_capacity;
     struct guard_alive alive; /* the last heartbeat; limit_ms 0 for none */
     struct guard_alone alone;
     uint64_t top;             /* the highest token that was ever owned */
@@ -29,6 +31,7 @@ void orders_put_head(struct hf_buf *buf, const uint8_t boot[ORDERS_BOOT_BYTES], 
 void orders_put_want(struct hf_buf *buf, const struct guard_want *want);
 void orders_put_vip(struct hf_buf *buf, const struct vip_config *vip, struct vip_standing standing);
 void orders_put_track(struct hf_buf *buf, const struct vip_order *track);
+void orders_put_priority(struct hf_buf *buf, const struct vip_priority *priority);
 void orders_put_alive(struct hf_buf *buf, const struct guard_alive *alive);
 void orders_put_alone(struct hf_buf *buf, const struct guard_alone *alone);
 /* HF_REFUSED, with orders empty, if it is no file of orders; empty and NULL if it is another boot's. */

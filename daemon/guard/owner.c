@@ -52,8 +52,30 @@ static void owner_revoke(struct guard *guard, const struct guard_revoke *order)
     locks_step(guard, (struct lease_event){.type = LEASE_REVOKE, .node = order->node, .boot = order->boot});
 }
 
+/* These flags matter while holdfastd is away, when it cannot repeat them for a new guard. */
+static unsigned owner_lasting_flags(unsigned flags)
+{
+    return flags & (VIP_NEEDS_DAEMON | VIP_TAKES_LOCKS | VIP_HEEDS_CALL);
+}
+
+void owner_put_flags(const struct vip *vip, struct hf_buf *file)
+{
+    struct vip_priority order = {.flags = owner_lasting_flags(vip->told_flags)};
+
+    if (order.flags == 0)
+        return;
+    COPY_TEXT(order.id, vip->config.id);
+    orders_put_priority(file, &order);
+}
+
 void owner_inherit(struct guard *guard, const struct orders *orders)
 {
+    for (size_t i = 0; i < orders->priority_count; i++) {
+        struct vip *vip = sorted_find(&guard->vips, orders->priorities[i].id);
+
+        if (vip != NULL)
+            vip->told_flags = owner_lasting_flags(orders->priorities[i].flags);
+    }
     for (size_t i = 0; i < orders->want_count; i++) {
         char refusal[TEXT_SIZE];
 
@@ -65,7 +87,7 @@ void owner_inherit(struct guard *guard, const struct orders *orders)
     }
     guard->alive = orders->alive;
     guard->alive.obeyed = UINT64_MAX; /* until the next heartbeat, due within limit_ms */
-    guard->alive_at = guard->unattended_since = guard->now;
+    guard->alive_at = guard->attended_at = guard->unattended_since = guard->now;
 }
 
 /* --- absence --- */
@@ -169,7 +191,7 @@ static void owner_priority(struct guard *guard, const struct vip_priority *order
     /* A candidate would take the address before it knows whether the answer came from a cluster node. */
     if (vip->given_priority == 0 && order->priority > 0 && !health_has_answer(guard, vip))
         role_step(guard, vip, ROLE_ON_ADMITTED);
-    if (vip->given_priority != order->priority)
+    if (vip->given_priority != order->priority || owner_lasting_flags(vip->told_flags ^ order->flags) != 0)
         guard->unsaved = true;
     vip->given_priority = order->priority;
     vip->rank = order->rank;

@@ -595,6 +595,7 @@ void alone_check(struct guard *guard);
 /* --- owner.c: orders of holdfastd, and its absence --- */
 
 void owner_order(struct guard *guard, const struct guard_event *event);
+void owner_put_flags(const struct vip *vip, struct hf_buf *file);
 void owner_inherit(struct guard *guard, const struct orders *orders);
 void owner_present(struct guard *guard, bool present);
 void owner_check_absence(struct guard *guard);

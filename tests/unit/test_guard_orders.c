@@ -98,6 +98,28 @@ static void test_saved_track(void **state)
     hf_buf_free(&bytes);
 }
 
+/* Format 5 has added what the guard may do for a VIP without holdfastd. */
+static void test_saved_flags(void **state)
+{
+    static const char file[] = "HFG1this boot......\0\0\0\0\0\0\0\0\x29"
+                               "\0\0\0\x0c\1\x0d\0\0\0\3web\0\0\x2a";
+    const struct vip_priority order = {.id = "web",
+                                       .flags = VIP_NEEDS_DAEMON | VIP_TAKES_LOCKS | VIP_HEEDS_CALL};
+    struct hf_buf bytes = {0};
+    struct orders orders;
+
+    orders_put_head(&bytes, boot, 41);
+    orders_put_priority(&bytes, &order);
+    assert_int_equal(bytes.length, sizeof(file) - 1);
+    assert_memory_equal(bytes.data, file, bytes.length);
+    assert_null(orders_decode(file, sizeof(file) - 1, boot, &orders));
+    assert_int_equal(orders.priority_count, 1);
+    assert_string_equal(orders.priorities[0].id, "web");
+    assert_int_equal(orders.priorities[0].flags, order.flags);
+    orders_clear(&orders);
+    hf_buf_free(&bytes);
+}
+
 /* Cut anywhere but between two orders it is refused; between two, what is there is right. */
 static void test_cut(void **state)
 {
@@ -179,11 +201,9 @@ static void test_file(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_round_trip),
-        cmocka_unit_test(test_saved_track),
-        cmocka_unit_test(test_cut),
-        cmocka_unit_test(test_damaged),
-        cmocka_unit_test(test_file),
+        cmocka_unit_test(test_round_trip),  cmocka_unit_test(test_saved_track),
+        cmocka_unit_test(test_saved_flags), cmocka_unit_test(test_cut),
+        cmocka_unit_test(test_damaged),     cmocka_unit_test(test_file),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

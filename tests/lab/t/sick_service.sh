@@ -773,6 +773,15 @@ on n1 systemctl start holdfastd
 within 40 "n1 stops its instance" is_down n1 shop
 within 10 "clients are served" served
 
+story "holdfastd stays away, and the guard restarts meanwhile"
+start_over
+end_daemon n1
+on n1 systemctl restart holdfast-guard
+within 20 "n2 serves" is_served_by n2
+on n1 systemctl start holdfastd
+within 40 "n1 stops its instance" is_down n1 shop
+within 10 "clients are served" served
+
 story "holdfastd stays away, and the VIP is probed on its new owner"
 start_over
 end_daemon n1
