@@ -629,6 +629,8 @@ void sc_find_sync_groups(struct run *run);
 bool sc_is_single_vip(const struct resource *rsc);
 /* Whether the colocation only repeats that two VIPs are in one sync group; the group then takes care of it. */
 bool sc_sync_group_absorbs(struct run *run, struct colocation *colocation);
+/* The clones of the VIPs that move together with this one, including itself. */
+struct resources sc_vip_party(struct run *run, struct resource *clone);
 bool sc_sync_group_holds_lock(const struct resource *clone, const struct node *node);
 /* Called before and after a member's instances are assigned; first is what the former returned. */
 bool sc_sync_group_begin(struct resource *clone);

@@ -143,6 +143,35 @@ bool sc_sync_group_absorbs(struct run *run, struct colocation *colocation)
     return true;
 }
 
+static void party_add(struct run *run, struct resources *party, struct resource *clone)
+{
+    struct colocations ties[] = {sc_this_with(run, clone), sc_with_this(run, clone)};
+    const struct sync_group *group = group_of(clone);
+
+    if (sc_resources_have(party, clone))
+        return;
+    SC_PUSH(run, party, clone);
+    for (int m = 0; group != NULL && m < group->members.n; m++)
+        party_add(run, party, group->members.at[m]);
+    for (size_t k = 0; k < HF_ARRAY_LENGTH(ties); k++)
+        for (int i = 0; i < ties[k].n; i++) {
+            const struct colocation *with = ties[k].at[i];
+
+            if (with->score >= SC_INFINITY && with->attribute == NULL &&
+                with->primary_role == ROLE_PROMOTED && sc_is_single_vip(with->primary) &&
+                sc_is_single_vip(with->dependent))
+                party_add(run, party, with->primary == clone ? with->dependent : with->primary);
+        }
+}
+
+struct resources sc_vip_party(struct run *run, struct resource *clone)
+{
+    struct resources party = {0};
+
+    party_add(run, &party, clone);
+    return party;
+}
+
 bool sc_sync_group_holds_lock(const struct resource *clone, const struct node *node)
 {
     return clone->clone->sync->owner == node && clone->clone->sync->term > 0;

@@ -70,43 +70,46 @@ void sc_vip_home(struct run *run, struct resource *rsc, struct sched_barred *bar
         barred->has_neighbours |= services.at[i]->kind == KIND_PRIMITIVE && services.at[i]->assigned != NULL;
 }
 
+/* What a node would offer to VIPs that move together, if all failures were cleared. */
+struct prospect {
+    struct vip_company company;
+    int faults;
+};
+
 /* The services have been placed by now, so their scores no longer tell where they could run. */
-static struct vip_company company_if_forgiven(struct run *run, struct resource *vip, struct node *node,
-                                              bool owns)
+static void prospect_add(struct run *run, struct prospect *prospect, struct resource *vip, struct node *node,
+                         bool owns)
 {
-    struct vip_company company = {0};
     struct resources services = sc_vip_services(run, vip);
 
-    sc_vip_proxies(run, vip, node, owns, &company);
+    sc_vip_proxies(run, vip, node, owns, &prospect->company);
     for (int i = 0; i < services.n; i++) {
         struct resource *rsc = services.at[i];
 
-        company.missing += rsc->kind == KIND_PRIMITIVE && rsc->assigned == NULL &&
-                           sc_threshold_reached(run, rsc, node, NULL);
+        prospect->company.missing += rsc->kind == KIND_PRIMITIVE && rsc->assigned == NULL &&
+                                     sc_threshold_reached(run, rsc, node, NULL);
     }
-    return company;
-}
-
-static int count_faults(struct run *run, const struct resource *vip, const struct node *node)
-{
     for (int i = 0; i < vip->children.n; i++)
         if (vip->children.at[i]->assigned == node)
-            return sc_vip_faults(run, vip->children.at[i], node);
-    return 0;
+            prospect->faults += sc_vip_faults(run, vip->children.at[i], node);
 }
 
 bool sc_vip_is_held_back(struct run *run, struct resource *rsc, struct node *node)
 {
     struct home home = sc_threshold_reached(run, rsc, node, NULL) ? find_home(run, rsc) : (struct home){0};
-    struct vip_company own, other;
+    struct prospect own = {0}, other = {0};
+    struct resources party;
+    int gain;
 
     if (home.owner == NULL || home.owner == node || !sc_will_be_on(home.vip, node))
         return false;
-    own = company_if_forgiven(run, home.vip, sc_node_find(run, home.owner->name), true);
-    other = company_if_forgiven(run, home.vip, node, false);
-    if (count_faults(run, home.vip, node) < count_faults(run, home.vip, home.owner))
-        return sc_vip_lack(&other, own.empty) <= sc_vip_lack(&own, 0);
-    return sc_vip_lack(&other, own.empty) < sc_vip_lack(&own, 0);
+    party = sc_vip_party(run, home.vip);
+    for (int i = 0; i < party.n; i++) {
+        prospect_add(run, &own, party.at[i], sc_node_find(run, home.owner->name), true);
+        prospect_add(run, &other, party.at[i], node, false);
+    }
+    gain = sc_vip_lack(&own.company, 0) - sc_vip_lack(&other.company, own.company.empty);
+    return other.faults < own.faults ? gain >= 0 : gain > 0;
 }
 
 static bool lacks_proxy_on(struct run *run, struct resource *vip, const struct node *owner)
