@@ -42,6 +42,8 @@ static const struct wording {
      "the node has not yet received the gateway's connection table", NULL},
     {SC_NOTE_NO_LOCKS, SCHED_RANK_RULE, SCHED_CAUSE_OTHER,
      "the node's guard is not running, or cannot use a majority of the lock servers", NULL},
+    {SC_NOTE_UNWATCHED, SCHED_RANK_RULE, SCHED_CAUSE_OTHER,
+     "holdfast-runner is not running on this node, so the tracked items may not be checked", NULL},
     {SC_NOTE_SYNC_BANNED, SCHED_RANK_RULE, SCHED_CAUSE_OTHER,
      "another VIP of its sync group cannot be promoted on this node", NULL},
     {SC_NOTE_SYNC_FAULT, SCHED_RANK_RULE, SCHED_CAUSE_OTHER,

@@ -34,12 +34,16 @@ bool sched_lacks_lock_servers(const xmlNode *state)
     return has_fact(state, FACTS_GUARD, FACT_MINORITY_KEYWORD, FACT_LOCK_MINORITY, "servers");
 }
 
+static const char runner[] = "holdfast-runner";
+
+bool sched_has_lost_runner(const xmlNode *state)
+{
+    return has_fact(state, FACTS_RUNNER, runner, FACT_DAEMON, runner);
+}
+
 bool sched_lacks_runner(const xmlNode *state)
 {
-    static const char runner[] = "holdfast-runner";
-
-    return has_fact(state, FACTS_RUNNER, runner, FACT_DAEMON, runner) ||
-           has_fact(state, FACTS_DAEMONS, runner, FACT_DAEMON, runner);
+    return sched_has_lost_runner(state) || has_fact(state, FACTS_DAEMONS, runner, FACT_DAEMON, runner);
 }
 
 /* VIPs and fence devices may inherit the attribute from the resource defaults. */

@@ -257,6 +257,8 @@ bool sched_lacks_guard(const xmlNode *state);
 bool sched_lacks_lock_servers(const xmlNode *state);
 /* The same for an agent runner that is not running, or hangs. */
 bool sched_lacks_runner(const xmlNode *state);
+/* The same, but not for one that only hangs. */
+bool sched_has_lost_runner(const xmlNode *state);
 /* Whether the node needs a node lease to run a service, and does not have it. */
 bool sched_lacks_node_lease(const xmlNode *state);
 /* Whether something is not started elsewhere because it may still run on node, which is lost. */

@@ -7,6 +7,7 @@
  * The instances of all members are assigned first.  The roles follow when the last member has its nodes. */
 #include <limits.h>
 
+#include "daemon/cib/query.h"
 #include "daemon/sched/explain.h"
 #include "daemon/sched/gateway.h"
 #include "daemon/sched/history.h"
@@ -39,6 +40,7 @@ struct candidate {
     bool strands;    /* the owner is sick, but has a working service that could not follow */
     bool useless;    /* it would serve no client, unlike a node whose only faults are tracked items */
     bool cut_off;    /* it has a fault other than a tracked item */
+    bool unwatched;  /* it has no runner, so the tracked items may have failed unnoticed */
     const struct resource *ailing; /* a proxy that has failed here or is still starting, or NULL */
     struct vip_placed placed;
     struct vip_company company;
@@ -338,6 +340,8 @@ static int compare_candidates(const struct candidate *a, const struct candidate 
         return a->strands ? 1 : -1;
     if (a->overruled != b->overruled)
         return a->overruled ? 1 : -1;
+    if (a->unwatched != b->unwatched)
+        return a->unwatched ? 1 : -1;
     if (placed != 0)
         return placed;
     if (a->no_table != b->no_table)
@@ -597,6 +601,26 @@ static void compare_company(struct run *run, struct sync_group *group)
     avoid_useless_nodes(run, group);
 }
 
+static bool tracks_by_agent(const struct resource *clone)
+{
+    const xmlNode *vip = vip_of(clone)->xml;
+
+    return cib_parameter(vip, "track_check") != NULL || cib_parameter(vip, "track_script") != NULL;
+}
+
+/* Only the agent restarts a watcher that has ended with the runner.  A group that has services stays, because
+ * they could not stop in an orderly way. */
+static void avoid_unwatched_nodes(struct run *run, struct sync_group *group)
+{
+    bool tracks = false;
+
+    for (int m = 0; m < group->members.n; m++)
+        tracks = tracks || tracks_by_agent(group->members.at[m]);
+    for (int n = 0; tracks && n < run->nodes.n; n++)
+        group->nodes[n].unwatched =
+            sched_has_lost_runner(run->nodes.at[n]->state) && group->nodes[n].company.followers == 0;
+}
+
 static void choose_node(struct run *run, struct sync_group *group)
 {
     for (int n = 0; n < run->nodes.n; n++) {
@@ -642,6 +666,8 @@ static void explain(struct run *run, const struct sync_group *group, const struc
                 culprit(group, candidate)->xml_id);
     if (candidate->lockless && node != group->chosen)
         sc_note(run, instance, node, -SC_INFINITY, SC_NOTE_NO_LOCKS, NULL);
+    if (candidate->unwatched && node != group->chosen)
+        sc_note(run, instance, node, -SC_INFINITY, SC_NOTE_UNWATCHED, NULL);
     if (candidate->delayed)
         sc_note(run, instance, node, -1, SC_NOTE_PREEMPT_DELAY, NULL);
     if (candidate->doubted)
@@ -708,6 +734,7 @@ void sc_sync_group_decide(struct run *run, struct sync_group *group)
     if (group->gateway != NULL)
         compare_tables(run, group);
     compare_company(run, group);
+    avoid_unwatched_nodes(run, group);
     hold_back(run, group);
     choose_node(run, group);
     for (int m = 0; m < group->members.n; m++)

@@ -188,9 +188,9 @@ static void status_seen(void *context, const struct cib_status_seen *seen)
             controller_want(node, "a search for deleted resources began or ended");
         if (strncmp(seen->name, HISTORY_CONDITION, strlen(HISTORY_CONDITION)) == 0)
             controller_want(node, "the condition of a resource changed");
-        if (node->controller->awaits_daemon && (strcmp(seen->name, facts_attribute(FACTS_GUARD)) == 0 ||
-                                                strcmp(seen->name, facts_attribute(FACTS_RUNNER)) == 0 ||
-                                                strcmp(seen->name, facts_attribute(FACTS_DAEMONS)) == 0))
+        if (strcmp(seen->name, facts_attribute(FACTS_RUNNER)) == 0 ||
+            (node->controller->awaits_daemon && (strcmp(seen->name, facts_attribute(FACTS_GUARD)) == 0 ||
+                                                 strcmp(seen->name, facts_attribute(FACTS_DAEMONS)) == 0)))
             controller_want(node, "the state of a guard or runner changed");
         if (hidden_attr_is(seen->name) ||
             strncmp(seen->name, NODE_VIP_ATTRIBUTE, strlen(NODE_VIP_ATTRIBUTE)) == 0 ||

@@ -305,6 +305,42 @@ within 12 "which ends early" is_served_by n2
 on n1 rm /run/sick && on n2 rm /run/ill
 check "nothing is tracked" hf n1 resource param vip delete track_script
 
+for tie in sync_group 'vip-clone:Promoted second-clone:Promoted' 'second-clone:Promoted vip-clone:Promoted'; do
+    story "a tracked item of a tied VIP ($tie) fails on the owner, and the other node has an old failure"
+    check "that VIP" hf n1 --wait=60 configure vip 10.77.0.101/24 id=second track_script="! file=/run/ill"
+    if [ "$tie" = sync_group ]; then
+        check "is in a group" hf n1 --wait=60 resource param second set sync_group both
+        check "with the first" hf n1 --wait=60 resource param vip set sync_group both
+    else
+        check "is colocated" hf n1 --wait=60 configure load update - <<<"colocation together inf: $tie"
+        check "and on n1" hf n1 --wait=60 resource move second n1
+    fi
+    start_over
+    on n1 touch /run/sick
+    within 8 "n2 serves" is_served_by n2
+    on n1 rm /run/sick
+    sleep 11
+    on n2 sh -c 'echo 1 >/run/ill'
+    within 8 "n1 serves" is_served_by n1
+    on n2 rm /run/ill
+    check "the VIP is deleted" hf n1 --wait=60 configure delete --force second-clone second
+    [ "$tie" != sync_group ] || check "and the group" hf n1 --wait=60 resource param vip delete sync_group
+done
+
+story "the runner ends for good, together with the watcher of a VIP without services"
+start_over
+check "that VIP" hf n1 --wait=60 configure vip 10.77.0.101/24 id=second track_script="! file=/run/ill"
+check "is on n1" hf n1 --wait=60 resource move second n1
+on n1 sh -c 'mkdir -p /run/systemd/system/holdfast-runner.service.d && cd /run/systemd/system/holdfast-runner.service.d &&
+    printf "[Service]\nExecStart=\nExecStart=false\n" >broken.conf && systemctl daemon-reload && systemctl kill -s KILL holdfast-runner'
+within 10 "it moves to n2" eval "on n2 ip -br address show dev eth0 | grep -F ' 10.77.0.101/'"
+check "the cause is known" eval "hf n2 explain second-clone@n1 | grep 'tracked items may not be checked'"
+within 10 "status does not call n1 ready" eval "hf n2 status --brief | grep 'second-clone *promoted on n2, not ready on n1'"
+check "the VIP with a service stays" is_served_by n1
+on n1 sh -c 'rm /run/systemd/system/holdfast-runner.service.d/broken.conf && systemctl daemon-reload'
+within 30 "the cluster is well again" is_well
+check "the VIP is deleted" hf n1 --wait=60 configure delete second-clone second
+
 story "it works for a while after each start"
 start_over
 for failure in 1 2 3; do
