@@ -113,7 +113,7 @@ static struct hf_buf *list_for(const struct status_report *report, const struct 
         (database->successor == NULL || database->successor->node != host ||
          status_database_problem(database, database->successor, DATABASE_NOT_PROMOTABLE) != NULL))
         return &places->ineligible;
-    if (places->is_promotable && host != NULL && !host->online)
+    if (places->is_promotable && (resource->blocked || (host != NULL && !host->online)))
         return &places->ineligible;
     if (status_vips_find(&report->vips, resource->id) != NULL &&
         findings_find(&report->findings, FINDING_DAEMON_NOT_RUNNING, "holdfast-guard", node) != NULL)
