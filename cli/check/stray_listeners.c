@@ -11,6 +11,7 @@
 #include "daemon/cib/unbound.h"
 
 #define SEPARATORS " ,"
+#define MAPPED "::ffff:" /* an IPv4 address follows */
 
 static bool is_local(const struct ifaddrs *list, const char *listener)
 {
@@ -34,9 +35,10 @@ static bool is_of_resource(const struct addresses *addresses, const char *listen
 {
     const char *word = cib_listener_skip_prefix(listener), *host = word + (*word == '[');
     HF_CLEANUP(hf_freep) char *address = hf_strndup(host, (size_t)(strrchr(listener, ':') - host));
+    bool is_mapped = strncasecmp(address, MAPPED, strlen(MAPPED)) == 0 && strchr(address, '.') != NULL;
 
     address[strcspn(address, "]")] = '\0';
-    return addresses_owner(addresses, address, NULL) != NULL;
+    return addresses_owner(addresses, address + (is_mapped ? strlen(MAPPED) : 0), NULL) != NULL;
 }
 
 char *stray_listener_find(const char *listeners, const xmlNode *cib)

@@ -33,7 +33,7 @@ static bool is_covered(const char *listener, const char *listeners)
 {
     HF_CLEANUP(hf_freep) char *list = hf_strdup(listeners);
 
-    for (char *rest = list, *word; (word = strsep(&rest, " ")) != NULL;)
+    for (char *rest = list, *word; (word = strsep(&rest, " ,")) != NULL;)
         if (cib_listener_covers(word, listener))
             return true;
     return false;
@@ -46,7 +46,7 @@ static bool warn_of_lost_listeners(const char *path, const char *before, const c
 
     haproxy_listeners_add(&old, before);
     haproxy_listeners_add(&new, after);
-    for (char *rest = old.data, *word; (word = strsep(&rest, " ")) != NULL;) {
+    for (char *rest = old.data, *word; (word = strsep(&rest, " ,")) != NULL;) {
         if (*word == '\0' || is_covered(word, hf_buf_text(&new)))
             continue;
         has_warned = true;

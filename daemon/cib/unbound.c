@@ -83,14 +83,16 @@ static bool may_accept(const char *listener, const char *address)
 bool cib_listener_covers(const char *listener, const char *other)
 {
     const char *port = strrchr(listener, ':'), *other_port = strrchr(other, ':');
-    struct in6_addr address;
+    struct in6_addr address, other_address;
 
     if (port == NULL || other_port == NULL || strcmp(port, other_port) != 0)
         return strcmp(listener, other) == 0;
     if (is_ipv4_wildcard(listener))
         return is_ipv4_wildcard(other) || (read_listener(other, &address) && IN6_IS_ADDR_V4MAPPED(&address));
-    return strcmp(listener, other) == 0 ||
-           (read_listener(listener, &address) && IN6_IS_ADDR_UNSPECIFIED(&address));
+    if (!read_listener(listener, &address))
+        return strcmp(listener, other) == 0;
+    return IN6_IS_ADDR_UNSPECIFIED(&address) ||
+           (read_listener(other, &other_address) && IN6_ARE_ADDR_EQUAL(&address, &other_address));
 }
 
 static bool may_serve(const char *listener, const xmlNode *vip)
