@@ -229,6 +229,43 @@ static void find_unbound(void *context, const xmlNode *vip, const xmlNode *proxy
     }
 }
 
+static bool has_drained_backend(const struct machine *machine, const char *proxy)
+{
+    FACTS_EACH (fact, &machine->facts, FACT_BACKEND)
+        if (fact_is(fact, RESOURCE, proxy) && fact_number(fact, USABLE) == 0 &&
+            shortage_of(machine, fact) == SOME_DRAINED)
+            return true;
+    return false;
+}
+
+static bool owns_address(const struct observed *observed, const struct machine *machine, const char *address)
+{
+    const struct status_vip *vip = status_vips_find(&observed->report->vips, address);
+    const struct status_vip_node *state = status_vip_on(vip, machine->name);
+
+    return state != NULL && state->master;
+}
+
+/* The backends that still serve may all belong to other VIPs.  HAProxy also drains a server by itself, as
+ * with `disable-on-404'. */
+static void find_drained_vip(void *context, const xmlNode *vip, const xmlNode *proxy)
+{
+    const struct observed *observed = context;
+    const char *id = hf_xml_get_or(proxy, "id", ""), *address = hf_xml_get_or(vip, "id", "");
+
+    EACH_MACHINE (machine, observed) {
+        struct condition view = view_on(observed, machine->name, proxy, address);
+
+        if (view.lacks_all_servers && !view.is_unbound && owns_address(observed, machine, address) &&
+            has_drained_backend(machine, id))
+            finding_set_remedy(findings_add(observed->findings, FINDING_ALL_BACKENDS_DOWN, SEVERITY_DOWN,
+                                            address, machine->name,
+                                            "%s on %s has no usable server for the clients of %s", id,
+                                            machine->name, address),
+                               "run 'holdfast haproxy status' on %s for details", machine->name);
+    }
+}
+
 void observed_find_backends(const struct observed *observed)
 {
     EACH_MACHINE (machine, observed)
@@ -240,6 +277,8 @@ void observed_find_backends(const struct observed *observed)
         FACTS_EACH (fact, &machine->facts, FACT_BACKEND)
             if (observed->report != NULL && observed_matters(observed, machine, fact->field[RESOURCE]))
                 add_backend(observed, machine, fact);
-    if (observed->report != NULL)
-        cib_each_followed_proxy(observed->cib, find_unbound, (void *)observed);
+    if (observed->report == NULL)
+        return;
+    cib_each_followed_proxy(observed->cib, find_unbound, (void *)observed);
+    cib_each_followed_proxy(observed->cib, find_drained_vip, (void *)observed);
 }

@@ -334,6 +334,21 @@ within 5 "the cluster is only degraded" exits 1 hf n1 status --nagios
 unblock_servers n1 && unblock_servers n2
 check "the VIP is deleted" hf n1 --wait=60 configure delete proxied second-clone second
 
+story "the only server of a second VIP is drained on all nodes"
+start_over
+check "that VIP" hf n1 --wait=60 configure vip 10.77.0.101/24 id=second
+check "follows the proxy" hf n1 --wait=60 configure colocation proxied 1000: second-clone:Promoted haproxy-clone
+add_lines "listen second" "  bind ::ffff:10.77.0.101:81" "  server a 10.77.0.250:8080 check inter 500"
+within 40 "both proxies have its frontend" both_listen :81
+refute "its mapped address is not taken for a foreign one" eval "hf n1 check | grep 'neither a VIP' || hf n2 check | grep 'neither a VIP'"
+within 10 "the cluster is well" is_well
+for node in n1 n2; do tell_proxy $node 'set server second/a state drain'; done
+within 10 "status reports the outage" status_has n1 'no usable server for the clients of second'
+check "and is critical" exits 2 hf n1 status --nagios
+for node in n1 n2; do tell_proxy $node 'set server second/a state ready'; done
+within 10 "the cluster is well again" is_well
+check "the VIP is deleted" hf n1 --wait=60 configure delete proxied second-clone second
+
 story "the clients' frontend is shut down"
 start_over
 on n1 sh -c 'printf "frontend stats # misspelt\n  bind :8405 # misspelt\n" >>/etc/haproxy/shop.cfg'
