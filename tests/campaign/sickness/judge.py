@@ -37,14 +37,18 @@ def longest_wait(visits, looks, begin, end):
     return longest
 
 
-def idle_moves(moves, visits, looks, begin):
-    """The moves, as pairs of a time and the former owner, away from a node that has been well and has served since it got the VIP."""
+def idle_moves(moves, visits, looks, begin, preferred=None):
+    """The moves, as pairs of a time and the former owner, away from a node that has been well and has served since it got the VIP.
+
+    If the first move has left the preferred node, the second one is the failback that the administrator has asked for.
+    """
     idle = []
+    failback = moves[1:2] if moves and moves[0][1] == preferred else []
     for time, former in moves:
         seen = [look for look in looks if begin <= look.time <= time + 1]
         pages = [begin, *(visit for visit in visits if begin < visit < time), time]
         has_served = all(later - earlier < 1 for earlier, later in itertools.pairwise(pages))
-        if has_served and all(former in look.well for look in seen):
+        if has_served and all(former in look.well for look in seen) and (time, former) not in failback:
             idle.append((time, former))
         begin = time
     return idle

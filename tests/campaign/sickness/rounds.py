@@ -23,12 +23,12 @@ class Campaign:
         self.options, self.workload = options, options.workload
         self.machines, self.report = Machines(options), Report(options.seed)
         self.probes = None
-        self.has_preference = False
+        self.preferred = None
 
     def set_up(self):
         self.machines.down()
         self.machines.up()
-        self.has_preference = False
+        self.preferred = None
         site.install(self.machines, self.workload)
         site.configure(self.machines, self.workload)
         self.probes = Probes(self.machines, self.workload)
@@ -69,7 +69,7 @@ class Campaign:
         limit = (target + self.options.lease / 1000 - 0.3) * PATIENCE  # The targets are those for the default lease.
         looks, wait = self.watch(begin, limit)
         moves, visits = self.probes.moves(begin), self.probes.visits()
-        needless = judge.futile_moves(moves, visits, looks) + ([] if may_move else judge.idle_moves(moves, visits, looks, begin))
+        needless = judge.futile_moves(moves, visits, looks) + ([] if may_move else judge.idle_moves(moves, visits, looks, begin, self.preferred))
         self.report.say(f"{name}: clients waited {wait:.1f} s, {len(moves)} moves" + ("" if looks[-1].able else ", and no node can serve"))
         if wait > limit:
             self.report.violation(judge.SERVED, f"{name}: clients waited {wait:.1f} s, not {limit:.1f} s; probes found {self.probes.complaints}")
@@ -96,8 +96,9 @@ class Campaign:
             deed(self.machines, node, self.workload)
             if trouble := self.recover():
                 raise CampaignError(f"ordinary administration has left trouble: {trouble}")
-            self.has_preference |= deed is history.preference
-        if self.has_preference:  # The cure of the previous case can lead to a failback too.
+            if deed is history.preference:
+                self.preferred = node
+        if self.preferred:  # The cure of the previous case can lead to a failback too.
             time.sleep(FAILBACK_S)
 
     def victims(self, case):
