@@ -1,7 +1,9 @@
 /* unit_journal.c - see unit_journal.h. */
 #include "daemon/runner/unit_journal.h"
 
+#include <inttypes.h>
 #include <string.h>
+#include <time.h>
 
 #include "lib/process/program.h"
 #include "lib/secret.h"
@@ -9,6 +11,7 @@
 
 /* A failover waits for this. */
 enum { JOURNAL_MS = 150, JOURNAL_BYTES = 256 * 1024, LINE_BYTES = 160, LINES = 3 };
+enum { RECENT_S = 60, US_PER_S = 1000000 };
 
 /* The unit then keeps the result of its previous run. */
 static bool was_skipped(sd_bus *bus, const char *path)
@@ -45,9 +48,23 @@ static void put_ending(sd_bus *bus, const char *unit, const char *otherwise, str
         hf_buf_puts(text, otherwise);
 }
 
-/* With --since, older versions of journalctl print the first lines, unless the order is reversed. */
-static void put_last_lines(const char *unit, struct hf_buf *text)
+/* What an earlier instance has written may describe a fault that has been repaired since. */
+static char *since_option(sd_bus *bus, const char *unit)
 {
+    HF_CLEANUP(hf_freep) char *path = systemd_unit_path(unit);
+    uint64_t oldest_us = (uint64_t)(time(NULL) - RECENT_S) * US_PER_S, started_us = 0;
+
+    sd_bus_get_property_trivial(bus, SYSTEMD, path, SYSTEMD ".Unit", "InactiveExitTimestamp", NULL, 't',
+                                &started_us);
+    if (started_us > oldest_us)
+        oldest_us = started_us;
+    return hf_asprintf("--since=@%" PRIu64 ".%06" PRIu64, oldest_us / US_PER_S, oldest_us % US_PER_S);
+}
+
+/* With --since, older versions of journalctl print the first lines, unless the order is reversed. */
+static void put_last_lines(sd_bus *bus, const char *unit, struct hf_buf *text)
+{
+    HF_CLEANUP(hf_freep) char *since = since_option(bus, unit);
     HF_CLEANUP(hf_freep)
     char *program = program_find("journalctl"), *match = hf_asprintf("_SYSTEMD_UNIT=%s", unit);
     char *argv[] = {program,
@@ -55,7 +72,7 @@ static void put_last_lines(const char *unit, struct hf_buf *text)
                     (char *)"--output=cat",
                     (char *)"--lines=3",
                     (char *)"--reverse",
-                    (char *)"--since=-1min",
+                    since,
                     match,
                     NULL};
     HF_CLEANUP(program_result_free) struct program_result result = {0};
@@ -81,6 +98,6 @@ char *unit_journal_explain(sd_bus *bus, const char *unit, const char *otherwise)
     struct hf_buf text = {0};
 
     put_ending(bus, unit, otherwise, &text);
-    put_last_lines(unit, &text);
+    put_last_lines(bus, unit, &text);
     return hf_utf8_clean(hf_buf_take(&text), HF_CHARS_LINE);
 }

@@ -341,6 +341,19 @@ on n1 sh -c 'rm /run/systemd/system/holdfast-runner.service.d/broken.conf && sys
 within 30 "the cluster is well again" is_well
 check "the VIP is deleted" hf n1 --wait=60 configure delete second-clone second
 
+story "a start fails with a message, and a later one without"
+start_over
+override n1 ExecStart= 'ExecStart=sh -c "echo wrong password; sleep 0.2; exit 1"'
+on n1 pkill -KILL -x socat
+within 20 "status quotes the message" status_has 'last messages: wrong password'
+override n1
+start_over
+override n1 ExecStart= 'ExecStart=sh -c "exit 3"'
+on n1 pkill -KILL -x socat
+within 20 "status reports the new failure" status_has 'exited with status 3'
+refute "without the old message" status_has 'wrong password'
+override n1
+
 story "it works for a while after each start"
 start_over
 for failure in 1 2 3; do
