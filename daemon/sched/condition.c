@@ -14,6 +14,16 @@ static const char *const state_words[] = {[CONDITION_UNKNOWN] = "unknown",
                                           [CONDITION_UNPROVEN] = "unproven",
                                           [CONDITION_DOWN] = "down"};
 
+/* A backend that the other node does not have at all is no better there. */
+int condition_count_stripped(struct condition own, struct condition other)
+{
+    int count = own.bare - other.bare - (own.backends > other.backends ? own.backends - other.backends : 0);
+
+    if (other.state != CONDITION_UP || count < 0)
+        return 0;
+    return count < own.stripped ? count : own.stripped;
+}
+
 static char *condition_numbers(struct condition condition)
 {
     return hf_asprintf(" %d %d %d %d %d %d %d %d %d %d %d", condition.empty, condition.doubtful,

@@ -37,6 +37,10 @@ struct condition {
     bool is_restarting;     /* it has just exited, and a restart is likely to end its outage */
 };
 
+/* Returns how many backends have lost their servers, or had them disabled, on one node but not on the other.
+ */
+int condition_count_stripped(struct condition own, struct condition other);
+
 /* Prints nothing if there is nothing to publish. */
 void condition_print(struct hf_buf *text, struct condition condition);
 /* Appends how a proxy looks to the clients of one VIP, if that differs from the whole. */

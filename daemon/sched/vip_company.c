@@ -127,12 +127,12 @@ static int company_count_stripped(const struct search *search, const char *name,
     int most = 0;
 
     for (int i = 0; own.stripped > 0 && i < nodes->n; i++) {
-        struct condition other = company_condition(search, name, nodes->at[i]);
+        int count = condition_count_stripped(own, company_condition(search, name, nodes->at[i]));
 
-        if (nodes->at[i]->online && other.state == CONDITION_UP && own.bare - other.bare > most)
-            most = own.bare - other.bare;
+        if (nodes->at[i]->online && count > most)
+            most = count;
     }
-    return most < own.stripped ? most : own.stripped;
+    return most;
 }
 
 /* A node with another file is no better for lacking the backend that has failed elsewhere.  It is no worse

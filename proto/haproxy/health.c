@@ -6,6 +6,11 @@
 
 #include "lib/alloc.h"
 
+struct haproxy_suspect {
+    char *server; /* BACKEND/NAME */
+    int64_t due;  /* ms: it can count as failed from then on */
+};
+
 /* --- reading a reply --- */
 
 const char *haproxy_server_state(const struct haproxy_clients *clients, const char *const row[STAT_COLUMNS])
@@ -69,31 +74,34 @@ static const struct haproxy_backend *health_find(const struct haproxy_health *he
     return bsearch(&key, health->backends, health->n_backends, sizeof(key), backend_compare);
 }
 
-/* With `fastinter' or `fall 1', a server is down here long before the next check on another node, which looks
- * better until then.  A set therefore stays in doubt for one interval. */
-static void servers_await_others(enum haproxy_servers *set, int64_t *due, int64_t interval_ms, int64_t now)
+static int suspect_compare(const void *one, const void *other)
 {
-    if (*set != SERVERS_FAILED && *set != SERVERS_DOUBTFUL)
-        *due = 0;
-    else if (*due == 0)
-        *due = now + interval_ms;
-    if (now < *due)
-        *set = SERVERS_DOUBTFUL;
+    return strcmp(((const struct haproxy_suspect *)one)->server,
+                  ((const struct haproxy_suspect *)other)->server);
 }
 
-static void backend_recall(struct haproxy_backend *backend, const struct haproxy_clients *clients,
-                           const struct haproxy_health *before, int64_t now)
+/* With `fastinter' or `fall 1', a server is down here long before the next check on another node, which looks
+ * better until then.  A server therefore stays in doubt for one interval of the check that it has failed. */
+static enum haproxy_servers health_add_server(struct haproxy_health *health,
+                                              const struct haproxy_clients *clients,
+                                              const char *const row[STAT_COLUMNS],
+                                              const struct haproxy_health *before, int64_t now)
 {
-    const struct haproxy_backend *was = health_find(before, backend->name);
-    int64_t interval_ms = haproxy_clients_interval(clients, backend->name);
+    enum haproxy_servers state = server_health(clients, row);
+    bool by_agent = strstr(row[STAT_STATUS], "(agent)") != NULL;
+    const struct haproxy_suspect *was = NULL;
+    struct haproxy_suspect suspect;
 
-    if (was != NULL) {
-        backend->had_servers |= was->had_servers;
-        backend->regular_due = was->regular_due;
-        backend->backup_due = was->backup_due;
-    }
-    servers_await_others(&backend->regular, &backend->regular_due, interval_ms, now);
-    servers_await_others(&backend->backup, &backend->backup_due, interval_ms, now);
+    if (state != SERVERS_FAILED && state != SERVERS_DOUBTFUL)
+        return state;
+    suspect.server = hf_asprintf("%s/%s", row[STAT_BACKEND], row[STAT_SERVER]);
+    if (before->n_suspects > 0)
+        was = bsearch(&suspect, before->suspects, before->n_suspects, sizeof(suspect), suspect_compare);
+    suspect.due =
+        was != NULL ? was->due : now + haproxy_intervals_find(&clients->intervals, suspect.server, by_agent);
+    hf_grow(&health->suspects, &health->suspects_capacity, health->n_suspects + 1, sizeof(suspect));
+    health->suspects[health->n_suspects++] = suspect;
+    return now < suspect.due ? SERVERS_DOUBTFUL : state;
 }
 
 static struct haproxy_health health_read(char *text, const struct haproxy_clients *clients,
@@ -115,11 +123,14 @@ static struct haproxy_health health_read(char *text, const struct haproxy_client
             enum haproxy_servers *set =
                 strcmp(row[STAT_BACKUP], "1") == 0 ? &backend.backup : &backend.regular;
 
-            *set = better_of(*set, server_health(clients, row));
+            *set = better_of(*set, health_add_server(&health, clients, row, before, now));
             backend.had_servers = true;
         } else {
+            const struct haproxy_backend *was = health_find(before, row[STAT_BACKEND]);
+
             backend.name = hf_strdup(row[STAT_BACKEND]);
-            backend_recall(&backend, clients, before, now);
+            backend.had_servers = backend.had_servers || (was != NULL && was->had_servers) ||
+                                  haproxy_clients_awaits_servers(clients, backend.name);
             hf_grow(&health.backends, &backends_capacity, health.n_backends + 1, sizeof(backend));
             health.backends[health.n_backends++] = backend;
             backend = (struct haproxy_backend){0};
@@ -127,6 +138,8 @@ static struct haproxy_health health_read(char *text, const struct haproxy_client
     }
     if (health.n_backends > 0)
         qsort(health.backends, health.n_backends, sizeof(backend), backend_compare);
+    if (health.n_suspects > 0)
+        qsort(health.suspects, health.n_suspects, sizeof(*health.suspects), suspect_compare);
     return health;
 }
 
@@ -162,6 +175,9 @@ void haproxy_health_clear(struct haproxy_health *health)
         free(health->frontends[i].name);
     for (size_t i = 0; i < health->n_backends; i++)
         free(health->backends[i].name);
+    for (size_t i = 0; i < health->n_suspects; i++)
+        free(health->suspects[i].server);
+    free(health->suspects);
     free(health->frontends);
     free(health->backends);
     *health = (struct haproxy_health){0};

@@ -22,8 +22,7 @@ enum haproxy_servers {
 struct haproxy_backend {
     char *name;
     enum haproxy_servers regular, backup;
-    int64_t regular_due, backup_due; /* ms: from then on, that set can count as failed; or 0 while it works */
-    bool had_servers; /* in this reply or an earlier one */
+    bool had_servers; /* in this reply or an earlier one; or it cannot answer without any */
 };
 
 struct haproxy_frontend {
@@ -36,6 +35,8 @@ struct haproxy_health {
     struct haproxy_frontend *frontends;
     struct haproxy_backend *backends; /* sorted by name */
     size_t n_frontends, n_backends;
+    struct haproxy_suspect *suspects; /* the servers that have failed or are doubtful, sorted by name */
+    size_t n_suspects, suspects_capacity;
 };
 
 /* Like haproxy_stat_state(), but "draining" if the server's weight keeps new clients away. */

@@ -6,11 +6,8 @@
 #include <string.h>
 
 #include "lib/alloc.h"
-#include "lib/duration.h"
 
 #define BLANKS " \t"
-
-enum { DEFAULT_INTERVAL_MS = 2000 }; /* HAProxy's `inter' */
 
 void haproxy_listeners_add(struct hf_buf *list, const char *configuration)
 {
@@ -128,24 +125,15 @@ static void note_disabled(struct haproxy_clients *clients, const char *section)
         hf_buf_printf(&clients->disabled, " %s ", name);
 }
 
-/* Returns the word that follows a keyword on the line, or NULL.  The caller frees the result. */
-static char *setting_of(const char *line, const char *keyword)
-{
-    HF_CLEANUP(hf_freep) char *copy = hf_strndup(line, strcspn(line, "#\n"));
-    const char *value = NULL;
-
-    for (char *rest = copy, *word; (word = strsep(&rest, BLANKS)) != NULL;)
-        if (strcmp(word, keyword) == 0 && rest != NULL)
-            value = line + (rest - copy) + strspn(rest, BLANKS);
-    return value != NULL ? hf_strndup(value, strcspn(value, BLANKS "#\r\n")) : NULL;
-}
-
 /* Returns -1 if the line sets no weight. */
 static long weight_of(const char *line)
 {
-    HF_CLEANUP(hf_freep) char *weight = setting_of(line, "weight");
+    HF_CLEANUP(hf_freep) char *copy = hf_strndup(line, strcspn(line, "#\n"));
 
-    return weight != NULL ? strtol(weight, NULL, 10) : -1;
+    for (char *rest = copy, *word; (word = strsep(&rest, BLANKS)) != NULL;)
+        if (strcmp(word, "weight") == 0 && rest != NULL)
+            return strtol(rest, NULL, 10);
+    return -1;
 }
 
 static bool is_backup(const char *line)
@@ -183,33 +171,15 @@ static void note_unbalanced(struct haproxy_clients *clients, const char *section
         hf_buf_printf(&clients->unbalanced, " %s ", name);
 }
 
-static int64_t interval_of(const char *line, int64_t inherited_ms)
+static void note_serverless(struct haproxy_clients *clients, const char *section)
 {
-    HF_CLEANUP(hf_freep) char *interval = setting_of(line, "inter");
+    static const char *const answers[] = {"server",     "server-template", "dispatch", "errorfile",
+                                          "errorfiles", "errorloc",        "stats",    NULL};
+    HF_CLEANUP(hf_freep) char *name = argument_of(section);
 
-    hf_duration_ms(interval, HF_BARE_MS, &inherited_ms);
-    return inherited_ms;
-}
-
-static void note_pace(struct haproxy_clients *clients, const char *section)
-{
-    bool is_defaults = begins_with_any(section, (const char *const[]){"defaults", NULL});
-    bool inherits = !is_defaults && clients->inherited_interval_ms > 0;
-    int64_t inherited_ms = inherits ? clients->inherited_interval_ms : DEFAULT_INTERVAL_MS, longest_ms = 0;
-
-    for (const char *line = section; *line != '\0'; line = next_line(line)) {
-        if (begins_with_any(line, (const char *const[]){"default-server", NULL}))
-            inherited_ms = interval_of(line, inherited_ms);
-        else if (begins_with_any(line, (const char *const[]){"server", "server-template", NULL}) &&
-                 interval_of(line, inherited_ms) > longest_ms)
-            longest_ms = interval_of(line, inherited_ms);
-    }
-    if (is_defaults)
-        clients->inherited_interval_ms = inherited_ms;
-    if (longest_ms == 0 || !begins_with_any(section, (const char *const[]){"backend", "listen", NULL}))
-        return;
-    hf_grow(&clients->paces, &clients->paces_capacity, clients->n_paces + 1, sizeof(*clients->paces));
-    clients->paces[clients->n_paces++] = (struct haproxy_pace){argument_of(section), longest_ms};
+    if (begins_with_any(section, (const char *const[]){"backend", NULL}) && !has_line(section, answers) &&
+        !may_answer_itself(section))
+        hf_buf_printf(&clients->serverless, " %s ", name);
 }
 
 static void add_backends(struct hf_buf *list, const char *section)
@@ -361,7 +331,7 @@ static void add_section(struct haproxy_clients *clients, const char *section)
     }
     add_local_servers(&clients->local_servers, section);
     note_unbalanced(clients, section);
-    note_pace(clients, section);
+    note_serverless(clients, section);
     clients->lacks_backend |= lacks_backend;
     clients->left_out += is_left_out;
     if (is_proxy)
@@ -391,20 +361,14 @@ static int route_compare(const void *one, const void *other)
     return strcmp(((const struct haproxy_route *)one)->name, ((const struct haproxy_route *)other)->name);
 }
 
-static int pace_compare(const void *one, const void *other)
-{
-    return strcmp(((const struct haproxy_pace *)one)->backend, ((const struct haproxy_pace *)other)->backend);
-}
-
 void haproxy_clients_add(struct haproxy_clients *clients, const char *configuration)
 {
     each_section(clients, configuration, note_disabled);
     each_section(clients, configuration, add_section);
     link_routes(clients);
+    haproxy_intervals_add(&clients->intervals, configuration);
     if (clients->n_routes > 0)
         qsort(clients->routes, clients->n_routes, sizeof(*clients->routes), route_compare);
-    if (clients->n_paces > 0)
-        qsort(clients->paces, clients->n_paces, sizeof(*clients->paces), pace_compare);
 }
 
 /* A name can occur in several branches of an `.if', and the file does not tell which one HAProxy has taken.
@@ -421,20 +385,21 @@ const struct haproxy_route *haproxy_clients_route(const struct haproxy_clients *
     return route;
 }
 
-bool haproxy_clients_is_unbalanced(const struct haproxy_clients *clients, const char *backend)
+static bool is_listed(const struct hf_buf *names, const char *name)
 {
-    HF_CLEANUP(hf_freep) char *word = hf_asprintf(" %s ", backend);
+    HF_CLEANUP(hf_freep) char *word = hf_asprintf(" %s ", name);
 
-    return strstr(hf_buf_text(&clients->unbalanced), word) != NULL;
+    return strstr(hf_buf_text(names), word) != NULL;
 }
 
-int64_t haproxy_clients_interval(const struct haproxy_clients *clients, const char *backend)
+bool haproxy_clients_is_unbalanced(const struct haproxy_clients *clients, const char *backend)
 {
-    const struct haproxy_pace key = {.backend = (char *)backend}, *pace = NULL;
+    return is_listed(&clients->unbalanced, backend);
+}
 
-    if (clients->n_paces > 0)
-        pace = bsearch(&key, clients->paces, clients->n_paces, sizeof(key), pace_compare);
-    return pace != NULL ? pace->interval_ms : 0;
+bool haproxy_clients_awaits_servers(const struct haproxy_clients *clients, const char *backend)
+{
+    return is_listed(&clients->serverless, backend);
 }
 
 void haproxy_clients_clear(struct haproxy_clients *clients)
@@ -446,12 +411,11 @@ void haproxy_clients_clear(struct haproxy_clients *clients)
         free(clients->routes[i].feeders);
     }
     free(clients->routes);
-    for (size_t i = 0; i < clients->n_paces; i++)
-        free(clients->paces[i].backend);
-    free(clients->paces);
     hf_buf_free(&clients->listeners);
     hf_buf_free(&clients->disabled);
     hf_buf_free(&clients->unbalanced);
+    hf_buf_free(&clients->serverless);
+    haproxy_intervals_clear(&clients->intervals);
     hf_buf_free(&clients->inherited);
     hf_buf_free(&clients->local_servers);
     *clients = (struct haproxy_clients){0};

@@ -3,9 +3,9 @@
 #define HF_PROTO_HAPROXY_LISTENERS_H
 
 #include <stdbool.h>
-#include <stdint.h>
 
 #include "lib/buf.h"
+#include "proto/haproxy/intervals.h"
 
 /* Appends the first argument of each `bind' line, followed by a space. */
 void haproxy_listeners_add(struct hf_buf *list, const char *configuration);
@@ -28,27 +28,20 @@ struct haproxy_route {
     bool is_left_out;   /* it is disabled, serves only statistics or monitors, or has no backend */
 };
 
-/* How often a backend's servers are checked while they work. */
-struct haproxy_pace {
-    char *backend;
-    int64_t interval_ms; /* the longest among them */
-};
-
 /* Where clients are served.  Begin with zeros. */
 struct haproxy_clients {
     struct haproxy_route *routes; /* sorted by name */
     size_t n_routes, routes_capacity;
-    struct haproxy_pace *paces; /* sorted by backend */
-    size_t n_paces, paces_capacity;
-    int64_t inherited_interval_ms; /* from the last `defaults' section, or 0 */
     struct hf_buf listeners; /* of all sections that are not left out */
     int left_out;
     bool lacks_backend;          /* one of them is left out for that reason */
     struct hf_buf disabled;      /* the names of such backends, each between blanks */
     struct hf_buf unbalanced;    /* likewise, see haproxy_clients_is_unbalanced() */
+    struct hf_buf serverless;    /* likewise, see haproxy_clients_awaits_servers() */
     struct hf_buf inherited;     /* the backends that `defaults' sections name */
     struct hf_buf local_servers; /* "ADDRESS BACKEND " for each server on this machine */
     bool inherits_route;         /* such a section tells the frontends what to do with requests */
+    struct haproxy_intervals intervals;
 };
 
 /* Adds one of the configuration's files. */
@@ -57,8 +50,8 @@ void haproxy_clients_add(struct haproxy_clients *clients, const char *configurat
 const struct haproxy_route *haproxy_clients_route(const struct haproxy_clients *clients, const char *name);
 /* Whether the files give all regular servers of a backend the weight 0, and choose one with `use-server'. */
 bool haproxy_clients_is_unbalanced(const struct haproxy_clients *clients, const char *backend);
-/* Returns the longest time between two checks of a working server, or 0 if the files show no such server. */
-int64_t haproxy_clients_interval(const struct haproxy_clients *clients, const char *backend);
+/* Whether the files give a backend neither a server nor another way to answer. */
+bool haproxy_clients_awaits_servers(const struct haproxy_clients *clients, const char *backend);
 void haproxy_clients_clear(struct haproxy_clients *clients);
 
 #endif

@@ -266,6 +266,38 @@ static void find_drained_vip(void *context, const xmlNode *vip, const xmlNode *p
     }
 }
 
+static const struct machine *find_better_machine(const struct observed *observed, const xmlNode *proxy,
+                                                 const char *vip, struct condition own)
+{
+    EACH_MACHINE (machine, observed)
+        if (condition_count_stripped(own, view_on(observed, machine->name, proxy, vip)) > 0)
+            return machine;
+    return NULL;
+}
+
+/* A backend without any server has no fact.  It may be intended, unless another node has servers in it. */
+static void find_bare_backend(void *context, const xmlNode *vip, const xmlNode *proxy)
+{
+    const struct observed *observed = context;
+    const char *id = hf_xml_get_or(proxy, "id", ""), *address = hf_xml_get_or(vip, "id", "");
+
+    EACH_MACHINE (machine, observed) {
+        const struct machine *better =
+            find_better_machine(observed, proxy, address, view_on(observed, machine->name, proxy, address));
+
+        if (better == NULL || has_drained_backend(machine, id) ||
+            findings_find(observed->findings, FINDING_ALL_BACKENDS_DOWN, address, machine->name) != NULL)
+            continue;
+        finding_set_remedy(
+            findings_add(observed->findings, FINDING_ALL_BACKENDS_DOWN,
+                         owns_address(observed, machine, address) ? SEVERITY_DOWN : SEVERITY_DEGRADED,
+                         address, machine->name, "%s on %s has no server in a backend for %s, unlike on %s",
+                         id, machine->name, address, better->name),
+            "compare 'holdfast haproxy status' on %s and %s, and add the missing servers", machine->name,
+            better->name);
+    }
+}
+
 void observed_find_backends(const struct observed *observed)
 {
     EACH_MACHINE (machine, observed)
@@ -281,4 +313,5 @@ void observed_find_backends(const struct observed *observed)
         return;
     cib_each_followed_proxy(observed->cib, find_unbound, (void *)observed);
     cib_each_followed_proxy(observed->cib, find_drained_vip, (void *)observed);
+    cib_each_followed_proxy(observed->cib, find_bare_backend, (void *)observed);
 }

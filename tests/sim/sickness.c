@@ -61,7 +61,10 @@ static void site_report_proxy(struct site *site, unsigned node)
 {
     struct haproxy_backend backend = {
         .name = (char *)"servers", .regular = SERVERS_WORKING, .had_servers = true};
-    struct haproxy_health health = {&(struct haproxy_frontend){.name = (char *)"clients"}, &backend, 1, 1};
+    struct haproxy_health health = {.frontends = &(struct haproxy_frontend){.name = (char *)"clients"},
+                                    .backends = &backend,
+                                    .n_frontends = 1,
+                                    .n_backends = 1};
     struct node_proxy look = {.resource = "proxy",
                               .group = 2,
                               .state = PROXY_ANSWERS,

@@ -209,24 +209,76 @@ static void a_backend_that_has_lost_its_server_lines_is_remembered(void **state)
     assert_int_equal(tally.stripped, 1);
 }
 
-static void a_backend_has_the_longest_interval_of_its_servers(void **state)
+static void each_server_has_the_interval_of_its_checks(void **state)
 {
     static const char file[] = "defaults\n  default-server inter 10s fastinter 500ms\n"
+                               "peers nodes\n  default-server inter 1h\n  server a 192.0.2.1:1024\n"
                                "backend inherits\n  server a 192.0.2.9:80 check\n"
-                               "backend own\r\n  server a 192.0.2.9:80 check inter  300\r\n"
+                               "  server b 192.0.2.9:81 track own/a\n  server c 192.0.2.9:82 track b\n"
+                               "  server loop 192.0.2.9:83 track loop\n"
+                               "backend own\r\n  server a 192.0.2.9:80 check inter  300 agent-inter 5s\r\n"
                                "listen mixed\n  default-server inter 1s\n  server a 192.0.2.9:80 check\n"
-                               "  server-template b 2 b.example:80 check inter 1m # inter 1h\n"
-                               "backend none\n  http-request deny\n"
+                               "  server-template b1 20 b.example:80 check inter 1m # inter 1h\n"
                                "defaults\n"
                                "backend usual\n  server inter 192.0.2.9:80 check\n";
+    static const struct {
+        const char *server;
+        int64_t check_ms, agent_ms;
+    } cases[] = {
+        {"inherits/a", 10000, 2000}, {"inherits/b", 300, 2000},
+        {"inherits/c", 300, 2000},   {"inherits/loop", 10000, 2000},
+        {"own/a", 300, 5000},        {"mixed/a", 1000, 2000},
+        {"mixed/b112", 60000, 2000}, {"usual/inter", 2000, 2000},
+        {"usual/added", 0, 0},       {"nodes/a", 0, 0},
+    };
+    HF_CLEANUP(haproxy_intervals_clear) struct haproxy_intervals intervals = {0};
+
+    haproxy_intervals_add(&intervals, file);
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(cases); i++) {
+        assert_int_equal(haproxy_intervals_find(&intervals, cases[i].server, false), cases[i].check_ms);
+        assert_int_equal(haproxy_intervals_find(&intervals, cases[i].server, true), cases[i].agent_ms);
+    }
+}
+
+static void only_the_check_that_has_failed_delays_the_verdict(void **state)
+{
+    static const char file[] = "backend web\n  server a 192.0.2.9:80 check inter 1s agent-inter 5s\n"
+                               "  server spare 192.0.2.9:81 check inter 30s\n";
+    static const struct {
+        const char *before, *after;
+        int64_t delay_ms;
+    } cases[] = {
+        {"web,spare,MAINT,1,\n", "web,a,DOWN,1,L4CON\nweb,spare,MAINT,1,\n", 1000},
+        {"web,spare,DOWN,1,L4CON\n", "web,a,DOWN,1,L4CON\nweb,spare,DOWN,1,L4CON\n", 1000},
+        {"web,spare,MAINT,1,\n", "web,a,DOWN (agent),1,L4OK\nweb,spare,MAINT,1,\n", 5000},
+        {"web,spare,UP,1,L4OK\n", "web,a,DOWN,1,L4CON\nweb,spare,DOWN,1,L4CON\n", 30000},
+    };
     HF_CLEANUP(haproxy_clients_clear) struct haproxy_clients clients = {0};
 
     haproxy_clients_add(&clients, file);
-    assert_int_equal(haproxy_clients_interval(&clients, "inherits"), 10000);
-    assert_int_equal(haproxy_clients_interval(&clients, "own"), 300);
-    assert_int_equal(haproxy_clients_interval(&clients, "mixed"), 60000);
-    assert_int_equal(haproxy_clients_interval(&clients, "none"), 0);
-    assert_int_equal(haproxy_clients_interval(&clients, "usual"), 2000);
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(cases); i++) {
+        HF_CLEANUP(haproxy_health_clear) struct haproxy_health health = {0};
+        HF_CLEANUP(hf_freep) char *before = hf_asprintf(HEAD OPEN("in") "%s" WORKS("web"), cases[i].before);
+        HF_CLEANUP(hf_freep) char *after = hf_asprintf(HEAD OPEN("in") "%s" END("web"), cases[i].after);
+
+        haproxy_health_update(&health, &clients, before, 1);
+        haproxy_health_update(&health, &clients, after, MUCH_LATER);
+        haproxy_health_update(&health, &clients, after, MUCH_LATER + cases[i].delay_ms - 1);
+        assert_int_equal(haproxy_tally(&health, &clients, NULL, NULL).failed, 0);
+        haproxy_health_update(&health, &clients, after, MUCH_LATER + cases[i].delay_ms);
+        assert_int_equal(haproxy_tally(&health, &clients, NULL, NULL).failed, 1);
+    }
+}
+
+static void a_backend_that_cannot_answer_without_servers_is_stripped(void **state)
+{
+    static const char file[] = "backend dynamic\n  balance roundrobin\n"
+                               "backend page\n  errorfile 503 /etc/haproxy/sorry.http\n"
+                               "backend deny\n  http-request deny\n";
+    struct haproxy_tally tally = tally_of(file, HEAD OPEN("in") END("dynamic") END("page") END("deny"), NULL);
+
+    assert_int_equal(tally.bare, 3);
+    assert_int_equal(tally.stripped, 1);
 }
 
 static void a_backend_has_failed_only_after_one_interval_of_its_own(void **state)
@@ -269,7 +321,9 @@ int main(void)
         cmocka_unit_test(a_disabled_backend_is_stripped_if_a_frontend_names_it),
         cmocka_unit_test(servers_without_weight_work_if_only_rules_choose_them),
         cmocka_unit_test(a_backend_that_has_lost_its_server_lines_is_remembered),
-        cmocka_unit_test(a_backend_has_the_longest_interval_of_its_servers),
+        cmocka_unit_test(each_server_has_the_interval_of_its_checks),
+        cmocka_unit_test(only_the_check_that_has_failed_delays_the_verdict),
+        cmocka_unit_test(a_backend_that_cannot_answer_without_servers_is_stripped),
         cmocka_unit_test(a_backend_has_failed_only_after_one_interval_of_its_own),
     };
 

@@ -349,6 +349,16 @@ for node in n1 n2; do tell_proxy $node 'set server second/a state ready'; done
 within 10 "the cluster is well again" is_well
 check "the VIP is deleted" hf n1 --wait=60 configure delete proxied second-clone second
 
+story "a backend gets its servers at run time, but only on the backup"
+start_over
+add_lines "frontend api" "  bind :8406" "  default_backend dynamic" "backend dynamic" "  balance roundrobin"
+within 40 "both proxies have it" both_listen :8406
+sleep 3
+check "the VIP stays while no node has a server" is_served_by n1
+tell_proxy n2 'add server dynamic/a 10.77.0.250:8080; enable server dynamic/a'
+within 10 "n2 serves" is_served_by n2
+within 10 "status reports the other node" status_has n1 'on n1 has no server in a backend for vip, unlike on n2'
+
 story "the clients' frontend is shut down"
 start_over
 on n1 sh -c 'printf "frontend stats # misspelt\n  bind :8405 # misspelt\n" >>/etc/haproxy/shop.cfg'
