@@ -200,6 +200,7 @@ static void view_judge(struct node *node, const char *proxy, struct proxy_view *
     if (node->now < view->empty_at) {
         now.empty = view_smaller(now.empty, before.empty - view->pause_points - view->rival_points);
         now.stripped = view_smaller(now.stripped, before.stripped);
+        now.doubtful += CONDITION_BACKEND * (tally->stripped - now.stripped);
     }
     if (node->now < view->paused_at) {
         pauses = view_smaller(pauses, view->pause_points);
