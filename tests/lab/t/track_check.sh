@@ -80,6 +80,7 @@ within 20 "status names the check" status_has "the check '.*', which is tracked"
 check "so does explain" eval "hf n1 explain vip@n1 | grep \"the check 'dns example.org\""
 
 story "the check flaps on the owner, and the backup is worse"
+within 10 "status does not call the backup ready" eval "hf n1 status --brief | grep 'promoted on n2, not ready on n1'"
 flap n2 &
 flapper=$!
 check "no packet is lost" loses_nothing
