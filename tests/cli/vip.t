@@ -323,7 +323,7 @@ $ unfit() { sed "/id=\"m2\"/a <nvpair id='v' name='holdfast-vip-vip' value='stat
 $ unfit 'no eth0 has no carrier'; holdfast --file unfit.xml status --brief | grep 'promoted on'
   vip-clone promoted on n1, not ready on n2
 $ unfit 'poor the gateway does not answer'; holdfast --file unfit.xml status --brief | grep 'promoted on'
-  vip-clone promoted on n1, ready on n2
+  vip-clone promoted on n1, not ready on n2
 $ holdfast --force configure erase >/dev/null 2>&1; holdfast --force configure primitive lone ocf:holdfast:VIP params ip=192.0.2.77 >/dev/null 2>&1
 $ holdfast configure group services lone
 holdfast: warning: no node will serve lone, because a VIP must be in a promotable clone
