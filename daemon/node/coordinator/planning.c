@@ -1,7 +1,6 @@
 /* planning.c - runs the scheduler for the coordinator in the background (planner.h), and adopts its plans. */
 #include "daemon/node/coordinator/private.h"
 
-#include "daemon/cib/colocated.h"
 #include "daemon/cib/query.h"
 #include "daemon/node/coordinator/rename.h"
 #include "lib/xml_copy.h"
@@ -91,38 +90,9 @@ static void note_retry(struct node *node, const char *resource, bool active)
     problems_publish(node);
 }
 
-/* Without its failure, a preferred node would get the resource back, although nothing shows that it has
- * recovered. */
-static bool has_preference(const struct node *node, const char *resource)
-{
-    HF_CLEANUP(colocated_freep) struct colocated *sets = colocated_new(node_cib(node));
-
-    HF_XML_EACH (location, cib_section(node_cib(node), "constraints"), "rsc_location") {
-        const char *subject = hf_xml_get(location, "rsc");
-
-        if (subject == NULL || strcmp(subject, resource) == 0 || colocated_with(sets, subject, resource))
-            return true;
-    }
-    return false;
-}
-
-/* False if somebody has cleared the failures already, or if there is one from after the recovery. */
-static bool has_only_old_failures(const struct node *node, const char *resource)
-{
-    int64_t newest = 0;
-
-    HF_XML_EACH (state, hf_xml_child(node_cib(node), "status"), "node_state")
-        if (node_last_failure(state, resource) > newest)
-            newest = node_last_failure(state, resource);
-    return newest != 0 && newest <= node->wall - RECOVERY_STEADY_S + 1;
-}
-
 static void clear_failures(struct node *node, const struct recovery_due *due)
 {
-    note_retry(node, due->resource, due->is_retry);
-    if (!due->is_retry &&
-        (has_preference(node, due->resource) || !has_only_old_failures(node, due->resource)))
-        return;
+    note_retry(node, due->resource, true);
     node_send(node, &(struct node_message){
                         .kind = NODE_MESSAGE_CLEANUP,
                         .to = due->node == NULL ? 0 : node_id_by_name(node, due->node),

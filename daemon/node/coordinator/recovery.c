@@ -15,6 +15,7 @@ enum {
     VISIBLE_MS = 2 * 1000,         /* how long an idle cluster shows a new failure, at least */
     ROAM_MS = 60 * 1000,           /* between attempts on other nodes, for a VIP that serves nothing */
     SERVED_MS = 10 * 1000,         /* a VIP that has needed no other node for this long has a new outage */
+    STEADY_MS = 30 * 1000,         /* a resource that has run for this long has ended its outage */
     TRIED_S = 10,                  /* a failure this long before an outage belongs to it */
 };
 
@@ -61,7 +62,6 @@ struct trouble {
     struct hf_buf visited; /* the untried nodes that have had their attempt since, each between blanks */
     int64_t roamed;        /* ms: when all nodes last had an attempt */
     int64_t steady_at; /* ms: the outage is over then, unless the resource fails again; 0: it does not run */
-    bool has_spared;   /* the last retry has left the failures on other nodes */
 };
 
 struct recovery {
@@ -288,7 +288,7 @@ void recovery_planned(struct recovery *recovery, const struct sched_barred *barr
         if (trouble->attempt == ORDERED)
             trouble->attempt = TRYING;
         if (trouble->attempt == NOT_TRYING && trouble->steady_at == 0)
-            trouble->steady_at = now + (int64_t)RECOVERY_STEADY_S * 1000;
+            trouble->steady_at = now + STEADY_MS;
         if (now - trouble->seen >= FORGOTTEN_MS && !trouble->retried) {
             trouble_clear(trouble);
             *trouble = recovery->troubles[--recovery->count];
@@ -309,11 +309,6 @@ void recovery_idle(struct recovery *recovery, int64_t now)
     }
 }
 
-static int64_t recovery_sweep_at(const struct trouble *trouble)
-{
-    return trouble->has_spared && trouble->steady_at != 0 ? trouble->steady_at : INT64_MAX;
-}
-
 /* Returns the node whose failures a retry clears, or NULL for all. */
 static const char *recovery_choose_node(struct trouble *trouble, int64_t now)
 {
@@ -321,8 +316,7 @@ static const char *recovery_choose_node(struct trouble *trouble, int64_t now)
 
     if (trouble->node != NULL)
         return trouble->node;
-    trouble->has_spared = follower->home != NULL;
-    if (!trouble->has_spared) /* a working instance that is probed is unknown for a moment */
+    if (follower->home == NULL) /* a working instance that is probed is unknown for a moment */
         return trouble->only_node;
     if (follower->untried != NULL) {
         hf_buf_printf(&trouble->visited, " %s ", follower->untried);
@@ -345,23 +339,15 @@ static bool recovery_take(struct trouble *trouble, int64_t now, struct recovery_
     trouble->chance = CHANCE_TAKEN;
     if (trouble->node == NULL)
         trouble->attempt = ORDERED;
-    *due = (struct recovery_due){trouble->resource, recovery_choose_node(trouble, now), true};
+    *due = (struct recovery_due){trouble->resource, recovery_choose_node(trouble, now)};
     return true;
 }
 
 bool recovery_next(struct recovery *recovery, int64_t now, struct recovery_due *due)
 {
-    for (size_t i = 0; i < recovery->count; i++) {
-        struct trouble *trouble = &recovery->troubles[i];
-
-        if (recovery_sweep_at(trouble) <= now) {
-            trouble->has_spared = false;
-            *due = (struct recovery_due){trouble->resource, NULL, false};
+    for (size_t i = 0; i < recovery->count; i++)
+        if (recovery_take(&recovery->troubles[i], now, due))
             return true;
-        }
-        if (recovery_take(trouble, now, due))
-            return true;
-    }
     return false;
 }
 
@@ -443,12 +429,9 @@ int64_t recovery_deadline(const struct recovery *recovery)
 {
     int64_t deadline = INT64_MAX;
 
-    for (size_t i = 0; i < recovery->count; i++) {
+    for (size_t i = 0; i < recovery->count; i++)
         if (recovery->troubles[i].due < deadline)
             deadline = recovery->troubles[i].due;
-        if (recovery_sweep_at(&recovery->troubles[i]) < deadline)
-            deadline = recovery_sweep_at(&recovery->troubles[i]);
-    }
     return deadline;
 }
 

@@ -7,7 +7,8 @@
  *
  * A service that follows a VIP is retried where the VIP is, because an attempt on another node would move the
  * VIP and restart its other services.  Another node gets an attempt if it has not had one during this outage,
- * and at longer intervals if nothing else works behind the VIP.
+ * and at longer intervals if nothing else works behind the VIP.  The other nodes keep their failures after a
+ * recovery, because nothing shows that they have been repaired too.
  *
  * A resource that runs elsewhere stays there.  Only a node that reported being unable to run it at all is
  * probed again, at long intervals. */
@@ -21,12 +22,9 @@
 struct recovery;
 
 /* The failures to clear now. */
-enum { RECOVERY_STEADY_S = 30 /* a resource that has run for this long has ended its outage */ };
-
 struct recovery_due {
     const char *resource;
     const char *node; /* NULL: on all */
-    bool is_retry;    /* otherwise the resource has recovered, and its failures on other nodes are obsolete */
 };
 
 struct recovery *recovery_new(void);

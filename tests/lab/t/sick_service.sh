@@ -935,6 +935,9 @@ check "the VIP has moved at most twice" test "$(moves)" -le 2
 check "the healthy service is served" served
 on n1 rm /mnt/broken
 within 90 "the second service recovers by itself" status_has 'worker.*Started'
+sleep 35
+check "the node where it has not run since is still reported" status_has 'worker cannot run on'
+check "the failure is cleared" hf n1 --wait=60 resource cleanup
 check "it is stopped" hf n1 --wait=60 resource stop worker
 
 story "it cannot start, and another service prefers to stay"
