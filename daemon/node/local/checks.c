@@ -446,6 +446,24 @@ static struct cib_digest checks_configuration(const struct node *node)
                           (struct cib_digest){modes_count_expired_locations(node), 0});
 }
 
+static bool checks_is_shared(const struct node *node, const char *resource)
+{
+    HF_CLEANUP(hf_freep) char *name = hf_asprintf(HISTORY_CONDITION "%s", resource);
+    bool has_other = false;
+
+    for (size_t i = 0; i < node->n_members; i++) {
+        const xmlNode *state = node_cib_state(node, node->members[i].id);
+
+        if (node->members[i].id == node->self ||
+            history_shown_state(history_last(history_resource(state, resource))) != OPERATION_RUNNING)
+            continue;
+        if (condition_parse(cib_transient(state, name)).state == CONDITION_UP)
+            return false;
+        has_other = true;
+    }
+    return has_other && evictions_is_cloned(node, resource);
+}
+
 static struct circumstances checks_survey(const struct node *node, const struct check *check)
 {
     const char *resource = check->resource;
@@ -461,6 +479,7 @@ static struct circumstances checks_survey(const struct node *node, const struct 
         .is_check_proven = checks_is_credible(node, check),
         .is_silent = check->verdict == CHECK_TIMES_OUT && !(is_proxy && conditions_is_alive(node, resource)),
         .is_move_futile = cib_digest_equal(checks_configuration(node), check->refused),
+        .is_shared = checks_is_shared(node, resource),
         .is_proxy = is_proxy,
         .cannot_start = is_proxy && proxy_health_cannot_start(node, resource),
         .has_threshold = evictions_has_threshold(node, resource),

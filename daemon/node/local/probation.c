@@ -184,11 +184,15 @@ static bool probation_is_due_for_restart(const struct probation *probation, cons
 }
 
 /* A proxy's wrong answers usually come from its servers.  It will serve again when they do, unless a restart
- * has failed in the meantime.  Its VIP leaves without a restart. */
+ * has failed in the meantime.  Its VIP leaves without a restart.  The same is likely for any clone that fails
+ * on all nodes, once a restart has helped only for a moment. */
 static enum remedy probation_remedy_proven(const struct probation *probation,
                                            const struct circumstances *seen, int64_t now)
 {
-    if (seen->is_proxy && !seen->is_silent && now < probation->outage.since + RESTART_MS)
+    bool is_upstream =
+        seen->is_proxy || (seen->is_shared && probation->outage.since < probation->runs_since + BRIEF_MS);
+
+    if (is_upstream && !seen->is_silent && now < probation->outage.since + RESTART_MS)
         return REMEDY_NONE;
     return seen->refuge != REFUGE_NONE && !seen->has_threshold ? REMEDY_MOVE : REMEDY_RESTART;
 }

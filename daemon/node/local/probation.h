@@ -108,6 +108,7 @@ struct circumstances {
     bool is_check_proven;   /* on any node */
     bool is_silent;         /* the check gets no answer, and nothing else shows that the program is alive */
     bool is_move_futile;    /* the last attempt has led back here, and nothing has changed since */
+    bool is_shared;         /* it is a clone whose check passes on none of the other nodes that run it */
     bool is_proxy, cannot_start;
     bool has_threshold;  /* migration-threshold */
     bool has_neighbours; /* other services of its VIP run here */

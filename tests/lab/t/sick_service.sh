@@ -354,6 +354,38 @@ within 20 "status reports the new failure" status_has 'exited with status 3'
 refute "without the old message" status_has 'wrong password'
 override n1
 
+story "a clone fails its check on all nodes, but passes for a moment after each restart"
+start_over
+put_unit edge.service <<'UNIT'
+[Service]
+ExecStartPre=touch /run/edge-started
+ExecStart=socat TCP-LISTEN:81,fork,reuseaddr EXEC:/usr/local/bin/edge
+UNIT
+for node in n1 n2; do
+    on $node install -D /dev/stdin /usr/local/bin/edge <<'SCRIPT'
+#!/bin/sh
+while read -r line && [ ${#line} -gt 1 ]; do :; done
+[ ! -e /mnt/no-servers ] || [ -n "$(find /run/edge-started -newermt '1 second ago')" ] || exec printf 'HTTP/1.0 503 No\r\n\r\n'
+printf 'HTTP/1.0 200 OK\r\n\r\n'
+SCRIPT
+done
+check "a second VIP" hf n1 --wait=60 configure vip 10.77.0.101/24 id=second
+check "follows it" hf n1 --wait=60 configure load update - <<'CRM'
+primitive edge systemd:edge op monitor interval=5s meta check="http / port 81"
+clone edges edge
+colocation edged inf: second-clone:Promoted edges
+CRM
+sleep 11
+mark
+on n1 touch /mnt/no-servers
+sleep 8
+before=$(invocation n1 edge && invocation n2 edge)
+sleep 12
+equal "it is not restarted again" "$before" "$(invocation n1 edge && invocation n2 edge)"
+check "the VIP has moved at most once" test "$(moves)" -le 1
+on n1 rm /mnt/no-servers
+check "they are deleted" hf n1 --wait=60 configure delete --force edged edges edge second-clone second
+
 story "it works for a while after each start"
 start_over
 for failure in 1 2 3; do
