@@ -3,6 +3,7 @@
 
 #include <arpa/inet.h>
 #include <libxml/hash.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "daemon/cib/query.h"
@@ -80,12 +81,23 @@ static bool may_accept(const char *listener, const char *address)
     return cib_binds_address(listener, address) || !cib_listener_is_specific(listener);
 }
 
+/* Each is ":PORT" or ":FIRST-LAST". */
+static bool ports_cover(const char *ports, const char *other)
+{
+    const char *last = strchr(ports, '-'), *other_last = strchr(other, '-');
+
+    if (last == NULL)
+        return strcmp(ports, other) == 0;
+    return strtol(ports + 1, NULL, 10) <= strtol(other + 1, NULL, 10) &&
+           strtol((other_last != NULL ? other_last : other) + 1, NULL, 10) <= strtol(last + 1, NULL, 10);
+}
+
 bool cib_listener_covers(const char *listener, const char *other)
 {
     const char *port = strrchr(listener, ':'), *other_port = strrchr(other, ':');
     struct in6_addr address, other_address;
 
-    if (port == NULL || other_port == NULL || strcmp(port, other_port) != 0)
+    if (port == NULL || other_port == NULL || !ports_cover(port, other_port))
         return strcmp(listener, other) == 0;
     if (is_ipv4_wildcard(listener))
         return is_ipv4_wildcard(other) || (read_listener(other, &address) && IN6_IS_ADDR_V4MAPPED(&address));
