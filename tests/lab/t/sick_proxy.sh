@@ -1064,9 +1064,10 @@ on n1 sed -i "1a [ ! -e /run/crash ] || kill -SEGV \$\$" /usr/lib/ocf/resource.d
 within 20 "the proxy is blocked on n1" eval "hf n1 status | grep 'FAILED n1 (blocked)'"
 break_proxy n2
 within 20 "it cannot start on n2" eval "hf n1 status | grep 'haproxy start on n2'"
-on n1 rm /run/crash && on n2 sed -i /misspelt/d /etc/haproxy/shop.cfg
+on n2 sed -i /misspelt/d /etc/haproxy/shop.cfg
 within 70 "it is retried there" on n2 pgrep -f "$serving_haproxy"
 check "n1 is still blocked" eval "hf n1 status | grep 'FAILED n1 (blocked)'"
+on n1 rm /run/crash
 
 story "helpers that hang are restarted"
 start_over
