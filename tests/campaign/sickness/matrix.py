@@ -50,7 +50,7 @@ def target(case, challenged):
         return 2
     if case.what in ("service", "servers"):
         return 5
-    if (challenged or case.where in ("owner", "all")) and case.how in ("no-memory", "no-descriptors"):
+    if challenged and case.how in ("no-memory", "no-descriptors"):
         return 40  # The daemons crash one after the other, and a guard that has restarted counts the absence of holdfastd anew.
     if challenged and case.how == "packet-loss":
         return 40  # corosync may lose its token, and form a new ring.
