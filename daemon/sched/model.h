@@ -600,7 +600,7 @@ struct resource {
     bool leaves_sick_node; /* a VIP: its node has reported that a proxy or service is down */
     bool is_in_haste;      /* and the cause is a failure, not an administrator's request */
     bool group_has_fault, group_is_ready, group_is_portable; /* see struct sched_promotion */
-    bool group_lacks_proxy;                                  /* likewise */
+    bool group_cannot_serve;                                 /* likewise */
     int group_followers;
     enum note_kind held_back; /* why its better score does not get it the VIP yet, or SC_NOTE_STATE */
     bool passed_over;         /* its sync group is promoted on another node, or nowhere */

@@ -327,7 +327,7 @@ static void note_candidate(struct run *run, const struct resource *instance)
         .has_fault = instance->group_has_fault,
         .owns = instance->orig_role == ROLE_PROMOTED,
         .is_ready = instance->group_is_ready,
-        .lacks_proxy = instance->group_lacks_proxy,
+        .cannot_serve = instance->group_cannot_serve,
         .is_portable = instance->group_is_portable,
         .followers = instance->group_followers,
     };

@@ -700,7 +700,8 @@ static void follow_group(struct run *run, const struct sync_group *group, struct
         return;
     instance->group_is_ready = candidate->company.missing == 0 && !candidate->overruled &&
                                candidate->company.empty <= owners_empty(group);
-    instance->group_lacks_proxy = candidate->company.lacks_proxy;
+    instance->group_cannot_serve =
+        candidate->banned || candidate->company.missing > 0 || candidate->company.lacks_all_servers;
     instance->group_is_portable = sc_vip_can_leave_alone(&candidate->company);
     instance->group_followers = candidate->company.followers;
     instance->passed_over = instance->assigned != group->chosen;

@@ -85,14 +85,14 @@ static void add_place(struct hf_buf *list, const char *node)
     hf_buf_printf(list, "%s%s", list->length > 0 ? " " : "", node);
 }
 
-static bool lacks_proxy(const struct status_report *report, const char *vip, const char *node)
+static bool cannot_serve(const struct status_report *report, const char *vip, const char *node)
 {
     int count = 0;
     const struct sched_promotion *list = sched_promotions(report->plan, &count);
 
     for (int i = 0; i < count; i++)
         if (strcmp(list[i].resource, vip) == 0 && strcmp(list[i].node, node) == 0)
-            return list[i].lacks_proxy;
+            return list[i].cannot_serve;
     return false;
 }
 
@@ -119,7 +119,7 @@ static struct hf_buf *list_for(const struct status_report *report, const struct 
         findings_find(&report->findings, FINDING_DAEMON_NOT_RUNNING, "holdfast-guard", node) != NULL)
         return &places->ineligible;
     if (vip != NULL &&
-        (vip->unfit || vip->guard_down || vip->is_deposed || lacks_proxy(report, resource->id, node)))
+        (vip->unfit || vip->guard_down || vip->is_deposed || cannot_serve(report, resource->id, node)))
         return &places->ineligible;
     if (status_vips_find(&report->vips, resource->id) != NULL &&
         sched_lacks_lock_servers(cib_node_state(report->root, node)))

@@ -63,8 +63,15 @@ story "only the owner lacks them"
 unblock_servers n2
 within 10 "n2 serves" is_served_by n2
 within 10 "the timeline names the cause, and no outage" eval "hf n1 history story | grep '(haproxy had a backend without working servers on n1)'"
+check "status does not call n1 ready" status_has n2 'promoted on n2, not ready on n1'
 unblock_servers n1
 start_over
+
+story "the VIP is banned from the backup"
+check "a constraint bans it" hf n1 configure location never vip-clone role=Promoted -inf: n2
+within 10 "status does not call n2 ready" status_has n1 'promoted on n1, not ready on n2'
+check "the constraint is deleted" hf n1 configure delete never
+within 10 "n2 is ready again" status_has n1 'promoted on n1, ready on n2'
 
 story "the proxy dies, and cannot start again"
 break_proxy n1
