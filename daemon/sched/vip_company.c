@@ -156,11 +156,9 @@ static int company_count_unreported(const struct search *search, const struct re
 {
     const char *name = hf_arena_printf(search->run->arena, HISTORY_CONDITION "%s", company_primitive(proxy));
     const struct nodes *nodes = &search->run->nodes;
-    bool is_reported = company_condition(search, name, search->node).empty > 0 &&
-                       sc_nodes_have(&proxy->active, search->node);
     int most = 0;
 
-    for (int i = 0; !is_reported && i < nodes->n; i++) {
+    for (int i = 0; i < nodes->n; i++) {
         struct condition other = company_condition(search, name, nodes->at[i]);
 
         if (nodes->at[i]->online && other.empty > most)
@@ -257,6 +255,7 @@ static void company_add_proxies(struct search *search, struct resource *clone)
     search->vip = company_primitive(clone);
     for (int i = 0; i < list.n; i++) {
         const struct colocation *with = list.at[i];
+        int empty = search->company->empty;
         bool promoted = with->primary_role == ROLE_PROMOTED;
         bool started = company_is_cloned(with) &&
                        (!search->owns || sc_last_failure(search->run, with->primary, search->node) != NULL);
@@ -275,7 +274,8 @@ static void company_add_proxies(struct search *search, struct resource *clone)
         company_lacks(search, with->primary);
         search->company->lacks_proxy |= company_is_cloned(with);
         search->company->is_restarting |= company_is_restarting(search, with->primary);
-        search->company->doubtful += company_count_unreported(search, with->primary);
+        if (search->company->empty == empty)
+            search->company->doubtful += company_count_unreported(search, with->primary);
         if (company_is_cloned(with) && !sc_will_be_on(sc_top(with->primary), search->node))
             search->company->sick = with->primary;
     }
