@@ -54,6 +54,7 @@ struct sync_group {
     struct candidate *nodes;  /* by node index; NULL until the ranking begins */
     const struct node *owner, *chosen;
     int64_t term; /* of the owner's lock */
+    struct resource *holder; /* the instance that has that term */
     bool gathering;
 };
 
@@ -67,15 +68,34 @@ static struct resource *vip_of(const struct resource *clone)
     return sc_is_vip(clone->children.at[0]) ? clone->children.at[0] : NULL;
 }
 
-/* The lock's term tells the present owner from one that has not yet recorded its loss. */
-static void find_owner(struct sync_group *group, const struct resource *clone)
+static bool has_changed(struct run *run, struct resource *instance)
+{
+    const struct node *node = instance->active.at[0];
+    const struct past_op *last = sc_last_change(sc_instance_history(run, node, instance));
+
+    return last != NULL && sc_op_digest_for(run, instance, "start", last, node)->result >= DIGEST_MISMATCH;
+}
+
+/* The lock's term tells the present owner from one that has not yet recorded its loss.  A member whose
+ * parameters have changed may be new to the group, and then has the term of another lock. */
+static bool is_later_holder(struct run *run, const struct sync_group *group, struct resource *instance)
+{
+    bool is_other_claim = instance->parent != group->holder->parent && instance->active.at[0] != group->owner;
+
+    if (is_other_claim && has_changed(run, instance) != has_changed(run, group->holder))
+        return has_changed(run, group->holder);
+    return instance->promoted_term > group->term;
+}
+
+static void find_owner(struct run *run, struct sync_group *group, const struct resource *clone)
 {
     for (int i = 0; i < clone->children.n; i++) {
-        const struct resource *instance = clone->children.at[i];
+        struct resource *instance = clone->children.at[i];
 
         if (instance->orig_role != ROLE_PROMOTED || instance->active.n == 0 ||
-            (group->owner != NULL && instance->promoted_term <= group->term))
+            (group->holder != NULL && !is_later_holder(run, group, instance)))
             continue;
+        group->holder = instance;
         group->owner = instance->active.at[0];
         group->term = instance->promoted_term;
     }
@@ -116,7 +136,7 @@ void sc_find_sync_groups(struct run *run)
         }
         SC_PUSH(run, &group->members, clone);
         clone->clone->sync = group;
-        find_owner(group, clone);
+        find_owner(run, group, clone);
     }
     find_gateways(run, &by_name);
 }
