@@ -391,14 +391,15 @@ bool conditions_is_hung(const struct node *node, const char *proxy)
     return watched != NULL && watched->is_hung;
 }
 
+/* A proxy with a new name starts only after all nodes have stopped the old one, and have probed the new one.
+ */
 bool conditions_keeps_clients_waiting(const struct node *node, const char *stopped)
 {
     bool is_deleted = cib_document_find(cib_replica_document(node->replica), stopped) == NULL;
 
     for (const struct watched *each = node->local->conditions->list; each != NULL; each = each->next)
-        if ((is_deleted ? !conditions_is_running(node, each->resource)
-                        : strcmp(each->resource, stopped) == 0) &&
-            proxy_health_is_awaited(node, each))
+        if (is_deleted ? !conditions_is_running(node, each->resource) && proxy_health_is_wanted(node, each)
+                       : strcmp(each->resource, stopped) == 0 && proxy_health_is_awaited(node, each))
             return true;
     return false;
 }

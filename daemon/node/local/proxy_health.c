@@ -256,7 +256,7 @@ static void proxy_health_announce(struct node *node, struct watched *watched, st
         node_hurry(node, watched->resource);
 }
 
-bool proxy_health_is_awaited(const struct node *node, const struct watched *watched)
+static bool proxy_health_is_followed(const struct node *node, const struct watched *watched, bool by_own_vip)
 {
     const xmlNode *primitive = cib_document_find(cib_replica_document(node->replica), watched->resource);
     const char *role = primitive != NULL ? cib_meta(primitive, "target-role") : NULL;
@@ -266,10 +266,20 @@ bool proxy_health_is_awaited(const struct node *node, const struct watched *watc
     if (!watched->is_proxy || (role != NULL && strcasecmp(role, "Stopped") == 0))
         return false;
     sets = colocated_new(node_cib(node));
-    for (const char *vip; (vip = vip_next_owned(node, &at)) != NULL;)
-        if (vip_is_promoted(node, vip) && colocated_with(sets, watched->resource, vip))
+    for (const char *vip; (vip = vip_next_started(node, &at)) != NULL;)
+        if ((!by_own_vip || vip_is_promoted(node, vip)) && colocated_with(sets, watched->resource, vip))
             return true;
     return false;
+}
+
+bool proxy_health_is_awaited(const struct node *node, const struct watched *watched)
+{
+    return proxy_health_is_followed(node, watched, true);
+}
+
+bool proxy_health_is_wanted(const struct node *node, const struct watched *watched)
+{
+    return proxy_health_is_followed(node, watched, false);
 }
 
 static bool proxy_health_is_busy(struct node *node, const struct watched *watched)

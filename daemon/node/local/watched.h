@@ -56,6 +56,8 @@ struct condition proxy_health_judge(struct node *node, struct watched *watched, 
 void proxy_health_withdraw(struct node *node, struct watched *watched);
 /* Whether the proxy is meant to run, and a VIP on this node follows it. */
 bool proxy_health_is_awaited(const struct node *node, const struct watched *watched);
+/* Likewise, but the VIP may be on another node. */
+bool proxy_health_is_wanted(const struct node *node, const struct watched *watched);
 
 void proxy_views_take(const struct node *node, struct watched *watched, const struct node_proxy *look);
 void proxy_views_forget_pauses(struct watched *watched);
