@@ -18,6 +18,7 @@
 #include "daemon/guardd/tracked_check.h"
 #include "lib/log.h"
 #include "lib/pidfd.h"
+#include "proto/checkd/flapping.h"
 
 enum {
     GUARD_MS = 500,   /* for an answer of the guard */
@@ -35,6 +36,7 @@ struct item {
     char name[24]; /* by which the guard knows it */
     struct track_state state;
     struct track_news news;
+    struct flapping flapping;
     uint32_t lag_ms;       /* of a check's last report */
     int64_t next_ms;       /* of the next run */
     struct hf_child child; /* the running command; for a process, only the pidfd of one that matches */
@@ -68,12 +70,14 @@ static void close_fd(int *fd)
 /* --- results --- */
 
 /* How much later the other nodes may see the same change.  A process that ends says nothing about them. */
-static int64_t lag_of(const struct watcher *watcher, const struct item *item, bool first, bool up)
+static int64_t lag_of(const struct watcher *watcher, struct item *item, bool first, bool up)
 {
     int64_t lag_ms = item->entry.kind == TRACK_CHECK     ? item->lag_ms
                      : item->entry.kind == TRACK_PROCESS ? 0
                                                          : SHARED_MS;
 
+    if (!first && item->entry.kind == TRACK_CHECK)
+        return (up ? flapping_passes : flapping_fails)(&item->flapping, lag_ms, watcher->now);
     if (!first)
         return lag_ms;
     return up && watcher->order->starting ? 0 : lag_ms + RELOAD_MS;

@@ -7,6 +7,7 @@
 #include <cmocka.h>
 
 #include "daemon/guard/track_state.h"
+#include "proto/checkd/flapping.h"
 
 static char text[512], *rest;
 
@@ -124,6 +125,27 @@ static void a_reason_to_move_waits_for_the_other_nodes(void **state)
     }
 }
 
+static void a_flapping_check_ends_that_wait(void **state)
+{
+    static const struct {
+        int32_t passed_ms, failed_ms;      /* how long the check passes, and then fails */
+        int32_t owner_waits, backup_waits; /* after the failure, and after the recovery */
+    } rounds[] = {
+        {60000, 500, 1200, 1200}, {3000, 500, 1200, 15000},  {7000, 500, 0, 15000},
+        {12999, 500, 0, 15000},   {13000, 500, 1200, 1200},  {3000, 3600, 1200, 1200},
+        {3000, 2000, 1200, 1200}, {3000, 2000, 1200, 15000}, {3000, 2000, 1200, 15000},
+    };
+    struct flapping flapping = {0};
+    int64_t now = 0;
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(rounds); i++) {
+        now += rounds[i].passed_ms;
+        assert_int_equal(flapping_fails(&flapping, 1200, now), rounds[i].owner_waits);
+        now += rounds[i].failed_ms;
+        assert_int_equal(flapping_passes(&flapping, 1200, now), rounds[i].backup_waits);
+    }
+}
+
 static void all_nodes_run_a_command_at_the_same_time(void **state)
 {
     struct track_entry entry = first("interval=2 x");
@@ -185,6 +207,7 @@ int main(void)
         cmocka_unit_test(mistakes_are_named),
         cmocka_unit_test(results_become_a_state),
         cmocka_unit_test(a_reason_to_move_waits_for_the_other_nodes),
+        cmocka_unit_test(a_flapping_check_ends_that_wait),
         cmocka_unit_test(all_nodes_run_a_command_at_the_same_time),
         cmocka_unit_test(a_file_has_its_number_times_the_weight),
         cmocka_unit_test(command_lines_are_compared_by_word),

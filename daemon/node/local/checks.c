@@ -11,6 +11,7 @@
 #include "daemon/node/base/modes.h"
 #include "daemon/node/local/private.h"
 #include "daemon/sched/history.h"
+#include "proto/checkd/flapping.h"
 
 enum {
     PATIENCE_MS = 20000, /* if the start timeout is unknown */
@@ -31,6 +32,7 @@ struct check {
     bool is_configured;
     bool is_inherited; /* the previous daemon may have seen it pass */
     struct probation probation;
+    struct flapping flapping; /* of this instance of a clone */
     uint64_t run;         /* tells the reports about one instance from those about the next; 0: none runs */
     int64_t due;          /* ms: when to look again */
     int64_t stopped_at;   /* epoch seconds, or 0; a cleanup erases this from the history */
@@ -39,7 +41,10 @@ struct check {
     int64_t trusted_at;   /* ms: an instance that has begun to pass counts as unproven until then */
     int64_t spared_until; /* ms: a clone that has failed keeps its VIP until then */
     int64_t repaired_by;  /* ms: a repair that has preceded a cleanup shows by then */
-    struct cib_digest refused; /* the configuration when an instance was last to move in this outage */
+    struct {              /* when an instance was last to move in this outage */
+        struct cib_digest configuration;
+        int obstacles; /* on the other nodes */
+    } refused;
     struct {
         char *text; /* NULL: there is none */
         uint64_t run;
@@ -299,7 +304,7 @@ void checks_note_cleanup(const struct node *node, const char *resource, bool era
     if (check == NULL)
         return;
     if (erases_failure && leases_is_active(node, resource))
-        check->refused = (struct cib_digest){0};
+        check->refused.configuration = (struct cib_digest){0};
     if (checks_is_in(check, PROBATION_NEW) && node->now >= check->repaired_by + RECOVERY_MS)
         check->repaired_by = node->now + RECOVERY_MS;
 }
@@ -333,7 +338,7 @@ static void checks_take_pass(struct node *node, struct check *check)
         age_ms = PROBATION_UNTIMED;
     proofs_add(node, check->resource, check->text, age_ms != PROBATION_UNTIMED ? start_ms + age_ms : age_ms);
     if (checks_is_failing(check) && evictions_is_cloned(node, check->resource))
-        check->trusted_at = node->now + RECOVERY_MS;
+        check->trusted_at = node->now + flapping_passes(&check->flapping, RECOVERY_MS, node->now);
     else if (checks_is_in(check, PROBATION_NEW) && checks_is_failing(check) &&
              node->now >= check->probation.runs_since + SOCKET_MS)
         checks_verify_gate(node, check);
@@ -341,7 +346,7 @@ static void checks_take_pass(struct node *node, struct check *check)
     free(HF_STEAL(check->former.text));
     check->failure = FAILURE_NONE;
     check->outage_at = 0;
-    check->refused = (struct cib_digest){0};
+    check->refused.configuration = (struct cib_digest){0};
 }
 
 static void checks_take_verdict(struct node *node, struct check *check, const struct check_report *report)
@@ -358,7 +363,7 @@ static void checks_take_verdict(struct node *node, struct check *check, const st
     else
         probation_fails(&check->probation, node->now);
     if (check->verdict == CHECK_PASSES && evictions_is_cloned(node, check->resource))
-        check->spared_until = node->now + SHARED_MS;
+        check->spared_until = node->now + flapping_fails(&check->flapping, SHARED_MS, node->now);
     if (check->verdict != report->verdict)
         check->verdict_at = node->now;
     check->verdict = report->verdict;
@@ -478,7 +483,8 @@ static struct circumstances checks_survey(const struct node *node, const struct 
             proofs_has_healthy_node(node, resource, check->text, probation_setback(&check->probation)),
         .is_check_proven = checks_is_credible(node, check),
         .is_silent = check->verdict == CHECK_TIMES_OUT && !(is_proxy && conditions_is_alive(node, resource)),
-        .is_move_futile = cib_digest_equal(checks_configuration(node), check->refused),
+        .is_move_futile = cib_digest_equal(checks_configuration(node), check->refused.configuration) &&
+                          evictions_count_obstacles(node) >= check->refused.obstacles,
         .is_shared = checks_is_shared(node, resource),
         .is_proxy = is_proxy,
         .cannot_start = is_proxy && proxy_health_cannot_start(node, resource),
@@ -529,7 +535,9 @@ static bool checks_act(struct node *node, struct check *check)
     }
     if (remedy == REMEDY_MOVE && probation_leaves_untried(&check->probation, node->now))
         evictions_note_untried(node, check->resource);
-    check->refused = remedy == REMEDY_MOVE ? checks_configuration(node) : (struct cib_digest){0};
+    check->refused.configuration =
+        remedy == REMEDY_MOVE ? checks_configuration(node) : (struct cib_digest){0};
+    check->refused.obstacles = evictions_count_obstacles(node);
     check->doubt_until = node->now + DOUBT_MS;
     probation_remedied(&check->probation, &seen, remedy, node->now);
     return is_late;
@@ -623,6 +631,7 @@ static void checks_begin_run(const struct node *node, struct check *check, enum 
     check->run = ++node->local->checks->runs;
     check->failure = FAILURE_NONE;
     check->has_crashed = check->is_unanswered = false;
+    check->flapping = (struct flapping){0};
     check->stopping.run = 0;
     probation_runs(&check->probation,
                    node->now - (check->is_inherited ? checks_age_ms(node, check->resource) : 0));

@@ -143,6 +143,31 @@ bool evictions_has_untried_node(const struct node *node, const char *resource, i
     return false;
 }
 
+static int evictions_count_obstacles_on(const struct node *node, const xmlNode *state)
+{
+    int count = sched_lacks_guard(state) + sched_lacks_lock_servers(state);
+
+    CIB_EACH_TRANSIENT (pair, state, HISTORY_UNFIT)
+        count++;
+    CIB_EACH_TRANSIENT (pair, state, HISTORY_CONDITION) {
+        struct condition condition = condition_parse(pair.value);
+
+        if (evictions_is_cloned(node, pair.suffix))
+            count += condition.empty + (condition.state != CONDITION_UP);
+    }
+    return count;
+}
+
+int evictions_count_obstacles(const struct node *node)
+{
+    int count = 0;
+
+    for (size_t i = 0; i < node->n_members; i++)
+        if (node->members[i].id != node->self)
+            count += evictions_count_obstacles_on(node, node_cib_state(node, node->members[i].id));
+    return count;
+}
+
 bool evictions_has_neighbour(const struct node *node, const char *resource)
 {
     const xmlNode *histories =

@@ -167,7 +167,8 @@ void conditions_stir(struct node *node);
 void conditions_note_call(struct node *node, const struct operation *call);
 /* Whether a hang has been recorded as the failure of the proxy. */
 bool conditions_is_hung(const struct node *node, const char *proxy);
-/* Whether a stop belongs to the restart or replacement of a proxy that a VIP on this node follows. */
+/* Whether a stop belongs to the restart of a proxy that a VIP on this node follows, or replaces any VIP's
+ * proxy. */
 bool conditions_keeps_clients_waiting(const struct node *node, const char *stopped);
 /* Whether a clone that is colocated with the VIP is down here, or has no working server at all. */
 bool conditions_fail_vip(const struct node *node, struct colocated *sets, const char *vip);
@@ -190,6 +191,8 @@ bool evictions_has_threshold(const struct node *node, const char *resource);
 /* Whether the resource may move to a node whose failures are all older than the outage that began at this
  * time. */
 bool evictions_has_untried_node(const struct node *node, const char *resource, int64_t outage_at);
+/* Counts what the other nodes report that can keep a VIP away from them, apart from failed resources. */
+int evictions_count_obstacles(const struct node *node);
 /* Whether anything else that belongs with the resource runs on this node, apart from its VIP. */
 bool evictions_has_neighbour(const struct node *node, const char *resource);
 /* Whether a resource that is not cloned has failed for good on some node during the present outage. */
