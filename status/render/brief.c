@@ -107,7 +107,9 @@ static struct hf_buf *list_for(const struct status_report *report, const struct 
         return &places->unseen;
     if (status_is_promoted(resource))
         return &places->promoted;
-    if (resource->promotion_unconfirmed)
+    if (places->absent_owner != NULL && strcmp(node, places->absent_owner) == 0)
+        return &places->promoted;
+    if (resource->promotion_unconfirmed && places->absent_owner == NULL)
         return &places->promoting;
     if (database != NULL &&
         (database->successor == NULL || database->successor->node != host ||
@@ -137,7 +139,8 @@ static void find_places(const struct status_report *report, const struct status_
 
     if (absent != NULL)
         places->absent_owner = absent->name;
-    if (places->pending == NULL) {
+    /* A promotion only waits for the lock of such an owner. */
+    if (places->pending == NULL && !(absent != NULL && resource->promotion_unconfirmed)) {
         places->pending = resource->pending;
         places->pending_on = resource->node;
     }
