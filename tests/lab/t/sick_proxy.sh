@@ -713,6 +713,49 @@ within 20 "the verdict is down" exits 2 hf n1 status --nagios
 equal "nothing has moved" 0 "$(moves)"
 check "the check is removed" hf n1 --wait=60 resource meta haproxy delete check
 
+story "it fails for a lost server until the proxies are restarted, and another backend works"
+start_over
+on client sh -c 'cd /tmp/site && setsid python3 -m http.server 8081 >/dev/null 2>&1 </dev/null &'
+add_lines "listen api" "  bind :81" "  server a 10.77.0.250:8081 check inter 1s" "frontend asked" "  bind :82" "  default_backend servers"
+within 40 "the proxies have loaded that" both_listen :82
+check "the check is added" hf n1 --wait=60 resource meta haproxy set check "http / port 82"
+within 10 "it passes" eval "on n1 /usr/libexec/holdfast/compat/cibadmin -Q | grep 'proven-haproxy'"
+sleep 2
+mark
+before=$(identity n1)
+block_servers n2
+sleep 1
+block_servers n1
+within 100 "the owner's proxy is restarted" eval "identity n1 | grep -vxF '$before'"
+sleep 3
+equal "nothing has moved" 0 "$(moves)"
+unblock_servers n1 && unblock_servers n2
+on client pkill -KILL -f 'http.server 8081'
+check "the check is removed" hf n1 --wait=60 resource meta haproxy delete check
+
+story "what the owner's check asks stalls again and again"
+start_over
+for node in n1 n2; do on $node sh -c 'setsid python3 -m http.server 8083 >/dev/null 2>&1 </dev/null & echo $! >/run/asked.pid'; done
+within 10 "it listens" both_listen :8083
+check "the check is added" hf n1 --wait=60 resource meta haproxy set check "http / port 8083"
+within 30 "it passes on both nodes" eval "on n1 /usr/libexec/holdfast/compat/cibadmin -Q | grep -c 'proven-haproxy' | grep -x 2"
+on n1 sh -c 'for _ in 1 2 3 4 5 6 7; do pkill -STOP -F /run/asked.pid; sleep 3.3; pkill -CONT -F /run/asked.pid; sleep 0.6; done' &
+within 26 "n2 serves" is_served_by n2
+wait $!
+check "the check is removed" hf n1 --wait=60 resource meta haproxy delete check
+for node in n1 n2; do on $node pkill -F /run/asked.pid; done
+
+story "the proxy is renamed while a client is connected to the backup"
+start_over
+add_lines "frontend own" "  bind :82" "  default_backend servers"
+within 40 "the proxies have a port on the nodes' addresses" both_listen :82
+on client sh -c "setsid timeout 12 sh -c '(printf \"GET / HTTP/1.1\\r\\n\"; sleep 12) | socat - TCP:10.77.0.2:82' >/dev/null 2>&1 &"
+within 5 "that client is connected" eval "on n2 ss -Htn state established src 10.77.0.2:82 | grep ."
+before=$(identity n1)
+check "the change" hf n1 --force configure rename haproxy front
+within 6 "n1 has a new proxy" eval "identity n1 | grep -vxF '$before'"
+check "the change is undone" hf n1 --force --wait=60 configure rename front haproxy
+
 story "a server hangs behind the check of both proxies"
 start_over
 on client sh -c 'cd /tmp/site && setsid python3 -m http.server 8081 >/dev/null 2>&1 </dev/null &'

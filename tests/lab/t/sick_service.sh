@@ -327,6 +327,34 @@ for tie in sync_group 'vip-clone:Promoted second-clone:Promoted' 'second-clone:P
     [ "$tie" != sync_group ] || check "and the group" hf n1 --wait=60 resource param vip delete sync_group
 done
 
+story "it fails its check while a tied VIP has a fault on the backup, and that fault ends"
+check "that VIP" hf n1 --wait=60 configure vip 10.77.0.101/24 id=second track_script="! file=/run/ill"
+check "is colocated" hf n1 --wait=60 configure colocation together inf: second-clone:Promoted vip-clone:Promoted
+start_over
+on n2 sh -c 'echo 1 >/run/ill'
+within 10 "status reports it" status_has 'backup node n2 has a fault'
+before=$(invocation n1 shop)
+on n1 touch /run/sick
+within 15 "the service is restarted in place" eval "invocation n1 shop | grep . | grep -vx '$before'"
+check "status does not call n2 ready" eval "hf n1 status --brief | grep 'vip-clone *promoted on n1, not ready on n2'"
+on n2 rm /run/ill
+within 8 "n2 serves" is_served_by n2
+on n1 rm /run/sick
+check "the VIP is deleted" hf n1 --wait=60 configure delete --force second-clone second
+
+story "a VIP from the other node joins its sync group"
+check "the group" hf n1 --wait=60 resource param vip set sync_group joined
+start_over
+check "that VIP" hf n1 --wait=60 configure vip 10.77.0.101/24 id=second
+for node in n2 n1 n2 n1 n2 n1 n2; do check "is moved to $node" hf n1 --wait=60 resource move second $node; done
+for id in vip second; do check "the move of $id is cleared" hf n1 --wait=60 resource clear $id; done
+before=$(invocation n1 shop)
+check "it joins" hf n1 --wait=60 resource param second set sync_group joined
+within 10 "it is on n1" located n1 second n1
+equal "the service was not restarted" "${before:-none}" "$(invocation n1 shop)"
+check "the VIP is deleted" hf n1 --wait=60 configure delete --force second-clone second
+check "and the group" hf n1 --wait=60 resource param vip delete sync_group
+
 story "the runner ends for good, together with the watcher of a VIP without services"
 start_over
 check "that VIP" hf n1 --wait=60 configure vip 10.77.0.101/24 id=second track_script="! file=/run/ill"

@@ -10,6 +10,7 @@ is_well() { hf n1 status --nagios; }
 status_has() { hf n1 status | grep -E -- "$1"; }
 never_healthy() { on n1 timeout "$1" sh -c 'until holdfast status --nagios; do sleep 0.05; done' | tail -1 | grep -v OK; } # SECONDS
 flap() { for _ in 1 2 3; do signal_dns "$1" KILL; sleep 2.5; start_dns "$1"; sleep 1.5; done; }
+stall() { for _ in 1 2 3 4 5 6 7; do signal_dns "$1" STOP; sleep 3.3; signal_dns "$1" CONT; sleep 0.6; done; }
 promotions() { for n in n1 n2; do lab log $n; done | grep 'acquired lock vip/vip'; }
 restart_guard() { on "$1" pkill "-$2" -x holdfast-guard && sleep 0.5 && lab start "$1"; } # NODE SIGNAL
 loses_little() { on client ping -q -i 0.1 -c 60 "$vip" | grep -E " (5[5-9]|60) received"; }
@@ -70,6 +71,34 @@ check "the watcher is stopped" on n1 pkill -STOP -x holdfast-vip
 signal_dns n1 KILL
 within 16 "n2 has the VIP" has_vip n2
 start_dns n1
+within 30 "the cluster is well again" is_well
+check "it is moved to n1" hf n1 --wait=60 resource move vip n1
+
+story "the owner's server stalls again and again"
+stall n1 &
+within 26 "n2 has the VIP" has_vip n2
+wait $!
+within 30 "the cluster is well again" is_well
+
+story "both servers do"
+before=$(promotions)
+stall n1 &
+stall n2
+wait $!
+equal "the VIP has not moved" "${before:-no promotions}" "$(promotions)"
+within 30 "the cluster is well again" is_well
+
+story "the owner's server dies, and the backup takes over without its holdfastd"
+on n1 pkill -KILL -x holdfastd
+within 20 "status knows that" eval "hf n2 status | grep 'not monitored'"
+sleep 11 # the coordinator begins to call for the VIP
+signal_dns n2 KILL
+within 6 "n1 has the VIP" has_vip n1
+within 10 "status says so" eval "hf n2 status --brief | grep 'promoted on n1, not ready on n2'"
+polled=$(on n2 timeout 4 sh -c 'while :; do holdfast status --brief | grep vip-clone; sleep 0.1; done')
+check "and announces no move" test -n "$polled" -a "$(grep -c 'promoted\? on n2\|unknown on' <<<"$polled")" = 0
+start_dns n2
+lab start n1
 within 30 "the cluster is well again" is_well
 check "it is moved to n1" hf n1 --wait=60 resource move vip n1
 
