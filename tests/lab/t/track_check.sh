@@ -89,6 +89,7 @@ equal "the VIP has not moved" "${before:-no promotions}" "$(promotions)"
 within 30 "the cluster is well again" is_well
 
 story "the owner's server dies, and the backup takes over without its holdfastd"
+check "it is moved to n2" hf n1 --wait=60 resource move vip n2
 on n1 pkill -KILL -x holdfastd
 within 20 "status knows that" eval "hf n2 status | grep 'not monitored'"
 sleep 11 # the coordinator begins to call for the VIP
