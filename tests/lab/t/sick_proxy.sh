@@ -755,6 +755,8 @@ before=$(identity n1)
 check "the change" hf n1 --force configure rename haproxy front
 within 6 "n1 has a new proxy" eval "identity n1 | grep -vxF '$before'"
 check "the change is undone" hf n1 --force --wait=60 configure rename front haproxy
+start_over
+within 40 "the proxies have their former file again" eval "! listens n1 :82 && ! listens n2 :82"
 
 story "a server hangs behind the check of both proxies"
 start_over
