@@ -116,10 +116,46 @@ static void add_listeners(struct hf_buf *list, const char *section)
     }
 }
 
-static void note_disabled(struct haproxy_clients *clients, const char *section)
+static bool are_all_wildcards(const char *listeners)
+{
+    static const char *const hosts[] = {":", "*:", "0.0.0.0:", "[::]:", HAPROXY_ANY_IPV6};
+    HF_CLEANUP(hf_freep) char *list = hf_strdup(listeners);
+
+    for (char *rest = list, *word; (word = strsep(&rest, " ,")) != NULL;) {
+        bool is_wildcard = *word == '\0';
+
+        for (size_t i = 0; i < HF_ARRAY_LENGTH(hosts); i++)
+            is_wildcard |= strncmp(word, hosts[i], strlen(hosts[i])) == 0 && strncmp(word, "::1:", 4) != 0;
+        if (!is_wildcard)
+            return false;
+    }
+    return *listeners != '\0';
+}
+
+/* A liveness page or a redirection to HTTPS on all addresses would hide that the real frontend is missing.  A
+ * site that has moved may only redirect, although its file still has servers. */
+static bool is_accessory(const struct haproxy_clients *clients, const char *section)
+{
+    HF_CLEANUP(hf_buf_free) struct hf_buf listeners = {0};
+    bool has_purpose = strstr(section, "redirect") != NULL
+                           ? clients->has_routed_frontend
+                           : clients->has_server && strstr(section, "return") != NULL;
+
+    add_listeners(&listeners, section);
+    return has_purpose && !has_route(section) && !clients->inherits_route &&
+           strstr(section, "lua.") == NULL && strstr(section, " from ") == NULL &&
+           are_all_wildcards(hf_buf_text(&listeners));
+}
+
+/* Collects what the other sections depend on. */
+static void survey_section(struct haproxy_clients *clients, const char *section)
 {
     HF_CLEANUP(hf_freep) char *name = argument_of(section);
 
+    clients->has_routed_frontend |=
+        begins_with_any(section, (const char *const[]){"frontend", "listen", NULL}) && has_route(section);
+    clients->has_server |= begins_with_any(section, (const char *const[]){"backend", "listen", NULL}) &&
+                           has_line(section, (const char *const[]){"server", "server-template", NULL});
     if (begins_with_any(section, (const char *const[]){"backend", NULL}) &&
         has_line(section, (const char *const[]){"disabled", NULL}))
         hf_buf_printf(&clients->disabled, " %s ", name);
@@ -322,7 +358,7 @@ static void add_section(struct haproxy_clients *clients, const char *section)
         is_frontend && !is_page && !is_routed && !clients->inherits_route && !may_answer_itself(section);
     bool is_only_page =
         is_page && !has_route(section) && (!clients->inherits_route || has_page_at_root(section));
-    bool is_left_out = is_proxy && (lacks_backend || is_only_page ||
+    bool is_left_out = is_proxy && (lacks_backend || is_only_page || is_accessory(clients, section) ||
                                     has_line(section, (const char *const[]){"disabled", NULL}));
 
     if (begins_with_any(section, (const char *const[]){"defaults", NULL})) {
@@ -363,7 +399,7 @@ static int route_compare(const void *one, const void *other)
 
 void haproxy_clients_add(struct haproxy_clients *clients, const char *configuration)
 {
-    each_section(clients, configuration, note_disabled);
+    each_section(clients, configuration, survey_section);
     each_section(clients, configuration, add_section);
     link_routes(clients);
     haproxy_intervals_add(&clients->intervals, configuration);

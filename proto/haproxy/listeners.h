@@ -25,7 +25,8 @@ struct haproxy_route {
     bool is_fed; /* they have it as a server; otherwise they can reach it only through another program */
     bool accepts_proxy; /* it expects the PROXY protocol */
     bool is_computed;   /* it may also use any other backend */
-    bool is_left_out;   /* it is disabled, serves only statistics or monitors, or has no backend */
+    bool is_left_out; /* it is disabled, serves only statistics, monitors or fixed answers, or has no backend
+                       */
 };
 
 /* Where clients are served.  Begin with zeros. */
@@ -41,6 +42,7 @@ struct haproxy_clients {
     struct hf_buf inherited;     /* the backends that `defaults' sections name */
     struct hf_buf local_servers; /* "ADDRESS BACKEND " for each server on this machine */
     bool inherits_route;         /* such a section tells the frontends what to do with requests */
+    bool has_routed_frontend, has_server; /* in any section, even a disabled one */
     struct haproxy_intervals intervals;
 };
 

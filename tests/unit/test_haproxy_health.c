@@ -101,6 +101,32 @@ static void a_frontend_with_statistics_may_inherit_its_backend(void **state)
     assert_int_equal(tally_of(file, stat, "192.0.2.2").failed, 0);
 }
 
+static void fixed_answers_on_all_addresses_serve_no_clients(void **state)
+{
+#define ALIVE "frontend alive\n  bind *:8080\n  http-request return status 200\n"
+#define TO_HTTPS(address) "frontend plain\n  bind " address ":80\n  redirect scheme https\n"
+#define SITE "frontend site\n  bind 192.0.2.1:443\n  default_backend web\n"
+#define SERVERS "backend web\n  server a 192.0.2.9:80\n"
+    static const struct {
+        const char *file, *listeners;
+    } cases[] = {
+        {ALIVE SITE SERVERS, "192.0.2.1:443 "},
+        {ALIVE SITE "  disabled\n" SERVERS, ""},
+        {ALIVE SERVERS, ""},
+        {ALIVE, "*:8080 "},
+        {TO_HTTPS("") SITE SERVERS, "192.0.2.1:443 "},
+        {TO_HTTPS("192.0.2.2") SITE SERVERS, "192.0.2.2:80 192.0.2.1:443 "},
+        {TO_HTTPS("") SERVERS, ":80 "},
+    };
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(cases); i++) {
+        HF_CLEANUP(haproxy_clients_clear) struct haproxy_clients clients = {0};
+
+        haproxy_clients_add(&clients, cases[i].file);
+        assert_string_equal(hf_buf_text(&clients.listeners), cases[i].listeners);
+    }
+}
+
 static void an_inner_frontend_counts_for_those_that_lead_to_it(void **state)
 {
     static const char file[] = "frontend last\n  bind unix@/run/last\n  default_backend app\n"
@@ -314,6 +340,7 @@ int main(void)
         cmocka_unit_test(backends_without_a_server_are_counted),
         cmocka_unit_test(an_address_has_only_the_backends_of_its_frontends),
         cmocka_unit_test(a_frontend_with_statistics_may_inherit_its_backend),
+        cmocka_unit_test(fixed_answers_on_all_addresses_serve_no_clients),
         cmocka_unit_test(an_inner_frontend_counts_for_those_that_lead_to_it),
         cmocka_unit_test(a_local_frontend_counts_only_if_another_program_may_lead_to_it),
         cmocka_unit_test(a_frontend_that_the_file_has_twice_may_use_any_backend),

@@ -441,6 +441,17 @@ on n1 sed -i 's/^ *bind .*:80.*/  bind 10.77.0.1:80/' /etc/haproxy/shop.cfg
 within 20 "n2 serves" is_served_by n2
 on n1 cp /tmp/plain.cfg /etc/haproxy/shop.cfg
 
+story "so does a frontend that only says that HAProxy is alive"
+start_over
+add_lines "frontend alive" "  mode http" "  bind *:8411" "  http-request return status 200"
+within 40 "both proxies have it" both_listen :8411
+for node in n1 n2; do check "the file of $node is saved" on $node cp /etc/haproxy/shop.cfg /tmp/plain.cfg; done
+on n1 sed -i "s/^\\( *bind \\)$vip:80/\\110.77.0.10:80/" /etc/haproxy/shop.cfg
+within 20 "n2 serves" is_served_by n2
+on n2 sed -i "s/^ *bind $vip:80.*/&\\n  disabled/" /etc/haproxy/shop.cfg
+within 20 "the verdict is down if no node serves" exits 2 hf n1 status --nagios
+for node in n1 n2; do on $node cp /tmp/plain.cfg /etc/haproxy/shop.cfg; done
+
 story "a forgotten HAProxy shares the owner's port"
 start_over
 put n1 /tmp/old.cfg <<CONFIG
