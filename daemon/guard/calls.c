@@ -40,7 +40,7 @@ static void calls_check(struct guard *guard, struct vip *vip)
         return;
     }
     if (lock->taken && !vip->health.is_called && family_any_master(vip->group)) {
-        vip->told_flags |= VIP_NEEDS_DAEMON;
+        vip->told_flags |= (vip->told_flags & VIP_STAYS_IF_SOUND) ? 0 : VIP_NEEDS_DAEMON;
         vip->group->owes_offer = true;
     }
     vip->health.is_called = lock->taken;

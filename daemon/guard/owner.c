@@ -55,7 +55,7 @@ static void owner_revoke(struct guard *guard, const struct guard_revoke *order)
 /* These flags matter while holdfastd is away, when it cannot repeat them for a new guard. */
 static unsigned owner_lasting_flags(unsigned flags)
 {
-    return flags & (VIP_NEEDS_DAEMON | VIP_TAKES_LOCKS | VIP_HEEDS_CALL);
+    return flags & (VIP_NEEDS_DAEMON | VIP_TAKES_LOCKS | VIP_HEEDS_CALL | VIP_STAYS_IF_SOUND);
 }
 
 void owner_put_flags(const struct vip *vip, struct hf_buf *file)
