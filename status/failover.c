@@ -108,11 +108,29 @@ static int64_t with_late_bid(const struct status_report *report, const char *vip
     return ms;
 }
 
+/* A backup that must not be promoted yet, as with a colocation, waits for the coordinator's next plan. */
+static bool has_only_barred_backups(const struct status_report *report, const char *vip, const char *owner)
+{
+    int count = 0, barred = 0;
+    const struct sched_promotion *list = sched_promotions(report->plan, &count);
+
+    for (const struct sched_promotion *each = list; each < list + count; each++) {
+        if (strcmp(each->resource, vip) != 0 || strcmp(each->node, owner) == 0 || !each->active)
+            continue;
+        if (each->score >= 0)
+            return false;
+        barred++;
+    }
+    return barred > 0;
+}
+
 static struct failover of_vip(const struct status_report *report, const struct status_vip *vip,
                               const struct status_node *node, const struct status_timing *timing)
 {
     const struct status_vip_node *state = status_vip_on(vip, node->name);
 
+    if (has_only_barred_backups(report, vip->id, node->name) && timing->detection > timing->lease)
+        return (struct failover){.wait = FAILOVER_DETECTION, .ms = timing->detection};
     if (state != NULL && strcmp(state->right, "lock") == 0)
         return (struct failover){.wait = FAILOVER_LEASE,
                                  .ms = with_late_bid(report, vip->id, node->name,

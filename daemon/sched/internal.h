@@ -668,6 +668,7 @@ struct vip_company {
     int missing;
     const struct resource *first; /* of those that are missing, or NULL */
     bool lacks_follower;          /* one of them is a service that is barred from the node */
+    bool has_obstacle;            /* that is for a failure or its own ban, not for what it has to be with */
     int hopeless;                 /* those that are barred for another reason than a failure, so no retry helps */
     bool lacks_proxy;             /* one of them is a cloned proxy */
     bool is_coming;               /* one of them is a proxy that the cluster is starting there */

@@ -700,6 +700,18 @@ static void explain(struct run *run, const struct sync_group *group, const struc
         sc_note(run, instance, node, -SC_INFINITY, SC_NOTE_SYNC_FAULT, NULL);
 }
 
+/* A VIP that must be with another resource is banned from the backups only until that resource has moved. */
+static bool cannot_serve(struct run *run, const struct candidate *candidate, struct resource *clone)
+{
+    struct colocations list = sc_this_with(run, clone);
+    bool is_banned = candidate->banned;
+
+    for (int i = 0; i < list.n; i++)
+        is_banned = is_banned && (list.at[i]->score < SC_INFINITY || sc_is_with_cloned_proxy(list.at[i]));
+    return is_banned || candidate->company.lacks_proxy || candidate->company.has_obstacle ||
+           candidate->company.lacks_all_servers;
+}
+
 /* The group's verdict replaces the instance's own.  A score that is not negative lets the guard take over. */
 static void follow_group(struct run *run, const struct sync_group *group, struct resource *instance)
 {
@@ -720,8 +732,7 @@ static void follow_group(struct run *run, const struct sync_group *group, struct
         return;
     instance->group_is_ready = candidate->company.missing == 0 && !candidate->overruled &&
                                candidate->company.empty <= owners_empty(group);
-    instance->group_cannot_serve =
-        candidate->banned || candidate->company.missing > 0 || candidate->company.lacks_all_servers;
+    instance->group_cannot_serve = cannot_serve(run, candidate, instance->parent);
     instance->group_is_portable = sc_vip_can_leave_alone(&candidate->company);
     instance->group_followers = candidate->company.followers;
     instance->passed_over = instance->assigned != group->chosen;

@@ -65,6 +65,7 @@ static void company_bar(struct search *search, const struct resource *service, s
 
     company_lacks(search, service);
     search->company->lacks_follower = true;
+    search->company->has_obstacle |= has_failed || cause == service;
     search->company->has_failure |= has_failed;
     search->company->hopeless +=
         !has_failed && !sc_threshold_reached(run, cause, run->nodes.at[search->node->index], NULL);
@@ -348,7 +349,7 @@ static void company_add_tied_vips(struct search *search, struct resource *clone)
                 sc_assign(search->run, proxies.at[k]->primary, NULL, true);
         if (sc_vip_faults(search->run, tied->children.at[0], search->node) > 0) {
             company_lacks(search, tied);
-            company->lacks_follower = company->has_failure = true;
+            company->lacks_follower = company->has_obstacle = company->has_failure = true;
         }
         company_add_proxies(search, tied);
         company_add_followers(search, tied);
