@@ -103,6 +103,36 @@ lab start n1
 within 30 "the cluster is well again" is_well
 check "it is moved to n1" hf n1 --wait=60 resource move vip n1
 
+story "both servers are down, the owner loses its holdfastd, and the backup's server returns"
+signal_dns n2 KILL
+within 10 "status reports the backup" status_has 'backup node n2 has a fault'
+signal_dns n1 KILL
+within 10 "and the owner" status_has 'its owner n1 has a fault'
+on n1 pkill -KILL -x holdfastd
+within 20 "the missing daemon is blamed" eval "hf n2 status --brief | grep 'alone, because holdfastd is not running there'"
+sleep 15 # the guard makes its own offer
+start_dns n2
+within 8 "n2 has the VIP" has_vip n2
+start_dns n1
+lab start n1
+within 30 "the cluster is well again" is_well
+check "it is moved to n1" hf n1 --wait=60 resource move vip n1
+
+story "the owner loses only its holdfastd"
+before=$(promotions)
+on n1 pkill -KILL -x holdfastd
+sleep 15
+equal "the VIP has not moved" "${before:-no promotions}" "$(promotions)"
+lab start n1
+within 30 "the cluster is well again" is_well
+
+story "a second VIP must be with the first"
+check "that VIP" hf n1 --wait=60 configure vip 10.77.0.101/24 id=second
+check "is colocated" hf n1 --wait=60 configure colocation together inf: second-clone:Promoted vip-clone:Promoted
+within 10 "its failover waits for corosync" eval "hf n1 status all | grep 'detection by corosync): . second .'"
+check "the backup is ready for it" eval "hf n1 status --brief | grep 'second-clone *promoted on n1, ready on n2'"
+check "it is deleted" hf n1 --wait=60 configure delete --force second-clone second
+
 story "the owner's server hangs"
 signal_dns n1 STOP
 within 6 "n2 has the VIP" has_vip n2
