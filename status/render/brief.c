@@ -96,6 +96,17 @@ static bool cannot_serve(const struct status_report *report, const char *vip, co
     return false;
 }
 
+/* A node with a fault does not get the lock from an owner that has only lost its holdfastd. */
+static bool is_futile_promotion(const struct status_report *report, const struct status_resource *resource,
+                                const struct places *places)
+{
+    const struct status_vip_node *vip = NULL;
+
+    if (resource->promotion_unconfirmed && resource->node != NULL && places->absent_owner != NULL)
+        vip = status_vip_on(status_vips_find(&report->vips, resource->id), resource->node);
+    return vip != NULL && vip->unfit;
+}
+
 static struct hf_buf *list_for(const struct status_report *report, const struct status_resource *resource,
                                const char *node, struct places *places)
 {
@@ -109,7 +120,7 @@ static struct hf_buf *list_for(const struct status_report *report, const struct 
         return &places->promoted;
     if (places->absent_owner != NULL && strcmp(node, places->absent_owner) == 0)
         return &places->promoted;
-    if (resource->promotion_unconfirmed && places->absent_owner == NULL)
+    if (resource->promotion_unconfirmed && !is_futile_promotion(report, resource, places))
         return &places->promoting;
     if (database != NULL &&
         (database->successor == NULL || database->successor->node != host ||
@@ -139,8 +150,7 @@ static void find_places(const struct status_report *report, const struct status_
 
     if (absent != NULL)
         places->absent_owner = absent->name;
-    /* A promotion only waits for the lock of such an owner. */
-    if (places->pending == NULL && !(absent != NULL && resource->promotion_unconfirmed)) {
+    if (places->pending == NULL && !is_futile_promotion(report, resource, places)) {
         places->pending = resource->pending;
         places->pending_on = resource->node;
     }
