@@ -10,6 +10,7 @@
 #include "daemon/cib/query.h"
 #include "daemon/node/coordinator/private.h"
 #include "daemon/sched/history.h"
+#include "proto/guard/track.h"
 
 static const char *attribute_of(const struct node *node, const char *id, const char *prefix,
                                 const char *resource)
@@ -24,13 +25,17 @@ static struct hf_error *refuse(struct node *node, uint32_t to, const char *resou
 {
     char id[12];
     const char *unfit = attribute_of(node, node_id_text(to, id), HISTORY_UNFIT, resource);
+    const xmlNode *vip = cib_document_find(cib_replica_document(node->replica), resource);
+    HF_CLEANUP(hf_freep) char *fault = NULL;
 
     if (!node_is_member(node, to))
         return hf_error_new(HF_REFUSED, "node '%s' is not a member of the cluster now", node_name(node, to));
-    if (unfit != NULL)
-        return hf_error_new(HF_REFUSED, "%s cannot serve %s now:%s", node_name(node, to), resource,
-                            unfit + strcspn(unfit, " "));
-    return NULL;
+    if (unfit == NULL)
+        return NULL;
+    unfit += strcspn(unfit, " ");
+    fault = track_explain_fault(unfit + strspn(unfit, " "), cib_parameter(vip, "track_script"),
+                                cib_parameter(vip, "track_check"));
+    return hf_error_new(HF_REFUSED, "%s cannot serve %s now: %s", node_name(node, to), resource, fault);
 }
 
 /* Sets the placement on one node and removes it from all others. */

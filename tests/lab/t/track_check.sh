@@ -137,6 +137,7 @@ story "the owner's server hangs"
 signal_dns n1 STOP
 within 6 "n2 has the VIP" has_vip n2
 within 20 "status names the check" status_has "the check '.*', which is tracked"
+check "so does a refused move" says "cannot serve vip now: the check 'dns example.org" hf n1 resource move vip n1
 check "so does explain" eval "hf n1 explain vip@n1 | grep \"the check 'dns example.org\""
 
 story "the check flaps on the owner, and the backup is worse"
