@@ -14,7 +14,7 @@
 #include "lib/print.h"
 #include "lib/xml.h"
 
-enum { COLUMNS = 6 };
+enum { COLUMNS = 6, SETTLE_MS = 5000 };
 
 /* --- the servers, as the HAProxy of this node has them --- */
 
@@ -310,6 +310,38 @@ static struct hf_error *confirm_last_server(struct session *session, const xmlNo
     return command_confirm(session, "Continue?");
 }
 
+/* A server with the weight 0 is shown as DRAIN too. */
+static bool is_out_of_service(const xmlNode *proxy, const char *server)
+{
+    HF_CLEANUP(hf_freep) char *answer = servers_ask(proxy);
+    char *column[COLUMNS];
+
+    for (char *rest = answer, *line; (line = strsep(&rest, "\n")) != NULL;)
+        if (server_read(line, column) && strcmp(column[0], server) == 0)
+            return strcmp(column[1], "MAINT") == 0 ||
+                   (strcmp(column[1], "DRAIN") == 0 && strcmp(column[2], "0") != 0);
+    return false;
+}
+
+/* Without an order to withdraw, the command would succeed and change nothing.  An earlier `ready' may still
+ * be on its way to HAProxy. */
+static struct hf_error *check_has_order(struct session *session, const xmlNode *proxy, const char *server)
+{
+    HF_CLEANUP(hf_freep) char *others = list_edited(list_of(proxy, "drained"), server, NULL);
+
+    if (session->file != NULL || session->force || strlen(others) < strlen(list_of(proxy, "drained")) ||
+        session_is_collecting(session) || !is_out_of_service(proxy, server))
+        return NULL;
+    hf_error_free(session_settle(session, SETTLE_MS));
+    if (!is_out_of_service(proxy, server))
+        return NULL;
+    return hf_error_new(
+        HF_REFUSED,
+        "%s was not drained by Holdfast, but through HAProxy's socket, configuration or state file\n"
+        "hint: undo that, or run 'holdfast --wait haproxy drain %s' and repeat this command",
+        server, server);
+}
+
 /* COMMAND SERVER [WEIGHT] [RESOURCE] */
 static struct hf_error *run_order(struct session *session, int argc, char **argv)
 {
@@ -340,6 +372,9 @@ static struct hf_error *run_order(struct session *session, int argc, char **argv
     for (size_t i = 0; withdraws && i < targets.count && error == NULL; i++)
         if (targets.server[i] != NULL)
             error = confirm_last_server(session, targets.proxy[i], targets.server[i]);
+    for (size_t i = 0; strcmp(argv[0], "ready") == 0 && i < targets.count && error == NULL; i++)
+        if (targets.server[i] != NULL)
+            error = check_has_order(session, targets.proxy[i], targets.server[i]);
     if (error != NULL)
         return error;
     session->result.attempted = !session_is_collecting(session);

@@ -699,6 +699,15 @@ tell_proxy n1 'disable server servers/10.77.0.250:8080'
 within 8 "n2 serves" is_served_by n2
 tell_proxy n1 'enable server servers/10.77.0.250:8080'
 
+story "a server that was disabled by hand is set ready"
+start_over
+server=$(hf n1 --json haproxy status | jq -r '.proxies[0].servers[0].server')
+for node in n1 n2; do tell_proxy $node "disable server $server" >/dev/null; done
+check "the command is refused" says 'was not drained by Holdfast' hf n1 haproxy ready "$server"
+check "the hint is followed" eval "hf n1 --wait=60 haproxy drain $server && hf n1 haproxy ready $server"
+check "the command can be repeated at once" hf n1 haproxy ready "$server"
+within 5 "clients are served" served
+
 story "a move follows a refresh at once"
 start_over
 for node in n2 n1 n2 n1; do
