@@ -251,7 +251,7 @@ struct guard {
     bool lease_changed; /* since clients were told */
     struct sorted locks;
     struct lock *changed_locks;
-    bool watches_calls;
+    bool has_calls; /* it may want a call lock (calls.c) */
     uint64_t losses, top_token;
     struct server *servers;
     struct guard_alone alone;

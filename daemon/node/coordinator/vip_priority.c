@@ -101,7 +101,7 @@ static int flags_of(const struct sched_promotion *list, int count, int rank, boo
         flags |= VIP_NEEDS_DAEMON;
     if (own->is_portable && is_owner)
         flags |= VIP_HEEDS_CALL | (own->followers > 0 ? VIP_TAKES_LOCKS : 0);
-    else if (own->followers == 0 && is_owner)
+    else if (!own->is_portable && own->followers == 0)
         flags |= VIP_HEEDS_CALL | VIP_STAYS_IF_SOUND;
     return flags | (own->is_portable && !own->is_ready && !is_owner ? VIP_UNREADY : 0);
 }

@@ -118,6 +118,24 @@ lab start n1
 within 30 "the cluster is well again" is_well
 check "it is moved to n1" hf n1 --wait=60 resource move vip n1
 
+story "the backup loses its holdfastd, both servers die, and the backup's returns"
+on n2 pkill -KILL -x holdfastd
+sleep 12
+signal_dns n2 KILL
+sleep 2
+signal_dns n1 KILL
+sleep 5 # the owner's offer ends
+before=$(promotions)
+check "the VIP is not offered again in vain" loses_nothing
+equal "it has kept its lock" "${before:-no promotions}" "$(promotions)"
+start_dns n2
+within 8 "n2 has the VIP" has_vip n2
+start_dns n1
+lab start n2
+within 30 "the cluster is well again" is_well
+within 10 "no guard calls any more" eval "on n2 holdfast-guard --status --json | jq -e '[.locks[] | select(.lock == \"call/vip\" and .state == \"owning\")] == []'"
+check "it is moved to n1" hf n1 --wait=60 resource move vip n1
+
 story "the owner loses only its holdfastd"
 before=$(promotions)
 on n1 pkill -KILL -x holdfastd
