@@ -53,7 +53,7 @@ struct sync_group {
     struct colocations ties;  /* mandatory colocations between the promoted roles of members */
     struct candidate *nodes;  /* by node index; NULL until the ranking begins */
     const struct node *owner, *chosen;
-    int64_t term; /* of the owner's lock */
+    int64_t term;            /* of the owner's lock */
     struct resource *holder; /* the instance that has that term */
     bool gathering;
 };

@@ -35,13 +35,13 @@ struct haproxy_clients {
     size_t n_routes, routes_capacity;
     struct hf_buf listeners; /* of all sections that are not left out */
     int left_out;
-    bool lacks_backend;          /* one of them is left out for that reason */
-    struct hf_buf disabled;      /* the names of such backends, each between blanks */
-    struct hf_buf unbalanced;    /* likewise, see haproxy_clients_is_unbalanced() */
-    struct hf_buf serverless;    /* likewise, see haproxy_clients_awaits_servers() */
-    struct hf_buf inherited;     /* the backends that `defaults' sections name */
-    struct hf_buf local_servers; /* "ADDRESS BACKEND " for each server on this machine */
-    bool inherits_route;         /* such a section tells the frontends what to do with requests */
+    bool lacks_backend;                   /* one of them is left out for that reason */
+    struct hf_buf disabled;               /* the names of such backends, each between blanks */
+    struct hf_buf unbalanced;             /* likewise, see haproxy_clients_is_unbalanced() */
+    struct hf_buf serverless;             /* likewise, see haproxy_clients_awaits_servers() */
+    struct hf_buf inherited;              /* the backends that `defaults' sections name */
+    struct hf_buf local_servers;          /* "ADDRESS BACKEND " for each server on this machine */
+    bool inherits_route;                  /* such a section tells the frontends what to do with requests */
     bool has_routed_frontend, has_server; /* in any section, even a disabled one */
     struct haproxy_intervals intervals;
 };
