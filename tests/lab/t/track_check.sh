@@ -66,6 +66,22 @@ check "the maintenance ends" hf n1 --wait=60 node ready n2
 within 30 "the cluster is well again" is_well
 check "it is moved to n1" hf n1 --wait=60 resource move vip n1
 
+# Here n1 is the coordinator, because n2 has just left.  Otherwise n2 might take the VIP in spite of its fault.
+story "both servers are down, the owner loses its holdfastd, and the backup's server returns"
+signal_dns n2 KILL
+within 10 "status reports the backup" status_has 'backup node n2 has a fault'
+signal_dns n1 KILL
+within 10 "and the owner" status_has 'its owner n1 has a fault'
+on n1 pkill -KILL -x holdfastd
+within 20 "the missing daemon is blamed" eval "hf n2 status --brief | grep 'alone, because holdfastd is not running there'"
+sleep 15 # the guard makes its own offer
+start_dns n2
+within 8 "n2 has the VIP" has_vip n2
+start_dns n1
+lab start n1
+within 30 "the cluster is well again" is_well
+check "it is moved to n1" hf n1 --wait=60 resource move vip n1
+
 story "the owner's watcher hangs, and its server dies"
 check "the watcher is stopped" on n1 pkill -STOP -x holdfast-vip
 signal_dns n1 KILL
@@ -99,21 +115,6 @@ within 10 "status says so" eval "hf n2 status --brief | grep 'promoted on n1, no
 polled=$(on n2 timeout 4 sh -c 'while :; do holdfast status --brief | grep vip-clone; sleep 0.1; done')
 check "and announces no move" test -n "$polled" -a "$(grep -c 'promoted\? on n2\|unknown on' <<<"$polled")" = 0
 start_dns n2
-lab start n1
-within 30 "the cluster is well again" is_well
-check "it is moved to n1" hf n1 --wait=60 resource move vip n1
-
-story "both servers are down, the owner loses its holdfastd, and the backup's server returns"
-signal_dns n2 KILL
-within 10 "status reports the backup" status_has 'backup node n2 has a fault'
-signal_dns n1 KILL
-within 10 "and the owner" status_has 'its owner n1 has a fault'
-on n1 pkill -KILL -x holdfastd
-within 20 "the missing daemon is blamed" eval "hf n2 status --brief | grep 'alone, because holdfastd is not running there'"
-sleep 15 # the guard makes its own offer
-start_dns n2
-within 8 "n2 has the VIP" has_vip n2
-start_dns n1
 lab start n1
 within 30 "the cluster is well again" is_well
 check "it is moved to n1" hf n1 --wait=60 resource move vip n1
