@@ -391,8 +391,7 @@ bool conditions_is_hung(const struct node *node, const char *proxy)
     return watched != NULL && watched->is_hung;
 }
 
-/* A proxy with a new name starts only after all nodes have stopped the old one, and have probed the new one.
- */
+/* A renamed proxy starts only after all nodes have stopped the old one and probed the new one. */
 bool conditions_keeps_clients_waiting(const struct node *node, const char *stopped)
 {
     bool is_deleted = cib_document_find(cib_replica_document(node->replica), stopped) == NULL;
