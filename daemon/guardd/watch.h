@@ -2,7 +2,7 @@
  * on their own schedules, and reports each change to the guard.
  *
  * The guard cannot do this itself: it runs in real time, in a sandbox.  The agent starts the watcher, and its
- * monitor action starts another if that one has died or hangs. */
+ * monitor action starts another if that one has died or hangs.  holdfastd then runs that monitor at once. */
 #ifndef GUARDD_WATCH_H
 #define GUARDD_WATCH_H
 

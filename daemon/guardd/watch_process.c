@@ -1,26 +1,24 @@
 /* watch_process.c - starting and stopping the watcher of a VIP; see watch.h.
  *
- * A watcher holds a lock on the file watch-ID in the runtime directory, and the file holds its entries.  The
- * kernel releases the lock when the watcher dies, and tells who holds it, so there is no stale process id. */
+ * The file of proto/guard/watcher.h holds the watcher's entries. */
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
 #include <string.h>
-#include <sys/stat.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "daemon/guardd/watch.h"
 #include "lib/log.h"
 #include "lib/pidfd.h"
+#include "proto/guard/watcher.h"
 
-enum { STOP_MS = 2000, MARGIN_MS = 1000, HUNG_S = 3, LOCK_FD = 3, READY_FD = 4 };
+enum { STOP_MS = 2000, MARGIN_MS = 1000, LOCK_FD = 3, READY_FD = 4 };
 
 static char *lock_path(const char *id)
 {
     const char *directory = getenv("HOLDFAST_RUNDIR");
-    char *path = hf_asprintf("%s/watch-%s", directory != NULL ? directory : "/run/holdfast", id);
+    char *path = hf_asprintf("%s/" WATCHER_PREFIX "%s", directory != NULL ? directory : "/run/holdfast", id);
 
     for (char *at = path + strlen(path) - strlen(id); (at = strchr(at, '/')) != NULL;)
         *at = '%';
@@ -47,28 +45,20 @@ static char *entries_of(const struct watch_order *order)
     return hf_asprintf("%s%s%s", order->script, *order->checks != '\0' ? "\n\n" : "", order->checks);
 }
 
-static bool is_hung(int fd)
-{
-    struct stat status;
-
-    return fstat(fd, &status) == 0 && status.st_mtime < time(NULL) - HUNG_S;
-}
-
 /* Returns the running watcher, or 0.  *same: it works, and has the order's entries. */
 static pid_t find_watcher(const char *path, const struct watch_order *order, bool *same)
 {
     HF_CLEANUP(hf_freep) char *script = entries_of(order);
-    struct flock lock = {.l_type = F_WRLCK, .l_whence = SEEK_SET};
     size_t length = strlen(script);
     HF_CLEANUP(hf_freep) char *text = hf_calloc(length + 1, 1);
     int fd = open(path, O_RDONLY | O_CLOEXEC);
-    bool held = fd >= 0 && fcntl(fd, F_GETLK, &lock) == 0 && lock.l_type != F_UNLCK;
+    pid_t pid = 0;
 
-    *same = held && !is_hung(fd) && read(fd, text, length + 1) == (ssize_t)length &&
+    *same = fd >= 0 && watcher_works(fd, &pid) && read(fd, text, length + 1) == (ssize_t)length &&
             memcmp(text, script, length) == 0;
     if (fd >= 0)
         close(fd);
-    return held ? lock.l_pid : 0;
+    return pid;
 }
 
 static void stop_watcher(pid_t pid)

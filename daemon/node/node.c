@@ -471,6 +471,9 @@ static void dispatch(struct node *node, const struct node_event *event)
     case NODE_CHECKED:
         checks_take(node, event->checked);
         break;
+    case NODE_UNWATCHED:
+        vip_unwatched(node, event->unwatched);
+        break;
     case NODE_SHUTDOWN:
         begin_to_leave(node);
         break;

@@ -97,6 +97,7 @@ enum node_input {
     NODE_UNIT,           /* a unit in the list of node_units() became active or inactive */
     NODE_PROXY,          /* a local proxy looks different than before */
     NODE_CHECKED,        /* a check in the list of node_checks() has a verdict */
+    NODE_UNWATCHED,      /* the watcher of a VIP's tracked items has died or hangs */
     NODE_SHUTDOWN,       /* this node shall leave in good order */
     NODE_TICK,           /* node_deadline() was reached */
 };
@@ -285,6 +286,7 @@ struct node_event {
         const struct operation_result *result;
         const struct node_proxy *proxy;
         const struct check_report *checked;
+        const char *unwatched; /* the VIP's id */
         const struct node_copy *copy;
         const struct node_servers *servers;
         const struct node_fence_result *fenced;

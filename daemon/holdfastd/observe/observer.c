@@ -17,6 +17,7 @@
 #include "daemon/holdfastd/observe/path_watch.h"
 #include "daemon/holdfastd/observe/proxy_watch.h"
 #include "daemon/holdfastd/observe/vip_probe.h"
+#include "daemon/holdfastd/observe/watchers.h"
 #include "daemon/holdfastd/timer.h"
 #include "lib/clock.h"
 #include "lib/worker.h"
@@ -367,6 +368,7 @@ static void observer_tick(void *data)
 
     timer_set(observer->timer, hf_boottime_ms() + TICK_MS);
     observer_probe_daemons(observer);
+    watchers_probe(observer->step, observer->context);
     observer_query_paths(observer);
     path_watch_tick(observer->path_watch, node_misses_others(observer->node));
     observer_collect(observer);

@@ -212,6 +212,8 @@ bool vip_op_is_promoted(const xmlNode *op);
 void vip_guard_news(struct node *node, const struct node_event *event);
 /* This node has taken over the state of the group, with any placements of an earlier daemon. */
 void vip_placement_replaced(struct node *node);
+/* The monitor of the VIP replaces its watcher. */
+void vip_unwatched(struct node *node, const char *resource);
 void vip_hint(struct node *node, const char *name, bool fenced);
 /* Whether the history of an online node shows the VIP as promoted. */
 bool vip_is_promoted_somewhere(const struct node *node, const char *resource);

@@ -955,6 +955,14 @@ void vip_priority(struct node *node, const struct node_message *message)
 
 /* --- what VIPs track --- */
 
+void vip_unwatched(struct node *node, const char *resource)
+{
+    struct vip *vip = find(node, resource);
+
+    if (vip != NULL && vip->there)
+        vip->rescore = node->local->vips->look = true;
+}
+
 bool vip_is_own_attribute(const char *name)
 {
     static const char *const prefixes[] = {NODE_VIP_ATTRIBUTE, NODE_TROUBLE_ATTRIBUTE, HISTORY_UNFIT, HISTORY_PLACED,

@@ -82,13 +82,15 @@ lab start n1
 within 30 "the cluster is well again" is_well
 check "it is moved to n1" hf n1 --wait=60 resource move vip n1
 
-story "the owner's watcher hangs, and its server dies"
-check "the watcher is stopped" on n1 pkill -STOP -x holdfast-vip
-signal_dns n1 KILL
-within 16 "n2 has the VIP" has_vip n2
-start_dns n1
-within 30 "the cluster is well again" is_well
-check "it is moved to n1" hf n1 --wait=60 resource move vip n1
+story "the owner's watcher hangs or dies, and so does its server"
+for fault in STOP:8 KILL:4 KILL:4; do
+    check "the watcher gets SIG${fault%:*}" on n1 pkill "-${fault%:*}" -x holdfast-vip
+    signal_dns n1 KILL
+    within "${fault#*:}" "n2 has the VIP" has_vip n2
+    start_dns n1
+    within 30 "the cluster is well again" is_well
+    check "it is moved to n1" hf n1 --wait=60 resource move vip n1
+done
 
 story "the owner's server stalls again and again"
 stall n1 &
