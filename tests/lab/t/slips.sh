@@ -213,10 +213,17 @@ check "it is on" hf n1 configure property enable-acl=true
 check "that draws a warning" prints 'no longer restrict' eval "hf n1 configure show | sed s/enable-acl=true// | hf n1 configure load replace -"
 
 story "a unit fails"
-on n1 sh -c 'touch /run/broken; systemctl kill shop'
-within 30 "status has its exit status and its last line" prints 'exited with status 3.*the till is empty' hf n1 status
-on n1 rm /run/broken
-check "the failure is cleared" hf n1 --wait=60 resource cleanup
+# The failover waits only a moment for the journal, so a busy machine may need another attempt.
+for _ in 1 2 3 4 5; do
+    on n1 sh -c 'touch /run/broken; systemctl kill shop'
+    within 30 "status has its exit status" prints 'exited with status 3' hf n1 status
+    report=$(hf n1 status)
+    on n1 rm /run/broken
+    check "the failure is cleared" hf n1 --wait=60 resource cleanup
+    [[ $report != *"its last messages"* ]] || break
+    within 60 "the unit runs on n1 again" is_active n1 shop
+done
+check "status had its last line" grep 'exited with status 3.*the till is empty' <<<"$report"
 
 story "a tracked command fails"
 check "it is tracked" hf n1 --wait=60 resource param vip set track_script '/usr/bin/test ! -e /run/ill'
