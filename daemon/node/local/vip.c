@@ -21,7 +21,8 @@
  * changes, the monitors have a turn at once (attributes_changed).
  *
  * A VIP with a preempt_delay is published as ready (HISTORY_READY) once this node has been free of faults for
- * that long.  Until then the scheduler does not take the VIP from a working owner for this node's sake.
+ * that long.  Until then the scheduler does not take the VIP from a working owner for this node's sake.  Any
+ * VIP gets such a delay after it has failed here several times in a row, because each failback would cost an outage.
  *
  * The other way round, the coordinator tells each node which chances its instances have (vip_distribute),
  * and their guards make VRRP priorities of it. */
@@ -42,6 +43,8 @@ enum {
     CONTESTED_MS = 10000,  /* a VIP is called contested for so long after the last sign of it */
     RESCORE_MS = 1000,     /* the least time between two monitors that are run for the sake of the score */
     RELEASE_MS = 500,      /* for the agent to demote a VIP, before the guard is told directly */
+    RELAPSES = 3,          /* so many faults of an owner in a row delay its next failback */
+    RELAPSE_MS = 60000,    /* by so much; a fault that comes later is not one in a row */
     LOOKED_AT_PER_MS = 10, /* VIPs: a look at a thousand is followed by 100 ms without one */
 };
 
@@ -77,6 +80,7 @@ struct vip {
     char *ready_said;
     uint32_t delay_ms;     /* its preempt_delay */
     int64_t fit_since;     /* ms: when that delay began */
+    unsigned relapses;     /* faults in a row that began while this node owned it */
     int64_t ready_at;      /* ms: when it ends; 0 if it is not running */
     bool rescore;          /* its promotion score is out of date */
     int64_t rescore_after; /* ms: no monitor is hurried for that until then; 0: at any time */
@@ -554,6 +558,13 @@ static void end_placements(struct node *node, const struct vip *vip)
     }
 }
 
+static void count_relapse(const struct node *node, struct vip *vip)
+{
+    if (vip->unfit == NULL && !vip->is_lowered && node->now >= vip->fit_since + RELAPSE_MS)
+        vip->relapses = 0;
+    vip->relapses += vip->promoted;
+}
+
 static void take_state(struct node *node, const struct vip_state *state, const struct node_event *event,
                        bool again)
 {
@@ -574,6 +585,8 @@ static void take_state(struct node *node, const struct vip_state *state, const s
         vip->own_term = 0;
     if (was_there && (vip->track_weight != state->track_weight || faulty != was_faulty))
         vip->rescore = true;
+    if (was_there && ((faulty && !was_faulty) || state->track_weight < vip->track_weight))
+        count_relapse(node, vip);
     if (!was_there || (was_faulty && !faulty) || state->track_weight > vip->track_weight ||
         (vip->promoted && !master))
         restart_delay(node, vip);
@@ -884,6 +897,8 @@ static void publish(const struct node *node, struct hf_buf *update, const char *
 /* The value of the attribute HISTORY_READY, or NULL. */
 static char *readiness(const struct vip *vip)
 {
+    if (vip->delay_ms == 0 && vip->there && vip->ready_at != 0)
+        return hf_strdup(HISTORY_NOT_READY);
     if (vip->delay_ms == 0 || !vip->there || vip->unfit != NULL || vip->ready_at != 0)
         return NULL;
     return hf_strdup("true");
@@ -892,12 +907,13 @@ static char *readiness(const struct vip *vip)
 static void time_delay(const struct node *node, struct vip *vip)
 {
     const char *delay = parameter_of(node, vip, "preempt_delay");
-    int64_t delay_us;
+    int64_t delay_us, wait_ms;
 
     vip->delay_ms = vip_options_milliseconds(delay);
     if (vip->delay_ms == 0 && hf_duration_us(delay, HF_BARE_SECONDS, &delay_us) && delay_us > 0)
         vip->delay_ms = 1; /* the scheduler waits for any delay above 0 */
-    vip->ready_at = vip->fit_since + vip->delay_ms > node->now ? vip->fit_since + vip->delay_ms : 0;
+    wait_ms = vip->relapses >= RELAPSES && vip->delay_ms < RELAPSE_MS ? RELAPSE_MS : vip->delay_ms;
+    vip->ready_at = vip->fit_since + wait_ms > node->now ? vip->fit_since + wait_ms : 0;
 }
 
 static void publish_lines(struct node *node)

@@ -83,7 +83,7 @@ within 30 "the cluster is well again" is_well
 check "it is moved to n1" hf n1 --wait=60 resource move vip n1
 
 story "the owner's watcher hangs or dies, and so does its server"
-for fault in STOP:8 KILL:4 KILL:4; do
+for fault in STOP:10 KILL:6 KILL:6; do
     check "the watcher gets SIG${fault%:*}" on n1 pkill "-${fault%:*}" -x holdfast-vip
     signal_dns n1 KILL
     within "${fault#*:}" "n2 has the VIP" has_vip n2
@@ -248,6 +248,25 @@ check "another standby" hf n1 --wait=60 node standby n1
 signal_dns n1 CONT
 check "it ends" hf n1 node online n1
 within 2 "n1 has the VIP" has_vip n1
+check "the preference is deleted" hf n1 --wait=60 configure delete vip-prefers-n1
+
+story "the server of a preferred node keeps crashing"
+check "the move is cleared" hf n1 --wait=60 resource clear vip
+check "n1 is preferred" hf n1 --wait=60 configure location vip-prefers-n1 vip-clone role=Promoted 100: n1
+sleep 60 # until the earlier faults are forgotten
+for crash in 1 2 3; do
+    within 5 "n1 has the VIP before crash $crash" has_vip n1
+    signal_dns n1 KILL
+    within 3 "n2 has it" has_vip n2
+    sleep 1
+    before=$(promotions)
+    start_dns n1
+done
+within 10 "the cluster is well" is_well
+sleep 10
+equal "the VIP has not returned" "${before:-no promotions}" "$(promotions)"
+check "the wait is explained" eval 'hf n1 explain vip@n1 | grep "repeated faults"'
+within 60 "it returns after a minute" has_vip n1
 check "the preference is deleted" hf n1 --wait=60 configure delete vip-prefers-n1
 
 story "the owner's server closes its port, and the backup's a moment later"
