@@ -33,7 +33,8 @@ static const struct wording {
     {SC_NOTE_VIP_MOVED, SCHED_RANK_SCORE, SCHED_CAUSE_MOVED, "an administrator moved the VIP to this node",
      "clear"},
     {SC_NOTE_PREEMPT_DELAY, SCHED_RANK_SCORE, SCHED_CAUSE_OTHER,
-     "the node has not been free of faults for preempt_delay yet, or for a minute after repeated faults", NULL},
+     "the node has not been free of faults for preempt_delay yet, or for a minute after repeated faults",
+     NULL},
     {SC_NOTE_DOUBTED, SCHED_RANK_SCORE, SCHED_CAUSE_OTHER,
      "the node, its proxy or its service is not healthy, or has failed twice and not worked for a minute "
      "since",

@@ -255,14 +255,20 @@ static void find_drained_vip(void *context, const xmlNode *vip, const xmlNode *p
 
     EACH_MACHINE (machine, observed) {
         struct condition view = view_on(observed, machine->name, proxy, address);
+        struct finding *finding = NULL;
 
-        if (view.lacks_all_servers && !view.is_unbound && owns_address(observed, machine, address) &&
-            has_drained_backend(machine, id))
-            finding_set_remedy(findings_add(observed->findings, FINDING_ALL_BACKENDS_DOWN, SEVERITY_DOWN,
-                                            address, machine->name,
-                                            "%s on %s has no usable server for the clients of %s", id,
-                                            machine->name, address),
-                               "run 'holdfast haproxy status' on %s for details", machine->name);
+        if (view.is_unbound || !owns_address(observed, machine, address) || !has_drained_backend(machine, id))
+            continue;
+        if (view.lacks_all_servers)
+            finding = findings_add(observed->findings, FINDING_ALL_BACKENDS_DOWN, SEVERITY_DOWN, address,
+                                   machine->name, "%s on %s has no usable server for the clients of %s", id,
+                                   machine->name, address);
+        else if (view.stripped > 0)
+            finding = findings_add(observed->findings, FINDING_BACKEND_DRAINED, SEVERITY_DEGRADED, address,
+                                   machine->name, "%s on %s has a backend for %s with only drained servers",
+                                   id, machine->name, address);
+        if (finding != NULL)
+            finding_set_remedy(finding, "run 'holdfast haproxy status' on %s for details", machine->name);
     }
 }
 

@@ -356,6 +356,17 @@ for node in n1 n2; do tell_proxy $node 'set server second/a state ready'; done
 within 10 "the cluster is well again" is_well
 check "the VIP is deleted" hf n1 --wait=60 configure delete proxied second-clone second
 
+story "the main backend is drained on all nodes, and a minor one works"
+start_over
+add_lines "listen minor" "  bind :8407" "  server a 10.77.0.250:8080 check inter 500"
+within 40 "both proxies have it" both_listen :8407
+within 10 "the cluster is well" is_well
+check "the server is drained" hf n1 --wait=60 haproxy drain servers/10.77.0.250:8080
+within 10 "status reports it" status_has n1 'has a backend for vip with only drained servers'
+check "the cluster is degraded" exits 1 hf n1 status --nagios
+check "the drain is withdrawn" hf n1 --wait=60 haproxy ready servers/10.77.0.250:8080
+within 10 "the cluster is well again" is_well
+
 story "a backend gets its servers at run time, but only on the backup"
 start_over
 add_lines "frontend api" "  bind :8406" "  default_backend dynamic" "backend dynamic" "  balance roundrobin"
