@@ -44,6 +44,11 @@ master_pid() {
     esac
 }
 
+# holdfastd finds the processes by this file too.
+restore_record() {
+    [ -e "$dir/pid" ] || { group=$(master_pid) && { [ -d "$dir" ] || prepare; } && echo "$group" >"$dir/pid"; }
+}
+
 lives() { # PID: succeeds if the process exists and is not a zombie
     case $(ps -o stat= -p "$1") in
     '' | Z*) return 1 ;;

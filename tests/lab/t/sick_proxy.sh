@@ -356,6 +356,13 @@ for node in n1 n2; do tell_proxy $node 'set server second/a state ready'; done
 within 10 "the cluster is well again" is_well
 check "the VIP is deleted" hf n1 --wait=60 configure delete proxied second-clone second
 
+story "someone removes the pid file, and the owner loses its servers"
+start_over
+on n1 rm /run/resource-agents/holdfast-haproxy-haproxy/pid
+block_servers n1
+within 15 "n2 serves" is_served_by n2
+unblock_servers n1
+
 story "the main backend is drained on all nodes, and a minor one works"
 start_over
 add_lines "listen minor" "  bind :8407" "  server a 10.77.0.250:8080 check inter 500"
