@@ -4,6 +4,7 @@
  * refused change leaves the VIP as it was.  A draft that replaces a VIP in the same group inherits its gates,
  * and is MASTER immediately if the group is. */
 #include "daemon/guard/private.h"
+#include "daemon/guard/track_heirs.h"
 
 /* --- validation; old is the VIP with the same id, or NULL --- */
 
@@ -143,6 +144,8 @@ static void lifecycle_remove_macvlans(struct guard *guard, const struct vip *vip
 /* A VIP keeps its run-time state across a change, provided that it stays in its group. */
 static void lifecycle_remember(struct vip *draft, const struct vip *old)
 {
+    int sources[VIP_TRACKS_MAX];
+
     draft->state = old->state;
     draft->told = old->told;
     if (vip_has_layer2(&draft->config))
@@ -153,13 +156,13 @@ static void lifecycle_remember(struct vip *draft, const struct vip *old)
     draft->health.bgp = old->health.bgp;
     draft->warned_at = old->warned_at;
     COPY_TEXT(draft->warning, old->warning);
+    track_heirs_find(&old->config, old->health.track_down, &draft->config, old->state.state == VRRP_MASTER,
+                     sources);
     for (unsigned i = 0; i < draft->config.track_count; i++)
-        for (unsigned k = 0; k < old->config.track_count; k++)
-            if (old->config.tracks[k].kind == VIP_TRACK_SCRIPT &&
-                strcmp(draft->config.tracks[i].name, old->config.tracks[k].name) == 0) {
-                draft->health.track_down[i] = old->health.track_down[k];
-                draft->health.track_amount[i] = old->health.track_amount[k];
-            }
+        if (sources[i] >= 0) {
+            draft->health.track_down[i] = old->health.track_down[sources[i]];
+            draft->health.track_amount[i] = old->health.track_amount[sources[i]];
+        }
 }
 
 /* Fills in the state that follows from the configuration.  An automatic VRID is kept. */

@@ -105,7 +105,55 @@ static void take_result(struct watcher *watcher, struct item *item, bool good, i
               after.up ? "up" : "down", item->result);
 }
 
-/* Returns false if the guard no longer has the VIP. */
+static bool knows_all(const struct watcher *watcher)
+{
+    for (size_t i = 0; i < watcher->count; i++)
+        if (!watcher->items[i].state.known)
+            return false;
+    return true;
+}
+
+/* Returns the time at which a withheld change becomes due, or `again_ms' if that is earlier.  After an edit,
+ * the failure that a backup's guard remembers may belong to any entry, so it stays until all have a result.
+ */
+static int64_t update_news(struct watcher *watcher, bool is_owner, int64_t again_ms)
+{
+    bool holds_back = !is_owner && !watcher->order->starting && !knows_all(watcher);
+
+    for (size_t i = 0; i < watcher->count; i++) {
+        struct item *item = &watcher->items[i];
+        struct track_verdict verdict = track_verdict(&item->entry, &item->state);
+
+        if ((!item->state.known && !watcher->tells_unknown) || (holds_back && verdict.up))
+            continue;
+        track_tell(&item->news, verdict, is_owner, watcher->now);
+        if (item->news.shared_ms > watcher->now)
+            again_ms = earlier(again_ms, item->news.shared_ms);
+    }
+    return again_ms;
+}
+
+static struct hf_error *post_news(const struct watcher *watcher, struct guard_agent *agent, bool up)
+{
+    struct hf_error *error = NULL;
+
+    for (size_t i = 0; i < watcher->count && error == NULL; i++) {
+        const struct item *item = &watcher->items[i];
+        struct guard_frame frame = {.type = GUARD_VIP_TRACK};
+
+        if (!item->news.is_told || item->news.told.up != up)
+            continue;
+        guard_copy(frame.vip_order.id, sizeof(frame.vip_order.id), watcher->order->id);
+        guard_copy(frame.vip_order.track, sizeof(frame.vip_order.track), item->name);
+        frame.vip_order.up = up;
+        frame.vip_order.amount = item->news.told.amount;
+        error = guard_agent_post(agent, &frame);
+    }
+    return error;
+}
+
+/* Returns false if the guard no longer has the VIP.  Failures go first, or the node could look sound in
+ * between. */
 static bool tell_guard(struct watcher *watcher)
 {
     const struct watch_order *order = watcher->order;
@@ -115,23 +163,12 @@ static bool tell_guard(struct watcher *watcher)
     bool gone = error == NULL && vip == NULL, is_owner = vip != NULL && vip->state == VRRP_MASTER;
     int64_t again_ms = watcher->now + REPEAT_MS;
 
-    for (size_t i = 0; i < watcher->count && error == NULL && !gone; i++) {
-        struct item *item = &watcher->items[i];
-        struct guard_frame frame = {.type = GUARD_VIP_TRACK};
-
-        if (!item->state.known && !watcher->tells_unknown)
-            continue;
-        track_tell(&item->news, track_verdict(&item->entry, &item->state), is_owner, watcher->now);
-        if (item->news.shared_ms > watcher->now)
-            again_ms = earlier(again_ms, item->news.shared_ms);
-        if (!item->news.is_told)
-            continue;
-        guard_copy(frame.vip_order.id, sizeof(frame.vip_order.id), order->id);
-        guard_copy(frame.vip_order.track, sizeof(frame.vip_order.track), item->name);
-        frame.vip_order.up = item->news.told.up;
-        frame.vip_order.amount = item->news.told.amount;
-        error = guard_agent_post(agent, &frame);
+    if (vip != NULL) {
+        again_ms = update_news(watcher, is_owner, again_ms);
+        error = post_news(watcher, agent, false);
     }
+    if (vip != NULL && error == NULL)
+        error = post_news(watcher, agent, true);
     if (error == NULL)
         error = guard_agent_post(agent, NULL);
     watcher->tell_ms = error == NULL ? again_ms : watcher->now + GUARD_MS;
@@ -334,14 +371,6 @@ static void read_entries(struct watcher *watcher, char *rest, bool are_checks)
         if (error != NULL)
             hf_warn("VIP %s: %s", watcher->order->id, hf_error_text(error));
     }
-}
-
-static bool knows_all(const struct watcher *watcher)
-{
-    for (size_t i = 0; i < watcher->count; i++)
-        if (!watcher->items[i].state.known)
-            return false;
-    return true;
 }
 
 void watch_run(const struct watch_order *order, int ready, int sign)

@@ -6,6 +6,7 @@
 #include <string.h>
 #include <cmocka.h>
 
+#include "daemon/guard/track_heirs.h"
 #include "daemon/guard/track_state.h"
 #include "proto/checkd/flapping.h"
 
@@ -199,6 +200,37 @@ static void command_lines_are_compared_by_word(void **state)
     assert_false(matches("process=/bin/py args=prefix work --fast x"));
 }
 
+static struct vip_config with_checks(unsigned count, const int16_t *weights)
+{
+    struct vip_config vip = {.track_count = (uint8_t)count};
+
+    for (unsigned i = 0; i < count; i++) {
+        vip.tracks[i] = (struct vip_track){.kind = VIP_TRACK_SCRIPT, .weight = weights[i]};
+        snprintf(vip.tracks[i].name, sizeof(vip.tracks[i].name), "check-%u", i + 1);
+    }
+    return vip;
+}
+
+static void an_edit_loses_no_failure(void **state)
+{
+    const struct vip_config weighted = with_checks(1, (int16_t[]){-150}),
+                            plain = with_checks(1, (int16_t[]){0}),
+                            both = with_checks(2, (int16_t[]){0, -150});
+    const bool first_down[] = {true, false}, second_down[] = {false, true};
+    int sources[VIP_TRACKS_MAX];
+
+    track_heirs_find(&both, second_down, &both, false, sources);
+    assert_memory_equal(sources, ((int[]){0, 1}), 2 * sizeof(int));
+    track_heirs_find(&weighted, first_down, &both, true, sources);
+    assert_memory_equal(sources, ((int[]){-1, 0}), 2 * sizeof(int));
+    track_heirs_find(&weighted, first_down, &both, false, sources);
+    assert_memory_equal(sources, ((int[]){0, 0}), 2 * sizeof(int));
+    track_heirs_find(&both, second_down, &plain, false, sources);
+    assert_int_equal(sources[0], 1);
+    track_heirs_find(&weighted, first_down, &plain, true, sources);
+    assert_int_equal(sources[0], 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -208,6 +240,7 @@ int main(void)
         cmocka_unit_test(results_become_a_state),
         cmocka_unit_test(a_reason_to_move_waits_for_the_other_nodes),
         cmocka_unit_test(a_flapping_check_ends_that_wait),
+        cmocka_unit_test(an_edit_loses_no_failure),
         cmocka_unit_test(all_nodes_run_a_command_at_the_same_time),
         cmocka_unit_test(a_file_has_its_number_times_the_weight),
         cmocka_unit_test(command_lines_are_compared_by_word),

@@ -250,6 +250,25 @@ check "it ends" hf n1 node online n1
 within 2 "n1 has the VIP" has_vip n1
 check "the preference is deleted" hf n1 --wait=60 configure delete vip-prefers-n1
 
+story "the list is edited while the server of a preferred node hangs"
+dns="dns example.org every 1s timeout 1s"
+check "the move is cleared" hf n1 --wait=60 resource clear vip
+check "n1 is preferred" hf n1 --wait=60 configure location vip-prefers-n1 vip-clone role=Promoted 100: n1
+check "the check gets a weight" hf n1 --wait=60 resource param vip set track_check "weight=-150 $dns"
+within 30 "n1 has the VIP" has_vip n1
+signal_dns n1 STOP
+within 15 "n2 has it" has_vip n2
+sleep 4
+before=$(promotions)
+for list in "tcp port 53; weight=-150 $dns" "$dns" "tcp port 53; $dns" "$dns; tcp port 53" "$dns"; do
+    check "the list becomes '$list'" hf n1 resource param vip set track_check "$list"
+    sleep 6
+    equal "the VIP has not moved" "${before:-no promotions}" "$(promotions)"
+done
+signal_dns n1 CONT
+within 70 "n1 has the VIP again" has_vip n1
+check "the preference is deleted" hf n1 --wait=60 configure delete vip-prefers-n1
+
 story "the server of a preferred node keeps crashing"
 check "the move is cleared" hf n1 --wait=60 resource clear vip
 check "n1 is preferred" hf n1 --wait=60 configure location vip-prefers-n1 vip-clone role=Promoted 100: n1
