@@ -37,10 +37,10 @@ struct history_place {
 #define HISTORY_UNFIT_POOR "poor"
 #define HISTORY_UNFIT_NO "no"
 #define HISTORY_PLACED "holdfast-placed-"
-/* Likewise, for a VIP with a preempt_delay: the node has been free of faults for that long.  For any other VIP, the
- * attribute is HISTORY_NOT_READY after repeated faults, and otherwise absent. */
+/* Likewise, for a VIP with a preempt_delay: the node has been free of faults for that long.  After repeated faults, any
+ * VIP has the value HISTORY_RELAPSED for a while. */
 #define HISTORY_READY "holdfast-ready-"
-#define HISTORY_NOT_READY "false"
+#define HISTORY_RELAPSED "relapsed"
 
 /* An attribute of a node: who put the node aside or moved something there, and why; behind it what it is about. */
 #define HISTORY_NOTE "holdfast-note-"

@@ -652,7 +652,9 @@ int sc_vip_faults(struct run *run, const struct resource *rsc, const struct node
 /* Whether the guard reports a fault that is not merely a tracked item. */
 bool sc_vip_has_own_fault(struct run *run, const struct resource *rsc, const struct node *node);
 struct vip_placed sc_vip_placed(struct run *run, const struct resource *rsc, const struct node *node);
-/* Whether the node has yet to be free of faults for the preempt_delay, or for a while after repeated faults. */
+/* Whether it has recently left the node several times for a fault. */
+bool sc_vip_has_relapsed(struct run *run, const struct resource *rsc, const struct node *node);
+/* Whether it has a preempt_delay, and the node has not been free of faults for that long. */
 bool sc_vip_is_delayed(struct run *run, struct resource *rsc, const struct node *node);
 enum vip_fitness sc_vip_fitness(struct run *run, const struct resource *rsc, const struct node *node);
 /* Whether an item that the VIP tracks with a weight is down on the node. */

@@ -32,6 +32,8 @@ struct candidate {
     int64_t lost_at; /* when the guard has given up a member by itself, if that was a moment ago; or 0 */
     bool promoting;  /* a member's promotion is waiting for the lock */
     bool delayed;    /* a member's preempt_delay has not passed */
+    bool relapsed;   /* a member has recently left it several times for a fault */
+    bool lowered;    /* a tracked item with a weight is down */
     bool doubted;    /* it has the better score, but may be as sick as the owner */
     bool requested;  /* `resource move` has left a constraint for this node */
     bool owns;       /* the group is promoted here now */
@@ -269,6 +271,8 @@ static void add_instance(struct run *run, struct candidate *candidate, struct re
         candidate->lost_at = recent_loss(run, instance, node);
     candidate->promoting |= instance->under_way == TASK_PROMOTE;
     candidate->delayed |= sc_vip_is_delayed(run, instance, node);
+    candidate->relapsed |= sc_vip_has_relapsed(run, instance, node);
+    candidate->lowered |= sc_vip_is_lowered(run, instance, node);
     candidate->requested |= has_move_constraint(instance->parent, node, false);
     candidate->faults += sc_vip_faults(run, instance, node);
     candidate->cut_off |= sc_vip_has_own_fault(run, instance, node);
@@ -413,6 +417,7 @@ static void hold_back(struct run *run, struct sync_group *group)
         candidate->doubted =
             (!is_moved_to(candidate) || (candidate->placed.time == 0 && candidate->company.has_worsened)) &&
             gains_nothing(candidate, owner) && candidate->score > owner->score;
+        candidate->delayed |= candidate->relapsed && !owner->lowered;
         candidate->delayed = candidate->delayed && !candidate->owns && !candidate->requested &&
                              candidate->placed.time == 0 && candidate->faults == owner->faults &&
                              candidate->score > owner->score;

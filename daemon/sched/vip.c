@@ -127,12 +127,15 @@ bool sc_vip_is_lowered(struct run *run, const struct resource *rsc, const struct
 bool sc_vip_is_delayed(struct run *run, struct resource *rsc, const struct node *node)
 {
     const char *delay = sc_attr(sc_params(run, rsc, node), "preempt_delay");
-    const char *ready = said_of(run, rsc, node, HISTORY_READY);
     int64_t delay_us;
 
-    if (ready != NULL)
-        return sc_eq(ready, HISTORY_NOT_READY);
-    return hf_duration_us(delay, HF_BARE_SECONDS, &delay_us) && delay_us > 0;
+    return hf_duration_us(delay, HF_BARE_SECONDS, &delay_us) && delay_us > 0 &&
+           said_of(run, rsc, node, HISTORY_READY) == NULL;
+}
+
+bool sc_vip_has_relapsed(struct run *run, const struct resource *rsc, const struct node *node)
+{
+    return sc_eq(said_of(run, rsc, node, HISTORY_READY), HISTORY_RELAPSED);
 }
 
 struct vip_placed sc_vip_placed(struct run *run, const struct resource *rsc, const struct node *node)

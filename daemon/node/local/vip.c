@@ -80,7 +80,8 @@ struct vip {
     char *ready_said;
     uint32_t delay_ms;     /* its preempt_delay */
     int64_t fit_since;     /* ms: when that delay began */
-    unsigned relapses;     /* faults in a row that began while this node owned it */
+    unsigned relapses;     /* faults in a row for which it has left this node */
+    int64_t ailed_at;      /* ms: when it last had a fault, or a tracked item that was down */
     int64_t ready_at;      /* ms: when it ends; 0 if it is not running */
     bool rescore;          /* its promotion score is out of date */
     int64_t rescore_after; /* ms: no monitor is hurried for that until then; 0: at any time */
@@ -558,11 +559,18 @@ static void end_placements(struct node *node, const struct vip *vip)
     }
 }
 
-static void count_relapse(const struct node *node, struct vip *vip)
+/* Only a fault that has cost this node the VIP counts. */
+static void count_relapse(const struct node *node, struct vip *vip, const struct vip_state *state)
 {
-    if (vip->unfit == NULL && !vip->is_lowered && node->now >= vip->fit_since + RELAPSE_MS)
+    bool ails = state->poor || state->state == VRRP_FAULT || state->lowered[0] != '\0';
+
+    if (vip->unfit != NULL || vip->is_lowered)
+        vip->ailed_at = node->now;
+    if (!vip->there || node->now >= vip->ailed_at + RELAPSE_MS)
         vip->relapses = 0;
-    vip->relapses += vip->promoted;
+    if (ails)
+        vip->ailed_at = node->now;
+    vip->relapses += ails && vip->promoted && state->state != VRRP_MASTER;
 }
 
 static void take_state(struct node *node, const struct vip_state *state, const struct node_event *event,
@@ -585,8 +593,7 @@ static void take_state(struct node *node, const struct vip_state *state, const s
         vip->own_term = 0;
     if (was_there && (vip->track_weight != state->track_weight || faulty != was_faulty))
         vip->rescore = true;
-    if (was_there && ((faulty && !was_faulty) || state->track_weight < vip->track_weight))
-        count_relapse(node, vip);
+    count_relapse(node, vip, state);
     if (!was_there || (was_faulty && !faulty) || state->track_weight > vip->track_weight ||
         (vip->promoted && !master))
         restart_delay(node, vip);
@@ -895,25 +902,26 @@ static void publish(const struct node *node, struct hf_buf *update, const char *
 }
 
 /* The value of the attribute HISTORY_READY, or NULL. */
-static char *readiness(const struct vip *vip)
+static char *readiness(const struct node *node, const struct vip *vip)
 {
-    if (vip->delay_ms == 0 && vip->there && vip->ready_at != 0)
-        return hf_strdup(HISTORY_NOT_READY);
-    if (vip->delay_ms == 0 || !vip->there || vip->unfit != NULL || vip->ready_at != 0)
+    if (!vip->there || vip->unfit != NULL || node->now < vip->fit_since + vip->delay_ms)
         return NULL;
-    return hf_strdup("true");
+    if (vip->ready_at != 0)
+        return hf_strdup(HISTORY_RELAPSED);
+    return vip->delay_ms == 0 ? NULL : hf_strdup("true");
 }
 
 static void time_delay(const struct node *node, struct vip *vip)
 {
     const char *delay = parameter_of(node, vip, "preempt_delay");
-    int64_t delay_us, wait_ms;
+    int64_t delay_us;
 
     vip->delay_ms = vip_options_milliseconds(delay);
     if (vip->delay_ms == 0 && hf_duration_us(delay, HF_BARE_SECONDS, &delay_us) && delay_us > 0)
         vip->delay_ms = 1; /* the scheduler waits for any delay above 0 */
-    wait_ms = vip->relapses >= RELAPSES && vip->delay_ms < RELAPSE_MS ? RELAPSE_MS : vip->delay_ms;
-    vip->ready_at = vip->fit_since + wait_ms > node->now ? vip->fit_since + wait_ms : 0;
+    vip->ready_at = vip->fit_since + vip->delay_ms > node->now ? vip->fit_since + vip->delay_ms : 0;
+    if (vip->ready_at == 0 && vip->relapses >= RELAPSES && vip->ailed_at + RELAPSE_MS > node->now)
+        vip->ready_at = vip->ailed_at + RELAPSE_MS;
 }
 
 static void publish_lines(struct node *node)
@@ -928,7 +936,7 @@ static void publish_lines(struct node *node)
         bool contested = vip->contested_until > node->now;
 
         publish(node, &update, HISTORY_UNFIT, vip->resource, hf_strdup(vip->unfit), &vip->unfit_said);
-        publish(node, &update, HISTORY_READY, vip->resource, readiness(vip), &vip->ready_said);
+        publish(node, &update, HISTORY_READY, vip->resource, readiness(node, vip), &vip->ready_said);
         publish(node, &update, NODE_VIP_ATTRIBUTE, vip->resource,
                 vip->line == NULL ? NULL
                                   : hf_asprintf("contested=%s %s", contested ? "yes" : "no", vip->line),
