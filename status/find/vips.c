@@ -5,6 +5,7 @@
 #include "proto/phrases.h"
 #include "daemon/cib/query.h"
 #include "daemon/cib/unbound.h"
+#include "proto/facts/facts.h"
 #include "status/find/finders.h"
 
 struct finding *add_vip_outage(struct findings *findings, const struct status_vip *vip,
@@ -152,6 +153,18 @@ struct search {
     struct findings *findings;
 };
 
+/* A proxy that refuses its changed parameters continues with the old ones. */
+static bool owner_uses_parameters(const struct search *search, const struct status_vip *vip,
+                                  const char *proxy)
+{
+    const xmlNode *state;
+
+    if (vip == NULL || vip->owner == NULL)
+        return false;
+    state = cib_node_state(search->report->root, vip->owner->node);
+    return !facts_proxy_cannot_start(cib_transient(state, facts_attribute(FACTS_PROXIES)), proxy);
+}
+
 static void find_unbound(void *context, const xmlNode *primitive, const xmlNode *proxy)
 {
     const struct search *search = context;
@@ -161,7 +174,7 @@ static void find_unbound(void *context, const xmlNode *primitive, const xmlNode 
             ? status_vips_find(&search->report->vips, hf_xml_get_or(primitive, "id", ""))
             : NULL;
 
-    if (vip != NULL && vip->owner != NULL)
+    if (owner_uses_parameters(search, vip, id))
         finding_set_remedy(findings_add(search->findings, FINDING_VIP_WITHOUT_SERVICE, SEVERITY_DOWN, vip->id,
                                         vip->owner->node, "%s does not listen on %s, but on %s", id,
                                         vip->name, cib_parameter(proxy, "bind")),
@@ -179,7 +192,7 @@ static void find_tls_on_plain_port(void *context, const xmlNode *primitive, cons
             ? status_vips_find(&search->report->vips, hf_xml_get_or(primitive, "id", ""))
             : NULL;
 
-    if (vip != NULL && vip->owner != NULL)
+    if (owner_uses_parameters(search, vip, id))
         finding_set_remedy(
             findings_add(search->findings, FINDING_VIP_WITHOUT_SERVICE, SEVERITY_DOWN, vip->id,
                          vip->owner->node, "browsers cannot use %s, because %s expects TLS on port 80",
