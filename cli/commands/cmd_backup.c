@@ -404,6 +404,17 @@ static struct hf_error *restore_machine(struct session *session, const char *fol
     return error;
 }
 
+/* The configuration has been replaced by now, so a refusal must not look as if nothing had changed. */
+static struct hf_error *push_postponed_files(struct session *session, const char *folder)
+{
+    HF_CLEANUP(hf_error_freep) struct hf_error *error = files_backup_push(session, folder);
+
+    if (error == NULL)
+        return NULL;
+    return hf_error_new(hf_error_kind(error) == HF_REFUSED ? HF_FAILED : hf_error_kind(error),
+                        "the configuration was restored, but the managed files were not: %s", hf_error_text(error));
+}
+
 static struct hf_error *restore_cluster(struct session *session, const char *folder)
 {
     HF_CLEANUP(hf_freep) char *path = hf_asprintf("%s/configuration.xml", folder);
@@ -422,9 +433,7 @@ static struct hf_error *restore_cluster(struct session *session, const char *fol
     if (error == NULL)
         hf_write_line(session->writer, "Restored the configuration from the backup. See 'holdfast configure "
                                        "history' for the previous one.");
-    if (error == NULL && postponed != NULL)
-        error = hf_error_wrap(files_backup_push(session, folder), "cannot restore the managed files");
-    return error;
+    return error == NULL && postponed != NULL ? push_postponed_files(session, folder) : error;
 }
 
 /* Whether this machine's daemon is in a cluster. */

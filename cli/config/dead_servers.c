@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "cli/config/changed.h"
+#include "cli/config/proxies.h"
 #include "cli/config/resources.h"
 #include "daemon/cib/query.h"
 #include "lib/quote.h"
@@ -52,6 +53,12 @@ static enum check_verdict try_servers(const struct backend *backend, char **reas
     return list.length > 0 ? check_try_any(list.data, reason) : CHECK_UNUSABLE;
 }
 
+static void add_warning(struct search *search, const char *name, const char *reason)
+{
+    hf_buf_printf(&search->found, "%s%s will have no working server, so its clients will get errors (%s)",
+                  search->found.length > 0 ? "; " : "", name, reason);
+}
+
 static void compare(struct search *search, const char *name, const struct backend *old,
                     const struct backend *new)
 {
@@ -59,13 +66,30 @@ static void compare(struct search *search, const char *name, const struct backen
 
     if (search->tried++ < BACKENDS_MAX && try_servers(new, &reason) == CHECK_FAILS &&
         try_servers(old, &old_reason) == CHECK_PASSES)
-        hf_buf_printf(&search->found, "%s%s will have no working server, so its clients will get errors (%s)",
-                      search->found.length > 0 ? "; " : "", name, reason);
+        add_warning(search, name, reason);
 }
 
-static struct backend backend_of(const xmlNode *proxy)
+static bool is_drained(const xmlNode *proxy, const char *server)
 {
-    return (struct backend){cib_parameter(proxy, "servers"), changed_parameter(NULL, proxy, "check")};
+    HF_CLEANUP(hf_freep) char *name = proxy_server_names(proxy, server);
+    HF_CLEANUP(hf_freep) char *drained = hf_strdup(cib_parameter(proxy, "drained"));
+
+    for (char *rest = drained, *word; (word = strsep(&rest, " \t\n")) != NULL;)
+        if (strcmp(word, name) == 0)
+            return true;
+    return false;
+}
+
+/* Returns the servers that are not drained, or NULL.  The caller frees the result. */
+static char *servers_in_use(const xmlNode *proxy)
+{
+    HF_CLEANUP(hf_freep) char *servers = hf_strdup(cib_parameter(proxy, "servers"));
+    struct hf_buf list = {0};
+
+    for (char *rest = servers, *word; (word = strsep(&rest, " \t\n")) != NULL;)
+        if (*word != '\0' && !is_drained(proxy, word))
+            hf_buf_printf(&list, "%s ", word);
+    return list.data;
 }
 
 static struct hf_error *look_at(void *context, const xmlNode *old, const xmlNode *proxy)
@@ -73,9 +97,15 @@ static struct hf_error *look_at(void *context, const xmlNode *old, const xmlNode
     if (old != NULL && resource_is_own(proxy, "haproxy") &&
         (changed_parameter(old, proxy, "servers") != NULL ||
          changed_parameter(old, proxy, "check") != NULL)) {
-        const struct backend before = backend_of(old), after = backend_of(proxy);
+        HF_CLEANUP(hf_freep) char *old_servers = servers_in_use(old), *servers = servers_in_use(proxy);
+        const struct backend before = {old_servers, changed_parameter(NULL, old, "check")},
+                             after = {servers, changed_parameter(NULL, proxy, "check")};
+        const char *id = hf_xml_get_or(proxy, "id", "");
 
-        compare(context, hf_xml_get_or(proxy, "id", ""), &before, &after);
+        if (old_servers != NULL && servers == NULL && proxy_is_generated(proxy))
+            add_warning(context, id, "the remaining servers are drained");
+        else
+            compare(context, id, &before, &after);
     }
     return NULL;
 }

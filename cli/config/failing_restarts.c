@@ -67,8 +67,8 @@ static struct hf_error *examine(void *context, const xmlNode *old, const xmlNode
         runs_here(type, id))
         reason = ask_agent(proxy, type, id);
     if (reason != NULL)
-        *found = hf_asprintf("%s will be stopped on all nodes, and cannot start again on this one: %s", id,
-                             reason);
+        *found =
+            hf_asprintf("%s may be stopped on all nodes, and cannot start again on this one: %s", id, reason);
     return NULL;
 }
 

@@ -110,6 +110,9 @@ check "another machine's address is refused" says 'another machine .* has the ad
 check "deleting only the clone draws a warning" prints 'front will remain' hf n1 --dry-run --force configure delete front-clone
 check "a wildcard is accepted" hf n1 --dry-run resource param haproxy set bind '*:80'
 check "TLS on port 80 draws a warning" prints 'expects TLS on port 80' hf n1 --dry-run resource param haproxy set certificate /etc/www.pem
+hf n1 --wait=60 resource param haproxy set certificate /etc/none.pem >/dev/null 2>&1
+within 20 "a certificate that is missing only degrades the cluster" prints 'WARNING.*none.pem' hf n1 status --nagios
+check "it is withdrawn" hf n1 --wait=60 resource param haproxy delete certificate
 on n1 sh -c 'cd /root && openssl req -config /dev/null -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=www -days 90 \
     -keyout /etc/www.pem -out www.crt && cat www.crt >>/etc/www.pem' 2>/dev/null
 check "the certificate is managed" hf n1 file add /etc/www.pem
@@ -117,6 +120,8 @@ check "it is set all the same" hf n1 --wait=60 resource param haproxy set certif
 within 20 "the verdict is down" prints 'DOWN .*expects TLS on port 80' hf n1 cluster health
 check "it is removed" hf n1 --wait=60 resource param haproxy delete certificate
 within 10 "draining the last server draws a warning" prints 'is the last working server' hf n1 --dry-run haproxy drain 10.77.0.250:8001
+check "leaving only drained servers draws a warning" prints 'remaining servers are drained' hf n1 --dry-run configure load update - \
+    <<<'primitive haproxy ocf:holdfast:haproxy params bind=10.77.0.111:80 servers=10.77.0.250:8002 drained=servers/10.77.0.250:8002'
 check "half of the weight 1 is refused" says 'would get no clients' hf n1 haproxy weight 10.77.0.250:8001 50%
 check "it gets a file" prints 'holdfast file add' hf n1 --wait=60 haproxy eject haproxy --to /etc/haproxy/shop.cfg
 check "which is managed" hf n1 file add /etc/haproxy/shop.cfg
@@ -125,6 +130,13 @@ equal "a file that a push is trying is not reported" 0 "$(hf n1 check | grep -c 
 on n1 rm -f /run/holdfast/files/changing
 within 20 "one that stays is" prints 'refuses its configuration' hf n1 cluster health
 check "it is restored" hf n1 file restore /etc/haproxy/shop.cfg
+for node in n1 n2; do on $node touch /etc/banned.lst; done
+on n1 sh -c 'cd /root && cp /etc/haproxy/shop.cfg plain.cfg && sed "/ bind /a acl banned src -f /etc/banned.lst" plain.cfg >list.cfg'
+check "it gets a list" hf n1 file push /etc/haproxy/shop.cfg --from /root/list.cfg
+check "a backup is made" hf n1 backup /root/with-list --passphrase - <<<words
+check "it loses the list" hf n1 file push /etc/haproxy/shop.cfg --from /root/plain.cfg
+for node in n1 n2; do on $node rm /etc/banned.lst; done
+check "a restore without that list fails, but is no refusal" exits 1 hf n1 restore /root/with-list --passphrase - <<<words
 on n1 sh -c 'sed s/:8001/:8009/g /etc/haproxy/shop.cfg >/root/typo.cfg'
 check "a file with mistyped servers draws a warning" prints 'backend servers will have no working server' \
     hf n1 --dry-run file push /etc/haproxy/shop.cfg --from /root/typo.cfg
