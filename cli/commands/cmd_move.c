@@ -19,6 +19,7 @@
 #include "status/render/status.h"
 #include "cli/config/until.h"
 #include "daemon/sched/history.h"
+#include "lib/print.h"
 #include "lib/xml.h"
 
 /* Parses an ISO 8601 duration (P1DT2H, PT30M) into seconds. */
@@ -383,6 +384,26 @@ static void say_what_is_left(struct session *session, const struct move_edit *wa
                   wanted->move.id);
 }
 
+/* People try to move a proxy when they mean its VIP. */
+static void warn_of_clone(const xmlDoc *cib, const struct move *move)
+{
+    HF_CLEANUP(hf_freep) char **nodes = NULL;
+    int count = 0;
+    bool is_there = false;
+
+    if (move->away || move->promoted)
+        return;
+    hf_error_free(status_locate(cib, move->id, false, &nodes, &count));
+    for (int i = 0; i < count; i++) {
+        is_there = is_there || strcmp(nodes[i], move->node) == 0;
+        free(nodes[i]);
+    }
+    if (is_there && count > 1)
+        hf_print_message("holdfast: warning: '%s' already runs on %d nodes, including %s, so none of its instances moves\n"
+                         "hint: to send its clients to that node, move their VIP\n",
+                         move->id, count, move->node);
+}
+
 static struct hf_error *leave_constraint(struct session *session, struct request *request)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
@@ -390,6 +411,8 @@ static struct hf_error *leave_constraint(struct session *session, struct request
     struct session_edit edit = {.editor = move_editor, .context = wanted};
     struct hf_error *error = session_change(session, &edit, &request->changed);
 
+    if (error == NULL)
+        warn_of_clone(request->before, &wanted->move);
     if (error != NULL || request->wait_ms >= 0)
         return error;
     say_what_is_left(session, wanted);

@@ -108,6 +108,7 @@ equal "one working server is enough" 0 "$(hf n1 --dry-run resource param haproxy
 check "an address in another network draws a warning" prints 'no interface in the network' hf n1 --dry-run resource param front set ip 10.77.1.111/24
 check "another machine's address is refused" says 'another machine .* has the address' hf n1 resource param front set ip 10.77.0.250
 check "deleting only the clone draws a warning" prints 'front will remain' hf n1 --dry-run --force configure delete front-clone
+check "a move of the proxy draws a warning" prints 'none of its instances moves' hf n1 --dry-run resource move haproxy n2
 check "a wildcard is accepted" hf n1 --dry-run resource param haproxy set bind '*:80'
 check "TLS on port 80 draws a warning" prints 'expects TLS on port 80' hf n1 --dry-run resource param haproxy set certificate /etc/www.pem
 hf n1 --wait=60 resource param haproxy set certificate /etc/none.pem >/dev/null 2>&1
