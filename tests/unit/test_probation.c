@@ -164,6 +164,7 @@ static void a_restart_by_hand_has_a_limit(void **state)
     assert_int_equal(wait_for(REMEDY_MOVE, &away, with(REFUGE_UNTRIED)), 8000);
     probation_runs(&back, BEGIN + 1000);
     assert_int_equal(probation_start_age(&back, BEGIN + 2000), PROBATION_UNTIMED);
+    assert_int_equal(probation_age_at_pass(&back, BEGIN + 7000), 6000);
     assert_int_equal(wait_for(REMEDY_MOVE, &back, with(REFUGE_UNTRIED)), 8000);
     probation_stop(&stopped);
     assert_int_equal(wait_for(REMEDY_NONE, &stopped, with(REFUGE_UNTRIED)), NEVER);

@@ -330,7 +330,7 @@ static void checks_verify_gate(struct node *node, struct check *check)
  * after its start timeout has probably been repaired. */
 static void checks_take_pass(struct node *node, struct check *check)
 {
-    int64_t age_ms = probation_start_age(&check->probation, node->now), start_ms = 0;
+    int64_t age_ms = probation_age_at_pass(&check->probation, node->now), start_ms = 0;
 
     hf_parse_int64(hf_xml_get(history_last(executor_history_of(node, check->resource)), "exec-time"),
                    &start_ms);

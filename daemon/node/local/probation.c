@@ -141,6 +141,13 @@ int64_t probation_start_age(const struct probation *probation, int64_t now)
     return probation->phase == PROBATION_NEW ? now - probation->runs_since : 0;
 }
 
+int64_t probation_age_at_pass(const struct probation *probation, int64_t now)
+{
+    return probation->cause == CAUSE_BY_HAND && probation->phase == PROBATION_NEW
+               ? now - probation->runs_since
+               : probation_start_age(probation, now);
+}
+
 /* --- remedies --- */
 
 static int64_t probation_usual_limit(const struct circumstances *seen)

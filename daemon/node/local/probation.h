@@ -90,6 +90,8 @@ enum probation_setback probation_setback(const struct probation *probation);
 /* How long an instance has been running, if the cluster has started it and it has yet to pass; or
  * PROBATION_UNTIMED. */
 int64_t probation_start_age(const struct probation *probation, int64_t now);
+/* Likewise, but also after a restart by hand, which is how a slower release is often installed. */
+int64_t probation_age_at_pass(const struct probation *probation, int64_t now);
 
 /* The best of the other nodes. */
 enum refuge {

@@ -1262,6 +1262,20 @@ check "n1 serves" is_served_by n1
 override n1
 check "a new check has no history" hf n1 --wait=60 resource meta shop set check "http / port 80 timeout 950ms"
 
+story "a slower release is installed with systemctl, and later moved"
+start_over
+check "a new check has no history" hf n1 --wait=60 resource meta shop set check "http / port 80 timeout 925ms"
+check "but that of a quick start" hf n1 --wait=60 resource restart shop
+for release in n1:3 n2:6; do
+    override "${release%:*}" ExecStart= "ExecStart=sh -c \"sleep ${release#*:}; exec socat TCP-LISTEN:80,fork,reuseaddr EXEC:/usr/local/bin/page\""
+done
+on n1 systemctl restart shop
+within 10 "n1 serves again" is_served_by n1
+within 30 "the cluster is well" is_well
+check "the move succeeds" hf n1 --wait=60 resource move vip n2
+within 10 "n2 serves" is_served_by n2
+override n1 && override n2
+
 story "a cleanup comes while it is warming up on the healthy node"
 start_over
 override n2 ExecStart= 'ExecStart=sh -c "sleep 10; exec socat TCP-LISTEN:80,fork,reuseaddr EXEC:/usr/local/bin/page"'
