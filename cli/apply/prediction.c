@@ -4,28 +4,10 @@
 #include <string.h>
 #include <time.h>
 
-#include "cli/config/resources.h"
-#include "daemon/cib/pairs.h"
+#include "cli/config/vip_scores.h"
 #include "daemon/sched/sched.h"
 #include "lib/xml.h"
 #include "lib/zone.h"
-
-#define VIP_SCORE "1000" /* what the VIP agent sets when nothing is tracked */
-
-/* A VIP gets its promotion score only when it has started.  Without a score, the scheduler would neither
- * promote a new VIP nor start what depends on it.  Returns whether the scores were missing. */
-static bool assume_scores(const xmlNode *cib, const xmlNode *vip)
-{
-    HF_CLEANUP(hf_freep) char *name = hf_asprintf("master-%s", hf_xml_get_or(vip, "id", ""));
-
-    HF_XML_EACH (state, hf_xml_child(cib, "status"), "node_state")
-        if (cib_transient(state, name) != NULL)
-            return false;
-    HF_XML_EACH (state, hf_xml_child(cib, "status"), "node_state")
-        cib_pair_add(hf_xml_ensure(hf_xml_ensure(state, "transient_attributes"), CIB_ATTRIBUTES), name,
-                     VIP_SCORE);
-    return true;
-}
 
 static void write_action(struct hf_writer *writer, const struct sched_change *change)
 {
@@ -59,12 +41,9 @@ struct hf_error *prediction_write(struct hf_writer *writer, const xmlDoc *change
         .now = time(NULL), .utc_offset = hf_utc_offset(time(NULL)), .probes_first = true};
     struct sched_output *plan = NULL;
     struct hf_error *error;
-    bool has_new_vip = false;
+    bool has_new_vip = vip_scores_assume(xmlDocGetRootElement(cib));
     int count = 0;
 
-    HF_XML_EACH (clone, cib_section(xmlDocGetRootElement(cib), "resources"), "clone")
-        if (resource_is_own(resource_member(clone), "VIP"))
-            has_new_vip |= assume_scores(xmlDocGetRootElement(cib), resource_member(clone));
     error = sched_run(cib, &input, &plan);
     if (error != NULL)
         return error;

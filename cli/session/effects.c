@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "cli/config/changed.h"
+#include "cli/config/vip_scores.h"
 #include "daemon/sched/sched.h"
 #include "daemon/sched/status.h"
 #include "lib/xml.h"
@@ -243,17 +244,37 @@ static void plan_freep(struct sched_output **plan)
     sched_output_free(*plan);
 }
 
+/* A VIP that moves to a node where it has yet to start is promoted only by the next plan. */
+static bool postpones_promotion(struct sched_output *plan)
+{
+    int count = 0;
+    const struct sched_change *changes = sched_changes(plan, &count);
+
+    for (int i = 0; i < count; i++)
+        if (is_action(&changes[i], "Move") && changes[i].role != NULL && changes[i].next_role != NULL &&
+            strcmp(changes[i].role, "Promoted") == 0 && strcmp(changes[i].next_role, "Unpromoted") == 0)
+            return true;
+    return false;
+}
+
 struct hf_error *effects_predict(struct effects *effects, const xmlDoc *before, const xmlDoc *after,
                                  const struct running_unit *units, size_t unit_count, int64_t now)
 {
     const struct sched_input input = {.now = now, .utc_offset = hf_utc_offset(now), .probes_first = true};
     HF_CLEANUP(forecast_clear)
     struct forecast forecast = {effects, xmlHashCreate(0), xmlHashCreate(0), xmlHashCreate(0)};
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *scored = NULL;
     HF_CLEANUP(plan_freep) struct sched_output *present = NULL, *new = NULL;
     struct hf_error *error = sched_run(before, &input, &present);
 
     if (error == NULL)
         error = sched_run(after, &input, &new);
+    if (error == NULL && postpones_promotion(new)) {
+        scored = xmlCopyDoc((xmlDoc *)after, 1);
+        vip_scores_assume(xmlDocGetRootElement(scored));
+        sched_output_free(HF_STEAL(new));
+        error = sched_run(scored, &input, &new);
+    }
     if (error != NULL)
         return error;
     take_present_plan(&forecast, present);

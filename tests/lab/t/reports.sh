@@ -64,6 +64,8 @@ check "it is deleted again" hf n1 --wait=60 --force configure delete e
 story "standby"
 revision=$(hf n1 --json configure history | jq '[.revisions[].number | tonumber] | max')
 check "n2 enters standby" hf n1 --wait=60 node standby n2
+check "an exchange of the standby is predicted as a move" warns "would move (d and vip|vip and d) from n1 to n2" \
+    hf n1 --dry-run configure load update - <<<$'node 1: n1 attributes standby=on\nnode 2: n2 attributes standby=off'
 check "a rollback says that it ends the standby" warns "n2 is no longer in standby" \
     hf n1 --wait=60 --force configure rollback "$revision"
 for _ in 1 2 3; do
