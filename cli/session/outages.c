@@ -5,6 +5,7 @@
 
 #include "cli/config/changed.h"
 #include "cli/config/dead_servers.h"
+#include "cli/config/failing_checks.h"
 #include "cli/config/failing_restarts.h"
 #include "cli/config/lost_addresses.h"
 #include "cli/config/resources.h"
@@ -70,10 +71,13 @@ bool outages_warn(const xmlNode *before, const xmlNode *after, bool is_in_use)
 {
     HF_CLEANUP(hf_freep) char *dead_servers = is_in_use ? dead_servers_find(before, after) : NULL;
     HF_CLEANUP(hf_freep) char *failing_restart = is_in_use ? failing_restarts_find(before, after) : NULL;
+    HF_CLEANUP(hf_freep) char *failing_check = is_in_use ? failing_checks_find(before, after) : NULL;
     bool has_warned = false;
 
     if (failing_restart != NULL)
         warn(&has_warned, failing_restart);
+    if (failing_check != NULL)
+        warn(&has_warned, failing_check);
     if (dead_servers != NULL)
         warn(&has_warned, dead_servers);
     if (is_in_use)
