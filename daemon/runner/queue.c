@@ -664,7 +664,7 @@ static struct operation_result result_of_run(struct job *job, const struct runne
         result = result_of(call, RUNNER_OCF_OK, RUNNER_CANCELLED, "");
     } else if (job->late && job->interrupted) {
         result = result_of(call, RUNNER_OCF_ERROR, RUNNER_TIMEOUT,
-                           "it was interrupted, because the node had lost quorum or its lease; "
+                           "it was interrupted, because the node had lost quorum, its lease or the race for a VIP; "
                            "hint: make sure that the node reaches the other nodes and the lock servers");
     } else if (job->late) {
         char *reason = hf_asprintf("%s of %s did not complete within %u ms%s%s", call->task, call->resource,

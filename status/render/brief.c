@@ -134,6 +134,8 @@ static struct hf_buf *list_for(const struct status_report *report, const struct 
     if (vip != NULL &&
         (vip->unfit || vip->guard_down || vip->is_deposed || cannot_serve(report, resource->id, node)))
         return &places->ineligible;
+    if (vip != NULL && resource->pending != NULL && strcmp(resource->pending, "start") == 0)
+        return &places->ineligible;
     if (status_vips_find(&report->vips, resource->id) != NULL &&
         sched_lacks_lock_servers(cib_node_state(report->root, node)))
         return &places->ineligible;

@@ -70,6 +70,7 @@ struct vip {
     unsigned flags;     /* enum vip_priority_flag */
     int64_t release_at; /* ms: it should have been demoted by then; 0: no demotion is under way */
     bool abstains; /* it is deleted and not owned, so the guard has priority 0 instead */
+    bool awaits_start; /* its tracked items may have no result yet, so the guard gets no priority above 0 */
     int track_weight;
     bool is_lowered; /* a tracked item with a weight is down */
     uint64_t contested; /* the guard's counter */
@@ -475,7 +476,7 @@ static void order_priority(struct node *node, const struct vip *vip)
 {
     struct node_effect *effect;
 
-    if ((vip->priority < 0 && !vip->abstains) || !vip->there)
+    if ((vip->priority < 0 && !vip->abstains) || !vip->there || (vip->awaits_start && vip->priority > 0 && !vip->abstains))
         return;
     effect = node_effect_add(node, NODE_VIP_PRIORITY);
     effect->resource = hf_strdup(vip->resource);
@@ -495,6 +496,14 @@ static void abstain_if_deleted(struct node *node, struct vip *vip)
     if (abstains == vip->abstains || !cib_replica_in_sync(node->replica))
         return;
     vip->abstains = abstains;
+    order_priority(node, vip);
+}
+
+static void notice_start(struct node *node, struct vip *vip)
+{
+    if (!vip->awaits_start || recorded(history_last(history_of(node, vip->resource))) == RECORDED_UNSURE)
+        return;
+    vip->awaits_start = false;
     order_priority(node, vip);
 }
 
@@ -620,6 +629,9 @@ static void take_state(struct node *node, const struct vip_state *state, const s
     free(vip->unfit);
     vip->line = line_of(state, event);
     vip->unfit = unfit_of(state);
+    if (!was_there || again)
+        vip->awaits_start =
+            !again && (parameter_of(node, vip, "track_check") != NULL || parameter_of(node, vip, "track_script") != NULL);
     if (!was_there || again)
         order_priority(node, vip);
 }
@@ -1093,6 +1105,7 @@ void vip_run(struct node *node)
         rescore(node, &vips->list[i]);
         release_if_overdue(node, &vips->list[i]);
         abstain_if_deleted(node, &vips->list[i]);
+        notice_start(node, &vips->list[i]);
     }
     publish_lines(node); /* before the coordinator learns that the guard let a VIP go */
     compare(node);

@@ -250,6 +250,22 @@ check "it ends" hf n1 node online n1
 within 2 "n1 has the VIP" has_vip n1
 check "the preference is deleted" hf n1 --wait=60 configure delete vip-prefers-n1
 
+story "a mistyped check draws a warning"
+check "a wrong port" eval "hf n1 --dry-run resource param vip set track_check 'dns example.org port 54' 2>&1 | grep 'the new check fails here'"
+equal "a right one draws none" 0 "$(hf n1 --dry-run resource param vip set track_check 'dns example.org port 53' 2>&1 | grep -c warning)"
+
+story "a VIP is created again and again while one server hangs"
+signal_dns n1 STOP
+for _ in 1 2 3; do
+    before=$(lab log n1 | grep -c 'acquired lock vip/second')
+    check "it is created" hf n1 --wait=60 configure vip 10.77.0.101/24 id=second track_check="dns example.org"
+    within 10 "it is on n2" eval 'hf n1 resource locate second | grep -x n2'
+    equal "n1 has never had it" "$before" "$(lab log n1 | grep -c 'acquired lock vip/second')"
+    check "it is deleted" hf n1 --wait=60 --force configure delete second-clone second
+done
+signal_dns n1 CONT
+within 30 "the cluster is well again" is_well
+
 story "the list is edited while the server of a preferred node hangs"
 dns="dns example.org every 1s timeout 1s"
 check "the move is cleared" hf n1 --wait=60 resource clear vip
