@@ -384,14 +384,24 @@ static void say_what_is_left(struct session *session, const struct move_edit *wa
                   wanted->move.id);
 }
 
+static bool is_followed_by_vip(const xmlDoc *cib, const xmlNode *resource)
+{
+    HF_XML_EACH (colocation, cib_section(xmlDocGetRootElement(cib), "constraints"), "rsc_colocation")
+        if (resource_related(resource, hf_xml_get_or(colocation, "with-rsc", "")) &&
+            resource_is_vip(resource_in(cib, hf_xml_get_or(colocation, "rsc", ""))))
+            return true;
+    return false;
+}
+
 /* People try to move a proxy when they mean its VIP. */
 static void warn_of_clone(const xmlDoc *cib, const struct move *move)
 {
+    const xmlNode *resource = resource_in(cib, move->id);
     HF_CLEANUP(hf_freep) char **nodes = NULL;
     int count = 0;
     bool is_there = false;
 
-    if (move->away || move->promoted)
+    if (move->away || move->promoted || resource == NULL || !is_followed_by_vip(cib, resource))
         return;
     hf_error_free(status_locate(cib, move->id, false, &nodes, &count));
     for (int i = 0; i < count; i++) {

@@ -296,6 +296,8 @@ hint: to remove the constraint, run 'holdfast resource clear vip-clone'
   next: Promote n2 -> n2
    INFINITY  vip:1 on n2: an administrator moved the resource to this node (constraint cli-prefer-vip-clone)
 $ holdfast --file held.xml resource move proxies n2
+holdfast: warning: 'proxies' already runs on 2 nodes, including n2, so none of its instances moves
+hint: to send its clients to that node, move their VIP
 Created constraint cli-prefer-proxies.
 'proxies' must be on n2 until cleared (constraint cli-prefer-proxies).
 hint: to remove the constraint, run 'holdfast resource clear proxies'
