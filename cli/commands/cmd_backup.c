@@ -412,7 +412,8 @@ static struct hf_error *push_postponed_files(struct session *session, const char
     if (error == NULL)
         return NULL;
     return hf_error_new(hf_error_kind(error) == HF_REFUSED ? HF_FAILED : hf_error_kind(error),
-                        "the configuration was restored, but the managed files were not: %s", hf_error_text(error));
+                        "the configuration was restored, but the managed files were not: %s",
+                        hf_error_text(error));
 }
 
 static struct hf_error *restore_cluster(struct session *session, const char *folder)

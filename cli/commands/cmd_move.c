@@ -409,9 +409,10 @@ static void warn_of_clone(const xmlDoc *cib, const struct move *move)
         free(nodes[i]);
     }
     if (is_there && count > 1)
-        hf_print_message("holdfast: warning: '%s' already runs on %d nodes, including %s, so none of its instances moves\n"
-                         "hint: to send its clients to that node, move their VIP\n",
-                         move->id, count, move->node);
+        hf_print_message(
+            "holdfast: warning: '%s' already runs on %d nodes, including %s, so none of its instances moves\n"
+            "hint: to send its clients to that node, move their VIP\n",
+            move->id, count, move->node);
 }
 
 static struct hf_error *leave_constraint(struct session *session, struct request *request)
