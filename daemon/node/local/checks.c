@@ -653,6 +653,7 @@ enum condition_state checks_look(struct node *node, const char *resource, enum c
         return CONDITION_UNKNOWN;
     is_running = conditions_is_running(node, resource) && !units_is_down(node, resource);
     check->due = INT64_MAX;
+    proofs_forget_former(node, resource, check->text);
     if (is_running && check->run == 0)
         checks_begin_run(node, check, published);
     check->is_inherited = false;

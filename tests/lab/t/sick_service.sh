@@ -430,6 +430,23 @@ check "the edit" hf n1 resource meta shop set check "http / port 80 timeout 2s"
 within 12 "n2 serves" is_served_by n2
 check "the edit is undone" hf n1 --wait=60 resource meta shop set check "http / port 80"
 
+story "an outdated check is restored"
+start_over
+for node in n2 n1; do
+    check "it moves to $node" hf n1 --wait=60 resource move vip $node
+    within 30 "and passes there" is_well
+done
+override n1 ExecStart= 'ExecStart=socat TCP-LISTEN:81,fork,reuseaddr EXEC:/usr/local/bin/page'
+check "the check follows a new release" hf n1 resource meta shop set check "http / port 81"
+check "which is installed" hf n1 --wait=60 resource restart shop
+within 30 "the cluster is well" is_well
+sleep 2
+check "the old check returns" hf n1 resource meta shop set check "http / port 80"
+within 10 "status suspects the check" status_has 'never passed'
+check "the cluster is only degraded" exits 1 hf n1 status --nagios
+override n1
+check "the old release returns" hf n1 --wait=60 resource restart shop
+
 story "its check is mistyped, and it hangs after a move"
 start_over
 check "the slip" hf n1 resource meta shop set check "http / port 8"
