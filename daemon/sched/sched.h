@@ -76,7 +76,7 @@ struct sched_promotion {
     bool has_fault; /* a VIP or its sync group has a fault there, or would serve nobody */
     bool owns;      /* it is promoted now */
     bool is_ready;  /* a VIP lacks no proxy or service there */
-    bool cannot_serve; /* a VIP is banned there, or would lack a proxy, a service or all servers */
+    bool cannot_serve; /* a VIP is banned there, or would lack a proxy, a service, or servers that the owner has */
     bool is_portable; /* it could leave without the node's daemon: it follows proxies, or only gated services follow it */
     int followers;  /* how many those services are */
 };

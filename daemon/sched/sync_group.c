@@ -737,7 +737,8 @@ static void follow_group(struct run *run, const struct sync_group *group, struct
         return;
     instance->group_is_ready = candidate->company.missing == 0 && !candidate->overruled &&
                                candidate->company.empty <= owners_empty(group);
-    instance->group_cannot_serve = cannot_serve(run, candidate, instance->parent);
+    instance->group_cannot_serve = cannot_serve(run, candidate, instance->parent) ||
+                                   (group->owner != NULL && candidate->company.empty > owners_empty(group));
     instance->group_is_portable = sc_vip_can_leave_alone(&candidate->company);
     instance->group_followers = candidate->company.followers;
     instance->passed_over = instance->assigned != group->chosen;

@@ -14,7 +14,7 @@
 /* The fields of FACT_BACKEND. */
 enum { RESOURCE, BACKEND, USABLE, DOWN, DRAINED, MODE };
 
-enum shortage { SOME_DRAINED, SOME_DOWN, NONE_USABLE };
+enum shortage { SOME_DRAINED, ALL_DRAINED, SOME_DOWN, NONE_USABLE };
 
 /* An HAProxy backend whose servers were all disabled on purpose is not an outage while others serve. */
 static enum shortage shortage_of(const struct machine *machine, const struct fact *fact)
@@ -25,6 +25,8 @@ static enum shortage shortage_of(const struct machine *machine, const struct fac
 
     if (fact_is(fact, MODE, "sorry") || (fact_number(fact, USABLE) == 0 && (failed || !others_serve)))
         return NONE_USABLE;
+    if (fact_number(fact, USABLE) == 0)
+        return ALL_DRAINED;
     return failed ? SOME_DOWN : SOME_DRAINED;
 }
 
@@ -139,6 +141,7 @@ static void describe(struct hf_buf *text, const struct machine *machine, const s
 static void add_backend(const struct observed *observed, const struct machine *first, const struct fact *fact)
 {
     static const enum finding_code codes[] = {[SOME_DRAINED] = FINDING_BACKEND_DRAINED,
+                                              [ALL_DRAINED] = FINDING_BACKEND_DRAINED,
                                               [SOME_DOWN] = FINDING_BACKEND_DOWN,
                                               [NONE_USABLE] = FINDING_ALL_BACKENDS_DOWN};
     const char *resource = fact->field[RESOURCE], *backend = fact->field[BACKEND];
@@ -146,7 +149,7 @@ static void add_backend(const struct observed *observed, const struct machine *f
     char *subject = hf_asprintf("%s%s%s", resource, *backend != '\0' ? "/" : "", backend);
     HF_CLEANUP(hf_buf_free) struct hf_buf nodes = {0}, text = {0};
     enum shortage shortage = shortage_of(first, fact);
-    enum finding_severity severity = shortage == SOME_DRAINED ? SEVERITY_INFO : SEVERITY_DEGRADED;
+    enum finding_severity severity = shortage <= ALL_DRAINED ? SEVERITY_INFO : SEVERITY_DEGRADED;
     bool unanimous = true;
     struct finding *finding;
 
@@ -165,7 +168,7 @@ static void add_backend(const struct observed *observed, const struct machine *f
     }
     if (shortage == NONE_USABLE && unanimous)
         severity = SEVERITY_DOWN;
-    if (shortage == SOME_DRAINED && !unanimous && fact_number(fact, USABLE) == 0)
+    if (shortage == ALL_DRAINED && !unanimous)
         severity = SEVERITY_DEGRADED;
     describe(&text, first, fact, subject);
     if (!unanimous)
@@ -174,6 +177,16 @@ static void add_backend(const struct observed *observed, const struct machine *f
     finding->nodes = hf_buf_take(&nodes);
     finding_set_remedy(finding, "run 'holdfast %s status' on %s for details",
                        *backend != '\0' ? "haproxy" : "ipvs", first->name);
+}
+
+/* A backend gets only one finding for each code, so the nodes on which it is empty must come first. */
+static void add_backends(const struct observed *observed, bool are_empty)
+{
+    EACH_MACHINE (machine, observed)
+        FACTS_EACH (fact, &machine->facts, FACT_BACKEND)
+            if ((fact_number(fact, USABLE) == 0) == are_empty &&
+                observed_matters(observed, machine, fact->field[RESOURCE]))
+                add_backend(observed, machine, fact);
 }
 
 /* Without a working runner no monitor notices that HAProxy has died, so the CIB still shows it as running. */
@@ -232,8 +245,7 @@ static void find_unbound(void *context, const xmlNode *vip, const xmlNode *proxy
 static bool has_drained_backend(const struct machine *machine, const char *proxy)
 {
     FACTS_EACH (fact, &machine->facts, FACT_BACKEND)
-        if (fact_is(fact, RESOURCE, proxy) && fact_number(fact, USABLE) == 0 &&
-            shortage_of(machine, fact) == SOME_DRAINED)
+        if (fact_is(fact, RESOURCE, proxy) && shortage_of(machine, fact) == ALL_DRAINED)
             return true;
     return false;
 }
@@ -311,12 +323,10 @@ void observed_find_backends(const struct observed *observed)
             facts_find(&machine->facts, FACT_DAEMON, "holdfast-runner", NULL) != NULL)
             find_silent_proxies(observed, machine, observed->report->model->resources,
                                 observed->report->model->n_resources);
-    EACH_MACHINE (machine, observed)
-        FACTS_EACH (fact, &machine->facts, FACT_BACKEND)
-            if (observed->report != NULL && observed_matters(observed, machine, fact->field[RESOURCE]))
-                add_backend(observed, machine, fact);
     if (observed->report == NULL)
         return;
+    add_backends(observed, true);
+    add_backends(observed, false);
     cib_each_followed_proxy(observed->cib, find_unbound, (void *)observed);
     cib_each_followed_proxy(observed->cib, find_drained_vip, (void *)observed);
     cib_each_followed_proxy(observed->cib, find_bare_backend, (void *)observed);

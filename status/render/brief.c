@@ -134,6 +134,9 @@ static struct hf_buf *list_for(const struct status_report *report, const struct 
     if (vip != NULL &&
         (vip->unfit || vip->guard_down || vip->is_deposed || cannot_serve(report, resource->id, node)))
         return &places->ineligible;
+    if (vip != NULL && host != NULL && host->maintenance && !host->unmonitored &&
+        !report->model->maintenance_mode)
+        return &places->ineligible;
     if (vip != NULL && resource->pending != NULL && strcmp(resource->pending, "start") == 0)
         return &places->ineligible;
     if (status_vips_find(&report->vips, resource->id) != NULL &&

@@ -374,6 +374,18 @@ check "the cluster is degraded" exits 1 hf n1 status --nagios
 check "the drain is withdrawn" hf n1 --wait=60 haproxy ready servers/10.77.0.250:8080
 within 10 "the cluster is well again" is_well
 
+story "one server is drained, and the backup has disabled the other"
+start_over
+add_lines "listen pair" "  bind :8408" "  server a 10.77.0.250:8080 check inter 500" "  server b 10.77.0.250:8080 check inter 500"
+within 40 "both proxies have the backend" both_listen :8408
+check "the drain" hf n1 --wait=60 haproxy drain pair/b
+tell_proxy n2 'disable server pair/a'
+within 10 "status names the backup" status_has n1 'all backend servers of haproxy/pair .*as seen from n2'
+check "the cluster is degraded" exits 1 hf n1 status --nagios
+within 10 "the backup is not called ready" status_has n1 'promoted on n1, not ready on n2'
+tell_proxy n2 'enable server pair/a'
+check "the drain is withdrawn" hf n1 --wait=60 haproxy ready pair/b
+
 story "a backend gets its servers at run time, but only on the backup"
 start_over
 add_lines "frontend api" "  bind :8406" "  default_backend dynamic" "backend dynamic" "  balance roundrobin"
