@@ -157,7 +157,7 @@ static const char *proxy_health_describe_outage(const struct node *node, const s
                    ? "does not answer"
                    : NULL;
     return "has exited, or does not answer\n"
-           "hint: the cluster restarts it only if it has a monitor operation, and on-fail allows that";
+           "hint: the cluster restarts it only if it is managed and monitored, and on-fail allows that";
 }
 
 void proxy_health_withdraw(struct node *node, struct watched *watched)
