@@ -176,9 +176,9 @@ void proofs_withdraw(struct node *node, const char *resource)
     proofs_publish(node, resource, NULL);
 }
 
-void proofs_forget_former(struct node *node, const char *resource, const char *check)
+void proofs_forget_others(struct node *node, const char *resource, const char *check)
 {
     if (proofs_value(node, node->self, resource) != NULL &&
-        !proofs_of(node, node->self, resource, check).exists && proofs_exist(node, resource, check))
+        !proofs_of(node, node->self, resource, check).exists)
         proofs_withdraw(node, resource);
 }

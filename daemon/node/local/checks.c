@@ -211,6 +211,7 @@ bool checks_configure(struct node *node, const xmlNode *primitive)
                              checks_is_in(check, PROBATION_PROVEN)),
                         node->now);
     if (check->text != NULL && checks_is_proven(node, check)) {
+        proofs_forget_others(node, id, check->text);
         free(check->former.text);
         check->former.text = HF_STEAL(check->text);
         check->former.run = check->run;
@@ -653,7 +654,6 @@ enum condition_state checks_look(struct node *node, const char *resource, enum c
         return CONDITION_UNKNOWN;
     is_running = conditions_is_running(node, resource) && !units_is_down(node, resource);
     check->due = INT64_MAX;
-    proofs_forget_former(node, resource, check->text);
     if (is_running && check->run == 0)
         checks_begin_run(node, check, published);
     check->is_inherited = false;

@@ -117,9 +117,8 @@ enum probation_origin proofs_origin(const struct node *node, const char *resourc
                                     int64_t stopped_here, enum probation_setback here);
 void proofs_add(struct node *node, const char *resource, const char *check, int64_t ready_ms);
 void proofs_withdraw(struct node *node, const char *resource);
-/* Once a check has passed on some node, its predecessor may no longer fit the service, even if it is
- * restored. */
-void proofs_forget_former(struct node *node, const char *resource, const char *check);
+/* Call this for a check that has passed on some node.  Earlier ones may no longer fit the service. */
+void proofs_forget_others(struct node *node, const char *resource, const char *check);
 
 /* --- checks.c --- */
 
