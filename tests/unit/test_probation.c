@@ -217,6 +217,10 @@ static void a_check_that_has_never_passed_restarts_only_what_hangs(void **state)
     assert_int_equal(wait_for(REMEDY_NONE, &probation, seen), NEVER);
     seen.is_silent = true;
     assert_int_equal(wait_for(REMEDY_RESTART, &probation, seen), TIMEOUT);
+    restart(&probation, ORIGIN_HERE);
+    assert_int_equal(wait_for(REMEDY_RESTART, &probation, seen), 75000);
+    restart(&probation, ORIGIN_HERE);
+    assert_int_equal(wait_for(REMEDY_RESTART, &probation, seen), 150000);
 }
 
 static void neighbours_are_not_dragged_back_and_forth(void **state)

@@ -186,7 +186,7 @@ int64_t probation_late_at(const struct probation *probation, const struct circum
 static bool probation_is_due_for_restart(const struct probation *probation, const struct circumstances *seen,
                                          int64_t now)
 {
-    return seen->is_check_proven &&
+    return (seen->is_check_proven || seen->is_silent) &&
            now >= probation->runs_since + ((int64_t)RESTART_MS << probation->outage.restarts);
 }
 
@@ -215,8 +215,10 @@ static enum remedy probation_remedy_new(const struct probation *probation, const
         return REMEDY_NONE;
     if (has_refuge && (!seen->has_neighbours || now >= probation->outage.stays_until))
         return REMEDY_MOVE;
-    return seen->is_silent || probation_is_due_for_restart(probation, seen, now) ? REMEDY_RESTART
-                                                                                 : REMEDY_NONE;
+    return (seen->is_silent && !probation->outage.has_been_silent) ||
+                   probation_is_due_for_restart(probation, seen, now)
+               ? REMEDY_RESTART
+               : REMEDY_NONE;
 }
 
 /* An instance was serving until it crashed or was restarted by hand, so failures on other nodes belong to an
@@ -262,6 +264,7 @@ void probation_remedied(struct probation *probation, const struct circumstances 
         return;
     if (probation_is_due_for_restart(probation, seen, now) && probation->outage.restarts < DOUBLINGS)
         probation->outage.restarts++;
+    probation->outage.has_been_silent |= seen->is_silent;
     if (remedy != REMEDY_MOVE)
         return;
     probation->outage.stays_until = now + ((int64_t)RESTART_MS << probation->outage.moves);

@@ -57,6 +57,7 @@ struct probation {
         int64_t hung_at; /* when an instance that someone is restarting was found to have hung before, or 0 */
         bool owes_move, has_crashed;
         bool has_lost_proven; /* the last instance has passed its check, and then failed it */
+        bool has_been_silent; /* a NEW instance has not answered either, so the check may be what hangs */
         int restarts, moves;  /* of NEW instances */
         int64_t stays_until;  /* the next such move takes no working service along before then */
     } outage;
