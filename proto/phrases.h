@@ -10,6 +10,7 @@
 
 #define WORDS_NO_INTERFACE "no network interface"
 #define WORDS_TRACKED_DOWN ", which is tracked, is down"
+#define WORDS_TRACKED_FLAPS ", which is tracked, has been flapping"
 #define WORDS_INTERFACE_DOWN " is down"
 #define WORDS_NO_SOURCE " has no IPv"
 #define WORDS_ADDRESS_IN_USE " is in use by another machine"
@@ -38,6 +39,7 @@ enum phrase_code {
     PHRASE_OTHER,
     PHRASE_NO_INTERFACE,
     PHRASE_TRACKED_DOWN,
+    PHRASE_TRACKED_FLAPS,
     PHRASE_INTERFACE_DOWN,
     PHRASE_NO_SOURCE, /* the interface has no address to send adverts from */
     PHRASE_ADDRESS_IN_USE,

@@ -95,6 +95,7 @@ static bool agents_take_track(struct guard *guard, struct vip *vip, const struct
             continue;
         guard->unsaved |= vip->health.track_down[i] == order->up || vip->health.track_amount[i] != amount;
         vip->health.track_down[i] = !order->up;
+        vip->health.track_flaps[i] = !order->up && order->amount == VIP_TRACK_FLAPS;
         vip->health.track_amount[i] = amount;
         health_check(guard, vip);
         return true;

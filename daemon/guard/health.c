@@ -267,8 +267,9 @@ void health_claimed(struct guard *guard, const struct guard_event *event)
 
 /* --- the verdict --- */
 
-/* Sets the effective priority.  Returns the first unweighted tracked item that is down, or NULL. */
-static const char *health_weigh_tracks(struct vip *vip)
+/* Sets the effective priority.  Returns an unweighted tracked item that is down, or NULL.  It is one that
+ * only flaps if there is no other. */
+static const char *health_weigh_tracks(struct vip *vip, bool *flaps)
 {
     const struct vip_config *config = &vip->config;
     int base = vip->given_priority > 0 ? vip->given_priority : config->priority;
@@ -283,8 +284,10 @@ static const char *health_weigh_tracks(struct vip *vip)
         if (vip->health.track_amount[i] != 0)
             tracks[i] = (struct vrrp_track){.weight = vip->health.track_amount[i],
                                             .up = vip->health.track_amount[i] > 0};
-        if (tracks[i].weight == 0 && !tracks[i].up && down == NULL)
+        if (tracks[i].weight == 0 && !tracks[i].up && (down == NULL || *flaps)) {
             down = config->tracks[i].name;
+            *flaps = vip->health.track_flaps[i];
+        }
         if (config->tracks[i].weight != 0 && vip->health.track_down[i] && vip->state.lowered[0] == '\0')
             COPY_TEXT(vip->state.lowered, config->tracks[i].name);
         if ((tracks[i].weight > 0) == tracks[i].up)
@@ -351,7 +354,8 @@ static bool health_lacks_daemon(const struct guard *guard, const struct vip *vip
 void health_judge(struct guard *guard, struct vip *vip)
 {
     struct health *health = &vip->health;
-    const char *down = health_weigh_tracks(vip);
+    bool flaps = false;
+    const char *down = health_weigh_tracks(vip, &flaps);
     char fault[TEXT_SIZE] = "";
 
     if (down == NULL && health_lacks_daemon(guard, vip))
@@ -376,7 +380,7 @@ void health_judge(struct guard *guard, struct vip *vip)
         snprintf(fault, sizeof(fault), "%s has no carrier",
                  health->adverts_fail ? vip_advert_interface(&vip->config) : vip->config.interface);
     } else if (down != NULL) {
-        snprintf(fault, sizeof(fault), "%s" WORDS_TRACKED_DOWN, down);
+        snprintf(fault, sizeof(fault), "%s%s", down, flaps ? WORDS_TRACKED_FLAPS : WORDS_TRACKED_DOWN);
     } else if (health_is_claimed(guard, vip)) {
         health_describe_claim(&vip->claim, fault);
         health->fit = false;

@@ -63,6 +63,7 @@ struct health {
     bool up, carrier;              /* carrier: on the advert interface too */
     bool adverts_up, adverts_fail; /* the advert interface is up; it is the one without a carrier */
     bool track_down[VIP_TRACKS_MAX];
+    bool track_flaps[VIP_TRACKS_MAX];     /* it counts as down only for that reason */
     int16_t track_amount[VIP_TRACKS_MAX]; /* the weight that a tracked file has now */
     bool fit;                             /* it can serve */
     bool sound;                           /* it has a carrier, and no unweighted tracked item is down */

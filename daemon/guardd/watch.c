@@ -37,6 +37,8 @@ struct item {
     struct track_state state;
     struct track_news news;
     struct flapping flapping;
+    int64_t usual_ms;      /* when its last change would be told if it did not flap */
+    bool only_flaps;       /* it is told as down for no other reason */
     uint32_t lag_ms;       /* of a check's last report */
     int64_t next_ms;       /* of the next run */
     struct hf_child child; /* the running command; for a process, only the pidfd of one that matches */
@@ -97,6 +99,8 @@ static void take_result(struct watcher *watcher, struct item *item, bool good, i
     if (!first && before.up == after.up && before.amount == after.amount)
         return;
     item->news.shared_ms = watcher->now + lag_of(watcher, item, first, after.up);
+    item->usual_ms =
+        !first && item->entry.kind == TRACK_CHECK ? watcher->now + item->lag_ms : item->news.shared_ms;
     watcher->tell_ms = watcher->now;
     subject = item->entry.kind == TRACK_COMMAND ? item->entry.words[0] : item->entry.subject;
     /* The rest of a check may contain a password. */
@@ -127,8 +131,12 @@ static int64_t update_news(struct watcher *watcher, bool is_owner, int64_t again
         if ((!item->state.known && !watcher->tells_unknown) || (holds_back && verdict.up))
             continue;
         track_tell(&item->news, verdict, is_owner, watcher->now);
+        item->only_flaps = !item->news.told.up && (verdict.up ? watcher->now >= item->usual_ms
+                                                              : is_owner && watcher->now < item->usual_ms);
         if (item->news.shared_ms > watcher->now)
             again_ms = earlier(again_ms, item->news.shared_ms);
+        if (item->usual_ms > watcher->now)
+            again_ms = earlier(again_ms, item->usual_ms);
     }
     return again_ms;
 }
@@ -146,7 +154,7 @@ static struct hf_error *post_news(const struct watcher *watcher, struct guard_ag
         guard_copy(frame.vip_order.id, sizeof(frame.vip_order.id), watcher->order->id);
         guard_copy(frame.vip_order.track, sizeof(frame.vip_order.track), item->name);
         frame.vip_order.up = up;
-        frame.vip_order.amount = item->news.told.amount;
+        frame.vip_order.amount = item->only_flaps ? VIP_TRACK_FLAPS : item->news.told.amount;
         error = guard_agent_post(agent, &frame);
     }
     return error;

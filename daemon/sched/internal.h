@@ -652,6 +652,8 @@ int sc_vip_faults(struct run *run, const struct resource *rsc, const struct node
 /* Whether the guard reports a fault that is not merely a tracked item. */
 bool sc_vip_has_own_fault(struct run *run, const struct resource *rsc, const struct node *node);
 struct vip_placed sc_vip_placed(struct run *run, const struct resource *rsc, const struct node *node);
+/* Whether its tracked items count as down only because they have been flapping. */
+bool sc_vip_only_flaps(struct run *run, const struct resource *rsc, const struct node *node);
 /* Whether it has recently left the node several times for a fault. */
 bool sc_vip_has_relapsed(struct run *run, const struct resource *rsc, const struct node *node);
 /* Whether it has a preempt_delay, and the node has not been free of faults for that long. */

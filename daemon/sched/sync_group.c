@@ -21,6 +21,7 @@ struct candidate {
     int scored;      /* those of them that have a promotion score */
     int64_t score;   /* the sum of their scores */
     int faults;      /* of all members; a member that runs only on other nodes counts as one */
+    int flaps;       /* those of them that are tracked items which may be working */
     int order;       /* breaks ties: the position among the instances of the first member */
     bool unfit;      /* the guard cannot serve a member at all */
     bool lockless;   /* it could not get the lock */
@@ -275,6 +276,7 @@ static void add_instance(struct run *run, struct candidate *candidate, struct re
     candidate->lowered |= sc_vip_is_lowered(run, instance, node);
     candidate->requested |= has_move_constraint(instance->parent, node, false);
     candidate->faults += sc_vip_faults(run, instance, node);
+    candidate->flaps += sc_vip_only_flaps(run, instance, node) ? sc_vip_faults(run, instance, node) : 0;
     candidate->cut_off |= sc_vip_has_own_fault(run, instance, node);
     if (compare_placed(placed, candidate->placed) < 0)
         candidate->placed = placed;
@@ -360,6 +362,8 @@ static int compare_candidates(const struct candidate *a, const struct candidate 
         return a->useless ? 1 : -1;
     if (a->faults != b->faults)
         return a->faults < b->faults ? -1 : 1;
+    if (a->flaps != b->flaps)
+        return a->flaps > b->flaps ? -1 : 1;
     if (a->strands != b->strands)
         return a->strands ? 1 : -1;
     if (a->overruled != b->overruled)
@@ -412,6 +416,7 @@ static void hold_back(struct run *run, struct sync_group *group)
             run->input->probes_first) {
             sc_recheck(run, run->now + FAULT_REPORT_S);
             candidate->faults = owner->faults;
+            candidate->flaps = owner->flaps;
         }
         /* The constraint of a move is as old as a preference once the VIP has had to leave that node. */
         candidate->doubted =
@@ -436,8 +441,10 @@ static void hold_back(struct run *run, struct sync_group *group)
             if (!candidate->promoting && candidate->faults < owner->faults)
                 sc_recheck(run,
                            run->now + FAULT_REPORT_S); /* if no report comes, the faulty owner gives way */
-            if (!candidate->promoting)
+            if (!candidate->promoting) {
                 candidate->faults = owner->faults;
+                candidate->flaps = owner->flaps;
+            }
             candidate->placed = owner->placed;
             candidate->score = owner->score;
         }

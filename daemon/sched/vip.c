@@ -114,7 +114,15 @@ bool sc_vip_has_own_fault(struct run *run, const struct resource *rsc, const str
 {
     const char *why = said_of(run, rsc, node, HISTORY_UNFIT);
 
-    return why != NULL && phrase_decode(PHRASE_IN_VIP_FAULT, why).code != PHRASE_TRACKED_DOWN;
+    return why != NULL && phrase_decode(PHRASE_IN_VIP_FAULT, why).code != PHRASE_TRACKED_DOWN &&
+           !sc_vip_only_flaps(run, rsc, node);
+}
+
+bool sc_vip_only_flaps(struct run *run, const struct resource *rsc, const struct node *node)
+{
+    const char *why = said_of(run, rsc, node, HISTORY_UNFIT);
+
+    return why != NULL && phrase_decode(PHRASE_IN_VIP_FAULT, why).code == PHRASE_TRACKED_FLAPS;
 }
 
 bool sc_vip_is_lowered(struct run *run, const struct resource *rsc, const struct node *node)

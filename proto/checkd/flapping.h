@@ -3,7 +3,7 @@
  * The owner of a VIP keeps a failure to itself until the other nodes can have seen it too.  A service that
  * stalls repeatedly would then never lose its VIP.  After two failures that ended during that wait, the owner
  * therefore stops waiting.  A backup with such failures counts as sick for longer, so that a cause that
- * affects all nodes still moves nothing. */
+ * affects all nodes still moves nothing.  Either counts as a lesser fault than a failure that has lasted. */
 #ifndef HF_PROTO_CHECKD_FLAPPING_H
 #define HF_PROTO_CHECKD_FLAPPING_H
 

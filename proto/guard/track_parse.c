@@ -339,7 +339,7 @@ char *track_explain_fault(const char *fault, const char *scripts, const char *ch
     struct phrase_match match = phrase_decode(PHRASE_IN_VIP_FAULT, fault);
     HF_CLEANUP(hf_freep) char *name = NULL, *entry = NULL;
 
-    if (match.code != PHRASE_TRACKED_DOWN)
+    if (match.code != PHRASE_TRACKED_DOWN && match.code != PHRASE_TRACKED_FLAPS)
         return hf_strdup(fault);
     name = hf_strndup(match.subject, match.subject_length);
     entry = track_explain_item(name, scripts, checks);

@@ -49,6 +49,9 @@ enum vip_track_kind {
 
 /* An item with weight 0 is required for serving.  A positive weight is added while the item is up, and a
  * negative weight while it is down.  See vrrp_effective_priority(). */
+/* The amount of a tracked script that is reported as down only because it has been flapping. */
+enum { VIP_TRACK_FLAPS = 1 };
+
 struct vip_track {
     enum vip_track_kind kind;
     char name[GUARD_NAME_MAX + 1];

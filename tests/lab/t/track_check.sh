@@ -107,6 +107,15 @@ wait $!
 equal "the VIP has not moved" "${before:-no promotions}" "$(promotions)"
 within 30 "the cluster is well again" is_well
 
+story "the backup's server has stalled, and the owner's dies"
+check "the VIP is moved to n1" hf n1 --wait=60 resource move vip n1
+for _ in 1 2 3; do signal_dns n2 STOP; sleep 3.3; signal_dns n2 CONT; sleep 1.5; done
+within 4 "status says what is wrong" status_has 'n2 has a fault.*has been flapping'
+signal_dns n1 KILL
+within 4 "n2 has the VIP" has_vip n2
+start_dns n1
+within 30 "the cluster is well again" is_well
+
 story "the owner's server dies, and the backup takes over without its holdfastd"
 check "it is moved to n2" hf n1 --wait=60 resource move vip n2
 on n1 pkill -KILL -x holdfastd
