@@ -8,6 +8,7 @@
 #include "cli/session/snapshot.h"
 #include "cli/session/result.h"
 #include "cli/shell/command.h"
+#include "cli/config/check_addresses.h"
 #include "cli/config/haproxies.h"
 #include "cli/config/hosts.h"
 #include "cli/config/options.h"
@@ -421,8 +422,10 @@ static struct hf_error *parameter_editor(struct crm_edit *edit, void *context)
 
     if (error == NULL && !wanted->session->force)
         error = check_parameter(edit, set.id, set.name, set.value);
-    if (error == NULL && strcmp(set.name, "ip") == 0)
+    if (error == NULL && strcmp(set.name, "ip") == 0) {
         haproxies_follow_vip(edit, set.id, set.value);
+        check_addresses_follow_vip(edit, set.id, set.value);
+    }
     return error != NULL ? hf_error_wrap(error, "refused (--force overrides)") : attribute_editor(edit, &set);
 }
 

@@ -487,11 +487,10 @@ struct renumbering {
     const char *vip, *before, *after;
 };
 
-/* Returns the word of `after' that replaces the listener's address, or NULL.  The caller frees the result. */
-static char *new_address(const struct renumbering *change, const char *listener)
+char *haproxies_new_address(const char *listener, const char *old_addresses, const char *new_addresses)
 {
     HF_CLEANUP(hf_freep)
-    char *before = hf_strdup(change->before), *after = hf_strdup(change->after), *found = NULL;
+    char *before = hf_strdup(old_addresses), *after = hf_strdup(new_addresses), *found = NULL;
     char *old_rest = NULL, *new_rest = NULL;
     char *old = strtok_r(before, " \t\n,", &old_rest), *new = strtok_r(after, " \t\n,", &new_rest);
 
@@ -514,7 +513,7 @@ static void rebind(void *context, const xmlNode *vip, const xmlNode *proxy)
     if (list == NULL || strcmp(hf_xml_get_or(vip, "id", ""), change->vip) != 0)
         return;
     for (char *rest = list, *word; (word = strsep(&rest, " ")) != NULL;) {
-        HF_CLEANUP(hf_freep) char *address = new_address(change, word);
+        HF_CLEANUP(hf_freep) char *address = haproxies_new_address(word, change->before, change->after);
 
         hf_buf_puts(&bind, bind.length > 0 ? " " : "");
         if (address == NULL)

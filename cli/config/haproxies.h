@@ -40,6 +40,9 @@ void haproxies_set_options(struct crm_edit *edit, int count, char *const *words)
  * described one, each after a newline.  Otherwise returns NULL.  The caller frees the result. */
 char *haproxies_changes(const xmlNode *configuration, int count, char *const *words);
 
+/* Returns the one of a VIP's new addresses that replaces the listener's, or NULL.  The caller frees the
+ * result. */
+char *haproxies_new_address(const char *listener, const char *old_addresses, const char *new_addresses);
 /* Makes the proxies that listen on a VIP's addresses listen on its new ones.  Call it before the VIP is
  * changed. */
 void haproxies_follow_vip(struct crm_edit *edit, const char *vip, const char *addresses);

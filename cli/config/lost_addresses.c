@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "cli/config/addresses.h"
+#include "cli/config/check_addresses.h"
 #include "cli/config/resources.h"
 #include "daemon/cib/query.h"
 #include "lib/file.h"
@@ -79,9 +80,29 @@ static void look_at_proxy(struct comparison *comparison, const xmlNode *primitiv
         comparison->visit(comparison->context, message);
 }
 
+static void look_at_check(struct comparison *comparison, const xmlNode *primitive)
+{
+    const char *check = cib_meta(primitive, "check"), *id = hf_xml_get_or(primitive, "id", "");
+    HF_CLEANUP(hf_freep)
+    char *endpoint = check != NULL ? check_addresses_endpoint(check) : NULL, *message = NULL;
+    struct endpoint at;
+    HF_CLEANUP(hf_error_freep)
+    struct hf_error *error = endpoint != NULL ? endpoint_parse(endpoint, &at) : NULL;
+    char address[ENDPOINT_TEXT];
+
+    if (endpoint == NULL || error != NULL || !is_lost(comparison, at, address))
+        return;
+    message = hf_asprintf("%s will fail its check, which asks %s, because no VIP will have that address\n"
+                          "hint: change the check with 'holdfast configure edit %s'",
+                          id, address, id);
+    comparison->visit(comparison->context, message);
+}
+
 static void look_below(struct comparison *comparison, const xmlNode *parent)
 {
     HF_XML_EACH_ANY (child, parent) {
+        if (hf_xml_is(child, "primitive"))
+            look_at_check(comparison, child);
         if (resource_is_own(child, "IPVS"))
             look_at_balancer(comparison, child);
         else if (resource_is_own(child, "haproxy"))

@@ -9,6 +9,7 @@
 #include "proto/checkd/verify.h"
 #include "proto/checkd/words.h"
 #include "cli/config/changed.h"
+#include "cli/config/check_addresses.h"
 #include "daemon/cib/unbound.h"
 #include "lib/duration.h"
 #include "cli/config/gated.h"
@@ -187,18 +188,6 @@ static bool is_endpoint_of(const xmlNode *vip, const char *endpoint)
     return false;
 }
 
-/* Returns what follows `at' in a check, or NULL.  The caller frees the result. */
-static char *endpoint_of(const char *check)
-{
-    HF_CLEANUP(hf_freep) char *text = hf_strdup(check);
-    struct words words = {.text = text};
-
-    for (const char *word; (word = words_keyword(&words)) != NULL;)
-        if (strcmp(word, "at") == 0)
-            return hf_strdup(words_next(&words));
-    return NULL;
-}
-
 static struct hf_error *refuse_endpoint(const char *rule, const char *endpoint)
 {
     return hf_error_new(HF_REFUSED,
@@ -209,7 +198,7 @@ static struct hf_error *refuse_endpoint(const char *rule, const char *endpoint)
 
 static struct hf_error *refuse_check_of_vip(const xmlNode *primitive, const char *check)
 {
-    HF_CLEANUP(hf_freep) char *endpoint = endpoint_of(check);
+    HF_CLEANUP(hf_freep) char *endpoint = check_addresses_endpoint(check);
 
     if (endpoint == NULL ||
         (!hf_xml_is(primitive->parent, "clone") && !hf_xml_is(primitive->parent->parent, "clone")))
@@ -230,7 +219,7 @@ static struct hf_error *refuse_tracked(const xmlNode *vip, const char *entries)
         HF_CLEANUP(hf_freep) char *endpoint = NULL;
 
         error = track_parse_check(&rest, &entry);
-        endpoint = error == NULL ? endpoint_of(entry.subject) : NULL;
+        endpoint = error == NULL ? check_addresses_endpoint(entry.subject) : NULL;
         if (endpoint != NULL && is_endpoint_of(vip, endpoint))
             error = refuse_endpoint("track_check cannot ask its own VIP", endpoint);
     }

@@ -430,6 +430,20 @@ check "the edit" hf n1 resource meta shop set check "http / port 80 timeout 2s"
 within 12 "n2 serves" is_served_by n2
 check "the edit is undone" hf n1 --wait=60 resource meta shop set check "http / port 80"
 
+story "its check asks the VIP, which gets another address"
+start_over
+check "the check" hf n1 --wait=60 resource meta shop set check "http / at $vip:80"
+check "a whole new file draws a warning" eval "hf n1 configure show | sed 's|ip=$vip|ip=10.77.0.110|; s|ip=\"$vip|ip=\"10.77.0.110|' |
+    hf n1 --dry-run configure load replace - 2>&1 | grep 'shop will fail its check'"
+mark
+check "the address is changed" hf n1 --wait=60 resource param vip set ip 10.77.0.110/24
+equal "the check follows" "http / at 10.77.0.110:80" "$(hf n1 resource meta shop show check)"
+sleep 6
+check "the cluster is well" is_well
+equal "nothing has moved" 0 "$(moves)"
+check "the address is changed back" hf n1 --wait=60 resource param vip set ip "$vip/24"
+check "so is the check" hf n1 --wait=60 resource meta shop set check "http / port 80"
+
 story "an outdated check is restored"
 start_over
 for node in n2 n1; do
