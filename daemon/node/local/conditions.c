@@ -263,6 +263,13 @@ bool conditions_is_alive(const struct node *node, const char *proxy)
     return watched != NULL && (watched->state == PROXY_ANSWERS || watched->has_ready_workers);
 }
 
+bool conditions_has_been_better(const struct node *node, const char *proxy, int empty)
+{
+    const struct watched *watched = *conditions_find(&node->local->conditions->list, proxy);
+
+    return watched != NULL && watched->best.state == CONDITION_UP && watched->best.doubtful < empty;
+}
+
 /* --- the attribute --- */
 
 /* A resource that keeps failing must not call its VIP back after each restart. */

@@ -103,8 +103,9 @@ bool evictions_has_just_left(const struct node *node, const char *resource)
 static bool evictions_lacks_servers(const struct node *node, uint32_t member, const char *proxy)
 {
     HF_CLEANUP(hf_freep) char *name = hf_asprintf(HISTORY_CONDITION "%s", proxy);
+    struct condition its = condition_parse(cib_transient(node_cib_state(node, member), name));
 
-    return condition_parse(cib_transient(node_cib_state(node, member), name)).lacks_all_servers;
+    return its.lacks_all_servers || conditions_has_been_better(node, proxy, its.empty);
 }
 
 /* Whether that member could run the resource instead of this node.  It does not count if the resource has

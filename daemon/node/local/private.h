@@ -186,6 +186,8 @@ bool conditions_is_proxy(const struct node *node, const char *resource);
 /* Whether the proxy is known not to hang, so that its servers must be the cause if it does not answer a
  * check. */
 bool conditions_is_alive(const struct node *node, const char *proxy);
+/* Whether the proxy has lacked fewer points than these since the cluster last stopped it for good. */
+bool conditions_has_been_better(const struct node *node, const char *proxy, int empty);
 
 /* --- evictions.c --- */
 
