@@ -151,7 +151,7 @@ static void proxy_check_listeners(struct survey *survey, const struct strings *f
     if (coverage.missed > 0 && coverage.served == 0) {
         SURVEY_FACT(survey, FACT_PROXY_REFUSED, path,
                     clients.lacks_backend ? "a frontend has no backend"
-                                          : "no bind line has the address of its VIP",
+                                          : "no frontend with a backend has the address of its VIP",
                     id, "useless", "unbound");
     } else if (coverage.served > 0 &&
                (stray = stray_listener_find(hf_buf_text(&clients.listeners), primitive)) != NULL) {
@@ -194,7 +194,8 @@ static void proxy_add_facts(struct survey *survey, const xmlNode *primitive, con
         HF_CLEANUP(hf_freep) char *reason = hf_secret_masked(refusal->field[1]);
 
         if (!unmounted && !was_in_trial)
-            SURVEY_FACT(survey, FACT_PROXY_REFUSED, refusal->field[0], reason, id, refusal->field[3]);
+            SURVEY_FACT(survey, FACT_PROXY_REFUSED, refusal->field[0], reason, id, refusal->field[3],
+                        refusal->field[4]);
     }
     proxy_check_listeners(survey, &files, primitive);
     proxy_add_files(survey, &files, primitive);

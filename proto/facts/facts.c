@@ -121,13 +121,19 @@ int64_t fact_number(const struct fact *fact, size_t field)
     return *end == '\0' && number > 0 ? number : 0;
 }
 
+bool fact_means_useless_proxy(const struct fact *refusal)
+{
+    return fact_is(refusal, 3, "useless") && !fact_is(refusal, 4, "stray") &&
+           !fact_is(refusal, 4, "unloaded");
+}
+
 bool facts_proxy_is_useless(const char *text, const char *resource)
 {
     HF_CLEANUP(facts_clear) struct facts facts = {0};
 
     facts_parse(&facts, text);
     FACTS_EACH (fact, &facts, FACT_PROXY_REFUSED)
-        if (fact_is(fact, 2, resource) && fact_is(fact, 3, "useless") && !fact_is(fact, 4, "stray"))
+        if (fact_is(fact, 2, resource) && fact_means_useless_proxy(fact))
             return true;
     return false;
 }

@@ -118,6 +118,9 @@ const char *facts_attribute(enum fact_source source);
 
 /* Returns the ocf:holdfast agent that can inspect a resource of this type, or NULL if it is not a proxy. */
 const char *facts_proxy_agent(const char *type);
+/* Whether a FACT_PROXY_REFUSED means that no client is served.  A running proxy may not have loaded the file.
+ */
+bool fact_means_useless_proxy(const struct fact *refusal);
 /* Whether those facts say that the proxy's file serves no clients at all. */
 bool facts_proxy_is_useless(const char *text, const char *resource);
 /* Whether those facts say that the proxy's next start would fail. */

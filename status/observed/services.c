@@ -198,8 +198,8 @@ static void find_refused(const struct observed *observed, const struct machine *
             : fact_is(fact, 3, "useless") ? "would serve no clients with its configuration"
                                           : "refuses its configuration and would fail at its next start",
             fact->field[1]);
-        if (fact_is(fact, 3, "useless") && !fact_is(fact, 4, "stray") && *resource != '\0' &&
-            observed->report != NULL && observed_has_its_address(observed->report, resource, machine->name))
+        if (fact_means_useless_proxy(fact) && *resource != '\0' && observed->report != NULL &&
+            observed_has_its_address(observed->report, resource, machine->name))
             finding->severity = SEVERITY_DOWN;
         if (*file == '/')
             finding_set_remedy(finding, "correct %s, or the file that it refers to", file);

@@ -1004,6 +1004,35 @@ check "n2 has the VIP" has_vip n2
 unblock_servers n1
 on n1 mv /etc/haproxy/shop.cfg.good /etc/haproxy/shop.cfg
 
+story "the files are emptied, but not loaded"
+start_over
+mark
+for node in n1 n2; do
+    on $node sh -c 'cp /etc/haproxy/shop.cfg /root/good.cfg && : >/etc/haproxy/shop.cfg'
+    within 20 "status reports the file of $node" status_has n1 "on $node would serve no clients"
+    sleep 2
+    check "the cluster is only degraded" exits 1 hf n1 status --nagios
+done
+equal "nothing has moved" 0 "$(moves)"
+block_servers n1
+within 8 "n2 takes over from an owner without servers" is_served_by n2
+unblock_servers n1
+for node in n1 n2; do on $node cp /root/good.cfg /etc/haproxy/shop.cfg; done
+
+story "the proxy dies twice, and the backup lacks the main backend"
+start_over
+add_lines "listen minor" "  bind :8409" "  server a 10.77.0.250:8080"
+within 40 "both proxies have a minor backend" both_listen :8409
+block_servers n2
+within 10 "status reports the backup" status_has n1 'all backend servers.*as seen from n2'
+for limit in 3 6; do
+    signal_proxy n1 KILL
+    sleep 1
+    within $limit "n1 serves again" is_served_by n1
+    sleep 3
+done
+unblock_servers n2
+
 story "the backup has an empty file, and the owner's proxy dies once"
 start_over
 on n2 sh -c 'cp /etc/haproxy/shop.cfg /root/good.cfg && : >/etc/haproxy/shop.cfg'

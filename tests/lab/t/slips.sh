@@ -161,7 +161,7 @@ check "a port becomes a range" eval "hf n1 file push >$scratch/push 2>&1"
 refute "that draws no warning either" grep 'no longer has' "$scratch/push"
 on n1 sed -i -e s/:8443/10.77.0.12:8443/ -e s/10.77.0.111/10.77.0.11/ /etc/haproxy/shop.cfg
 check "a mistyped bind line draws a warning" prints "no longer has 'bind 10.77.0.111:80'" hf n1 file push
-within 20 "the verdict is down" prints 'DOWN .*no bind line has the address' hf n1 cluster health
+within 20 "the verdict is down" prints 'DOWN .*no frontend with a backend has the address' hf n1 cluster health
 on n1 sh -c 'cd /root && openssl req -config /dev/null -new -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=www -keyout key -out csr &&
     openssl x509 -req -in csr -key key -days -1 -out /etc/old.pem' 2>/dev/null
 check "so does an expired certificate" prints 'has expired' hf n1 file add /etc/old.pem
