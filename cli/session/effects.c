@@ -85,6 +85,11 @@ static bool is_action(const struct sched_change *change, const char *what)
     return change->resource != NULL && !change->blocked && strcmp(change->what, what) == 0;
 }
 
+static bool is_role(const char *role, const char *wanted)
+{
+    return role != NULL && strcmp(role, wanted) == 0;
+}
+
 static bool is_serving_role(const struct fate *fate, const char *role)
 {
     return role != NULL && strcmp(role, fate->is_promotable ? "Promoted" : "Stopped") == 0
@@ -244,17 +249,22 @@ static void plan_freep(struct sched_output **plan)
     sched_output_free(*plan);
 }
 
-/* A VIP that moves to a node where it has yet to start is promoted only by the next plan. */
+/* A VIP that has yet to start on a node is promoted there only by the next plan, so this one stops its
+ * services. */
 static bool postpones_promotion(struct sched_output *plan)
 {
     int count = 0;
     const struct sched_change *changes = sched_changes(plan, &count);
+    bool ends = false, begins = false;
 
-    for (int i = 0; i < count; i++)
-        if (is_action(&changes[i], "Move") && changes[i].role != NULL && changes[i].next_role != NULL &&
-            strcmp(changes[i].role, "Promoted") == 0 && strcmp(changes[i].next_role, "Unpromoted") == 0)
-            return true;
-    return false;
+    for (int i = 0; i < count; i++) {
+        const struct sched_change *change = &changes[i];
+
+        ends |= (is_action(change, "Stop") || is_action(change, "Move")) && is_role(change->role, "Promoted");
+        begins |= (is_action(change, "Start") || is_action(change, "Move")) &&
+                  is_role(change->next_role, "Unpromoted");
+    }
+    return ends && begins;
 }
 
 struct hf_error *effects_predict(struct effects *effects, const xmlDoc *before, const xmlDoc *after,

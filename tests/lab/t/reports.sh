@@ -18,6 +18,8 @@ check "a resource" hf n1 --wait=60 configure primitive d ocf:heartbeat:Dummy op 
 check "it follows the VIP" hf n1 --wait=60 configure colocation with inf: d vip-clone:Promoted
 check "they move to n2" hf n1 --wait=60 resource move vip n2
 check "the VIP has no preference" hf n1 --wait=60 resource clear vip
+check "a rename is predicted" warns "would restart .*vip" hf n1 --dry-run configure rename vip front
+equal "it stops nothing for good" 0 "$(grep -c 'would stop' "$scratch/out")"
 
 story "the owner is frozen for a little longer than the token timeout"
 lab stop n2 && sleep 4 && lab cont n2
