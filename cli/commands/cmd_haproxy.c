@@ -4,6 +4,7 @@
  * start and reload. */
 #include <string.h>
 
+#include "cli/commands/unmanaged.h"
 #include "cli/config/agents.h"
 #include "cli/session/result.h"
 #include "cli/shell/command.h"
@@ -381,6 +382,9 @@ static struct hf_error *run_order(struct session *session, int argc, char **argv
     for (size_t i = 0; i < targets.count && error == NULL; i++)
         if (targets.server[i] != NULL)
             error = order_give(session, targets.proxy[i], targets.server[i], argv);
+    for (size_t i = 0; i < targets.count && error == NULL; i++)
+        if (targets.server[i] != NULL)
+            unmanaged_warn_of_change(session, hf_xml_get_or(targets.proxy[i], "id", ""));
     if (weight)
         return result_replace(session, error, "Set the weight of server %s to %s.", argv[1], argv[2]);
     return result_replace(session, error, "Server %s is %s.", argv[1],
@@ -496,6 +500,8 @@ static struct hf_error *run_add_or_remove(struct session *session, int argc, cha
     wanted.resource = hf_xml_get_or(proxy, "id", "");
     error =
         session_change(session, &(struct session_edit){.editor = server_editor, .context = &wanted}, NULL);
+    if (error == NULL)
+        unmanaged_warn_of_change(session, wanted.resource);
     error = result_replace(session, error, wanted.add ? "Added %s to %s." : "Removed %s from %s.",
                            hf_buf_text(&wanted.done), wanted.resource);
     hf_buf_free(&wanted.done);

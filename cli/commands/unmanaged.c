@@ -192,6 +192,20 @@ static void unmanaged_warn_of_one(struct session *session, struct sched_output *
     session->result.warned_of_unmanaged = true;
 }
 
+void unmanaged_warn_of_change(struct session *session, const char *id)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
+    struct sched_output *plan = session->file == NULL ? unmanaged_plan(session, &cib) : NULL;
+    const xmlNode *resource = plan != NULL ? resource_in(cib, id) : NULL;
+    HF_CLEANUP(hf_freep) char *text = resource != NULL ? unmanaged_describe(plan, resource, true) : NULL;
+
+    if (text != NULL) {
+        hf_print_message("holdfast: warning: the change does not take effect yet, because %s\n", text);
+        session->result.warned_of_unmanaged = true;
+    }
+    sched_output_free(plan);
+}
+
 void unmanaged_warn_of_request(struct session *session, char *const *ids, int count,
                                enum unmanaged_request request)
 {

@@ -14,6 +14,8 @@ enum unmanaged_request { UNMANAGED_START, UNMANAGED_STOP };
  * stop. */
 void unmanaged_warn_of_request(struct session *session, char *const *ids, int count,
                                enum unmanaged_request request);
+/* Warns if changed parameters do not reach a running instance of the resource yet, and says why. */
+void unmanaged_warn_of_change(struct session *session, const char *id);
 /* Returns HF_REFUSED if a part of the resource would keep running through a restart, or if anything that the
  * restart stops would stay stopped. */
 struct hf_error *unmanaged_check_restart(struct session *session, const char *id) HF_MUST_CHECK;
