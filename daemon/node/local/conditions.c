@@ -12,6 +12,7 @@
 
 enum {
     RESTART_MS = 1500,
+    RESUME_MS = 2000,
     CRASH_LOOP_MS = 10000,
     RELAPSE_MS = 600000, /* a second outage within this time is a relapse */
     STEADY_MS = 60000,   /* after which a resource must be up for this long to attract a VIP */
@@ -320,6 +321,19 @@ static void conditions_allow_restart(struct node *node, struct watched *watched,
     conditions_look_by(node, watched->restart_by);
 }
 
+/* Until then, the proxy could look better or worse than the others only because it lacks a drain. */
+static bool conditions_awaits_orders(struct node *node, struct watched *watched, bool is_left_alone)
+{
+    if (is_left_alone)
+        watched->resumes_at = INT64_MAX;
+    else if (watched->resumes_at == INT64_MAX)
+        watched->resumes_at = node->now + RESUME_MS;
+    if (is_left_alone || !watched->has_backends)
+        return false;
+    conditions_look_by(node, watched->resumes_at);
+    return node->now < watched->resumes_at;
+}
+
 static void conditions_look(struct node *node, struct watched *watched, const char *id, struct hf_buf *update)
 {
     HF_CLEANUP(hf_freep) char *name = hf_asprintf(HISTORY_CONDITION "%s", watched->resource);
@@ -330,8 +344,11 @@ static void conditions_look(struct node *node, struct watched *watched, const ch
         modes_is_unmonitored(node, cib_document_find(cib_replica_document(node->replica), watched->resource));
     struct condition now =
         watched->is_proxy ? proxy_health_judge(node, watched, is_left_alone) : (struct condition){0};
+    bool is_outdated = conditions_awaits_orders(node, watched, is_left_alone) && now.state == CONDITION_UP;
     bool differs;
 
+    if (is_outdated)
+        now = (struct condition){.doubtful = CONDITION_ALL};
     if (is_left_alone && checked != CONDITION_UNKNOWN)
         checked = CONDITION_UNPROVEN;
     if (checked > now.state)
@@ -341,7 +358,7 @@ static void conditions_look(struct node *node, struct watched *watched, const ch
     watched->condition = now;
     conditions_report_unseen(node, watched, watched->is_inherited && conditions_is_unseen(node, watched));
     condition_print(&text, now);
-    if (!is_left_alone)
+    if (!is_left_alone && !is_outdated)
         proxy_views_print(watched, &text);
     differs = strcmp(hf_buf_text(&text), shown != NULL ? shown : "") != 0;
     if (differs || watched->is_dirty)

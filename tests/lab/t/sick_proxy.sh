@@ -374,6 +374,19 @@ check "the cluster is degraded" exits 1 hf n1 status --nagios
 check "the drain is withdrawn" hf n1 --wait=60 haproxy ready servers/10.77.0.250:8080
 within 10 "the cluster is well again" is_well
 
+story "a server is drained while the backup is in maintenance"
+start_over
+add_lines "listen minor" "  bind :8410" "  server a 10.77.0.250:8080 check inter 500"
+within 40 "both proxies have its backend" both_listen :8410
+check "the maintenance" hf n1 --wait=60 node maintenance n2
+check "the drain draws a warning" eval "hf n1 --wait=60 haproxy drain minor/a 2>&1 | grep 'does not take effect yet.*on n2'"
+sleep 3
+mark
+check "the maintenance ends" hf n1 --wait=60 node ready n2
+sleep 4
+equal "nothing has moved" 0 "$(moves)"
+check "the drain is withdrawn" hf n1 --wait=60 haproxy ready minor/a
+
 story "one server is drained, and the backup has disabled the other"
 start_over
 add_lines "listen pair" "  bind :8408" "  server a 10.77.0.250:8080 check inter 500" "  server b 10.77.0.250:8080 check inter 500"
