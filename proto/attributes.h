@@ -61,6 +61,9 @@
 
 /* The meta attribute that holds the protocol check of a resource. */
 #define NODE_CHECK_META "check"
+/* The meta attribute by which `resource restart' says that clients are waiting for the stop that it has
+ * ordered. */
+#define NODE_RESTARTING_META "restarting"
 
 /* The lock whose holder's partition has quorum. */
 #define NODE_CLUSTER_LOCK "cluster"

@@ -20,6 +20,7 @@
 #include "status/render/status.h"
 #include "lib/print.h"
 #include "lib/xml.h"
+#include "proto/attributes.h"
 
 /* --- meta attributes of one or more resources --- */
 
@@ -181,11 +182,23 @@ static const char *role_of(const xmlNode *resource)
     return role != NULL ? role : "";
 }
 
+/* The node does not wait for the stop of a hung service, if it knows that a start follows.  Only a check shows a hang. */
+static struct hf_error *restart_editor(struct crm_edit *edit, void *context)
+{
+    const struct meta_edit *wanted = context;
+    xmlNode *resource = resource_find(edit, wanted->ids[0]);
+    bool stops = wanted->value != NULL && strcmp(wanted->value, "Stopped") == 0;
+
+    if (hf_xml_is(resource, "primitive") && cib_meta(resource, stops ? NODE_CHECK_META : NODE_RESTARTING_META) != NULL)
+        crm_edit_set_attribute(edit, resource, CIB_META, NODE_RESTARTING_META, stops ? "true" : NULL);
+    return meta_editor(edit, context);
+}
+
 /* A restart must not start the members that were stopped on purpose. */
 static struct hf_error *set_own_role(struct session *session, char **id, const char *role, bool *changed)
 {
     struct meta_edit wanted = {.ids = id, .count = 1, .name = "target-role", .value = role, .shallow = true};
-    struct session_edit edit = {.editor = meta_editor, .context = &wanted};
+    struct session_edit edit = {.editor = restart_editor, .context = &wanted};
 
     return session_change(session, &edit, changed);
 }

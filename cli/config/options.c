@@ -92,6 +92,7 @@ static const struct option meta_options[] = {
     {"resource-stickiness", SCORE, NULL},
     {"requires", CHOICE, "nothing|quorum|fencing|unfencing|lease"},
     {"gated", BOOLEAN, NULL},
+    {"restarting", BOOLEAN, NULL},
     {"check", TEXT, NULL},
     {"migration-threshold", SCORE, NULL},
     {"failure-timeout", TIME, NULL},

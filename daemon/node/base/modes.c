@@ -5,6 +5,7 @@
 
 #include "daemon/cib/query.h"
 #include "daemon/sched/dates.h"
+#include "proto/attributes.h"
 
 struct setting {
     const char *kind, *name;
@@ -101,6 +102,16 @@ bool modes_is_disabled(const struct node *node, const char *resource)
     const char *role = primitive != NULL ? cib_meta(primitive, "target-role") : "Stopped";
 
     return role != NULL && strcasecmp(role, "Stopped") == 0;
+}
+
+bool modes_is_to_stay_stopped(const struct node *node, const char *resource)
+{
+    const xmlNode *primitive = cib_document_find(cib_replica_document(node->replica), resource);
+    bool is_restarting = false;
+
+    if (primitive != NULL)
+        hf_parse_bool(cib_meta(primitive, NODE_RESTARTING_META), &is_restarting);
+    return !is_restarting && modes_is_disabled(node, resource);
 }
 
 size_t modes_count_expired_locations(const struct node *node)

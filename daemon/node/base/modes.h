@@ -17,6 +17,8 @@ bool modes_is_unmonitored(const struct node *node, const xmlNode *primitive);
 bool modes_is_unmanaged(const struct node *node, const xmlNode *primitive);
 /* Whether the resource has the target-role Stopped, or has been deleted. */
 bool modes_is_disabled(const struct node *node, const char *resource);
+/* Likewise, but not during a `resource restart'. */
+bool modes_is_to_stay_stopped(const struct node *node, const char *resource);
 /* Counts the location rules that do not hold at this time, such as a ban that has ended. */
 size_t modes_count_expired_locations(const struct node *node);
 

@@ -31,6 +31,7 @@ struct abandoned {
     bool is_ordered;   /* by the coordinator, so the runner has it or has refused it */
     bool is_own;       /* the node has begun it because it has lost a lock, and has not given it up yet */
     bool is_blocked;   /* its failure has been recorded, because no node is to start the service */
+    bool has_hung;     /* before its planned stop, so nothing says that a new instance would fail here */
     bool owes_cleanup; /* one has had no effect, so it is repeated when the instance has ended */
     bool is_recording; /* the next result is this file's own */
     int64_t due;       /* ms */
@@ -86,7 +87,7 @@ static bool abandoned_is_wanted(const struct node *node, const char *resource)
         if (modes_is_disabled(node, vip) && colocated_with(sets, resource, vip))
             return false;
     hf_parse_bool(node_property(node, "stop-all-resources", "false"), &stops_all);
-    return !stops_all && !modes_is_disabled(node, resource);
+    return !stops_all && !modes_is_to_stay_stopped(node, resource);
 }
 
 static void abandoned_add(struct node *node, const struct operation *stop, bool is_ordered, int64_t due)
@@ -137,9 +138,12 @@ void abandoned_note_hang(struct node *node, const char *resource)
 {
     struct abandoned *entry = *abandoned_find(node, resource);
 
-    if (entry != NULL && entry->due == INT64_MAX && !entry->is_given_up && !entry->is_blocked &&
-        abandoned_is_wanted(node, resource))
-        entry->due = node->now + GRACE_MS;
+    if (entry == NULL || entry->due != INT64_MAX || entry->is_given_up || entry->is_blocked ||
+        !abandoned_is_wanted(node, resource))
+        return;
+    entry->due = node->now + GRACE_MS;
+    entry->has_hung = true;
+    stop_limits_kill_soon(entry->stop);
 }
 
 void abandoned_note_own_stop(struct node *node, const struct operation *stop)
@@ -207,6 +211,8 @@ static void abandoned_give_up(struct node *node, struct abandoned *entry)
     entry->is_given_up = true;
     entry->is_blocked = entry->is_own = false;
     abandoned_report(node, entry->stop->resource, text);
+    if (entry->has_hung)
+        evictions_note_untried(node, entry->stop->resource);
     evictions_evict(node, entry->stop);
     leases_abandon(node, entry->stop->resource);
 }

@@ -469,6 +469,8 @@ bool proxy_health_cannot_start(const struct node *node, const char *proxy);
 bool stop_limits_is_hung(const struct node *node, const char *resource);
 /* Adds them to a call that is about to be sent to the runner. */
 void stop_limits_add(const struct node *node, struct operation *call);
+/* For the stop of an instance that is known to hang. */
+void stop_limits_kill_soon(struct operation *stop);
 
 /* --- units.c --- */
 

@@ -24,6 +24,12 @@ bool stop_limits_is_hung(const struct node *node, const char *resource)
     return conditions_is_hung(node, resource) || checks_failure(node, resource) == FAILURE_SILENCE;
 }
 
+void stop_limits_kill_soon(struct operation *stop)
+{
+    if (operation_param(stop, UNIT_KILL_PARAM) == NULL)
+        stop_limits_set(stop, UNIT_KILL_PARAM, KILL_HUNG_MS);
+}
+
 /* A unit that someone is restarting may still be shutting down cleanly. */
 void stop_limits_add(const struct node *node, struct operation *call)
 {
@@ -38,7 +44,7 @@ void stop_limits_add(const struct node *node, struct operation *call)
         stop_limits_is_hung(node, call->resource) ? FAILURE_SILENCE : checks_failure(node, call->resource);
     /* One timeout is less evidence than a verdict, so it counts only if clients are waiting for a move. */
     if (failure == FAILURE_NONE && checks_is_unanswered(node, call->resource) &&
-        !modes_is_disabled(node, call->resource) && evictions_may_move(node, call->resource, true))
+        !modes_is_to_stay_stopped(node, call->resource) && evictions_may_move(node, call->resource, true))
         failure = FAILURE_ANSWER;
     if (failure != FAILURE_NONE)
         stop_limits_set(call, UNIT_KILL_PARAM,

@@ -508,6 +508,31 @@ equal "the service is not restarted again" "$before" "$(invocation n1 shop)$(inv
 within 10 "the cluster is well" is_well
 check "the change is undone" hf n1 --wait=20 resource param vip delete sync_group
 
+story "it hangs, and is restarted by a command before its check has failed"
+start_over
+override n1 'ExecStop=sleep 1000'
+on n1 systemctl kill --signal=STOP shop
+sleep 1.5
+hf n1 resource restart shop >"$scratch/restart" 2>&1 &
+within 8 "n2 serves" is_served_by n2
+wait $!
+equal "the command succeeds" 0 "$?"
+equal "it leaves no attribute" 0 "$(hf n1 configure show | grep -c restarting)"
+within 45 "the old instance ends" status_lacks 'could not be stopped yet'
+override n1
+
+story "it hangs, and is moved to a node where it cannot start"
+start_over
+override n1 'ExecStop=sleep 4'
+override n2 ExecStart= 'ExecStart=sleep 0.3'
+on n1 systemctl kill --signal=STOP shop
+sleep 1.5
+hf n1 resource move vip n2 >/dev/null 2>&1 &
+within 8 "n2 has the VIP" has_vip n2
+within 25 "n1 serves again" is_served_by n1
+wait $!
+override n1 && override n2
+
 story "it hangs after a restart of holdfastd"
 start_over
 check "the daemons restart" on n1 /usr/libexec/holdfast/restart
