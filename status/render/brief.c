@@ -135,7 +135,7 @@ static struct hf_buf *list_for(const struct status_report *report, const struct 
         (vip->unfit || vip->guard_down || vip->is_deposed || cannot_serve(report, resource->id, node)))
         return &places->ineligible;
     if (vip != NULL && host != NULL && host->maintenance && !host->unmonitored &&
-        !report->model->maintenance_mode)
+        !report->model->maintenance_mode && !evidence_is_stale(report, host))
         return &places->ineligible;
     if (vip != NULL && resource->pending != NULL && strcmp(resource->pending, "start") == 0)
         return &places->ineligible;

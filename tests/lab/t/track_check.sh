@@ -51,7 +51,7 @@ within 30 "the cluster is well again" is_well
 
 story "the backup has been shut down during its maintenance, so its guard might still take the VIP"
 check "the maintenance" hf n1 --wait=60 node maintenance n2
-within 5 "n2 is not called ready" eval "hf n1 status --brief | tee /dev/stderr | grep 'not ready on n2'"
+within 10 "n2 is not called ready" eval "hf n1 status --brief | tee /dev/stderr | grep 'not ready on n2'"
 on n2 pkill -TERM -x holdfastd
 check "its daemon has left" await_exit n2 holdfastd
 on n2 pkill -KILL -x holdfast-guard
