@@ -6,6 +6,8 @@
 
 #include "lib/alloc.h"
 
+enum { FIRST_CHECK_MS = 1000 }; /* a margin, besides the wait for that check and its timeout */
+
 struct haproxy_suspect {
     char *server; /* BACKEND/NAME */
     int64_t due;  /* ms: it can count as failed from then on */
@@ -80,6 +82,19 @@ static int suspect_compare(const void *one, const void *other)
                   ((const struct haproxy_suspect *)other)->server);
 }
 
+/* The result of a check may come from a state file of any age, until a new check can have failed. */
+static bool health_may_be_restored(const struct haproxy_health *health, const struct haproxy_clients *clients,
+                                   const char *const row[STAT_COLUMNS], int64_t now)
+{
+    HF_CLEANUP(hf_freep) char *server = NULL;
+
+    if (!clients->restores_states || health->started_at == 0 || *row[STAT_CHECK] == '\0')
+        return false;
+    server = hf_asprintf("%s/%s", row[STAT_BACKEND], row[STAT_SERVER]);
+    return now < health->started_at + 2 * haproxy_intervals_find(&clients->intervals, server, false) +
+                     FIRST_CHECK_MS;
+}
+
 /* With `fastinter' or `fall 1', a server is down here long before the next check on another node, which looks
  * better until then.  A server therefore stays in doubt for one interval of the check that it has failed. */
 static enum haproxy_servers health_add_server(struct haproxy_health *health,
@@ -92,6 +107,8 @@ static enum haproxy_servers health_add_server(struct haproxy_health *health,
     const struct haproxy_suspect *was = NULL;
     struct haproxy_suspect suspect;
 
+    if (state == SERVERS_WORKING && health_may_be_restored(before, clients, row, now))
+        return SERVERS_DOUBTFUL;
     if (state != SERVERS_FAILED && state != SERVERS_DOUBTFUL)
         return state;
     suspect.server = hf_asprintf("%s/%s", row[STAT_BACKEND], row[STAT_SERVER]);
@@ -108,7 +125,7 @@ static struct haproxy_health health_read(char *text, const struct haproxy_client
                                          const struct haproxy_health *before, int64_t now)
 {
     struct haproxy_stat reader = haproxy_stat_begin(text);
-    struct haproxy_health health = {0};
+    struct haproxy_health health = {.started_at = before->started_at};
     struct haproxy_backend backend = {0};
     const char *row[STAT_COLUMNS];
     size_t frontends_capacity = 0, backends_capacity = 0;

@@ -37,6 +37,7 @@ struct haproxy_health {
     size_t n_frontends, n_backends;
     struct haproxy_suspect *suspects; /* the servers that have failed or are doubtful, sorted by name */
     size_t n_suspects, suspects_capacity;
+    int64_t started_at; /* ms: set by the caller when HAProxy has started, as opposed to reloaded; or 0 */
 };
 
 /* Like haproxy_stat_state(), but "draining" if the server's weight keeps new clients away. */

@@ -369,6 +369,7 @@ static void add_section(struct haproxy_clients *clients, const char *section)
     note_unbalanced(clients, section);
     note_serverless(clients, section);
     clients->lacks_backend |= lacks_backend;
+    clients->restores_states |= has_line(section, (const char *const[]){"load-server-state-from-file", NULL});
     clients->left_out += is_left_out;
     if (is_proxy)
         add_route(clients, section, is_left_out);

@@ -42,6 +42,7 @@ struct haproxy_clients {
     struct hf_buf inherited;              /* the backends that `defaults' sections name */
     struct hf_buf local_servers;          /* "ADDRESS BACKEND " for each server on this machine */
     bool inherits_route;                  /* such a section tells the frontends what to do with requests */
+    bool restores_states;                 /* of servers, from a file */
     bool has_routed_frontend, has_server; /* in any section, even a disabled one */
     struct haproxy_intervals intervals;
 };

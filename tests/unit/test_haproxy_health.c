@@ -334,6 +334,22 @@ static void a_backend_has_failed_only_after_one_interval_of_its_own(void **state
     }
 }
 
+static void a_restored_state_is_no_result_of_a_check(void **state)
+{
+    static const char stat[] = HEAD OPEN("web") WORKS("web");
+    HF_CLEANUP(haproxy_clients_clear) struct haproxy_clients clients = {0};
+    HF_CLEANUP(haproxy_health_clear) struct haproxy_health health = {.started_at = 1000};
+
+    haproxy_clients_add(&clients, "defaults\n  load-server-state-from-file global\n"
+                                  "listen web\n  bind :80\n  server a 192.0.2.1:80 check inter 2s\n");
+    haproxy_health_update(&health, &clients, stat, 1000);
+    haproxy_health_update(&health, &clients, stat, 5900);
+    assert_int_equal(haproxy_tally(&health, &clients, NULL, NULL).doubtful, 1);
+    assert_int_equal(haproxy_tally(&health, &clients, NULL, NULL).failed, 0);
+    assert_true(haproxy_health_update(&health, &clients, stat, 6000));
+    assert_int_equal(haproxy_tally(&health, &clients, NULL, NULL).doubtful, 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -348,6 +364,7 @@ int main(void)
         cmocka_unit_test(a_disabled_backend_is_stripped_if_a_frontend_names_it),
         cmocka_unit_test(servers_without_weight_work_if_only_rules_choose_them),
         cmocka_unit_test(a_backend_that_has_lost_its_server_lines_is_remembered),
+        cmocka_unit_test(a_restored_state_is_no_result_of_a_check),
         cmocka_unit_test(each_server_has_the_interval_of_its_checks),
         cmocka_unit_test(only_the_check_that_has_failed_delays_the_verdict),
         cmocka_unit_test(a_backend_that_cannot_answer_without_servers_is_stripped),

@@ -36,6 +36,7 @@ struct looks {
 /* What is remembered about an HAProxy, also across its restarts. */
 struct memo {
     int64_t loaded_at; /* identifies the configuration in use, or 0 */
+    int group;         /* of the processes at the last look */
     struct haproxy_clients clients;
     struct haproxy_health health;
     struct proxy_rivals rivals;
@@ -133,6 +134,9 @@ static void round_look_at_haproxy(struct round *round, struct node_proxy *look)
         memo = hf_calloc(1, sizeof(*memo));
         xmlHashAddEntry(round->memos, BAD_CAST look->resource, memo);
     }
+    if (memo->group != look->group)
+        memo->health.started_at = hf_boottime_ms();
+    memo->group = look->group;
     memo_read_configuration(memo, look->resource);
     look->clients = &memo->clients;
     look->health = &memo->health;

@@ -511,7 +511,7 @@ on n1 pkill -F /tmp/old.pid
 story "a typo in the address is repaired on both nodes"
 start_over
 for node in n1 n2; do on $node sed -i "s/$vip:80/10.77.0.110:80/" /etc/haproxy/shop.cfg; done
-for node in n1 n2; do within 30 "$node has loaded the typo" status_has n1 "$node.*no bind line"; done
+for node in n1 n2; do within 30 "$node has loaded the typo" status_has n1 "$node.*no frontend with a backend"; done
 sleep 3 # for a move to the node that has loaded it last
 mark
 for node in n1 n2; do on $node sed -i "s/10.77.0.110:80/$vip:80/" /etc/haproxy/shop.cfg; done
