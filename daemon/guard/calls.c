@@ -16,13 +16,20 @@ bool calls_are_possible(const struct guard *guard)
     return guard->lease != NULL && guard->vips.count <= VIP_CALLS_MAX;
 }
 
+/* A backup may take the VIP after it has lost its daemon, so nobody could tell it to heed the call. */
+static bool calls_concern(const struct vip *vip)
+{
+    return (vip->told_flags & VIP_HEEDS_CALL) ||
+           ((vip->told_flags & VIP_NEEDS_DAEMON) && family_any_master(vip->group));
+}
+
 static enum call_part calls_part(const struct guard *guard, const struct vip *vip)
 {
     const struct group *group = vip->group;
     bool is_alone = health_misses_daemon(guard, guard->now);
 
-    if (!(vip->told_flags & VIP_HEEDS_CALL) || group->right != VRRP_RIGHT_LOCK ||
-        !calls_are_possible(guard) || guard->retiring)
+    if (!calls_concern(vip) || group->right != VRRP_RIGHT_LOCK || !calls_are_possible(guard) ||
+        guard->retiring)
         return CALL_NONE;
     if (!(vip->told_flags & VIP_STAYS_IF_SOUND))
         return is_alone ? CALL_WATCH : CALL_NONE;

@@ -70,7 +70,7 @@ static void memory_reserve_call(struct guard *guard, const struct vip_priority *
     char name[GUARD_NAME_MAX + 1];
 
     vip_call_lock(name, order->id);
-    if ((order->flags & VIP_HEEDS_CALL) && calls_are_possible(guard))
+    if ((order->flags & (VIP_HEEDS_CALL | VIP_NEEDS_DAEMON)) && calls_are_possible(guard))
         lease_reserve(guard->lease, name, &guard->lease_updates);
 }
 

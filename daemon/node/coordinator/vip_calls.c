@@ -48,16 +48,30 @@ static bool vip_calls_has_taker(const struct node *node, const struct sched_prom
     return false;
 }
 
+/* A node without its daemon cannot report that it has taken a VIP. */
+static bool vip_calls_may_own(const struct sched_promotion *list, int count,
+                              const struct sched_promotion *instance)
+{
+    for (const struct sched_promotion *other = list; other < list + count && !instance->owns; other++)
+        if (other->owns && strcmp(other->resource, instance->resource) == 0)
+            return false;
+    return true;
+}
+
 void vip_calls_planned(struct node *node, const struct sched_output *plan)
 {
     int count;
     const struct sched_promotion *list = sched_promotions(plan, &count);
     struct vip_calls next = {0};
 
-    for (const struct sched_promotion *own = list; own < list + count && next.count < VIP_CALLS_MAX; own++)
-        if (own->owns && vip_is(own->class_, own->provider, own->type) && sched_status(plan)->have_quorum &&
-            vip_calls_lacks_daemon(node, own) && vip_calls_has_taker(node, list, count, own))
-            vip_call_lock(next.locks[next.count++], own->resource);
+    for (const struct sched_promotion *own = list; own < list + count && next.count < VIP_CALLS_MAX; own++) {
+        if (!vip_is(own->class_, own->provider, own->type) || !sched_status(plan)->have_quorum ||
+            !vip_calls_lacks_daemon(node, own) || !vip_calls_may_own(list, count, own) ||
+            !vip_calls_has_taker(node, list, count, own))
+            continue;
+        vip_call_lock(next.locks[next.count], own->resource);
+        next.count += !vip_calls_have(&next, next.locks[next.count]);
+    }
     if (quorum_own_lock(node)->configured)
         vip_calls_replace(node, &next);
 }

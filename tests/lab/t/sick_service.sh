@@ -938,6 +938,17 @@ on n1 systemctl start holdfastd
 within 40 "n1 stops its instance" is_down n1 shop
 within 10 "clients are served" served
 
+story "holdfastd stays away on the backup, which takes the VIP during the owner's standby"
+start_over
+end_daemon n2
+sleep 12
+check "the standby" hf n1 node standby n1
+within 20 "n2 has the VIP" has_vip n2
+sleep 3
+check "the standby ends" hf n1 node online n1
+within 15 "n1 serves" is_served_by n1
+on n2 systemctl start holdfastd
+
 story "holdfastd stays away, and the guard restarts meanwhile"
 start_over
 end_daemon n1
