@@ -37,8 +37,8 @@ struct history_place {
 #define HISTORY_UNFIT_POOR "poor"
 #define HISTORY_UNFIT_NO "no"
 #define HISTORY_PLACED "holdfast-placed-"
-/* Likewise, for a VIP with a preempt_delay: the node has been free of faults for that long.  After repeated faults, any
- * VIP has the value HISTORY_RELAPSED for a while. */
+/* Likewise, for a VIP with a preempt_delay: the node has been free of faults for that long.  After repeated faults, one
+ * without that parameter may have the value HISTORY_RELAPSED for a while. */
 #define HISTORY_READY "holdfast-ready-"
 #define HISTORY_RELAPSED "relapsed"
 

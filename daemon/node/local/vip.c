@@ -21,8 +21,9 @@
  * changes, the monitors have a turn at once (attributes_changed).
  *
  * A VIP with a preempt_delay is published as ready (HISTORY_READY) once this node has been free of faults for
- * that long.  Until then the scheduler does not take the VIP from a working owner for this node's sake.  Any
- * VIP gets such a delay after it has failed here several times in a row, because each failback would cost an outage.
+ * that long.  Until then the scheduler does not take the VIP from a working owner for this node's sake.  A VIP
+ * with track_check gets such a delay by default after it has failed here several times in a row, because each failback
+ * would cost an outage.
  *
  * The other way round, the coordinator tells each node which chances its instances have (vip_distribute),
  * and their guards make VRRP priorities of it. */
@@ -932,7 +933,8 @@ static void time_delay(const struct node *node, struct vip *vip)
     if (vip->delay_ms == 0 && hf_duration_us(delay, HF_BARE_SECONDS, &delay_us) && delay_us > 0)
         vip->delay_ms = 1; /* the scheduler waits for any delay above 0 */
     vip->ready_at = vip->fit_since + vip->delay_ms > node->now ? vip->fit_since + vip->delay_ms : 0;
-    if (vip->ready_at == 0 && vip->relapses >= RELAPSES && vip->ailed_at + RELAPSE_MS > node->now)
+    if (vip->delay_ms == 0 && vip->relapses >= RELAPSES && vip->ailed_at + RELAPSE_MS > node->now &&
+        parameter_of(node, vip, "track_check") != NULL)
         vip->ready_at = vip->ailed_at + RELAPSE_MS;
 }
 
