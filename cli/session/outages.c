@@ -1,6 +1,7 @@
 /* outages.c - see outages.h. */
 #include "cli/session/outages.h"
 
+#include <net/if.h>
 #include <string.h>
 
 #include "cli/config/changed.h"
@@ -52,6 +53,22 @@ static struct hf_error *warn_of_foreign_address(void *has_warned, const xmlNode 
     return NULL;
 }
 
+/* Nodes may name their interfaces differently, so this needs a VIP that has one here. */
+static struct hf_error *warn_of_missing_interface(void *has_warned, const xmlNode *old, const xmlNode *vip)
+{
+    const char *nic = changed_parameter(old, vip, "nic"),
+               *former = old != NULL ? cib_parameter(old, "nic") : NULL;
+    HF_CLEANUP(hf_freep) char *message = NULL;
+
+    if (old == NULL || nic == NULL || !resource_is_own(vip, "VIP") || if_nametoindex(nic) != 0 ||
+        (former != NULL && if_nametoindex(former) == 0))
+        return NULL;
+    message = hf_asprintf("this node will not serve %s, because it has no interface %s",
+                          hf_xml_get_or(vip, "id", ""), nic);
+    warn(has_warned, message);
+    return NULL;
+}
+
 static struct hf_error *warn_of_lost_clone(void *has_warned, const xmlNode *old, const xmlNode *vip)
 {
     const char *id = hf_xml_get_or(vip, "id", "");
@@ -80,8 +97,10 @@ bool outages_warn(const xmlNode *before, const xmlNode *after, bool is_in_use)
         warn(&has_warned, failing_check);
     if (dead_servers != NULL)
         warn(&has_warned, dead_servers);
-    if (is_in_use)
+    if (is_in_use) {
         hf_error_free(changed_each_primitive(before, after, warn_of_foreign_address, &has_warned));
+        hf_error_free(changed_each_primitive(before, after, warn_of_missing_interface, &has_warned));
+    }
     hf_error_free(changed_each_primitive(before, after, warn_of_lost_clone, &has_warned));
     lost_addresses_each_warning(before, after, warn, &has_warned);
     return has_warned;
