@@ -6,6 +6,7 @@
 #include "daemon/cib/query.h"
 #include "daemon/cib/unbound.h"
 #include "proto/facts/facts.h"
+#include "status/find/evidence.h"
 #include "status/find/finders.h"
 
 struct finding *add_vip_outage(struct findings *findings, const struct status_vip *vip,
@@ -121,7 +122,12 @@ static void find_on_node(const struct status_report *report, const struct status
     /* An owner keeps the VIP despite a fault if no node is better, but something that clients need is
      * missing. */
     bool stuck = node == vip->owner ? !can_escape(report, vip) : is_offered_in_vain(report, vip);
+    const struct status_node *silent = vip->owner == NULL ? evidence_unmonitored_owner(report, vip) : NULL;
 
+    /* A node that has taken the VIP without its daemon has not reported its state since then. */
+    if (silent != NULL && strcmp(silent->name, node->node) == 0)
+        return;
+    stuck = stuck && silent == NULL;
     find_lowered(vip, node, findings);
     if (!find_bgp_fault(report, vip, node, findings) && node->unfit)
         set_fault_remedy(report,

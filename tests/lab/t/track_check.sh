@@ -149,6 +149,23 @@ within 30 "the cluster is well again" is_well
 within 10 "no guard calls any more" eval "on n2 holdfast-guard --status --json | jq -e '[.locks[] | select(.lock == \"call/vip\" and .state == \"owning\")] == []'"
 check "it is moved to n1" hf n1 --wait=60 resource move vip n1
 
+story "the backup's server dies, and returns after its holdfastd has gone"
+signal_dns n2 KILL
+within 10 "status reports it" status_has "backup node n2 has a fault"
+on n2 pkill -KILL -x holdfastd
+sleep 3
+start_dns n2
+sleep 12
+signal_dns n1 KILL
+within 8 "n2 has the VIP" has_vip n2
+sleep 5
+within 10 "the cluster is only degraded" exits 1 hf n1 status --nagios
+check "status does not repeat the old report" eval "hf n1 status --brief | tee /dev/stderr | grep -c 'n2 has a fault' | grep -x 0"
+start_dns n1
+lab start n2
+within 30 "the cluster is well again" is_well
+check "it is moved to n1" hf n1 --wait=60 resource move vip n1
+
 story "the owner loses only its holdfastd"
 before=$(promotions)
 on n1 pkill -KILL -x holdfastd
@@ -262,6 +279,7 @@ check "the preference is deleted" hf n1 --wait=60 configure delete vip-prefers-n
 
 story "a mistyped check draws a warning"
 check "a wrong port" eval "hf n1 --dry-run resource param vip set track_check 'dns example.org port 54' 2>&1 | grep 'the new check fails here'"
+check "so does a wrong interface" eval "hf n1 --dry-run resource param vip set nic eht0 2>&1 | grep 'has no interface eht0'"
 equal "a right one draws none" 0 "$(hf n1 --dry-run resource param vip set track_check 'dns example.org port 53' 2>&1 | grep -c warning)"
 
 story "a VIP is created again and again while one server hangs"
