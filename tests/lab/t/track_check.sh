@@ -50,6 +50,7 @@ lab start n2
 within 30 "the cluster is well again" is_well
 
 story "the backup has been shut down during its maintenance, so its guard might still take the VIP"
+check "the VIP is on n1" hf n1 --wait=60 resource move vip n1
 check "the maintenance" hf n1 --wait=60 node maintenance n2
 within 10 "n2 is not called ready" eval "hf n1 status --brief | tee /dev/stderr | grep 'not ready on n2'"
 on n2 pkill -TERM -x holdfastd
