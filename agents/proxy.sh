@@ -539,7 +539,7 @@ load_once() {
     if [ "$(master_pid)" = "$reloaded" ]; then
         refusal=$(load_failure) was_tried=true
     else
-        refusal="the changed configuration passed the check, but $title exited while loading it (see its log)"
+        refusal="the changed configuration passed the check, but $title exited or was restarted during the reload (see its log)"
     fi
     return 1
 }
