@@ -163,17 +163,21 @@ static void site_sicken(struct site *site, unsigned node, enum illness illness)
     site->ill_since[node] = site->now;
 }
 
-static struct site site_new(struct report *report, bool has_proxy, unsigned nodes)
+static struct site site_begin(struct site site)
 {
     static const char *const vips[] = {"vip", NULL};
-    struct site site = {.report = report, .has_proxy = has_proxy, .nodes = nodes};
 
     site.cluster = one_resource_cluster(
-        report, (struct cluster_options){.nodes = nodes,
-                                         .vips = vips,
-                                         .configuration = STORY_BEGIN("false") STORY_VIP "</change>"});
-    site_ask(&site, has_proxy ? "<change>" PROXY "</change>" : "<change>" SERVICE "</change>");
+        site.report, (struct cluster_options){.nodes = site.nodes,
+                                              .vips = vips,
+                                              .configuration = STORY_BEGIN("false") STORY_VIP "</change>"});
+    site_ask(&site, site.has_proxy ? "<change>" PROXY "</change>" : "<change>" SERVICE "</change>");
     return site;
+}
+
+static struct site site_new(struct report *report, bool has_proxy, unsigned nodes)
+{
+    return site_begin((struct site){.report = report, .has_proxy = has_proxy, .nodes = nodes});
 }
 
 static void site_end(struct site *site)
@@ -391,6 +395,22 @@ static void a_check_that_passes_first_on_the_backup_moves_nothing(struct report 
     site_end(&site);
 }
 
+static void servers_that_come_up_first_for_the_backup_move_nothing(struct report *report)
+{
+    struct site site = site_begin((struct site){
+        .report = report, .has_proxy = true, .nodes = 2, .ill = {[N1] = NO_SERVERS, [N2] = NO_SERVERS}});
+    int owner;
+
+    site_elapse(&site, 4L * LIMIT_MS);
+    owner = site.owner;
+    site_sicken(&site, owner == N1 ? N2 : N1, WELL);
+    site_elapse(&site, 2L * POLL_MS);
+    site_sicken(&site, (unsigned)owner, WELL);
+    site_expect(&site, 2L * LIMIT_MS, 0, 0);
+    expect(report, site.owner == owner, "the VIP has stayed");
+    site_end(&site);
+}
+
 static void the_vip_leaves_a_dead_proxy_without_the_runner(struct report *report)
 {
     struct site site = site_new(report, true, 2);
@@ -426,6 +446,7 @@ static const struct story stories[] = {
     STORY(a_check_that_fails_everywhere_moves_a_neighbour_once),
     STORY(an_old_failure_of_a_service_does_not_keep_the_vip_with_a_sick_proxy),
     STORY(a_check_that_passes_first_on_the_backup_moves_nothing),
+    STORY(servers_that_come_up_first_for_the_backup_move_nothing),
     STORY(the_vip_leaves_a_dead_proxy_without_the_runner),
     STORY(the_vip_leaves_a_proxy_that_no_daemon_watches),
     {NULL, NULL},

@@ -54,7 +54,7 @@ static void view_take(const struct node *node, struct proxy_view *view, struct h
         view->empty_at = node->now + DOUBT_MS;
     if (tally.failed > was.failed && view->empty_at < node->now + FAILED_MS)
         view->empty_at = node->now + FAILED_MS;
-    if ((tally.doubtful < was.doubtful && has_been_ill) || tally.paused < was.paused)
+    if ((tally.doubtful < was.doubtful && (has_been_ill || was.failed > 0)) || tally.paused < was.paused)
         view->doubt_until = node->now + DOUBT_MS;
     if (tally.bare < was.bare)
         view->bare_until = node->now + DOUBT_MS;
