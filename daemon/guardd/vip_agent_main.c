@@ -25,7 +25,7 @@
 
 #define BLANKS " \t\n"
 
-enum { DEFAULT_TIMEOUT_S = 20, MARGIN_S = 2, REFUSAL_MAX = 4096 };
+enum { DEFAULT_TIMEOUT_S = 20, MARGIN_S = 2, REFUSAL_MAX = 1024 * 1024 };
 
 struct agent {
     const char *action;
@@ -33,7 +33,7 @@ struct agent {
     char *id;
     int timeout_ms;
     const char *rundir;
-    char *refused;  /* the file that says why the last change of parameters was not made */
+    char *refused;  /* the file that says why the last change was not made, and then has its parameters */
     char *no_reset; /* while this file exists, holdfast-tickle ignores the VIP */
     struct vip_outcome outcome;
 };
@@ -281,18 +281,42 @@ static int action_start(struct agent *agent)
     return OCF_SUCCESS;
 }
 
-/* A refused change leaves the VIP as it is, and the monitor reports that until the parameters change again.
- */
+/* Returns a line for each parameter.  The caller frees the result. */
+static char *list_parameters(void)
+{
+    struct hf_buf list = {0};
+
+    for (size_t i = 0; i < vip_parameter_count; i++)
+        hf_buf_printf(&list, "%s=%s\n", vip_parameters[i].name, parameter(vip_parameters[i].name));
+    return hf_buf_take(&list);
+}
+
+/* A refused change leaves the VIP as it is. */
 static int action_reload(struct agent *agent)
 {
     if (configure(agent) == OCF_SUCCESS) {
         track(agent, "reload");
     } else {
-        HF_CLEANUP(hf_freep) char *line = hf_asprintf("%s\n", agent->outcome.message);
+        HF_CLEANUP(hf_freep) char *wanted = list_parameters(), *text = hf_asprintf("%s\n%s", agent->outcome.message, wanted);
 
-        write_file(agent->refused, line);
+        write_file(agent->refused, text);
     }
     return OCF_SUCCESS;
+}
+
+/* The cause may have passed, as when another VIP has given the address up.  A late monitor has the old
+ * parameters, and must not take them for the change. */
+static void retry_reload(struct agent *agent)
+{
+    HF_CLEANUP(hf_buf_free) struct hf_buf refusal = {0};
+    HF_CLEANUP(hf_freep) char *wanted = NULL;
+
+    hf_read_file(agent->refused, REFUSAL_MAX, &refusal);
+    if (refusal.length == 0 || is_probe(agent))
+        return;
+    wanted = list_parameters();
+    if (strstr(hf_buf_text(&refusal), wanted) != NULL)
+        action_reload(agent);
 }
 
 /* If no guard has run since the boot, nothing is left.  Otherwise only the guard can confirm that. */
@@ -350,6 +374,7 @@ static int action_monitor(struct agent *agent)
     if (code != OCF_SUCCESS && code != OCF_RUNNING_PROMOTED)
         return code;
     vip_score_set(agent->instance, agent->outcome.weight, agent->timeout_ms);
+    retry_reload(agent);
     hf_read_file(agent->refused, REFUSAL_MAX, &refusal);
     if (refusal.length == 0) {
         apply_reset_clients(agent); /* An earlier version of the agent may have started the VIP. */
