@@ -8,10 +8,12 @@
 #include "daemon/cib/query.h"
 #include "lib/error.h"
 #include "lib/file.h"
+#include "proto/attributes.h"
 #include "proto/conf/corosync_conf.h"
 #include "proto/conf/known_hosts.h"
 #include "proto/conf/guard_conf.h"
 #include "proto/lock/config.h"
+#include "proto/vip_attribute.h"
 
 #define SEPARATORS " \t\n,"
 
@@ -69,6 +71,21 @@ struct addresses *addresses_new(const xmlNode *resources)
 
     index->owners = xmlHashCreate(0);
     addresses_add_below(index, resources);
+    return index;
+}
+
+struct addresses *addresses_in_service(const xmlNode *cib)
+{
+    struct addresses *index = addresses_new(NULL);
+
+    HF_XML_EACH (state, hf_xml_child(cib, "status"), "node_state")
+        CIB_EACH_TRANSIENT (pair, state, NODE_VIP_ATTRIBUTE) {
+            const char *served = vip_attribute_after(pair.value, "serves");
+            HF_CLEANUP(hf_freep) char *list = hf_strndup(served, strcspn(served, " "));
+
+            for (char *rest = list, *word; (word = strsep(&rest, SEPARATORS)) != NULL;)
+                addresses_put(index, word, NULL, pair.suffix);
+        }
     return index;
 }
 

@@ -13,6 +13,9 @@ struct addresses *addresses_new(const xmlNode *resources);
 /* Indexes the addresses by which this node reaches the other nodes and the lock servers, and its own.  The
  * owners are phrases such as "node a". */
 struct addresses *addresses_of_machines(void);
+/* Indexes the first few addresses that each VIP's owner reports, which differ from the configuration while a
+ * change has not taken effect.  cib may be NULL. */
+struct addresses *addresses_in_service(const xmlNode *cib);
 void addresses_freep(struct addresses **index);
 void addresses_add(struct addresses *index, const xmlNode *primitive);
 

@@ -104,6 +104,40 @@ static bool is_set(const xmlNode *primitive, const char *name)
     return changed_parameter(NULL, primitive, name) != NULL;
 }
 
+static bool parses(const char *word, struct endpoint *at)
+{
+    HF_CLEANUP(hf_error_freep) struct hf_error *error = endpoint_parse(word, at);
+
+    return error == NULL;
+}
+
+/* Returns a server that is one of the proxy's own listeners, or NULL.  The caller frees the result. */
+static char *find_loop(const xmlNode *proxy)
+{
+    HF_CLEANUP(hf_freep) char *listeners = hf_strdup(changed_parameter(NULL, proxy, "bind"));
+    struct endpoint listener, server;
+
+    for (char *others = listeners, *bind; (bind = strsep(&others, " \t\n")) != NULL;) {
+        HF_CLEANUP(hf_freep)
+        char *servers = parses(bind, &listener) ? hf_strdup(changed_parameter(NULL, proxy, "servers")) : NULL;
+
+        for (char *rest = servers, *word; (word = strsep(&rest, " \t\n")) != NULL;)
+            if (parses(word, &server) && endpoint_equal(&server, &listener))
+                return hf_strdup(word);
+    }
+    return NULL;
+}
+
+/* Such a server passes its checks, so it also hides the loss of all others. */
+static struct hf_error *check_loop(const xmlNode *old, const xmlNode *proxy)
+{
+    HF_CLEANUP(hf_freep) char *server = find_loop(proxy), *earlier = server != NULL ? find_loop(old) : NULL;
+
+    if (server == NULL || earlier != NULL)
+        return NULL;
+    return hf_error_new(HF_USAGE, "server %s is the proxy's own address, so requests would loop", server);
+}
+
 static struct hf_error *check_haproxy(const xmlNode *old, const xmlNode *proxy)
 {
     bool has_servers = is_set(proxy, "servers");
@@ -118,7 +152,7 @@ static struct hf_error *check_haproxy(const xmlNode *old, const xmlNode *proxy)
         if (error != NULL)
             return error;
     }
-    return NULL;
+    return check_loop(old, proxy);
 }
 
 /* --- addresses --- */
@@ -129,6 +163,7 @@ struct validity {
     struct addresses *machines, *resources;
     const xmlNode *before;
     struct addresses *earlier; /* those of `before' */
+    struct addresses *served;
     int probes;
 };
 
@@ -137,6 +172,7 @@ static void validity_clear(struct validity *validity)
     addresses_freep(&validity->machines);
     addresses_freep(&validity->resources);
     addresses_freep(&validity->earlier);
+    addresses_freep(&validity->served);
 }
 
 static bool adds_address(const xmlNode *primitive)
@@ -151,6 +187,11 @@ static bool is_stopped(const xmlNode *primitive)
     const char *role = cib_meta(primitive, "target-role");
 
     return role != NULL && strcasecmp(role, "Stopped") == 0;
+}
+
+static bool is_running_vip(const xmlNode *primitive)
+{
+    return resource_is_own(primitive, "VIP") && !is_stopped(primitive);
 }
 
 static bool has_new_address(const xmlNode *old, const xmlNode *primitive)
@@ -174,20 +215,35 @@ static const struct addresses *earlier_addresses(struct validity *validity)
     return validity->earlier;
 }
 
+/* Returns the id of another VIP that has one of the new addresses in this index, and keeps running; or NULL. */
+static const char *find_giver(const struct addresses *index, const xmlNode *vip, const struct addresses *known,
+                              char **address)
+{
+    const char *id = addresses_rival(index, vip, known, address);
+    const xmlNode *giver = id != NULL ? resource_in(vip->doc, id) : NULL;
+
+    return is_running_vip(giver) ? id : NULL;
+}
+
 /* Both VIPs would be reloaded at once, and the guard refuses an address that the other one still has. */
 static struct hf_error *check_handover(struct validity *validity, const xmlNode *vip,
                                        const struct addresses *known)
 {
-    HF_CLEANUP(hf_freep) char *address = NULL;
-    const char *id = addresses_rival(earlier_addresses(validity), vip, known, &address);
-    const xmlNode *giver = id != NULL ? resource_in(vip->doc, id) : NULL;
+    HF_CLEANUP(hf_freep) char *address = NULL, *served = NULL;
+    const char *id = find_giver(earlier_addresses(validity), vip, known, &address);
 
-    if (!resource_is_own(giver, "VIP") || is_stopped(giver))
-        return NULL;
-    return hf_error_new(HF_REFUSED,
-                        "address %s cannot pass from %s to another running VIP in one change\n"
-                        "hint: first remove it from %s",
-                        address, id, id);
+    if (id != NULL)
+        return hf_error_new(HF_REFUSED,
+                            "address %s cannot pass from %s to another running VIP in one change\n"
+                            "hint: first remove it from %s",
+                            address, id, id);
+    id = find_giver(validity->served, vip, known, &served);
+    if (id != NULL)
+        return hf_error_new(HF_REFUSED,
+                            "%s still serves the address %s, because its change has not taken effect\n"
+                            "hint: if %s or its node is in maintenance, end that first",
+                            id, served, id);
+    return NULL;
 }
 
 /* The guard probes before a VIP starts, but a running one takes a new address at once. */
@@ -202,6 +258,7 @@ static struct hf_error *check_neighbours(struct validity *validity, const xmlNod
         uint8_t mac[6];
 
         if (error == NULL && addresses_owner(earlier_addresses(validity), text, NULL) == NULL &&
+            addresses_owner(validity->served, text, NULL) == NULL &&
             validity->probes++ < PROBES_MAX && neighbour_answers(&address, mac))
             return hf_error_new(HF_REFUSED,
                                 "another machine (%02x:%02x:%02x:%02x:%02x:%02x) has the address %s\n"
@@ -233,7 +290,7 @@ static struct hf_error *check_addresses(struct validity *validity, const xmlNode
     addresses_add(validity->resources, primitive);
     if (owner != NULL)
         return hf_error_new(HF_REFUSED, "address %s already belongs to resource %s", address, owner);
-    if (!resource_is_own(old, "VIP") || is_stopped(old))
+    if (!is_running_vip(old))
         return NULL;
     error = check_handover(validity, primitive, known);
     return error == NULL && validity->is_local && !is_set(primitive, "announce")
@@ -326,10 +383,24 @@ static struct hf_error *check_primitive(void *context, const xmlNode *old, const
                : hf_error_new(HF_REFUSED, "%s: %s", hf_xml_get_or(primitive, "id", ""), hf_error_text(error));
 }
 
-struct hf_error *validity_check(const xmlNode *before, const xmlNode *after, bool is_local)
+static struct hf_error *note_renumbering(void *is_found, const xmlNode *old, const xmlNode *primitive)
+{
+    *(bool *)is_found |= is_running_vip(old) && changed_parameter(old, primitive, "ip") != NULL;
+    return NULL;
+}
+
+bool validity_needs_status(const xmlNode *before, const xmlNode *after)
+{
+    bool is_found = false;
+
+    hf_error_free(changed_each_primitive(before, after, note_renumbering, &is_found));
+    return is_found;
+}
+
+struct hf_error *validity_check(const xmlNode *before, const xmlNode *after, bool is_local, const xmlNode *cib)
 {
     HF_CLEANUP(validity_clear)
-    struct validity validity = {.is_local = is_local, .resources = addresses_new(NULL), .before = before};
+    struct validity validity = {.is_local = is_local, .resources = addresses_new(NULL), .before = before, .served = addresses_in_service(cib)};
     struct hf_error *error = changed_each_primitive(before, after, index_unchanged, validity.resources);
 
     if (error == NULL)

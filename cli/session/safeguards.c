@@ -22,6 +22,7 @@
 #include "lib/xml_copy.h"
 
 enum { UNITS_ASKED_MAX = 32 }; /* each takes a request to all nodes */
+enum { RELOAD_MS = 3000 };
 
 static xmlNode *configuration_of(const xmlDoc *cib)
 {
@@ -45,6 +46,18 @@ static struct hf_error *review_versions(struct session *session, xmlDoc *before,
     return old_nodes_refuse(hf_xml_child(xmlDocGetRootElement(reply), "node"), &use);
 }
 
+/* A script may have just taken an address from another VIP, which then gets a moment to give it up. */
+static struct hf_error *review_values(struct session *session, const xmlNode *before, const xmlNode *after)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
+
+    if (session->file == NULL && validity_needs_status(before, after)) {
+        hf_error_free(session_settle(session, RELOAD_MS));
+        hf_error_free(session_fresh(session, &cib));
+    }
+    return validity_check(before, after, session->file == NULL, xmlDocGetRootElement(cib));
+}
+
 /* The status is fetched only if the change needs watchdogs. */
 struct hf_error *safeguards_validate(struct session *session, xmlDoc *before, xmlDoc *after)
 {
@@ -53,7 +66,7 @@ struct hf_error *safeguards_validate(struct session *session, xmlDoc *before, xm
     struct hf_error *error = review_refuse(configuration_of(before), configuration_of(after));
 
     if (error == NULL && !session->force && session->origin != NULL)
-        error = validity_check(configuration_of(before), configuration_of(after), session->file == NULL);
+        error = review_values(session, configuration_of(before), configuration_of(after));
     if (error == NULL)
         error = review_versions(session, before, after);
     if (error == NULL)
