@@ -1,5 +1,6 @@
 /* cmd_resource.c - `holdfast resource`: what operators do with resources day by day. */
 #include <string.h>
+#include <unistd.h>
 
 #include "cli/commands/safety_net.h"
 #include "cli/commands/restart_check.h"
@@ -182,14 +183,16 @@ static const char *role_of(const xmlNode *resource)
     return role != NULL ? role : "";
 }
 
-/* The node does not wait for the stop of a hung service, if it knows that a start follows.  Only a check shows a hang. */
+/* The node does not wait for the stop of a hung service, if it knows that a start follows.  Only a check shows a hang.
+ * A restore needs the mark too, but access rules may allow other users nothing but the target role. */
 static struct hf_error *restart_editor(struct crm_edit *edit, void *context)
 {
     const struct meta_edit *wanted = context;
     xmlNode *resource = resource_find(edit, wanted->ids[0]);
     bool stops = wanted->value != NULL && strcmp(wanted->value, "Stopped") == 0;
 
-    if (hf_xml_is(resource, "primitive") && cib_meta(resource, stops ? NODE_CHECK_META : NODE_RESTARTING_META) != NULL)
+    if (resource != NULL && (stops ? geteuid() == 0 || cib_meta(resource, NODE_CHECK_META) != NULL
+                                   : cib_own_value(resource, CIB_META, NODE_RESTARTING_META) != NULL))
         crm_edit_set_attribute(edit, resource, CIB_META, NODE_RESTARTING_META, stops ? "true" : NULL);
     return meta_editor(edit, context);
 }

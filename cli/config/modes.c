@@ -31,9 +31,10 @@ static bool modes_is_unmanaged(const xmlNode *primitive)
 
 struct comparison {
     const xmlNode *other; /* a <configuration> */
+    bool is_made;
     xmlHashTable *twins;  /* its primitives; NULL until they are needed */
     /* Gets an unmanaged primitive, and the one with its id in the other configuration or NULL. */
-    void (*visit)(const char *id, const xmlNode *twin);
+    void (*visit)(const char *id, const xmlNode *twin, bool is_made);
 };
 
 static void modes_index(xmlHashTable *index, const xmlNode *parent)
@@ -58,7 +59,7 @@ static void modes_walk(struct comparison *comparison, const xmlNode *parent)
                 comparison->twins = xmlHashCreate(0);
                 modes_index(comparison->twins, cib_section(comparison->other, "resources"));
             }
-            comparison->visit(id, xmlHashLookup(comparison->twins, BAD_CAST id));
+            comparison->visit(id, xmlHashLookup(comparison->twins, BAD_CAST id), comparison->is_made);
         }
     }
 }
@@ -69,7 +70,14 @@ static void modes_each_unmanaged(const xmlNode *configuration, struct comparison
     xmlHashFree(comparison.twins, NULL);
 }
 
-static void modes_warn_if_deleted(const char *id, const xmlNode *twin)
+static const char *modes_verb(bool is_on, bool is_made)
+{
+    if (is_made)
+        return is_on ? "is now" : "is no longer";
+    return is_on ? "would be" : "would no longer be";
+}
+
+static void modes_warn_if_deleted(const char *id, const xmlNode *twin, bool is_made)
 {
     if (twin == NULL)
         hf_print_message(
@@ -78,20 +86,20 @@ static void modes_warn_if_deleted(const char *id, const xmlNode *twin)
             id);
 }
 
-static void modes_warn_if_managed(const char *id, const xmlNode *twin)
+static void modes_warn_if_managed(const char *id, const xmlNode *twin, bool is_made)
 {
     if (twin != NULL && !modes_is_unmanaged(twin))
         hf_print_message(
-            "holdfast: warning: %s is no longer unmanaged or in maintenance\n"
+            "holdfast: warning: %s %s unmanaged or in maintenance\n"
             "hint: to keep the cluster from acting on it, run 'holdfast resource maintenance %s on'\n",
-            id, id);
+            id, modes_verb(false, is_made), id);
 }
 
-static void modes_warn_if_unmanaged(const char *id, const xmlNode *twin)
+static void modes_warn_if_unmanaged(const char *id, const xmlNode *twin, bool is_made)
 {
     if (twin != NULL && !modes_is_unmanaged(twin))
-        hf_print_message("holdfast: warning: %s is now unmanaged or in maintenance, so it is not recovered\n",
-                         id);
+        hf_print_message("holdfast: warning: %s %s unmanaged or in maintenance, so it %s recovered\n",
+                         id, modes_verb(true, is_made), is_made ? "is not" : "would not be");
 }
 
 static bool modes_stops_deleted(const xmlNode *configuration)
@@ -195,35 +203,31 @@ void modes_warn_of_absent_nodes(const xmlNode *cib, const char *id)
 /* --- nodes and the cluster --- */
 
 static void modes_warn_of_node(const xmlNode *old, const xmlNode *new, const char *mode, const char *end,
-                               int64_t now)
+                               int64_t now, bool is_made)
 {
     const char *name = hf_xml_get_or(old, "uname", "");
     bool was_on = until_is_on(old, mode, now), is_on = until_is_on(new, mode, now);
 
-    if (was_on && !is_on)
-        hf_print_message("holdfast: warning: node %s is no longer in %s\n"
+    if (was_on != is_on)
+        hf_print_message("holdfast: warning: node %s %s in %s\n"
                          "hint: to undo that, run 'holdfast node %s %s'\n",
-                         name, mode, mode, name);
-    else if (is_on && !was_on)
-        hf_print_message("holdfast: warning: node %s is now in %s\n"
-                         "hint: to undo that, run 'holdfast node %s %s'\n",
-                         name, mode, end, name);
+                         name, modes_verb(is_on, is_made), mode, is_on ? end : mode, name);
 }
 
-void modes_warn_of_replacement(const xmlNode *before, const xmlNode *after, int64_t now)
+void modes_warn_of_replacement(const xmlNode *before, const xmlNode *after, int64_t now, bool is_made)
 {
     bool was_on = modes_cluster_is_in_maintenance(before);
 
     if (was_on != modes_cluster_is_in_maintenance(after))
-        hf_print_message("holdfast: warning: the cluster is %s in maintenance mode\n"
+        hf_print_message("holdfast: warning: the cluster %s in maintenance mode\n"
                          "hint: to undo that, run 'holdfast maintenance %s'\n",
-                         was_on ? "no longer" : "now", was_on ? "on" : "off");
+                         modes_verb(!was_on, is_made), was_on ? "on" : "off");
     HF_XML_EACH (old, cib_section(before, "nodes"), "node") {
         const xmlNode *new = cib_node(after, hf_xml_get_or(old, "uname", ""));
 
-        modes_warn_of_node(old, new, "standby", "online", now);
-        modes_warn_of_node(old, new, "maintenance", "ready", now);
+        modes_warn_of_node(old, new, "standby", "online", now, is_made);
+        modes_warn_of_node(old, new, "maintenance", "ready", now, is_made);
     }
-    modes_each_unmanaged(before, (struct comparison){.other = after, .visit = modes_warn_if_managed});
-    modes_each_unmanaged(after, (struct comparison){.other = before, .visit = modes_warn_if_unmanaged});
+    modes_each_unmanaged(before, (struct comparison){.other = after, .visit = modes_warn_if_managed, .is_made = is_made});
+    modes_each_unmanaged(after, (struct comparison){.other = before, .visit = modes_warn_if_unmanaged, .is_made = is_made});
 }

@@ -6,10 +6,12 @@
 #define HF_CLI_CONFIG_MODES_H
 
 #include <libxml/tree.h>
+#include <stdbool.h>
 #include <stdint.h>
 
-/* For a change that replaces the whole configuration.  now is in epoch seconds. */
-void modes_warn_of_replacement(const xmlNode *before, const xmlNode *after, int64_t now);
+/* For a change that replaces the whole configuration.  now is in epoch seconds.  is_made is false
+ * for a change that is only previewed or collected. */
+void modes_warn_of_replacement(const xmlNode *before, const xmlNode *after, int64_t now, bool is_made);
 /* The meta attributes that keep the cluster from starting or stopping a resource are deleted with it. */
 void modes_warn_of_deletions(const xmlNode *before, const xmlNode *after);
 /* The id of a primitive that could run on several nodes before the change but not after it, or NULL. */

@@ -19,6 +19,7 @@
 #include "cli/session/summary.h"
 #include "cli/config/modes.h"
 #include "cli/config/resources.h"
+#include "cli/config/restarts.h"
 #include "cli/config/review.h"
 #include "cli/config/secrets.h"
 #include "daemon/cib/document.h"
@@ -299,6 +300,8 @@ static struct hf_error *run_editor(xmlDoc *cib, const struct session_edit *edit)
     else
         crm_edit_begin(&work, configuration);
     error = edit->editor(&work, edit->context);
+    if (error == NULL && (edit->anew || edit->restores))
+        restarts_complete(&work);
     if (error == NULL)
         error = crm_edit_finish(&work);
     crm_edit_end(&work);
@@ -573,7 +576,7 @@ static struct hf_error *change_once(struct session *session, const struct sessio
     if (error == NULL)
         safeguards_warn(session, before, after);
     if (error == NULL && (edit->anew || edit->restores))
-        modes_warn_of_replacement(configuration_of(before), configuration_of(after), time(NULL));
+        modes_warn_of_replacement(configuration_of(before), configuration_of(after), time(NULL), !session->dry_run);
     session->result.attempted = true;
     if (error == NULL && *changed && session->origin != NULL)
         summary_write(configuration_of(before), configuration_of(after), &session->result.lines);
@@ -650,7 +653,7 @@ static struct hf_error *collect(struct session *session, const struct session_ed
     }
     *changed = !crm_same(configuration_of(pending->working), configuration_of(after), true, NULL);
     if (edit->anew || edit->restores)
-        modes_warn_of_replacement(configuration_of(pending->working), configuration_of(after), time(NULL));
+        modes_warn_of_replacement(configuration_of(pending->working), configuration_of(after), time(NULL), false);
     if (edit->seen == NULL || *changed)
         pending->count++;
     xmlFreeDoc(pending->working);

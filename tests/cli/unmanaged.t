@@ -64,6 +64,11 @@ holdfast: warning: node n2 is no longer in standby
 hint: to undo that, run 'holdfast node standby n2'
 holdfast: warning: web is no longer unmanaged or in maintenance
 hint: to keep the cluster from acting on it, run 'holdfast resource maintenance web on'
+$ holdfast --dry-run --force configure load xml replace modes.xml 2>&1 | grep warning
+holdfast: warning: the cluster would be in maintenance mode
+holdfast: warning: node n1 would be in maintenance
+holdfast: warning: node n2 would be in standby
+holdfast: warning: web would be unmanaged or in maintenance, so it would not be recovered
 $ holdfast --force configure load xml replace modes.xml >/dev/null
 holdfast: warning: the cluster is now in maintenance mode
 hint: to undo that, run 'holdfast maintenance off'

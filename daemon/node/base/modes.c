@@ -109,8 +109,8 @@ bool modes_is_to_stay_stopped(const struct node *node, const char *resource)
     const xmlNode *primitive = cib_document_find(cib_replica_document(node->replica), resource);
     bool is_restarting = false;
 
-    if (primitive != NULL)
-        hf_parse_bool(cib_meta(primitive, NODE_RESTARTING_META), &is_restarting);
+    if (primitive != NULL && cib_meta(primitive, NODE_CHECK_META) != NULL)
+        hf_parse_bool(cib_own_value(primitive, CIB_META, NODE_RESTARTING_META), &is_restarting);
     return !is_restarting && modes_is_disabled(node, resource);
 }
 
