@@ -710,6 +710,8 @@ static struct hf_error *carry_out(struct session *session, int argc, char **argv
     if (error == NULL && !resource_is_vip(resource_in(request->before, argv[1])) &&
         needs_stop(request->before, &wanted->move))
         unmanaged_warn_of_request(session, argv + 1, 1, UNMANAGED_STOP);
+    if (error == NULL && request->ban && request->live && needs_stop(request->before, &wanted->move))
+        move_warn_of_ban(request->before, &wanted->move);
     if (error == NULL && !wanted->move.away && !session->force)
         error = move_check_target(session, request->before, &wanted->move);
     session->wait_ms = -1; /* the changes must return at once, so that the move can be watched */

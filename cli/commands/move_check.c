@@ -204,6 +204,36 @@ struct hf_error *move_check_target(struct session *session, const xmlDoc *cib, c
     return has_warned ? command_confirm(session, "Move %s there anyway?", move->id) : NULL;
 }
 
+/* Whether the VIP has other nodes, and its proxy or service is down on all of them. */
+static bool has_only_sick_backups(struct sched_output *output, const char *vip, const char *owner)
+{
+    int count = 0, backups = 0, sick = 0;
+    const struct sched_promotion *list = sched_promotions(output, &count);
+
+    for (int i = 0; i < count; i++)
+        if (strcmp(list[i].resource, vip) == 0 && strcmp(list[i].node, owner) != 0) {
+            backups++;
+            sick += list[i].cannot_serve;
+        }
+    return backups > 0 && sick == backups;
+}
+
+void move_warn_of_ban(const xmlDoc *cib, const struct move *ban)
+{
+    const xmlNode *resource = resource_in(cib, ban->id);
+    struct sched_output *output;
+    HF_CLEANUP(hf_error_freep) struct hf_error *error = decide(cib, true, &output);
+    int count = 0;
+    const struct sched_service *services = error == NULL ? sched_services(output, &count) : NULL;
+
+    for (int i = 0; i < count; i++)
+        if (resource_related(resource, services[i].primitive) &&
+            (services[i].no_spare.cause != NULL || has_only_sick_backups(output, services[i].primitive, ban->node)))
+            hf_print_message("holdfast: warning: this may take the service down: no other node is ready to take over %s\n"
+                             "hint: 'holdfast status' shows why\n", services[i].primitive);
+    sched_output_free(output);
+}
+
 char *move_elsewhere(const xmlDoc *cib, const struct move *away)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *supposed = move_supposed(cib, away);

@@ -28,6 +28,8 @@ struct hf_error *move_check_table(struct session *session, const xmlDoc *cib,
  * weight that is down. */
 struct hf_error *move_check_target(struct session *session, const xmlDoc *cib,
                                    const struct move *move) HF_MUST_CHECK;
+/* Warns if no other node is ready to take the resource over. */
+void move_warn_of_ban(const xmlDoc *cib, const struct move *ban);
 /* Returns the node that a promoted resource would move to if it had to leave, or NULL. The caller frees the
  * result. */
 char *move_elsewhere(const xmlDoc *cib, const struct move *away);

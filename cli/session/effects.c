@@ -6,6 +6,7 @@
 
 #include "cli/config/changed.h"
 #include "cli/config/vip_scores.h"
+#include "daemon/cib/query.h"
 #include "daemon/sched/sched.h"
 #include "daemon/sched/status.h"
 #include "lib/xml.h"
@@ -57,6 +58,21 @@ static struct fate *fate_of(struct forecast *forecast, const char *instance)
     return fate;
 }
 
+static char *key_of(const struct sched_change *change)
+{
+    HF_CLEANUP(hf_freep) char *id = base_of(change->resource != NULL ? change->resource : "");
+
+    return hf_asprintf("%s %s %s", change->what, id, change->from != NULL ? change->from : "");
+}
+
+static void expect_change(struct forecast *forecast, const struct sched_change *change)
+{
+    HF_CLEANUP(hf_freep) char *key = key_of(change);
+
+    xmlHashAddEntry(forecast->expected, (const xmlChar *)key, forecast);
+}
+
+/* An instance that is still starting serves nobody, and may get away with a reload once it has started. */
 static void note_serving(struct forecast *forecast, const struct status_resource *resource,
                          bool is_promotable)
 {
@@ -70,6 +86,8 @@ static void note_serving(struct forecast *forecast, const struct status_resource
         return;
     fate = fate_of(forecast, resource->id);
     fate->is_promotable = is_promotable;
+    if (resource->pending != NULL && strcmp(resource->pending, "start") == 0 && resource->node != NULL)
+        expect_change(forecast, &(struct sched_change){.what = "Restart", .resource = resource->id, .from = resource->node});
     if (!resource->active || resource->failed || (is_promotable && resource->role != STATUS_PROMOTED) ||
         fate->serving++ > 0)
         return;
@@ -153,13 +171,6 @@ static void take_change(struct forecast *forecast, const struct sched_change *ch
         add_effect(forecast, EFFECT_DEMOTE, id, change->from, NULL);
 }
 
-static char *key_of(const struct sched_change *change)
-{
-    HF_CLEANUP(hf_freep) char *id = base_of(change->resource != NULL ? change->resource : "");
-
-    return hf_asprintf("%s %s %s", change->what, id, change->from != NULL ? change->from : "");
-}
-
 static void take_present_plan(struct forecast *forecast, struct sched_output *plan)
 {
     const struct status_model *model = sched_status(plan);
@@ -168,11 +179,8 @@ static void take_present_plan(struct forecast *forecast, struct sched_output *pl
 
     for (int i = 0; i < model->n_resources; i++)
         note_serving(forecast, &model->resources[i], false);
-    for (int i = 0; i < count; i++) {
-        HF_CLEANUP(hf_freep) char *key = key_of(&changes[i]);
-
-        xmlHashAddEntry(forecast->expected, (const xmlChar *)key, forecast);
-    }
+    for (int i = 0; i < count; i++)
+        expect_change(forecast, &changes[i]);
 }
 
 static void take_new_plan(struct forecast *forecast, struct sched_output *plan)
@@ -228,6 +236,7 @@ static struct hf_error *note_old_primitive(void *context, const xmlNode *kept, c
     if (definition != NULL && xmlHashLookup(forecast->new, (const xmlChar *)definition) != NULL) {
         forecast->effects->at[stop - 1].kind = EFFECT_RESTART;
         forecast->effects->at[stop - 1].is_lost = false;
+        forecast->effects->may_move |= cib_is_promotable(primitive->parent);
     }
     return NULL;
 }
@@ -373,6 +382,8 @@ void effects_describe(const struct effects *effects, effect_filter *is_wanted, c
     }
     for (size_t i = 0; i < count; i++)
         write_sentence(&sentences[i], is_made, text);
+    if (effects->may_move && count > 0)
+        hf_buf_puts(text, "A renamed clone can be promoted on another node, and what follows it then moves too.\n");
     if (others > 0)
         hf_buf_printf(text, "This %s %zu more.\n", is_made ? "affects" : "would affect", others);
 }

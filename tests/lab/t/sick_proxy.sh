@@ -31,6 +31,7 @@ lock_token() { on "$1" holdfast-guard --status --json | jq '.locks[] | select(.l
 is_prompt() { timeout $((2 * ${HOLDFAST_PATIENCE:-1})) lab exec "$1" holdfast status --brief; [ $? != 124 ]; } # NODE
 probes() { lab log "$1" holdfastd | grep -c 'cleanup: probing haproxy'; } # NODE
 offers() { lab log "$1" holdfastd | grep -c 'offering the lock'; } # NODE
+preview() { hf n1 --dry-run "$@" >"$scratch/preview" 2>&1; }
 is_replaced() { on "$1" pgrep -x "$2" | grep -vx "$3"; } # NODE PROGRAM PID
 
 # Repairs both proxies, and returns the VIP to n1.
@@ -1004,6 +1005,64 @@ for round in 1 2 3; do
     check "without a failure" is_well
 done
 check "that VIP is deleted" hf n1 --wait=60 configure delete second-clone second
+
+story "an address passes to another VIP while its node is in maintenance"
+start_over
+check "a second VIP" hf n1 --wait=60 configure vip 10.77.0.101/24 id=second
+check "a third one" hf n1 --wait=60 configure vip 10.77.0.102/24 id=third
+check "the second is on n2" hf n1 --wait=60 resource move second n2
+check "the third is on n1" hf n1 --wait=60 resource move third n1
+check "the maintenance" hf n2 --wait=60 node maintenance n2
+check "the second gets a new address" hf n2 --wait=60 resource param second set ip 10.77.0.103
+check "the third cannot have the old one" says 'second still serves' hf n2 resource param third set ip 10.77.0.101
+check "the second can have it back" hf n1 --wait=60 resource param second set ip 10.77.0.101
+check "the maintenance ends" hf n1 --wait=60 node ready n2
+
+story "an address is forced on a VIP before the other one has given it up"
+check "both are on n1" hf n1 --wait=60 resource move second n1
+check "the second is not managed" hf n1 --wait=60 resource unmanage second
+check "and gets a new address" hf n1 --wait=60 resource param second set ip 10.77.0.103
+check "the third is given the old one" hf n1 --force resource param third set ip 10.77.0.101
+within 20 "status reports the refusal" status_has n1 'old parameters stay in effect'
+hf n1 --wait=60 resource manage second >/dev/null
+within 30 "the third has given up its own address" eval "! on n1 ip address show | grep -F 10.77.0.102/"
+check "and has the new one" eval "on n1 ip address show | grep -F 10.77.0.101/"
+within 30 "the cluster is well" is_well
+
+story "a script passes an address on without waiting"
+check "both changes are accepted" on n1 sh -c 'holdfast resource param second set ip 10.77.0.102 &&
+    holdfast resource param third set ip 10.77.0.103'
+check "the VIPs are deleted" hf n1 --wait=60 configure delete second-clone second third-clone third
+
+story "a backup is made in the middle of a restart"
+on n1 sh -c 'echo secret-enough-for-a-test >/root/passphrase'
+on n2 pkill -STOP -x holdfast-runner
+hf n1 resource restart haproxy-clone >/dev/null 2>&1 &
+within 10 "the restart has begun" eval "hf n1 configure show haproxy-clone | grep target-role=Stopped"
+check "the backup" hf n1 backup /root/restarting --passphrase /root/passphrase
+on n2 pkill -CONT -x holdfast-runner
+wait $!
+check "it is restored" hf n1 --wait=60 restore /root/restarting --passphrase /root/passphrase
+refute "the proxy is not to stop" eval "hf n1 configure show | grep -E 'target-role=Stopped|restarting'"
+within 30 "clients are served" served
+
+story "a server is drained while the backup's proxy is starting"
+start_over
+check "the standby" hf n1 --wait=60 node standby n2
+on n2 pkill -STOP -x holdfast-runner
+check "it ends" hf n1 node online n2
+within 10 "the start is pending" eval "hf n1 status all | grep -i starting"
+check "the drain is previewed" preview haproxy drain 10.77.0.250:8080
+refute "no restart is announced" grep 'restart haproxy' "$scratch/preview"
+on n2 pkill -CONT -x holdfast-runner
+
+story "the owner is banned while the backup has no server"
+start_over
+block_servers n2
+within 20 "status reports it" status_has n1 'not ready on n2'
+check "the ban is previewed" preview resource ban vip n1
+check "it draws a warning" grep 'no other node is ready' "$scratch/preview"
+unblock_servers n2
 
 story "the owner loses its servers, and is reloaded again and again"
 start_over

@@ -53,6 +53,7 @@ story "a resource is renamed"
 check "that is announced as a restart" prints 'This restarts shop on n1' hf n1 --wait=60 configure rename shop store
 check "it runs again" is_active n1 shop
 check "it gets its name back" hf n1 --wait=60 configure rename store shop
+check "a renamed VIP may move" prints 'can be promoted on another node' hf n1 --dry-run configure rename vip front
 
 story "a unit runs on the other node"
 on n2 systemctl start sshd cron2
