@@ -62,15 +62,16 @@ Created clone vip-clone, resource vip (192.0.2.10), clone haproxy-clone, resourc
 Disabled fencing (stonith-enabled=false).
 vip will be placed on a node where haproxy-clone is running.
 Nothing changed.
-$ holdfast haproxy add 192.0.2.10
-Added 192.0.2.10:80 to haproxy.
+$ holdfast haproxy add 192.0.2.10:443
+holdfast: refused (--force overrides): haproxy: server 192.0.2.10:443 is the proxy's own address, so requests would loop
+[3]
 $ holdfast haproxy add 192.0.2.22 192.0.2.22:81 2001:db8::23; holdfast haproxy add servers/2001:db8::23:80
 Added 192.0.2.22:80, 192.0.2.22:81, [2001:db8::23]:80 to haproxy.
 Nothing changed.
 $ holdfast haproxy drain 192.0.2.21; holdfast haproxy weight '[2001:DB8:0::23]:80' 5; holdfast resource param haproxy show
 Server 192.0.2.21 is set to drain.
 Set the weight of server [2001:DB8:0::23]:80 to 5.
-servers=192.0.2.21:80 192.0.2.10:80 192.0.2.22:80 192.0.2.22:81 [2001:db8::23]:80
+servers=192.0.2.21:80 192.0.2.22:80 192.0.2.22:81 [2001:db8::23]:80
 bind=192.0.2.10:443
 certificate=/etc/www.pem
 check=/up
@@ -87,9 +88,11 @@ hint: 'holdfast haproxy status' lists the servers
 [3]
 $ holdfast haproxy remove servers/192.0.2.21:80 2001:db8::23 192.0.2.22:81 haproxy-clone; holdfast resource param haproxy show | grep servers
 Removed 192.0.2.21:80, [2001:db8::23]:80, 192.0.2.22:81 from haproxy.
-servers=192.0.2.10:80 192.0.2.22:80
+servers=192.0.2.22:80
 $ holdfast haproxy remove 192.0.2.22
-Removed 192.0.2.22:80 from haproxy.
+holdfast: 192.0.2.22:80 is the last server of haproxy
+hint: add another server first, or drain this one
+[3]
 $ holdfast --force resource param haproxy set drained servers/192.0.2.9:80 >/dev/null; holdfast haproxy ready 192.0.2.9
 Server 192.0.2.9 is no longer drained.
 $ for i in 1 2; do holdfast --force configure haproxy 192.0.2.11 id=own; done; holdfast configure haproxy 192.0.2.11 id=other
