@@ -100,6 +100,14 @@ sleep 5
 check "and no other replaces it" status_lacks 'cannot load the unit'
 start_over
 
+story "the file of the node lease is removed, and the service then exits"
+start_over
+on n1 rm /run/holdfast/node-lease
+on n1 systemctl kill --signal=KILL shop
+within 10 "the file is back" on n1 test -s /run/holdfast/node-lease
+within 10 "clients are served" served
+start_over
+
 story "it hangs"
 on n1 systemctl kill --signal=STOP shop
 within 8 "n2 serves" is_served_by n2
