@@ -413,7 +413,7 @@ static const char *describe_start(struct timeline *timeline, const struct servic
         hf_buf_printf(&details, "; %s stopped responding", service->node);
         add_time(&details, verb, line->ms - loss->ms, " after that was detected");
     } else if (failure != NULL && failure->writer == line->writer && same_configuration(failure, line)) {
-        add_time(&details, "recovered", line->ms - failure->ms, " after the failure was detected");
+        add_time(&details, verb, line->ms - failure->ms, " after the failure was detected");
     } else if (line->record.ms >= SLOW_MS) {
         add_time(&details, strcmp(line->record.task, "start") == 0 ? "the start took" : "the promotion took",
                  line->record.ms, "");

@@ -216,7 +216,7 @@ static void test_a_quick_return_follows_the_first_move(void **state)
 
 static void test_a_recovery_is_timed_from_the_first_failure(void **state)
 {
-    expect_last("started on a (recovered 12.0 s after the failure was detected)",
+    expect_last("started on a (started 12.0 s after the failure was detected)",
                 AT(DONE("start", 0), 3, 0, 500) AT("@failed\tdb\tmonitor\t\t\terror", 3, 1, 1000)
                     AT("@failed\tdb\tstop\t\t\terror", 3, 2, 11000) AT(DONE("stop", 500), 3, 3, 12500)
                         AT(DONE("start", 0), 3, 4, 13000),

@@ -229,7 +229,7 @@ static char *plan_for(struct node *node, uint32_t id)
     const char *name = node_name(node, id);
 
     if (node_left_cleanly(node, id) || cib_transient(state_of(node, id), "shutdown") != NULL)
-        return hf_asprintf("%s was shut down", name);
+        return hf_asprintf("Holdfast was stopped on %s", name);
     return modes_in_standby(node, id) ? hf_asprintf("%s is in standby", name) : NULL;
 }
 
