@@ -20,6 +20,7 @@
 #include "cli/shell/command.h"
 #include "cli/history/machine.h"
 #include "cli/backup/node_files.h"
+#include "cli/config/failing_restarts.h"
 #include "cli/files/backup.h"
 #include "daemon/cib/query.h"
 #include "lib/process/program.h"
@@ -416,6 +417,28 @@ static struct hf_error *push_postponed_files(struct session *session, const char
                         hf_error_text(error));
 }
 
+/* postponed is the reason why the backup's files have not been pushed, or NULL. */
+static struct hf_error *check_proxies(struct session *session, const char *path, const struct hf_error *postponed)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL, *restored = NULL;
+    HF_CLEANUP(hf_freep) char *text = NULL, *failure = NULL;
+    struct hf_error *error = session_configuration(session, &cib);
+    size_t length;
+
+    if (error == NULL)
+        error = session_read_text(path, SESSION_TEXT_LIMIT, &text, &length);
+    if (error == NULL)
+        error = hf_xml_parse(text, length, "the restored configuration", &restored);
+    if (error != NULL)
+        return error;
+    failure = failing_restarts_find(hf_xml_child(xmlDocGetRootElement(cib), "configuration"), xmlDocGetRootElement(restored));
+    if (failure == NULL)
+        return NULL;
+    return hf_error_new(HF_FAILED, "the configuration was not restored (--force overrides): %s\n%s%s", failure,
+                        postponed != NULL ? "The managed files were not restored either: " : "Any managed files of the backup have been pushed.",
+                        postponed != NULL ? hf_error_text(postponed) : "");
+}
+
 static struct hf_error *restore_cluster(struct session *session, const char *folder)
 {
     HF_CLEANUP(hf_freep) char *path = hf_asprintf("%s/configuration.xml", folder);
@@ -427,6 +450,8 @@ static struct hf_error *restore_cluster(struct session *session, const char *fol
     struct hf_error *postponed = error == NULL ? files_backup_push(session, folder) : NULL;
     bool interactive = session->interactive;
 
+    if (error == NULL && !session->force && !session->dry_run && session->file == NULL)
+        error = check_proxies(session, path, postponed);
     session->interactive = false; /* `configure load replace' would ask again. */
     if (error == NULL)
         error = configure_load(session, path, "the restored configuration", true);

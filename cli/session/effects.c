@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "cli/config/changed.h"
+#include "cli/config/resources.h"
 #include "cli/config/vip_scores.h"
 #include "daemon/cib/query.h"
 #include "daemon/sched/sched.h"
@@ -25,7 +26,7 @@ struct fate {
 struct forecast {
     struct effects *effects;
     xmlHashTable *fates;    /* by id */
-    xmlHashTable *expected; /* the changes of the present plan */
+    xmlHashTable *expected; /* the changes that need no mention, or no further one */
     xmlHashTable *new;      /* the definitions of the new primitives that start */
 };
 
@@ -196,6 +197,9 @@ static void take_new_plan(struct forecast *forecast, struct sched_output *plan)
         if (xmlHashLookup(forecast->expected, (const xmlChar *)key) == NULL)
             take_change(forecast, &changes[i]);
     }
+    for (int i = 0; i < count; i++)
+        if (is_action(&changes[i], "Stop") || is_action(&changes[i], "Restart"))
+            expect_change(forecast, &(struct sched_change){.what = "Restart", .resource = changes[i].resource, .from = changes[i].from});
 }
 
 /* --- renamed primitives --- */
@@ -251,6 +255,37 @@ static struct hf_error *find_renamed(struct forecast *forecast, const xmlDoc *be
     return error != NULL ? error : changed_each_primitive(new, old, note_old_primitive, forecast);
 }
 
+/* --- restarts that an agent makes by itself --- */
+
+static bool differs(const xmlNode *old, const xmlNode *primitive, const char *name)
+{
+    return changed_parameter(old, primitive, name) != NULL || changed_parameter(primitive, old, name) != NULL;
+}
+
+/* The plan has only a reload, because HAProxy can go from a generated file to another without a restart. */
+static bool changes_own_file(const xmlNode *old, const xmlNode *proxy)
+{
+    return old != NULL && proxy != NULL && cib_parameter(old, "servers") == NULL &&
+           (differs(old, proxy, "config") || differs(old, proxy, "servers"));
+}
+
+static void find_new_files(struct forecast *forecast, const struct status_resource *list, int count,
+                           const xmlDoc *before, const xmlDoc *after)
+{
+    for (const struct status_resource *one = list; one < list + count; one++) {
+        HF_CLEANUP(hf_freep) char *id = NULL, *key = NULL;
+
+        find_new_files(forecast, one->children, one->n_children, before, after);
+        if (one->agent == NULL || strcmp(one->agent, "ocf:holdfast:haproxy") != 0 || !one->active || !one->managed)
+            continue;
+        id = base_of(one->id);
+        key = key_of(&(struct sched_change){.what = "Restart", .resource = id, .from = one->node});
+        if (xmlHashLookup(forecast->expected, (const xmlChar *)key) == NULL &&
+            changes_own_file(resource_in(before, id), resource_in(after, id)))
+            add_effect(forecast, EFFECT_RESTART, id, one->node, NULL);
+    }
+}
+
 /* --- the interface --- */
 
 static void plan_freep(struct sched_output **plan)
@@ -298,6 +333,7 @@ struct hf_error *effects_predict(struct effects *effects, const xmlDoc *before, 
         return error;
     take_present_plan(&forecast, present);
     take_new_plan(&forecast, new);
+    find_new_files(&forecast, sched_status(new)->resources, sched_status(new)->n_resources, before, after);
     for (size_t i = 0; i < unit_count; i++) {
         const char *next = fate_of(&forecast, units[i].resource)->next;
 

@@ -1046,6 +1046,25 @@ check "it is restored" hf n1 --wait=60 restore /root/restarting --passphrase /ro
 refute "the proxy is not to stop" eval "hf n1 configure show | grep -E 'target-role=Stopped|restarting'"
 within 30 "clients are served" served
 
+story "a restore names a file that cannot be pushed"
+start_over
+for node in n1 n2; do on $node sh -c 'printf "HTTP/1.0 503 No\r\n\r\n" >/etc/haproxy/503.http'; done
+on n1 sh -c 'sed "s|^defaults|&\n    errorfile 503 /etc/haproxy/503.http|" /etc/haproxy/shop.cfg >/etc/haproxy/former.cfg'
+check "the file is added" hf n1 file add /etc/haproxy/former.cfg
+check "its use is previewed" preview resource param haproxy set config /etc/haproxy/former.cfg
+check "as a restart" grep 'would restart haproxy on n[12], n[12]\.' "$scratch/preview"
+check "it is used" hf n1 --wait=60 resource param haproxy set config /etc/haproxy/former.cfg
+on n1 sh -c 'echo secret-enough-for-a-test >/root/passphrase'
+check "the backup" hf n1 backup /root/former --passphrase /root/passphrase
+check "the other file is used again" hf n1 --wait=60 resource param haproxy set config /etc/haproxy/shop.cfg
+check "the first one is given up" hf n1 file remove /etc/haproxy/former.cfg
+for node in n1 n2; do on $node rm /etc/haproxy/former.cfg; done
+check "the restore is previewed" preview restore /root/former --passphrase /root/passphrase
+check "with a reservation" grep 'does not push' "$scratch/preview"
+for node in n1 n2; do on $node rm /etc/haproxy/503.http; done
+check "the restore is refused" says 'configuration was not restored' hf n1 restore /root/former --passphrase /root/passphrase
+check "clients are served" served
+
 story "a server is drained while the backup's proxy is starting"
 start_over
 check "the standby" hf n1 --wait=60 node standby n2
