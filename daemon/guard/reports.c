@@ -138,8 +138,10 @@ static void news_of_vip(struct guard *guard, struct vip *vip)
     if (!news_same_vip(&vip->state, &vip->told)) {
         guard->stirred = true;
         /* holdfastd acts on each frame.  If the coordinator saw a release without the fault that caused it,
-         * it would call the VIP back. */
-        if (vip->state.poor && !vip->told.poor && vip->told.state == VRRP_MASTER)
+         * it would call the VIP back.  An owner that stays names its fault first, because the coordinator
+         * compares it with those of the other nodes. */
+        if (vip->state.poor && !vip->told.poor && vip->told.state == VRRP_MASTER &&
+            vip->state.state != VRRP_MASTER)
             news_tell_fitness(guard, NULL, vip);
         if (vip->state.failover_ms != vip->told.failover_ms)
             news_tell_failover(guard, NULL, vip);
