@@ -418,7 +418,8 @@ static struct hf_error *push_postponed_files(struct session *session, const char
 }
 
 /* postponed is the reason why the backup's files have not been pushed, or NULL. */
-static struct hf_error *check_proxies(struct session *session, const char *path, const struct hf_error *postponed)
+static struct hf_error *check_proxies(struct session *session, const char *path,
+                                      const struct hf_error *postponed)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL, *restored = NULL;
     HF_CLEANUP(hf_freep) char *text = NULL, *failure = NULL;
@@ -431,11 +432,14 @@ static struct hf_error *check_proxies(struct session *session, const char *path,
         error = hf_xml_parse(text, length, "the restored configuration", &restored);
     if (error != NULL)
         return error;
-    failure = failing_restarts_find(hf_xml_child(xmlDocGetRootElement(cib), "configuration"), xmlDocGetRootElement(restored));
+    failure = failing_restarts_find(hf_xml_child(xmlDocGetRootElement(cib), "configuration"),
+                                    xmlDocGetRootElement(restored));
     if (failure == NULL)
         return NULL;
-    return hf_error_new(HF_FAILED, "the configuration was not restored (--force overrides): %s\n%s%s", failure,
-                        postponed != NULL ? "The managed files were not restored either: " : "Any managed files of the backup have been pushed.",
+    return hf_error_new(HF_FAILED, "the configuration was not restored (--force overrides): %s\n%s%s",
+                        failure,
+                        postponed != NULL ? "The managed files were not restored either: "
+                                          : "Any managed files of the backup have been pushed.",
                         postponed != NULL ? hf_error_text(postponed) : "");
 }
 

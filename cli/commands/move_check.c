@@ -228,9 +228,12 @@ void move_warn_of_ban(const xmlDoc *cib, const struct move *ban)
 
     for (int i = 0; i < count; i++)
         if (resource_related(resource, services[i].primitive) &&
-            (services[i].no_spare.cause != NULL || has_only_sick_backups(output, services[i].primitive, ban->node)))
-            hf_print_message("holdfast: warning: this may take the service down: no other node is ready to take over %s\n"
-                             "hint: 'holdfast status' shows why\n", services[i].primitive);
+            (services[i].no_spare.cause != NULL ||
+             has_only_sick_backups(output, services[i].primitive, ban->node)))
+            hf_print_message(
+                "holdfast: warning: this may take the service down: no other node is ready to take over %s\n"
+                "hint: 'holdfast status' shows why\n",
+                services[i].primitive);
     sched_output_free(output);
 }
 

@@ -32,7 +32,7 @@ static bool modes_is_unmanaged(const xmlNode *primitive)
 struct comparison {
     const xmlNode *other; /* a <configuration> */
     bool is_made;
-    xmlHashTable *twins;  /* its primitives; NULL until they are needed */
+    xmlHashTable *twins; /* its primitives; NULL until they are needed */
     /* Gets an unmanaged primitive, and the one with its id in the other configuration or NULL. */
     void (*visit)(const char *id, const xmlNode *twin, bool is_made);
 };
@@ -98,8 +98,8 @@ static void modes_warn_if_managed(const char *id, const xmlNode *twin, bool is_m
 static void modes_warn_if_unmanaged(const char *id, const xmlNode *twin, bool is_made)
 {
     if (twin != NULL && !modes_is_unmanaged(twin))
-        hf_print_message("holdfast: warning: %s %s unmanaged or in maintenance, so it %s recovered\n",
-                         id, modes_verb(true, is_made), is_made ? "is not" : "would not be");
+        hf_print_message("holdfast: warning: %s %s unmanaged or in maintenance, so it %s recovered\n", id,
+                         modes_verb(true, is_made), is_made ? "is not" : "would not be");
 }
 
 static bool modes_stops_deleted(const xmlNode *configuration)
@@ -228,6 +228,8 @@ void modes_warn_of_replacement(const xmlNode *before, const xmlNode *after, int6
         modes_warn_of_node(old, new, "standby", "online", now, is_made);
         modes_warn_of_node(old, new, "maintenance", "ready", now, is_made);
     }
-    modes_each_unmanaged(before, (struct comparison){.other = after, .visit = modes_warn_if_managed, .is_made = is_made});
-    modes_each_unmanaged(after, (struct comparison){.other = before, .visit = modes_warn_if_unmanaged, .is_made = is_made});
+    modes_each_unmanaged(
+        before, (struct comparison){.other = after, .visit = modes_warn_if_managed, .is_made = is_made});
+    modes_each_unmanaged(
+        after, (struct comparison){.other = before, .visit = modes_warn_if_unmanaged, .is_made = is_made});
 }

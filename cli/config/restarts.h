@@ -1,4 +1,5 @@
-/* restarts.h - the mark that `resource restart' leaves in the configuration until it starts the resource again. */
+/* restarts.h - the mark that `resource restart' leaves in the configuration until it starts the resource
+ * again. */
 #ifndef HF_CLI_CONFIG_RESTARTS_H
 #define HF_CLI_CONFIG_RESTARTS_H
 

@@ -215,9 +215,10 @@ static const struct addresses *earlier_addresses(struct validity *validity)
     return validity->earlier;
 }
 
-/* Returns the id of another VIP that has one of the new addresses in this index, and keeps running; or NULL. */
-static const char *find_giver(const struct addresses *index, const xmlNode *vip, const struct addresses *known,
-                              char **address)
+/* Returns the id of another VIP that has one of the new addresses in this index, and keeps running; or NULL.
+ */
+static const char *find_giver(const struct addresses *index, const xmlNode *vip,
+                              const struct addresses *known, char **address)
 {
     const char *id = addresses_rival(index, vip, known, address);
     const xmlNode *giver = id != NULL ? resource_in(vip->doc, id) : NULL;
@@ -258,8 +259,8 @@ static struct hf_error *check_neighbours(struct validity *validity, const xmlNod
         uint8_t mac[6];
 
         if (error == NULL && addresses_owner(earlier_addresses(validity), text, NULL) == NULL &&
-            addresses_owner(validity->served, text, NULL) == NULL &&
-            validity->probes++ < PROBES_MAX && neighbour_answers(&address, mac))
+            addresses_owner(validity->served, text, NULL) == NULL && validity->probes++ < PROBES_MAX &&
+            neighbour_answers(&address, mac))
             return hf_error_new(HF_REFUSED,
                                 "another machine (%02x:%02x:%02x:%02x:%02x:%02x) has the address %s\n"
                                 "hint: use a free address",
@@ -397,10 +398,14 @@ bool validity_needs_status(const xmlNode *before, const xmlNode *after)
     return is_found;
 }
 
-struct hf_error *validity_check(const xmlNode *before, const xmlNode *after, bool is_local, const xmlNode *cib)
+struct hf_error *validity_check(const xmlNode *before, const xmlNode *after, bool is_local,
+                                const xmlNode *cib)
 {
     HF_CLEANUP(validity_clear)
-    struct validity validity = {.is_local = is_local, .resources = addresses_new(NULL), .before = before, .served = addresses_in_service(cib)};
+    struct validity validity = {.is_local = is_local,
+                                .resources = addresses_new(NULL),
+                                .before = before,
+                                .served = addresses_in_service(cib)};
     struct hf_error *error = changed_each_primitive(before, after, index_unchanged, validity.resources);
 
     if (error == NULL)

@@ -12,7 +12,8 @@
 
 /* before and after are <configuration> elements.  With is_local, they describe the cluster of this machine.
  * cib has the status, or is NULL. */
-struct hf_error *validity_check(const xmlNode *before, const xmlNode *after, bool is_local, const xmlNode *cib) HF_MUST_CHECK;
+struct hf_error *validity_check(const xmlNode *before, const xmlNode *after, bool is_local,
+                                const xmlNode *cib) HF_MUST_CHECK;
 /* Whether validity_check() would use the status. */
 bool validity_needs_status(const xmlNode *before, const xmlNode *after);
 /* Checks one parameter of ocf:holdfast:haproxy.  Returns HF_USAGE if the value is invalid. */

@@ -87,6 +87,7 @@ struct hf_error *files_backup_push(struct session *session, const char *backup)
     if (error == NULL)
         files_print_result(&push, &manifest);
     if (error == NULL && push.read_only)
-        hf_print_message("holdfast: warning: a dry run does not push the backup's managed files, so the checks that follow see the present ones\n");
+        hf_print_message("holdfast: warning: a dry run does not push the backup's managed files, so the "
+                         "checks that follow see the present ones\n");
     return error;
 }

@@ -88,7 +88,8 @@ static void note_serving(struct forecast *forecast, const struct status_resource
     fate = fate_of(forecast, resource->id);
     fate->is_promotable = is_promotable;
     if (resource->pending != NULL && strcmp(resource->pending, "start") == 0 && resource->node != NULL)
-        expect_change(forecast, &(struct sched_change){.what = "Restart", .resource = resource->id, .from = resource->node});
+        expect_change(forecast, &(struct sched_change){
+                                    .what = "Restart", .resource = resource->id, .from = resource->node});
     if (!resource->active || resource->failed || (is_promotable && resource->role != STATUS_PROMOTED) ||
         fate->serving++ > 0)
         return;
@@ -199,7 +200,9 @@ static void take_new_plan(struct forecast *forecast, struct sched_output *plan)
     }
     for (int i = 0; i < count; i++)
         if (is_action(&changes[i], "Stop") || is_action(&changes[i], "Restart"))
-            expect_change(forecast, &(struct sched_change){.what = "Restart", .resource = changes[i].resource, .from = changes[i].from});
+            expect_change(forecast, &(struct sched_change){.what = "Restart",
+                                                           .resource = changes[i].resource,
+                                                           .from = changes[i].from});
 }
 
 /* --- renamed primitives --- */
@@ -276,7 +279,8 @@ static void find_new_files(struct forecast *forecast, const struct status_resour
         HF_CLEANUP(hf_freep) char *id = NULL, *key = NULL;
 
         find_new_files(forecast, one->children, one->n_children, before, after);
-        if (one->agent == NULL || strcmp(one->agent, "ocf:holdfast:haproxy") != 0 || !one->active || !one->managed)
+        if (one->agent == NULL || strcmp(one->agent, "ocf:holdfast:haproxy") != 0 || !one->active ||
+            !one->managed)
             continue;
         id = base_of(one->id);
         key = key_of(&(struct sched_change){.what = "Restart", .resource = id, .from = one->node});
@@ -419,7 +423,8 @@ void effects_describe(const struct effects *effects, effect_filter *is_wanted, c
     for (size_t i = 0; i < count; i++)
         write_sentence(&sentences[i], is_made, text);
     if (effects->may_move && count > 0)
-        hf_buf_puts(text, "A renamed clone can be promoted on another node, and what follows it then moves too.\n");
+        hf_buf_puts(text,
+                    "A renamed clone can be promoted on another node, and what follows it then moves too.\n");
     if (others > 0)
         hf_buf_printf(text, "This %s %zu more.\n", is_made ? "affects" : "would affect", others);
 }

@@ -297,7 +297,9 @@ static int action_reload(struct agent *agent)
     if (configure(agent) == OCF_SUCCESS) {
         track(agent, "reload");
     } else {
-        HF_CLEANUP(hf_freep) char *wanted = list_parameters(), *text = hf_asprintf("%s\n%s", agent->outcome.message, wanted);
+        HF_CLEANUP(hf_freep)
+        char *wanted = list_parameters(),
+             *text = hf_asprintf("%s\n%s", agent->outcome.message, wanted);
 
         write_file(agent->refused, text);
     }
