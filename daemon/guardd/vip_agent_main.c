@@ -298,8 +298,7 @@ static int action_reload(struct agent *agent)
         track(agent, "reload");
     } else {
         HF_CLEANUP(hf_freep)
-        char *wanted = list_parameters(),
-             *text = hf_asprintf("%s\n%s", agent->outcome.message, wanted);
+        char *wanted = list_parameters(), *text = hf_asprintf("%s\n%s", agent->outcome.message, wanted);
 
         write_file(agent->refused, text);
     }
