@@ -48,6 +48,7 @@ machine_state() { # NODE
 is_unchanged() { diff "$scratch/before-$1" <(machine_state "$1"); } # NODE
 reports() { hf n1 status | grep -E -- "$1"; }
 is_healthy() { hf n1 cluster health; }
+is_sole_member() { online "$1" "$1" && hf "$1" cluster status | grep -x 'Quorate: yes'; }
 serves() { gateway_on "$1" && gets_through; }
 listens_udp() { on "$1" ss -Hlun src "$2" | grep .; } # NODE ADDRESS:PORT
 has_no_nat_entries() { ! on "$1" conntrack -L --src-nat 2>/dev/null | grep -m 3 dport=7000; }
@@ -132,6 +133,7 @@ began=$(lab off "$first")
 within 10 "the other node takes over" has_gateway "$second"
 equal "the reused ports have their new translation" "60001 60002 60003" "$(reused_ports "$second")"
 check "the connections survive" flows_survived "${began##* }"
+within 20 "the survivor has formed a cluster of its own" is_sole_member "$second"
 
 if [ -z "${HOLDFAST_FULL:-}" ]; then
     check "the gateway is deleted" hf "$second" --wait=60 configure delete gateway
