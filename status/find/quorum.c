@@ -37,6 +37,15 @@ static const struct guard_server *refusing_server(const struct guard_status *gua
     return found;
 }
 
+/* For a node that is missing only from this node's view. */
+static void doubt_offline(struct finding *offline, const struct finding *cause)
+{
+    free(offline->message);
+    offline->message = hf_asprintf("the state of node %s is unknown", offline->subject);
+    offline->cause = cause->code;
+    finding_set_remedy(offline, "%s", cause->remedy);
+}
+
 static void find_no_quorum(const struct status_report *report, struct findings *findings)
 {
     const char *holder = evidence_lock_holder(report, NODE_CLUSTER_LOCK);
@@ -54,6 +63,9 @@ static void find_no_quorum(const struct status_report *report, struct findings *
                          report->input.local_node != NULL ? report->input.local_node : "this node", holder);
         finding_set_remedy(finding, "run 'holdfast status' on %s, and check the network between the nodes",
                            holder);
+        for (struct finding *each = findings->item; each < finding; each++)
+            if (each->code == FINDING_NODE_OFFLINE && strcmp(each->subject, holder) == 0)
+                doubt_offline(each, finding);
         return;
     }
     finding = findings_add(findings, FINDING_NO_QUORUM,
@@ -151,14 +163,9 @@ static void blame_local_corosync(const struct status_report *report, struct find
         return;
     finding_append(quorum, " (%s)", corosync->message);
     finding_set_remedy(quorum, "%s", corosync->remedy);
-    for (struct finding *each = findings->item; each < quorum; each++) {
-        if (each->code != FINDING_NODE_OFFLINE || strcmp(each->subject, self) == 0)
-            continue;
-        free(each->message);
-        each->message = hf_asprintf("the state of node %s is unknown", each->subject);
-        each->cause = FINDING_DAEMON_NOT_RUNNING;
-        finding_set_remedy(each, "%s", corosync->remedy);
-    }
+    for (struct finding *each = findings->item; each < quorum; each++)
+        if (each->code == FINDING_NODE_OFFLINE && strcmp(each->subject, self) != 0)
+            doubt_offline(each, corosync);
 }
 
 /* The CIB still has the last quorum that the members agreed on. */

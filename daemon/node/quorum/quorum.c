@@ -332,15 +332,6 @@ static void give_up_lock(struct node *node)
     node_effect_add(node, NODE_UNWANT_LOCK)->resource = hf_strdup(NODE_CLUSTER_LOCK);
 }
 
-void quorum_drained(struct node *node)
-{
-    if (!quorum_wastes_lock(node) || !node->quorum->lock_wanted)
-        return;
-    node_log(node, LOG_NOTICE,
-             "giving up the lock 'cluster': corosync has no quorum here, others may have it");
-    give_up_lock(node);
-}
-
 /* Returning lock servers would grant the lock to this node, until the member that serves alone reaches them.
  * An owner with a higher term keeps the lock, because the servers' copy may refuse the lower term. */
 static bool leaves_lock_to_survivor(const struct node *node)
@@ -357,18 +348,20 @@ static void want(struct node *node)
 {
     size_t count, rank = 0;
     const cib_member *members = cib_replica_members(node->replica, &count);
+    /* With the lock, a minority would look like a partition that works (silence.c).  It only watches, so that
+     * its status can say whether another partition has the lock. */
+    bool only_watches = is_lock_useless(node) && !node->quorum->lock.owned;
 
-    if (leaves_lock_to_survivor(node) || silence_is_hang(node) || yield_is_under_way(node)) {
+    if (!only_watches && (leaves_lock_to_survivor(node) || silence_is_hang(node) || yield_is_under_way(node))) {
         if (node->quorum->lock_wanted)
             give_up_lock(node);
         return;
     }
-    if (!has_servers(node) || (is_lock_useless(node) && !node->quorum->lock_wanted))
+    if (!has_servers(node))
         return;
     while (rank < count && cib_member_node(members[rank]) != node->self)
         rank++;
-    /* A minority only watches.  With the lock, it would look like a partition that works (silence.c). */
-    if (is_lock_useless(node) && !node->quorum->lock.owned)
+    if (only_watches)
         rank = LEASE_RANK_WATCH;
     if (node->quorum->lock_wanted && node->quorum->lock_rank == rank)
         return;
@@ -379,6 +372,18 @@ static void want(struct node *node)
 
     effect->resource = hf_strdup(NODE_CLUSTER_LOCK);
     effect->interval_ms = (uint32_t)rank;
+}
+
+void quorum_drained(struct node *node)
+{
+    bool is_watching = node->quorum->lock_rank == LEASE_RANK_WATCH && !node->quorum->lock.owned;
+
+    if (!quorum_wastes_lock(node) || !node->quorum->lock_wanted || is_watching)
+        return;
+    node_log(node, LOG_NOTICE,
+             "giving up the lock 'cluster': corosync has no quorum here, others may have it");
+    give_up_lock(node);
+    want(node);
 }
 
 void quorum_say(struct node *node)

@@ -9,6 +9,7 @@
 
 signal_corosync() { on "$2" pkill "-$1" -x corosync; } # SIGNAL NODE
 daemon_of() { on "$1" pgrep -ox holdfastd; }
+has_verdict() { hf "$1" cluster health | tee /dev/stderr | head -1 | grep -w "$2"; } # NODE VERDICT
 changes() { wc -l <"$share/marker.log"; }
 
 hang_on_owner() { # NODE
@@ -107,9 +108,14 @@ within 30 "the VIP moves to the healthy node" has_vip "$healthy"
 check "corosync continues" signal_corosync CONT "$node"
 within 60 "they are one cluster" whole
 
-story "a node that has given up the lock knows nothing about the VIP"
-node=$(holder)
-check "corosync hangs" signal_corosync STOP "$node"
-within 30 "it speaks only for itself" says_any "$node" "$vip is not served by this node"
-refute "it does not blame the other node" says_any "$node" 'node n. is offline'
+for signal in STOP KILL; do
+    story "a node whose corosync gets SIG$signal gives up the lock, and learns who has taken it"
+    node=$(holder)
+    check "corosync gets the signal" signal_corosync $signal "$node"
+    within 30 "the node names the new holder" says_any "$node" "$node has no quorum, but $(other "$node") holds the cluster lock"
+    within 30 "it reports no outage" has_verdict "$node" degraded
+    refute "it does not blame the other node" says_any "$node" 'node n. is offline'
+    if [ $signal = STOP ]; then signal_corosync CONT "$node"; else lab start "$node" corosync; fi
+    within 60 "they are one cluster" whole
+done
 finish
