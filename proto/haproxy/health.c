@@ -11,6 +11,7 @@ enum { FIRST_CHECK_MS = 1000 }; /* a margin, besides the wait for that check and
 struct haproxy_suspect {
     char *server; /* BACKEND/NAME */
     int64_t due;  /* ms: it can count as failed from then on */
+    bool is_lost; /* it has failed, and has not worked since */
 };
 
 /* --- reading a reply --- */
@@ -82,6 +83,25 @@ static int suspect_compare(const void *one, const void *other)
                   ((const struct haproxy_suspect *)other)->server);
 }
 
+static const struct haproxy_suspect *health_find_suspect(const struct haproxy_health *health,
+                                                         const char *const row[STAT_COLUMNS])
+{
+    HF_CLEANUP(hf_freep) char *server = NULL;
+
+    if (health->n_suspects == 0)
+        return NULL;
+    server = hf_asprintf("%s/%s", row[STAT_BACKEND], row[STAT_SERVER]);
+    return bsearch(&(struct haproxy_suspect){.server = server}, health->suspects, health->n_suspects,
+                   sizeof(*health->suspects), suspect_compare);
+}
+
+bool haproxy_server_is_lost(const struct haproxy_health *health, const char *const row[STAT_COLUMNS])
+{
+    const struct haproxy_suspect *suspect = health_find_suspect(health, row);
+
+    return suspect != NULL && suspect->is_lost;
+}
+
 /* The result of a check may come from a state file of any age, until a new check can have failed. */
 static bool health_may_be_restored(const struct haproxy_health *health, const struct haproxy_clients *clients,
                                    const char *const row[STAT_COLUMNS], int64_t now)
@@ -104,7 +124,7 @@ static enum haproxy_servers health_add_server(struct haproxy_health *health,
 {
     enum haproxy_servers state = server_health(clients, row);
     bool by_agent = strstr(row[STAT_STATUS], "(agent)") != NULL;
-    const struct haproxy_suspect *was = NULL;
+    const struct haproxy_suspect *was;
     struct haproxy_suspect suspect;
 
     if (state == SERVERS_WORKING && health_may_be_restored(before, clients, row, now))
@@ -112,8 +132,8 @@ static enum haproxy_servers health_add_server(struct haproxy_health *health,
     if (state != SERVERS_FAILED && state != SERVERS_DOUBTFUL)
         return state;
     suspect.server = hf_asprintf("%s/%s", row[STAT_BACKEND], row[STAT_SERVER]);
-    if (before->n_suspects > 0)
-        was = bsearch(&suspect, before->suspects, before->n_suspects, sizeof(suspect), suspect_compare);
+    was = health_find_suspect(before, row);
+    suspect.is_lost = state == SERVERS_FAILED || (was != NULL && was->is_lost);
     suspect.due =
         was != NULL ? was->due : now + haproxy_intervals_find(&clients->intervals, suspect.server, by_agent);
     hf_grow(&health->suspects, &health->suspects_capacity, health->n_suspects + 1, sizeof(suspect));

@@ -17,6 +17,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     HF_CLEANUP(hf_freep) char *text = hf_strndup((const char *)data, size);
     HF_CLEANUP(backend_facts_clear) struct backend_facts backends = {0};
+    HF_CLEANUP(haproxy_health_clear) struct haproxy_health health = {0};
     HF_CLEANUP(debounce_clear) struct debounce debounce = {0};
     HF_CLEANUP(hf_buf_free) struct hf_buf published = {0};
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
@@ -24,7 +25,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     const struct status_fresh_facts fresh = {"a", text};
 
     hf_xml_init();
-    backend_facts_add_haproxy(&backends, "proxy", &(struct haproxy_clients){0}, text);
+    haproxy_health_update(&health, &(struct haproxy_clients){0}, text, 0);
+    backend_facts_add_haproxy(&backends, "proxy", &(struct haproxy_clients){0}, &health, text);
     debounce_set(&debounce, text, 0);
     debounce_set(&debounce, text + strlen(text) / 2, 1);
     debounce_write(&debounce, DEBOUNCE_MS, &published);

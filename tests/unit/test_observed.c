@@ -67,7 +67,7 @@ static void test_server_states(void **state)
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;
 
     backend_facts_add_haproxy(
-        &facts, "p", &(struct haproxy_clients){0},
+        &facts, "p", &(struct haproxy_clients){0}, &(struct haproxy_health){0},
         "# pxname,svname,status,weight,check_status\n"
         "good,a,UP,1,* INI\nbad,b,DOWN 1/2,1,L4CON\nbad,c,UP,0,L4OK\nbad,d,MAINT,1,\n\n");
     assert_true(facts.checking);
@@ -83,12 +83,40 @@ static void test_unresolved_servers(void **state)
 {
     HF_CLEANUP(backend_facts_clear) struct backend_facts facts = {0};
 
-    backend_facts_add_haproxy(&facts, "p", &(struct haproxy_clients){0},
+    backend_facts_add_haproxy(&facts, "p", &(struct haproxy_clients){0}, &(struct haproxy_health){0},
                               "# pxname,svname,status,weight,check_status\n"
                               "spare,a,UP,1,L4OK\nspare,b,MAINT (resolution),1,\n"
                               "lost,c,MAINT (resolution),1,\n\n");
     assert_string_equal("backend\tp\tspare\t1\t0\t1\nbackend\tp\tlost\t0\t1\t0\nbalancer\tp\thaproxy\t1\n",
                         facts.counts.data);
+}
+
+static void assert_server_is_usable(struct haproxy_health *health, const char *columns, bool is_usable)
+{
+    static const struct haproxy_clients clients;
+    HF_CLEANUP(backend_facts_clear) struct backend_facts facts = {0};
+    HF_CLEANUP(hf_freep)
+    char *stat = hf_asprintf("# pxname,svname,status,weight,check_status\nweb,a,%s\n\n", columns);
+
+    haproxy_health_update(health, &clients, stat, 1000);
+    backend_facts_add_haproxy(&facts, "p", &clients, health, stat);
+    assert_string_equal(is_usable ? "balancer\tp\thaproxy\t1\n"
+                                  : "backend\tp\tweb\t0\t1\t0\nbalancer\tp\thaproxy\t0\n",
+                        facts.counts.data);
+}
+
+static void test_server_is_lost_from_second_failure_until_it_passes(void **state)
+{
+    HF_CLEANUP(haproxy_health_clear) struct haproxy_health health = {0};
+
+    assert_server_is_usable(&health, "UP,1,L4OK", true);
+    assert_server_is_usable(&health, "UP 2/3,1,L4CON", true);
+    assert_server_is_usable(&health, "UP 1/3,1,L4CON", false);
+    assert_server_is_usable(&health, "DOWN,1,L4CON", false);
+    assert_server_is_usable(&health, "UP 1/3,1,INI", false); /* after a reload */
+    assert_server_is_usable(&health, "UP 1/3,1,* INI", false);
+    assert_server_is_usable(&health, "UP,1,L4OK", true);
+    assert_server_is_usable(&health, "UP 1/3,1,INI", true);
 }
 
 /* Expects `count' findings, whose lines "SEVERITY CODE: MESSAGE [REMEDY]" contain `part'. Frees them. */
@@ -292,6 +320,7 @@ int main(void)
         cmocka_unit_test(test_changing_files),
         cmocka_unit_test(test_server_states),
         cmocka_unit_test(test_unresolved_servers),
+        cmocka_unit_test(test_server_is_lost_from_second_failure_until_it_passes),
         cmocka_unit_test(test_fixture),
         cmocka_unit_test(test_lock_servers),
         cmocka_unit_test(test_backends),

@@ -5,7 +5,6 @@
 
 #include "lib/xml.h"
 #include "proto/facts/facts.h"
-#include "proto/haproxy/health.h"
 
 enum { SERVERS_NAMED = 4 };
 
@@ -64,8 +63,19 @@ static unsigned backend_finish(struct backend_facts *facts, const char *resource
     return usable;
 }
 
+/* Status must not call a server usable if the VIP leaves because of it. */
+static const char *server_state(const struct haproxy_clients *clients, const struct haproxy_health *health,
+                                const char *const row[STAT_COLUMNS])
+{
+    const char *state = haproxy_server_state(clients, row);
+    bool gets_clients = strcmp(state, "up") == 0 || strcmp(state, "checking") == 0;
+
+    return gets_clients && haproxy_server_is_lost(health, row) ? "down" : state;
+}
+
 void backend_facts_add_haproxy(struct backend_facts *facts, const char *resource,
-                               const struct haproxy_clients *clients, const char *stat)
+                               const struct haproxy_clients *clients, const struct haproxy_health *health,
+                               const char *stat)
 {
     HF_CLEANUP(hf_freep) char *copy = hf_strdup(stat);
     struct haproxy_stat reader = haproxy_stat_begin(copy);
@@ -78,7 +88,7 @@ void backend_facts_add_haproxy(struct backend_facts *facts, const char *resource
             usable += backend_finish(facts, resource, &backend, "");
         backend.name = row[STAT_BACKEND];
         backend.unresolved = backend.unresolved || strcmp(row[STAT_STATUS], "MAINT (resolution)") == 0;
-        backend_count(facts, &backend, row[STAT_SERVER], haproxy_server_state(clients, row));
+        backend_count(facts, &backend, row[STAT_SERVER], server_state(clients, health, row));
     }
     usable += backend_finish(facts, resource, &backend, "");
     FACT_WRITE(&facts->counts, FACT_BALANCER, resource, "haproxy", FACT_NUMBER(usable));

@@ -7,7 +7,7 @@
 #include <stdbool.h>
 
 #include "lib/buf.h"
-#include "proto/haproxy/listeners.h"
+#include "proto/haproxy/health.h"
 
 struct backend_facts {
     struct hf_buf counts;  /* for FACTS_BACKENDS */
@@ -15,9 +15,10 @@ struct backend_facts {
     bool checking;         /* a server has not had its first health check, and was counted as usable */
 };
 
-/* stat is HAProxy's reply to HAPROXY_STAT_REQUEST. */
+/* stat is HAProxy's reply to HAPROXY_STAT_REQUEST, which health has already taken in. */
 void backend_facts_add_haproxy(struct backend_facts *facts, const char *resource,
-                               const struct haproxy_clients *clients, const char *stat);
+                               const struct haproxy_clients *clients, const struct haproxy_health *health,
+                               const char *stat);
 /* reply is holdfast-checkd's reply to <status/>. */
 void backend_facts_add_ipvs(struct backend_facts *facts, const xmlNode *reply);
 void backend_facts_clear(struct backend_facts *facts);

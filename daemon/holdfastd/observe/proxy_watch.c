@@ -98,8 +98,8 @@ static void round_ask_haproxy(struct round *round, struct memo *memo, struct nod
         return;
     }
     look->state = PROXY_ANSWERS;
-    backend_facts_add_haproxy(&round->facts, look->resource, &memo->clients, stat.data);
     memo->has_news |= haproxy_health_update(&memo->health, &memo->clients, stat.data, hf_boottime_ms());
+    backend_facts_add_haproxy(&round->facts, look->resource, &memo->clients, &memo->health, stat.data);
     round->bytes += stat.length;
 }
 
