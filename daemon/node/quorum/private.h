@@ -60,6 +60,7 @@ struct quorum {
     bool lock_new;  /* the lock servers are new, and no node has held the lock yet */
     bool lock_used; /* a node has held the lock since this daemon started */
     bool lock_wanted;
+    bool has_given_up; /* at any time since the start of this daemon */
     size_t lock_rank;
     int64_t pause_ms;           /* see quorum_allow_pause() */
     uint32_t decider;           /* the other node that holds the lock, according to the guard; 0: none */

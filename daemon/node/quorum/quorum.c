@@ -326,6 +326,7 @@ bool quorum_wastes_lock(const struct node *node)
 static void give_up_lock(struct node *node)
 {
     node->quorum->lock_wanted = false;
+    node->quorum->has_given_up = true;
     node->quorum->lock.owned = false; /* what is given up is not reported as lost */
     node->quorum->lock.token = 0;
     quorum_say(node);
@@ -357,7 +358,7 @@ static void want(struct node *node)
             give_up_lock(node);
         return;
     }
-    if (!has_servers(node))
+    if (!has_servers(node) || (only_watches && !node->quorum->lock_wanted && !node->quorum->has_given_up))
         return;
     while (rank < count && cib_member_node(members[rank]) != node->self)
         rank++;
