@@ -253,7 +253,7 @@ static bool note_words(struct run *run, enum note_kind note, struct sched_reason
     }
     if (note == SC_NOTE_PROXY_DOWN) {
         reason->cause = hf_arena_printf(
-            run->arena, "%s is down or impaired on this node, and less so on another", reason->id);
+            run->arena, "%s is down or impaired there, and less so on another node", reason->id);
         reason->remedy = hf_arena_printf(run->arena, "holdfast explain %s", reason->id);
     }
     if (known != NULL) {

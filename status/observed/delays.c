@@ -47,6 +47,8 @@ static void delays_add_advice(struct finding *finding, const struct fact *fact, 
         finding_append(finding, "%" PRId64 " of them", coverable);
     else
         finding_append(finding, "%s", excessive == 1 ? "it" : "all of them");
+    if (cluster_lease_ms > fact_number(fact, FIELD_ADVISED))
+        finding_append(finding, ", but other delays in the cluster need %s", DELAY_TEXT(cluster_lease_ms));
     command = hf_asprintf("holdfast lease %" PRId64 "%s",
                           in_seconds ? cluster_lease_ms / 1000 : cluster_lease_ms, in_seconds ? "s" : "ms");
     if (paused)

@@ -292,8 +292,8 @@ static void test_advice_on_the_lease(void **state)
                  "(up to 1.1 s); a lease of 2 s would have covered all of them [holdfast lease 2s]");
     assert_found("delays\tround-trip\t300\t1\t250\t1\t500\n", "delays\tpause\t300\t1\t500\t1\t1000\n", 2,
                  "a waited for the lock servers once for longer than the lease of 300 ms allows (250 ms); "
-                 "a lease of 500 ms would have covered it [if no outage or partition explains this, run "
-                 "'holdfast lease 1s']");
+                 "a lease of 500 ms would have covered it, but other delays in the cluster need 1 s "
+                 "[if no outage or partition explains this, run 'holdfast lease 1s']");
     assert_found("delays\tpause\t300\t1\t500\t1\t1000\n", "delays\tround-trip\t300\t1\t6000\t1\t10000\n", 2,
                  "a lease of 1 s would have covered it [holdfast lease 1s]");
     assert_found("delays\tround-trip\t300\t1\t60000\t0\t0\n", "", 1,
