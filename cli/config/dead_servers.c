@@ -9,6 +9,7 @@
 #include "cli/config/resources.h"
 #include "daemon/cib/query.h"
 #include "lib/quote.h"
+#include "lib/xml_table.h"
 #include "proto/checkd/endpoint.h"
 #include "proto/checkd/verify.h"
 #include "proto/checkd/watch.h"
@@ -172,7 +173,7 @@ char *dead_servers_find_in_file(const char *before, const char *after)
     struct file_search file = {.old = read_backends(before)};
     xmlHashTable *new = read_backends(after);
 
-    xmlHashScan(new, look_at_backend, &file);
+    hf_xml_table_scan(new, look_at_backend, &file);
     xmlHashFree(new, free_servers);
     xmlHashFree(file.old, free_servers);
     return file.search.found.data;

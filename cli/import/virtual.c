@@ -7,6 +7,7 @@
 #include <strings.h>
 
 #include "lib/quote.h"
+#include "lib/xml_table.h"
 #include "proto/guard/vip.h"
 
 /* An address that services use. */
@@ -287,7 +288,7 @@ static void look_at_address(void *payload, void *import, const xmlChar *host)
 
 void virtual_finish(struct import *import)
 {
-    xmlHashScan(import->uncreated, look_at_address, import);
+    hf_xml_table_scan(import->uncreated, look_at_address, import);
 }
 
 void virtual_write(struct import *import, struct virtual_service *service)

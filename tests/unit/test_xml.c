@@ -13,6 +13,7 @@
 #include "lib/xml.h"
 #include "lib/xml_attributes.h"
 #include "lib/xml_copy.h"
+#include "lib/xml_table.h"
 
 enum { ROUNDS = 300 };
 
@@ -167,6 +168,26 @@ static void test_copies_keep_namespaces_and_lines(void **state)
     assert_int_equal(xmlGetLineNo(hf_xml_child(xmlDocGetRootElement(copy), "d")), 3);
 }
 
+static void note_and_remove_next(void *table, void *visited, const xmlChar *name)
+{
+    const xmlChar next[] = {(xmlChar)(name[0] + 1), '\0'};
+
+    hf_buf_puts(visited, (const char *)name);
+    xmlHashRemoveEntry(table, next, NULL);
+}
+
+static void test_tables_are_scanned_by_name(void **state)
+{
+    HF_CLEANUP(hf_buf_free) struct hf_buf visited = {0};
+    xmlHashTable *table = xmlHashCreate(0);
+
+    for (const char *letter = "hcafdgbe"; *letter != '\0'; letter++)
+        xmlHashAddEntry(table, (const xmlChar[]){(xmlChar)*letter, '\0'}, table);
+    hf_xml_table_scan(table, note_and_remove_next, &visited);
+    assert_string_equal("aceg", visited.data);
+    xmlHashFree(table, NULL);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -175,6 +196,7 @@ int main(void)
         cmocka_unit_test(test_changes_keep_the_order),
         cmocka_unit_test(test_a_value_may_come_from_the_element),
         cmocka_unit_test(test_copies_keep_namespaces_and_lines),
+        cmocka_unit_test(test_tables_are_scanned_by_name),
     };
 
     hf_xml_init();

@@ -9,6 +9,7 @@
 #include "daemon/node/alert/private.h"
 #include "daemon/sched/condition.h"
 #include "daemon/sched/history.h"
+#include "lib/xml_table.h"
 #include "proto/attributes.h"
 #include "proto/guard/track.h"
 #include "proto/vip_attribute.h"
@@ -513,7 +514,7 @@ void moves_configuration(struct node *node)
     if (cib_digest_equal(digest, moves->resources))
         return;
     moves->resources = digest;
-    xmlHashScan(moves->configured, forget_if_removed, node);
+    hf_xml_table_scan(moves->configured, forget_if_removed, node);
     xmlHashFree(moves->configured, NULL);
     moves->configured = xmlHashCreate(count);
     index_primitives(moves, resources);

@@ -14,6 +14,7 @@
 #include "daemon/node/base/modes.h"
 #include "daemon/node/local/private.h"
 #include "daemon/sched/history.h"
+#include "lib/xml_table.h"
 
 enum {
     GRACE_MS = 1500,
@@ -306,7 +307,7 @@ void abandoned_tick(struct node *node)
     abandoned_repeat_cleanups(node);
     if (abandoned_next_look(node) <= node->now) {
         node->local->abandoned_look_at = node->now + LOOK_MS;
-        xmlHashScan(node->local->executor.gate_marks, abandoned_look_at, node);
+        hf_xml_table_scan(node->local->executor.gate_marks, abandoned_look_at, node);
     }
     for (struct abandoned *entry = node->local->abandoned; entry != NULL; entry = entry->next) {
         if (abandoned_due(node, entry) > node->now)

@@ -6,6 +6,7 @@
 #include "daemon/node/base/modes.h"
 #include "daemon/node/local/private.h"
 #include "daemon/sched/history.h"
+#include "lib/xml_table.h"
 
 static bool gate_marks_is_unmanaged(const struct node *node, const char *resource)
 {
@@ -82,7 +83,7 @@ void gate_marks_publish(struct node *node, const struct operation_result *entrie
         executor->gate_marks = xmlHashCreate(0);
     CIB_EACH_TRANSIENT (pair, node_cib_state(node, node->self), HISTORY_GATED)
         gate_marks_set(node, pair.name + strlen(HISTORY_GATED), NULL, update);
-    xmlHashScan(executor->gate_marks, gate_marks_renew, &(struct renewal){node, update});
+    hf_xml_table_scan(executor->gate_marks, gate_marks_renew, &(struct renewal){node, update});
     for (const struct operation_result *entry = entries; entry < entries + count; entry++)
         if (entry->gated && !leases_is_followed(node, &entry->op))
             gate_marks_note(node, entry, update);
