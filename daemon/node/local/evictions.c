@@ -215,7 +215,7 @@ bool evictions_leave_nothing(const struct node *node, int64_t since)
         if (evictions_has_hit(node, sets, vip, since) || conditions_fail_vip(node, sets, vip) ||
             checks_fail_vip(node, sets, vip))
             fails_any = true;
-        else if (vip_is_promoted(node, vip))
+        else if (vip_is_promoted(node, vip) && !vip_is_unfit(node, vip))
             return false;
     }
     return fails_any;

@@ -533,6 +533,8 @@ bool this_boot_has(const struct node *node, uint64_t call_id);
 /* Whether the call is a VIP's monitor that can only confirm what the guard reports. */
 bool vip_is_backstop(const struct operation *call);
 bool vip_any_promoted(const struct node *node);
+/* Whether its interface or one of its tracked items is down here. */
+bool vip_is_unfit(const struct node *node, const char *resource);
 /* Adds the guard's own moves to a status that is being rebuilt. */
 void vip_adopt_into(struct node *node, xmlDoc *scratch);
 /* Whether publishing this node's status should wait for the guard. */

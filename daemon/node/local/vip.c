@@ -688,6 +688,13 @@ bool vip_guard_awaited(const struct node *node)
            node->local->vips->wait_until > node->now;
 }
 
+bool vip_is_unfit(const struct node *node, const char *resource)
+{
+    const struct vip *vip = find(node, resource);
+
+    return vip != NULL && vip->unfit != NULL;
+}
+
 bool vip_guard_answers(const struct node *node)
 {
     return node->local->vips->attached && !node->local->vips->silent;

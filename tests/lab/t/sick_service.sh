@@ -938,6 +938,20 @@ on n1 rm /run/sick
 lab heal
 within 60 "both nodes are members" online n1 n1 n2
 
+story "it cannot start on the node that has quorum in a partition, where a second VIP's tracked item is down too"
+start_over
+check "the second VIP" hf n1 --wait=60 configure vip 10.77.0.101/24 id=second track_script='interval=1 test ! -e /run/broken'
+check "is moved to n1" hf n1 --wait=60 resource move second n1
+lab cut n1 n2
+within 30 "n1 has lost n2" status_has 'node n2'
+check "n1 still serves" is_served_by n1
+on n1 sh -c 'touch /run/broken && systemctl kill shop'
+within 90 "n2 serves" is_served_by n2
+on n1 rm /run/broken
+lab heal
+within 60 "both nodes are members" online n1 n1 n2
+check "the second VIP is deleted" hf n1 --wait=60 configure delete second
+
 story "holdfastd stays away"
 start_over
 end_daemon n1
