@@ -52,7 +52,7 @@ struct absence {
 /* When a guard took a VIP whose move has not been described yet. */
 struct takeover {
     const struct logged *line;
-    size_t chapter, next_entry;
+    size_t chapter, entry;
 };
 
 /* The most recent statement about a subject. */
@@ -439,7 +439,7 @@ static const char *verb_for(const char *task)
 {
     static const char *const verbs[][2] = {{"start", "started"},       {"stop", "stopped"},
                                            {"promote", "promoted"},    {"demote", "demoted"},
-                                           {"reload", "reloaded"},     {"reload-agent", "reloaded"},
+                                           {"reload", "reloaded"},     {"reload-agent", "reconfigured"},
                                            {"migrate_from", "resumed"}};
 
     for (size_t i = 0; i < HF_ARRAY_LENGTH(verbs); i++)
@@ -456,11 +456,20 @@ static struct takeover *takeover_by(struct timeline *timeline, const char *node,
     return state_of(timeline, topic, vip, sizeof(struct takeover));
 }
 
+/* While corosync delivers nothing, only the new owner knows of a move.  Its entry therefore stands unless
+ * describe_move() has a better one. */
 static void note_takeover(struct timeline *timeline, const struct logged *line)
 {
-    struct takeover *takeover = takeover_by(timeline, writer_of(timeline, line), line->record.subject);
+    const char *node = writer_of(timeline, line), *vip = line->record.subject;
+    struct statement *owner = state_of(timeline, "owner", vip, sizeof(*owner));
+    bool has_changed_hands = is_news(timeline, "guard", vip, node, THIS_CHAPTER);
 
-    *takeover = (struct takeover){line, timeline->chapter, timeline->count};
+    *takeover_by(timeline, node, vip) = (struct takeover){line, timeline->chapter, timeline->count};
+    add_entry(timeline, line->ms, node,
+              has_changed_hands ? hf_arena_printf(timeline->arena, "%s became active on %s", vip, node)
+                                : NULL);
+    if (has_changed_hands)
+        owner->text = NULL;
 }
 
 /* Every member records a move, but they need not agree on its reason.  They learn of a failover only when
@@ -474,13 +483,17 @@ static void describe_move(struct timeline *timeline, const struct logged *line,
     size_t count = timeline->count;
 
     takeover->line = NULL;
+    if (taken != NULL)
+        timeline->entries[takeover->entry].text = NULL;
     event_record_describe_move(&text, move);
     if (!is_news(timeline, "owner", move->subject, move->node, THIS_CHAPTER))
         return;
+    if (taken == NULL)
+        is_news(timeline, "guard", move->subject, move->node, THIS_CHAPTER);
     say(timeline, taken != NULL ? taken : line, move->subject,
         hf_arena_strdup(timeline->arena, hf_buf_text(&text)));
     if (taken != NULL && timeline->count > count)
-        timeline->entries[count].position = position_after(takeover->next_entry);
+        timeline->entries[count].position = position_after(takeover->entry);
 }
 
 static void describe_vip_result(struct timeline *timeline, const struct logged *line, const xmlNode *element)

@@ -214,6 +214,18 @@ static void test_a_quick_return_follows_the_first_move(void **state)
                               "  00:00:02  a          vip moved from b to a\n");
 }
 
+static void test_a_move_that_only_the_new_owner_has_seen(void **state)
+{
+    const struct node_log logs[] = {{"a", AT("@taken\tvip", 3, 1, 1000) AT("@moved\tvip\t\ta", 3, 1, 1100) AT(
+                                              "@taken\tvip", 3, 3, 9000) AT("@moved\tvip\t\ta", 3, 4, 9100)},
+                                    {"b", AT("@moved\tvip\t\ta", 3, 1, 1100) AT("@taken\tvip", 3, 2, 5000)}};
+    HF_CLEANUP(hf_freep) char *text = tell(logs, 2, NULL);
+
+    assert_string_equal(text, "1970-01-01 00:00:01  a: vip became active on a\n"
+                              "  00:00:05  b          vip became active on b\n"
+                              "  00:00:09  a          vip became active on a\n");
+}
+
 static void test_a_recovery_is_timed_from_the_first_failure(void **state)
 {
     expect_last("started on a (started 12.0 s after the failure was detected)",
@@ -296,6 +308,7 @@ int main(void)
         cmocka_unit_test(test_a_node_that_boots_alone_joins_later),
         cmocka_unit_test(test_a_failover_and_a_boot_are_shown_when_they_happened),
         cmocka_unit_test(test_a_quick_return_follows_the_first_move),
+        cmocka_unit_test(test_a_move_that_only_the_new_owner_has_seen),
         cmocka_unit_test(test_a_recovery_is_timed_from_the_first_failure),
         cmocka_unit_test(test_a_removed_resource_has_no_previous_node),
         cmocka_unit_test(test_a_daemon_that_left_may_still_run),
