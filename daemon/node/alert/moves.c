@@ -7,6 +7,7 @@
 #include "daemon/cib/query.h"
 #include "daemon/node/base/modes.h"
 #include "daemon/node/alert/private.h"
+#include "daemon/node/quorum/quorum.h"
 #include "daemon/sched/condition.h"
 #include "daemon/sched/history.h"
 #include "lib/xml_table.h"
@@ -203,6 +204,12 @@ void alerts_note_drill(struct node *node)
     node->alerts->moves->drill_until = node->now + DRILL_MS;
 }
 
+/* A node in a minority, or without corosync, misses the others however well they are. */
+static bool may_blame_silence(const struct node *node)
+{
+    return node->corosync_quorate || node->lock_votes;
+}
+
 /* Returns the failure that made the resource leave the node, or NULL. */
 static char *failure_on(struct node *node, uint32_t id, const char *resource, bool ordered)
 {
@@ -211,7 +218,7 @@ static char *failure_on(struct node *node, uint32_t id, const char *resource, bo
     char *cause;
 
     if (!ordered && !node_is_heard(node, id))
-        return hf_asprintf("%s stopped responding", name);
+        return may_blame_silence(node) ? hf_asprintf("%s stopped responding", name) : NULL;
     if (*fault != '\0') {
         const xmlNode *vip = cib_document_find(cib_replica_document(node->replica), resource);
         HF_CLEANUP(hf_freep)
@@ -300,22 +307,35 @@ static bool has_follower(const struct node *node, const char *resource)
     return false;
 }
 
+/* Returns the outage that clients had at most, or 0 if the guard's measurement says nothing about it. */
+static int64_t known_outage(struct node *node, const struct move *move, uint32_t from, bool has_reason)
+{
+    HF_CLEANUP(hf_freep) char *sickness = sick_companion(node, move->to, move->resource, false);
+    int64_t ms = longest_outage(node, move);
+
+    if (sickness != NULL || has_follower(node, move->resource))
+        return 0;
+    /* The clients of a sick node have waited since before the move. */
+    if (node_is_heard(node, from))
+        return has_reason ? 0 : ms;
+    /* An owner that has released the VIP before its lease could expire was sick too, and not dead. */
+    return ms < quorum_own_lock(node)->lease_ms / 2 ? 0 : ms;
+}
+
 static void report_vip(struct node *node, const struct move *move, uint32_t from, bool ordered)
 {
     bool failover = false;
     HF_CLEANUP(hf_freep)
     char *reason = from == 0 ? NULL : explain(node, from, move->resource, ordered, &failover);
     HF_CLEANUP(hf_freep) char *address = address_of(node, move->resource);
-    /* Clients of a sick node have waited since before the move, and those of a planned move far less than an
-     * advert. */
-    bool is_measured =
-        !ordered && !(reason != NULL && node_is_heard(node, from)) && !has_follower(node, move->resource);
+    /* The clients of a planned move wait far less than an advert. */
+    int64_t outage_ms = ordered ? 0 : known_outage(node, move, from, reason != NULL);
     const struct event_record record = {.kind = RECORD_MOVED,
                                         .subject = address,
                                         .node = node_name(node, move->to),
                                         .from = from == 0 ? NULL : node_name(node, from),
                                         .reason = reason,
-                                        .ms = is_measured ? longest_outage(node, move) : 0};
+                                        .ms = outage_ms};
     HF_CLEANUP(hf_freep) char *text = describe(&record);
 
     node_log(node, LOG_NOTICE, "%s", text);
