@@ -138,8 +138,8 @@ static void add_node(struct hf_buf *list, const char *node)
         hf_buf_printf(list, "%s%s", list->length > 0 ? ", " : "", node);
 }
 
-static void add_effect(struct forecast *forecast, enum effect_kind kind, const char *instance,
-                       const char *from, const char *to)
+static struct effect *add_effect(struct forecast *forecast, enum effect_kind kind, const char *instance,
+                                 const char *from, const char *to)
 {
     struct effects *effects = forecast->effects;
     struct fate *fate = fate_of(forecast, instance);
@@ -155,6 +155,7 @@ static void add_effect(struct forecast *forecast, enum effect_kind kind, const c
         kind <= EFFECT_DEMOTE && fate->serving > 0 && fate->ending >= fate->serving + fate->beginning;
     add_node(&effect->from, from);
     add_node(&effect->to, to);
+    return effect;
 }
 
 static void take_change(struct forecast *forecast, const struct sched_change *change)
@@ -265,7 +266,8 @@ static bool differs(const xmlNode *old, const xmlNode *primitive, const char *na
     return changed_parameter(old, primitive, name) != NULL || changed_parameter(primitive, old, name) != NULL;
 }
 
-/* The plan has only a reload, because HAProxy can go from a generated file to another without a restart. */
+/* The plan has only a reload, because an HAProxy that was started with a generated file can switch to any
+ * other without a restart.  Only the agent knows how it was started. */
 static bool changes_own_file(const xmlNode *old, const xmlNode *proxy)
 {
     return old != NULL && proxy != NULL && cib_parameter(old, "servers") == NULL &&
@@ -286,7 +288,7 @@ static void find_new_files(struct forecast *forecast, const struct status_resour
         key = key_of(&(struct sched_change){.what = "Restart", .resource = id, .from = one->node});
         if (xmlHashLookup(forecast->expected, (const xmlChar *)key) == NULL &&
             changes_own_file(resource_in(before, id), resource_in(after, id)))
-            add_effect(forecast, EFFECT_RESTART, id, one->node, NULL);
+            add_effect(forecast, EFFECT_RESTART, id, one->node, NULL)->is_uncertain = true;
     }
 }
 
@@ -371,7 +373,8 @@ struct sentence {
 
 static bool is_alike(const struct effect *one, const struct effect *other)
 {
-    return one->kind == other->kind && strcmp(hf_buf_text(&one->from), hf_buf_text(&other->from)) == 0 &&
+    return one->kind == other->kind && one->is_uncertain == other->is_uncertain &&
+           strcmp(hf_buf_text(&one->from), hf_buf_text(&other->from)) == 0 &&
            strcmp(hf_buf_text(&one->to), hf_buf_text(&other->to)) == 0;
 }
 
@@ -383,7 +386,10 @@ static void write_sentence(const struct sentence *sentence, bool is_made, struct
                                         [EFFECT_MOVE] = "move"};
     const struct effect *first = sentence->named[0];
 
-    hf_buf_printf(text, is_made ? "This %ss" : "This would %s", verbs[first->kind]);
+    if (first->is_uncertain)
+        hf_buf_printf(text, "This may %s", verbs[first->kind]);
+    else
+        hf_buf_printf(text, is_made ? "This %ss" : "This would %s", verbs[first->kind]);
     for (size_t i = 0; i < sentence->count && i < NAMES_MAX; i++)
         hf_buf_printf(text, "%s %s",
                       i == 0                     ? ""

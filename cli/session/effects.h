@@ -16,6 +16,7 @@ struct effect {
     char *resource;         /* a primitive */
     struct hf_buf from, to; /* lists of nodes */
     bool is_lost;           /* it serves now, and would serve nowhere */
+    bool is_uncertain;      /* the agent decides */
 };
 
 /* A unit that runs outside the cluster's control, and that the change turns into a resource. */
