@@ -30,6 +30,16 @@ static void (*const finders[])(const struct status_report *, struct findings *) 
     find_observed_causes,
 };
 
+/* What this node lacks says nothing about the clients of the partition that has quorum. */
+static void limit_to_own_view(struct status_report *report)
+{
+    if (!evidence_quorum_is_elsewhere(report))
+        return;
+    for (size_t i = 0; i < report->findings.count; i++)
+        if (report->findings.item[i].severity == SEVERITY_DOWN)
+            report->findings.item[i].severity = SEVERITY_DEGRADED;
+}
+
 static void read_state(struct status_report *report)
 {
     const xmlNode *root = xmlDocGetRootElement(report->input.cib);
@@ -75,6 +85,7 @@ struct hf_error *status_report_build(const struct status_input *input, struct st
     read_state(report);
     for (size_t i = 0; i < HF_ARRAY_LENGTH(finders); i++)
         finders[i](report, &report->findings);
+    limit_to_own_view(report);
     findings_sort(&report->findings);
     status_databases_conclude(report);
     report->verdict = findings_verdict(&report->findings);

@@ -196,9 +196,9 @@ void find_node_problems(const struct status_report *report, struct findings *fin
             finding_set_remedy(finding, "after fixing the cause, run 'holdfast fence test'");
     }
     if (report->model->maintenance_mode)
-        finding_set_remedy(
-            findings_add(findings, FINDING_CLUSTER_MAINTENANCE, SEVERITY_DEGRADED, "", NULL,
-                         "the cluster is in maintenance: resources are not monitored or recovered"),
-            "holdfast configure property maintenance-mode=false");
+        finding_set_remedy(findings_add(findings, FINDING_CLUSTER_MAINTENANCE, SEVERITY_DEGRADED, "", NULL,
+                                        "the cluster is in maintenance: resources are not monitored or "
+                                        "recovered, but VIPs can still fail over"),
+                           "holdfast configure property maintenance-mode=false");
     find_mixed_versions(report, findings);
 }

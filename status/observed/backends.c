@@ -171,7 +171,7 @@ static void add_backend(const struct observed *observed, const struct machine *f
     if (shortage == ALL_DRAINED && !unanimous)
         severity = SEVERITY_DEGRADED;
     describe(&text, first, fact, subject);
-    if (!unanimous)
+    if (!unanimous || !observed->report->has_quorum)
         hf_buf_printf(&text, ", as seen from %s", hf_buf_text(&nodes));
     finding = findings_add(observed->findings, codes[shortage], severity, subject, NULL, "%s", text.data);
     finding->nodes = hf_buf_take(&nodes);

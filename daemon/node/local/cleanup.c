@@ -201,7 +201,8 @@ void node_cleanup(struct node *node, const char *resource, bool refresh, bool co
     if (update.length == 0)
         return;
     forgotten_publish(node, &update);
-    node_log(node, LOG_NOTICE, "cleanup: probing %s again", resource[0] == '\0' ? "all resources" : resource);
+    node_log(node, LOG_NOTICE, "forgetting the history of %s, and probing again",
+             resource[0] == '\0' ? "all resources" : resource);
     node_status_update(node, &update, 0);
 }
 

@@ -29,7 +29,7 @@ add_lines() { for node in n1 n2; do printf '%s # misspelt\n' "$@" | on $node tee
 both_listen() { listens n1 "$1" && listens n2 "$1"; }
 lock_token() { on "$1" holdfast-guard --status --json | jq '.locks[] | select(.lock == "vip/vip" and .state == "owning") | .token'; }
 is_prompt() { timeout $((2 * ${HOLDFAST_PATIENCE:-1})) lab exec "$1" holdfast status --brief; [ $? != 124 ]; } # NODE
-probes() { lab log "$1" holdfastd | grep -c 'cleanup: probing haproxy'; } # NODE
+probes() { lab log "$1" holdfastd | grep -c 'forgetting the history of haproxy'; } # NODE
 offers() { lab log "$1" holdfastd | grep -c 'offering the lock'; } # NODE
 preview() { hf n1 --dry-run "$@" >"$scratch/preview" 2>&1; }
 is_replaced() { on "$1" pgrep -x "$2" | grep -vx "$3"; } # NODE PROGRAM PID
@@ -1052,7 +1052,7 @@ for node in n1 n2; do on $node sh -c 'printf "HTTP/1.0 503 No\r\n\r\n" >/etc/hap
 on n1 sh -c 'sed "s|^defaults|&\n    errorfile 503 /etc/haproxy/503.http|" /etc/haproxy/shop.cfg >/etc/haproxy/former.cfg'
 check "the file is added" hf n1 file add /etc/haproxy/former.cfg
 check "its use is previewed" preview resource param haproxy set config /etc/haproxy/former.cfg
-check "as a restart" grep 'would restart haproxy on n[12], n[12]\.' "$scratch/preview"
+check "as a restart" grep 'may restart haproxy on n[12], n[12]\.' "$scratch/preview"
 check "it is used" hf n1 --wait=60 resource param haproxy set config /etc/haproxy/former.cfg
 on n1 sh -c 'echo secret-enough-for-a-test >/root/passphrase'
 check "the backup" hf n1 backup /root/former --passphrase /root/passphrase
@@ -1345,10 +1345,38 @@ within 30 "the nodes are together again" online n1 n1 n2
 on n1 sed -i /misspelt/d /etc/haproxy/shop.cfg
 check "that VIP is deleted" hf n1 configure delete --force proxied hopeless-clone hopeless second-clone second
 
+story "the backup has lost its servers, and is then cut off"
+start_over
+block_servers n2
+within 20 "status reports the servers" status_has n1 'are down.*as seen from n2'
+check "the link is cut" lab cut n1 n2
+within 30 "n2 knows that n1 has quorum" status_has n2 'n1 holds the cluster lock'
+check "it reports no outage" status_has n2 '^TROUBLE.*\(degraded\)'
+check "the link is repaired" lab heal
+unblock_servers n2
+within 30 "the nodes are together again" online n1 n1 n2
+
+story "the backup's corosync hangs, and the owner's proxy dies"
+start_over
+began=$EPOCHSECONDS
+on n2 pkill -STOP -x corosync
+sleep 1
+signal_proxy n1 KILL
+within 20 "n2 takes the VIP" has_vip n2
+within 30 "and returns it for lack of quorum" is_served_by n1
+on n2 pkill -CONT -x corosync
+within 30 "the nodes are together again" online n1 n1 n2
+hf n1 history story "since=@$began" >"$scratch/story"
+check "the timeline has the first move" grep -E "$vip (moved from n1 to|became active on) n2" "$scratch/story"
+check "and the return" grep -E "$vip (moved from n2 to|became active on) n1" "$scratch/story"
+check "it neither blames n1 nor states an outage" exits 1 grep -E 'n1 stopped responding|outage at most' "$scratch/story"
+
 story "corosync hangs, and the proxy dies"
 start_over
 on n1 pkill -STOP -x corosync
 check "status is prompt" is_prompt n1
 break_proxy n1
 within 18 "n2 serves" is_served_by n2
+within 20 "the move is recorded" eval "hf n2 history story | grep '$vip moved from' | tail -1 | grep 'to n2' >'$scratch/move'"
+check "without the short outage of the address alone" exits 1 grep 'outage at most 0.0' "$scratch/move"
 finish
