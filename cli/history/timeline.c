@@ -483,7 +483,7 @@ static void describe_move(struct timeline *timeline, const struct logged *line,
     size_t count = timeline->count;
 
     takeover->line = NULL;
-    if (taken != NULL)
+    if (taken != NULL && takeover->entry < count)
         timeline->entries[takeover->entry].text = NULL;
     event_record_describe_move(&text, move);
     if (!is_news(timeline, "owner", move->subject, move->node, THIS_CHAPTER))
