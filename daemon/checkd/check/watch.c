@@ -16,6 +16,10 @@
 /* A service that is starting should not have to wait a whole interval for its first pass. */
 enum { EAGER_MS = 20000, EAGER_INTERVAL_MS = 250 };
 enum { LAG_MARGIN_MS = 200 };
+enum {
+    STALL_GAP_INTERVALS = 5, /* timeouts that are further apart have nothing to do with each other */
+    STALL_VERDICTS = 2,      /* related timeouts fail a check if there are enough for so many verdicts */
+};
 
 struct watched {
     struct watched *next;
@@ -27,6 +31,8 @@ struct watched {
     uint32_t lag_ms;
     int64_t silent_since; /* ms: when the first request began that has timed out, or 0 */
     int64_t eager_until;  /* ms; 0 after the first pass */
+    unsigned stalls;      /* related timeouts */
+    int64_t stalled_at;   /* ms: the last of them */
 };
 
 struct watch {
@@ -64,6 +70,28 @@ static void watch_note_silence(struct watch *watch, struct watched *watched, boo
     watch->report_at = 0;
 }
 
+static uint32_t watch_stall_gap(const struct check *check)
+{
+    return STALL_GAP_INTERVALS * check->interval_ms + check->timeout_ms;
+}
+
+/* A program that freezes again and again can answer every retry, although its clients mostly wait.  Returns
+ * whether that is so. */
+static bool watch_count_stalls(struct watched *watched, bool is_silent)
+{
+    const struct check *check = watched->job->check;
+    int64_t now = hf_monotonic_ms();
+
+    /* A lasting failure has its own verdict, and must not outlast its repair. */
+    if (watched->job->verdict != VERDICT_GOOD || now > watched->stalled_at + watch_stall_gap(check))
+        watched->stalls = 0;
+    if (is_silent && watched->job->verdict == VERDICT_GOOD) {
+        watched->stalls++;
+        watched->stalled_at = now;
+    }
+    return watched->stalls >= STALL_VERDICTS * (check->retries + 1) * check->fall;
+}
+
 static enum check_verdict watch_verdict(const struct check_job *job, enum probe_outcome outcome)
 {
     if (outcome == PROBE_IMPOSSIBLE)
@@ -89,19 +117,27 @@ static void watch_on_result(void *context, struct check_job *job, enum probe_out
     struct watch *watch = context;
     size_t count;
     void *const *users = check_users(job, &count);
+    bool had_passed = job->verdict == VERDICT_GOOD, is_silent;
 
     if (outcome == PROBE_IMPOSSIBLE)
         schedule_postpone(watch->schedule, job, reason, hf_monotonic_ms());
     else
         schedule_result(watch->schedule, job, reason, weight, hf_monotonic_ms());
+    is_silent = outcome != PROBE_IMPOSSIBLE && reason != NULL && watch_has_timed_out(job, outcome);
     for (size_t i = 0; i < count; i++) {
         struct watched *watched = users[i];
 
-        watch_set(watch, watched, watch_verdict(job, outcome), reason != NULL ? reason : job->reason);
-        watch_note_silence(watch, watched,
-                           outcome != PROBE_IMPOSSIBLE && reason != NULL &&
-                               watch_has_timed_out(job, outcome));
-        watched->lag_ms = watch_lag(watched, outcome);
+        if (watch_count_stalls(watched, is_silent)) {
+            watch_set(watch, watched, CHECK_TIMES_OUT,
+                      "requests keep timing out, although their retries pass");
+            watched->lag_ms = watch_stall_gap(job->check);
+        } else {
+            bool has_recovered = watched->verdict == CHECK_TIMES_OUT && had_passed;
+
+            watch_set(watch, watched, watch_verdict(job, outcome), reason != NULL ? reason : job->reason);
+            watched->lag_ms = has_recovered ? watch_stall_gap(job->check) : watch_lag(watched, outcome);
+        }
+        watch_note_silence(watch, watched, is_silent);
         if (job->verdict == VERDICT_GOOD)
             watched->eager_until = 0;
         if (job->verdict == VERDICT_BAD && hf_monotonic_ms() < watched->eager_until)

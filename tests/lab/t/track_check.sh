@@ -11,6 +11,7 @@ status_has() { hf n1 status | grep -E -- "$1"; }
 never_healthy() { on n1 timeout "$1" sh -c 'until holdfast status --nagios; do sleep 0.05; done' | tail -1 | grep -v OK; } # SECONDS
 flap() { for _ in 1 2 3; do signal_dns "$1" KILL; sleep 2.5; start_dns "$1"; sleep 1.5; done; }
 stall() { for _ in 1 2 3 4 5 6 7; do signal_dns "$1" STOP; sleep 3.3; signal_dns "$1" CONT; sleep 0.6; done; }
+freeze() { for _ in $(seq 10); do signal_dns "$1" STOP; sleep 2.3; signal_dns "$1" CONT; sleep 0.2; done; }
 promotions() { for n in n1 n2; do lab log $n; done | grep 'acquired lock vip/vip'; }
 restart_guard() { on "$1" pkill "-$2" -x holdfast-guard && sleep 0.5 && lab start "$1"; } # NODE SIGNAL
 loses_little() { on client ping -q -i 0.1 -c 60 "$vip" | grep -E " (5[5-9]|60) received"; }
@@ -107,6 +108,26 @@ stall n2
 wait $!
 equal "the VIP has not moved" "${before:-no promotions}" "$(promotions)"
 within 30 "the cluster is well again" is_well
+
+story "the owner's server is frozen most of the time, but answers every retry"
+within 40 "the cluster is well again" is_well
+check "it is moved to n1" hf n1 --wait=60 resource move vip n1
+freeze n1 &
+within 25 "n2 has the VIP" has_vip n2
+check "status names the fault" status_has 'n1.*dns example.org|dns example.org.*n1'
+wait $!
+
+story "both servers are"
+within 40 "the cluster is well again" is_well
+check "it is moved to n1" hf n1 --wait=60 resource move vip n1
+before=$(promotions)
+freeze n1 &
+freezer=$!
+sleep 1
+freeze n2
+wait $freezer
+within 40 "the cluster is well again" is_well
+equal "nothing has moved" "$before" "$(promotions)"
 
 story "the backup's server has stalled, and the owner's dies"
 check "the VIP is moved to n1" hf n1 --wait=60 resource move vip n1
