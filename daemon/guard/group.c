@@ -12,6 +12,7 @@ enum {
     UNSOUND_MASTER_RANK = 32, /* position in the lock's queue, after all sound nodes */
     UNSOUND_RANK = 40,        /* with one fault; each further one costs a place */
     UNSOUND_RANK_MAX = 48,
+    LAST_RANK = 80, /* after a node that has just offered the lock, and pauses for a lease */
 };
 
 /* --- members --- */
@@ -235,6 +236,9 @@ static unsigned group_rank(const struct group *group)
 {
     unsigned rank = 0;
 
+    for (const struct vip *vip = group->vips; vip != NULL; vip = vip->next)
+        if (vip->told_flags & VIP_BIDS_LAST)
+            return LAST_RANK;
     if (!group_is_sound(group) && !group->called_unsound)
         return group->served_unsound ? UNSOUND_MASTER_RANK : group_unsound_rank(group);
     for (const struct vip *vip = group->vips; vip != NULL; vip = vip->next) {

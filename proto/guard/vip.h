@@ -228,6 +228,7 @@ enum vip_priority_flag {
     VIP_UNREADY = 16,     /* its proxy or service would be down here, so bid like a node with a fault */
     VIP_HEEDS_CALL = 32,  /* the VIP is here, and can leave without holdfastd when its call lock is taken */
     VIP_STAYS_IF_SOUND = 64, /* it needs no holdfastd, so it heeds only with a fault, and a backup may call */
+    VIP_BIDS_LAST = 128, /* its proxy is down here, so even a promotion waits for a node without holdfastd */
 };
 
 /* The coordinator takes a VIP's call lock to ask an owner without holdfastd for it (daemon/guard/calls.c). */

@@ -7,6 +7,7 @@
 #include "daemon/cib/query.h"
 #include "daemon/node/base/modes.h"
 #include "daemon/node/alert/private.h"
+#include "daemon/node/local/local.h"
 #include "daemon/node/quorum/quorum.h"
 #include "daemon/sched/condition.h"
 #include "daemon/sched/history.h"
@@ -296,24 +297,14 @@ static int64_t longest_outage(const struct node *node, const struct move *move)
     return vip_number(node, move->to, move->resource, "failover");
 }
 
-/* Clients also wait for the start of a service that moves with the VIP. */
-static bool has_follower(const struct node *node, const char *resource)
-{
-    const xmlNode *vip = cib_document_find(cib_replica_document(node->replica), resource);
-
-    HF_XML_EACH (colocation, cib_section(vip, "constraints"), "rsc_colocation")
-        if (strcmp(hf_xml_get_or(colocation, "with-rsc", ""), hf_xml_get_or(vip->parent, "id", "?")) == 0)
-            return true;
-    return false;
-}
-
 /* Returns the outage that clients had at most, or 0 if the guard's measurement says nothing about it. */
 static int64_t known_outage(struct node *node, const struct move *move, uint32_t from, bool has_reason)
 {
     HF_CLEANUP(hf_freep) char *sickness = sick_companion(node, move->to, move->resource, false);
     int64_t ms = longest_outage(node, move);
 
-    if (sickness != NULL || has_follower(node, move->resource))
+    /* Clients also wait for a sick proxy there, or for the start of a service that moves with the VIP. */
+    if (sickness != NULL || vip_has_follower(node, move->resource))
         return 0;
     /* The clients of a sick node have waited since before the move. */
     if (node_is_heard(node, from))

@@ -93,6 +93,20 @@ bool conditions_fail_vip(const struct node *node, struct colocated *sets, const 
     return false;
 }
 
+bool conditions_lack_proxy(const struct node *node, struct colocated **sets, const char *vip)
+{
+    for (const struct watched *each = node->local->conditions->list; each != NULL; each = each->next) {
+        if (!each->is_proxy || !evictions_is_cloned(node, each->resource) ||
+            (each->condition.state != CONDITION_DOWN && conditions_is_running(node, each->resource)))
+            continue;
+        if (*sets == NULL)
+            *sets = colocated_new(node_cib(node));
+        if (colocated_with(*sets, each->resource, vip))
+            return true;
+    }
+    return false;
+}
+
 void conditions_note_failure(struct node *node, const char *resource)
 {
     struct watched *watched = *conditions_find(&node->local->conditions->list, resource);

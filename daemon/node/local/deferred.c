@@ -26,7 +26,7 @@ bool deferred_take(struct node *node, const struct operation *action)
 {
     struct deferred *deferred = &node->local->deferred;
 
-    if (!deferred_applies(node, action))
+    if (!deferred_applies(node, action) && !vip_may_arrive(node, action))
         return false;
     if (deferred->count == 0)
         deferred->due = node->now + PAUSE_MS;

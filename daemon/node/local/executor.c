@@ -1074,7 +1074,7 @@ void executor_perform(struct node *node, const struct operation *action)
     if (!node->local->executor.attached) {
         if (undoes_nothing(node, action))
             executor_answer(node, action, RUNNER_OCF_OK);
-        else if (!deferred_take(node, action))
+        else if (!vip_answer_for_agent(node, action) && !deferred_take(node, action))
             executor_fail(node, action, WORDS_NO_RUNNER);
         return;
     }

@@ -225,6 +225,8 @@ void vip_applied(struct node *node, bool configuration);
 void vip_run(struct node *node);
 /* Whether the guard here has it and says that it is MASTER. */
 bool vip_is_promoted(const struct node *node, const char *resource);
+/* Whether a colocation makes another resource follow the VIP, which must be configured. */
+bool vip_has_follower(const struct node *node, const char *resource);
 /* Iterates over the VIPs that some node owns, according to the guard.  *at begins at 0; NULL is the end. */
 const char *vip_next_owned(const struct node *node, size_t *at);
 /* The same for all VIPs that the guard has, including one that is between two owners. */

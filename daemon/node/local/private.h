@@ -174,6 +174,8 @@ bool conditions_is_hung(const struct node *node, const char *proxy);
 bool conditions_keeps_clients_waiting(const struct node *node, const char *stopped);
 /* Whether a clone that is colocated with the VIP is down here, or has no working server at all. */
 bool conditions_fail_vip(const struct node *node, struct colocated *sets, const char *vip);
+/* Whether a proxy that the VIP follows is down or stopped here.  *sets is made when it is first needed. */
+bool conditions_lack_proxy(const struct node *node, struct colocated **sets, const char *vip);
 /* A recurring monitor has failed. */
 void conditions_note_failure(struct node *node, const char *resource);
 /* Whether the resource has been started here, and has not been told to stop. */
@@ -532,6 +534,11 @@ bool this_boot_has(const struct node *node, uint64_t call_id);
 
 /* Whether the call is a VIP's monitor that can only confirm what the guard reports. */
 bool vip_is_backstop(const struct operation *call);
+/* While the agent runner is missing: answers a promotion or monitor from what the guard has reported, or
+ * returns false. */
+bool vip_answer_for_agent(struct node *node, const struct operation *action);
+/* Whether the guard may yet take the VIP of such a promotion by itself. */
+bool vip_may_arrive(struct node *node, const struct operation *action);
 bool vip_any_promoted(const struct node *node);
 /* Whether its interface or one of its tracked items is down here. */
 bool vip_is_unfit(const struct node *node, const char *resource);

@@ -52,6 +52,8 @@ enum {
 /* What the history says of an instance. */
 enum recorded { RECORDED_UNSURE, RECORDED_UNPROMOTED, RECORDED_PROMOTED };
 
+enum { ARRIVAL_MS = 2000 }; /* for the guard to take a lock that the last owner has handed to it */
+
 struct vip {
     char *resource;
     bool there;          /* the guard has it */
@@ -70,6 +72,8 @@ struct vip {
     int rank;
     unsigned flags;     /* enum vip_priority_flag */
     int64_t release_at; /* ms: it should have been demoted by then; 0: no demotion is under way */
+    int64_t arrive_by;  /* ms: a promotion without a runner waits for the guard until then; 0: none waits */
+    bool bids_last;     /* see VIP_BIDS_LAST */
     bool abstains; /* it is deleted and not owned, so the guard has priority 0 instead */
     bool awaits_start; /* its tracked items may have no result yet, so the guard gets no priority above 0 */
     int track_weight;
@@ -99,6 +103,7 @@ struct vips {
     bool expected; /* there is a guard to be heard */
     bool attached;
     bool silent;
+    bool has_last_bids; /* some VIP may have bids_last */
     int64_t resumes_until; /* ms: a guard that has just started may not have its locks again before then */
     int64_t wait_until; /* ms: until then the guard is waited for; 0: it is not waited for any more */
     bool look;          /* something changed: guard and history have to be compared */
@@ -483,7 +488,7 @@ static void order_priority(struct node *node, const struct vip *vip)
     effect->resource = hf_strdup(vip->resource);
     effect->level = vip->abstains ? 0 : vip->priority;
     effect->interval_ms = (uint32_t)vip->rank;
-    effect->ticket = vip->flags;
+    effect->ticket = vip->flags | (vip->bids_last ? VIP_BIDS_LAST : 0);
 }
 
 /* A node may leave in maintenance without stopping a deleted VIP.  Its guard must not take the address over when the owner
@@ -742,6 +747,98 @@ static void release_if_overdue(struct node *node, struct vip *vip)
     order_priority(node, vip);
     vip->flags &= ~(unsigned)VIP_RELEASE;
     order_priority(node, vip);
+}
+
+/* The guard of such a node still bids, although late, and its proxy may well work. */
+static bool is_any_daemon_missing(const struct node *node)
+{
+    for (size_t i = 0; i < node->n_names; i++)
+        if (node_is_heard(node, node->names[i].id) && !node_is_member(node, node->names[i].id) &&
+            !node_left_cleanly(node, node->names[i].id))
+            return true;
+    return false;
+}
+
+/* The coordinator knows no better node, so it promotes the VIP here although the proxy is down. */
+static void order_last_bids(struct node *node)
+{
+    HF_CLEANUP(colocated_freep) struct colocated *sets = NULL;
+    struct vips *vips = node->local->vips;
+    bool has_rival = vips->n > 0 && is_any_daemon_missing(node);
+
+    if (!has_rival && !vips->has_last_bids)
+        return;
+    vips->has_last_bids = has_rival;
+    for (struct vip *vip = vips->list; vip < vips->list + vips->n; vip++) {
+        bool bids_last = has_rival && conditions_lack_proxy(node, &sets, vip->resource);
+
+        if (bids_last == vip->bids_last)
+            continue;
+        vip->bids_last = bids_last;
+        order_priority(node, vip);
+    }
+}
+
+bool vip_has_follower(const struct node *node, const char *resource)
+{
+    const xmlNode *vip = cib_document_find(cib_replica_document(node->replica), resource);
+
+    HF_XML_EACH (colocation, cib_section(vip, "constraints"), "rsc_colocation")
+        if (strcmp(hf_xml_get_or(colocation, "with-rsc", ""), hf_xml_get_or(vip->parent, "id", "?")) == 0)
+            return true;
+    return false;
+}
+
+/* Whether the VIP is all that has to change on its new node: nothing follows it, and it goes only with clones. */
+static bool moves_alone(const struct node *node, const char *resource)
+{
+    const xmlNode *primitive = cib_document_find(cib_replica_document(node->replica), resource);
+    HF_CLEANUP(colocated_freep) struct colocated *sets = NULL;
+
+    if (primitive == NULL || vip_has_follower(node, resource))
+        return false;
+    sets = colocated_new(node_cib(node));
+    HF_XML_EACH_ANY (top, cib_section(primitive, "resources")) {
+        const xmlNode *first = hf_xml_is(top, "group") ? hf_xml_child(top, "primitive") : top;
+
+        if (hf_xml_is(first, "primitive") && colocated_with(sets, hf_xml_get_or(first, "id", ""), resource))
+            return false;
+    }
+    return true;
+}
+
+/* A recorded failure would take the VIP away again from a node that serves it. */
+bool vip_answer_for_agent(struct node *node, const struct operation *action)
+{
+    struct vip *vip = find(node, action->resource);
+    int role;
+
+    if (vip == NULL || !vip->there || !vip_guard_answers(node) || !moves_alone(node, vip->resource))
+        return false;
+    role = vip->promoted ? RUNNER_OCF_RUNNING_PROMOTED : RUNNER_OCF_OK;
+    if (strcmp(action->task, "promote") == 0 && vip->promoted) {
+        vip->arrive_by = 0;
+        executor_answer(node, action, RUNNER_OCF_OK);
+        return true;
+    }
+    if (strcmp(action->task, "monitor") != 0 || action->interval_ms == 0 || action->target_rc != role)
+        return false;
+    executor_answer(node, action, role);
+    return true;
+}
+
+bool vip_may_arrive(struct node *node, const struct operation *action)
+{
+    struct vip *vip = find(node, action->resource);
+
+    if (vip == NULL || !vip->there || strcmp(action->task, "promote") != 0 || !moves_alone(node, vip->resource))
+        return false;
+    if (vip->arrive_by == 0)
+        vip->arrive_by = node->now + ARRIVAL_MS;
+    if (node->now < vip->arrive_by)
+        return true;
+    vip->arrive_by = 0;
+    return false;
 }
 
 void vip_recorded(struct node *node, const char *resource, uint64_t call_id)
@@ -1101,6 +1198,7 @@ void vip_run(struct node *node)
         executor_publish(node);
     }
     resolve_doubts(node);
+    order_last_bids(node);
     vips->look = vip_placement_due(node) || vips->look;
     if (!vips->look || node->now < vips->look_at)
         return;

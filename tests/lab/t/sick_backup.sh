@@ -23,6 +23,13 @@ break_runner() { on n2 sh -c 'systemctl mask --runtime holdfast-runner && pkill 
 serve() { # PORT: a server on the client's machine
     on client sh -c "setsid timeout 600 socat TCP-LISTEN:$1,fork,reuseaddr EXEC:hostname >/dev/null 2>&1 </dev/null & echo \$! >/run/$1.pid"
 }
+end_for_good() { # DAEMON: unlike a mask, this leaves the unit's other processes running
+    printf '[Service]\nRestart=no\n' | on n2 install -D -m 644 /dev/stdin "/run/systemd/system/$1.service.d/once.conf"
+    on n2 sh -c "systemctl daemon-reload && pkill -KILL -x $1"
+}
+start_again() { on n2 sh -c "rm /run/systemd/system/$1.service.d/once.conf && systemctl daemon-reload && systemctl start $1"; }
+break_proxy() { on n1 sh -c 'echo misspelt >>/etc/haproxy/haproxy.cfg; pkill -KILL -x haproxy'; }
+repair_proxy() { on n1 sed -i /misspelt/d /etc/haproxy/haproxy.cfg; }
 repair_runner() { on n2 sh -c 'systemctl unmask --runtime holdfast-runner && systemctl start holdfast-runner holdfastd'; }
 
 story "a service with a check"
@@ -140,10 +147,36 @@ within 30 "the daemon is restarted" status_has 'haproxy/minor are down \(a\)$'
 equal "the VIP has stayed" 0 "$(locks_taken n2 vip2)"
 serve 8081
 
+story "the backup has no runner, and the owner's proxy dies"
+start_over vip2
+end_for_good holdfast-runner
+sleep 5
+break_proxy
+within 4 "the backup serves" answer_of 10.77.0.101:90
+sleep 8
+check "and still does" answer_of 10.77.0.101:90
+equal "the VIP has not returned" 0 "$(locks_taken n1 vip2)"
+repair_proxy
+start_again holdfast-runner
+
+for delay in 1 13; do
+    story "the backup's holdfastd stays away, and the owner's proxy dies $delay s later"
+    start_over vip2
+    end_for_good holdfastd
+    sleep $delay
+    break_proxy
+    within 15 "the backup serves" answer_of 10.77.0.101:90
+    sleep 20
+    check "and still does" answer_of 10.77.0.101:90
+    equal "the VIP has not returned" 0 "$(locks_taken n1 vip2)"
+    repair_proxy
+    start_again holdfastd
+done
+
 story "the backup's holdfastd hangs, and the owner's proxy dies"
 start_over vip2
 signal n2 STOP holdfastd
-on n1 sh -c 'echo misspelt >>/etc/haproxy/haproxy.cfg; pkill -KILL -x haproxy'
+break_proxy
 within 4 "the backup serves" answer_of 10.77.0.101:90
 equal "the VIP is located there" n2 "$(hf n1 resource locate vip2)"
 finish
