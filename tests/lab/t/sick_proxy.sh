@@ -89,6 +89,21 @@ check "n2 returns" hf n1 node online n2
 within 20 "n2 serves" is_served_by n2
 [ "${1:-}" = all ] || finish
 
+story "the backup's corosync hangs, and the owner's proxy dies"
+start_over
+began=$EPOCHSECONDS
+on n2 pkill -STOP -x corosync
+sleep 1
+signal_proxy n1 KILL
+within 20 "n2 takes the VIP" has_vip n2
+within 30 "and returns it for lack of quorum" is_served_by n1
+on n2 pkill -CONT -x corosync
+within 30 "the nodes are together again" online n1 n1 n2
+hf n1 history story "since=@$began" >"$scratch/story"
+check "the timeline has the first move" grep -E "$vip (moved from n1 to|became active on) n2" "$scratch/story"
+check "and the return" grep -E "$vip (moved from n2 to|became active on) n1" "$scratch/story"
+check "it neither blames n1 nor states an outage" exits 1 grep -E 'n1 stopped responding|outage at most' "$scratch/story"
+
 story "the proxy dies once, and the other node cannot get the lock"
 start_over
 lab cut n2 arb
@@ -1355,21 +1370,6 @@ check "it reports no outage" status_has n2 '^TROUBLE.*\(degraded\)'
 check "the link is repaired" lab heal
 unblock_servers n2
 within 30 "the nodes are together again" online n1 n1 n2
-
-story "the backup's corosync hangs, and the owner's proxy dies"
-start_over
-began=$EPOCHSECONDS
-on n2 pkill -STOP -x corosync
-sleep 1
-signal_proxy n1 KILL
-within 20 "n2 takes the VIP" has_vip n2
-within 30 "and returns it for lack of quorum" is_served_by n1
-on n2 pkill -CONT -x corosync
-within 30 "the nodes are together again" online n1 n1 n2
-hf n1 history story "since=@$began" >"$scratch/story"
-check "the timeline has the first move" grep -E "$vip (moved from n1 to|became active on) n2" "$scratch/story"
-check "and the return" grep -E "$vip (moved from n2 to|became active on) n1" "$scratch/story"
-check "it neither blames n1 nor states an outage" exits 1 grep -E 'n1 stopped responding|outage at most' "$scratch/story"
 
 story "corosync hangs, and the proxy dies"
 start_over
