@@ -43,6 +43,7 @@ check "a runner that holdfastd starts would not share its gates with other machi
     on $owner sh -c 'grep -q "^0::.*/$0$" "/proc/$(pgrep -ox holdfastd)/cgroup"' $owner
 
 story "the daemons crash"
+check "the lease allows for a slow restart of the guard" hf n1 lease 3s
 for daemon in holdfast-guard holdfast-runner holdfastd; do
     restart $owner $daemon
     within 20 "$daemon is back" on $owner pgrep -x "${daemon:0:15}"
@@ -51,6 +52,7 @@ done
 within 30 "the successor stands by again" stands_by $spare web
 check "the service answers" answers $owner
 equal "it is the same process" "$pid" "$(master_pid $owner)"
+check "the lease is short again" hf n1 lease 1500ms
 
 story "a planned stop does not call the successor"
 check "the resource stops" hf n1 --wait=60 resource stop web
