@@ -459,9 +459,13 @@ static struct hf_error *run_simulate(struct session *session, int argc, char **a
 static struct hf_error *run_explain(struct session *session, int argc, char **argv)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
+    HF_CLEANUP(hf_freep) char *id = hf_strndup(argv[1], strcspn(argv[1], "@")), *owner = NULL;
     struct hf_error *error = session_cib(session, &cib);
+    const xmlNode *resource = error == NULL ? resource_in(cib, id) : NULL;
 
-    return error != NULL ? error : explain_write(session->writer, cib, argv[1], session->file == NULL);
+    if (resource != NULL && resource_is_vip(resource) && session->file == NULL)
+        owner = snapshot_absent_owner(session, resource);
+    return error != NULL ? error : explain_write(session->writer, cib, argv[1], session->file == NULL, owner);
 }
 
 /* --- version, help --- */

@@ -17,7 +17,6 @@
 #include "cli/config/resources.h"
 #include "cli/config/statements.h"
 #include "daemon/cib/query.h"
-#include "status/find/evidence.h"
 #include "status/render/status.h"
 #include "lib/print.h"
 #include "lib/xml.h"
@@ -501,20 +500,12 @@ static void write_nodes(struct session *session, const char *name, char **nodes,
 /* A node without holdfastd may still have the address.  Sets *nodes to that node, if there is one. */
 static void locate_absent_owner(struct session *session, const xmlNode *resource, char ***nodes, int *count)
 {
-    struct snapshot snapshot = {0};
-    HF_CLEANUP(hf_error_freep) struct hf_error *error = snapshot_take(session, &snapshot);
+    char *owner = snapshot_absent_owner(session, resource);
 
-    for (size_t i = 0; error == NULL && *count == 0 && i < snapshot.report->vips.count; i++) {
-        const struct status_vip *vip = &snapshot.report->vips.item[i];
-        const struct status_node *owner =
-            resource_covers(resource, vip->id) ? evidence_unreported_owner(snapshot.report, vip) : NULL;
-
-        if (owner == NULL)
-            continue;
-        *nodes = hf_realloc(*nodes, 1, sizeof(**nodes));
-        (*nodes)[(*count)++] = hf_strdup(owner->name);
-    }
-    snapshot_clear(&snapshot);
+    if (owner == NULL)
+        return;
+    *nodes = hf_realloc(*nodes, 1, sizeof(**nodes));
+    (*nodes)[(*count)++] = owner;
 }
 
 /* A VIP runs on every node; where it is promoted, there is the address. */

@@ -4,12 +4,14 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "cli/config/resources.h"
 #include "lib/xml.h"
 #include "lib/zone.h"
 #include "proto/guard/report.h"
 #include "lib/clock.h"
 #include "proto/conf/guard_conf.h"
 #include "setup/machine.h"
+#include "status/find/evidence.h"
 
 enum { GUARD_TIMEOUT_MS = 1000, DAEMON_TIMEOUT_MS = 1200 };
 
@@ -82,4 +84,21 @@ bool snapshot_arbiter_instead(struct session *session, struct hf_error **error, 
     hf_error_free(HF_STEAL(*error));
     session->verdict = arbiter_health_write(session->writer, view);
     return true;
+}
+
+char *snapshot_absent_owner(struct session *session, const xmlNode *resource)
+{
+    struct snapshot snapshot = {0};
+    HF_CLEANUP(hf_error_freep) struct hf_error *error = snapshot_take(session, &snapshot);
+    char *name = NULL;
+
+    for (size_t i = 0; error == NULL && name == NULL && i < snapshot.report->vips.count; i++) {
+        const struct status_vip *vip = &snapshot.report->vips.item[i];
+        const struct status_node *owner =
+            resource_covers(resource, vip->id) ? evidence_unreported_owner(snapshot.report, vip) : NULL;
+
+        name = owner != NULL ? hf_strdup(owner->name) : NULL;
+    }
+    snapshot_clear(&snapshot);
+    return name;
 }

@@ -28,6 +28,9 @@ struct hf_error *snapshot_build(struct snapshot *snapshot) HF_MUST_CHECK;
 struct hf_error *snapshot_take_promptly(struct session *session, struct snapshot *snapshot) HF_MUST_CHECK;
 void snapshot_clear(struct snapshot *snapshot);
 
+/* The node that has the address of this VIP although the CIB has no current report from it, or NULL. */
+char *snapshot_absent_owner(struct session *session, const xmlNode *resource);
+
 /* If snapshot_take() has failed because this machine is an arbiter, reports on the arbiter, clears *error and
  * returns true. */
 bool snapshot_arbiter_instead(struct session *session, struct hf_error **error, enum arbiter_view view);

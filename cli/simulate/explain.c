@@ -102,14 +102,17 @@ static const struct status_resource *promotable(const struct status_model *model
 }
 
 /* "promoted on n1, which has the address; unpromoted on n2" */
-static void write_promotion(struct hf_writer *writer, const xmlNode *cib, const struct status_resource *clone)
+static void write_promotion(struct hf_writer *writer, const xmlNode *cib, const struct status_resource *clone,
+                            const char *absent_owner)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf promoted = {0}, others = {0};
     const char *scope = status_limited_nowhere(cib);
 
     add_promoted(clone, &promoted);
+    if (promoted.length == 0 && absent_owner != NULL)
+        hf_buf_puts(&promoted, absent_owner);
     for (int i = 0; i < clone->n_nodes; i++)
-        if (!is_promoted_on(clone, clone->nodes[i]))
+        if (!is_promoted_on(clone, clone->nodes[i]) && strcmp(clone->nodes[i], hf_buf_text(&promoted)) != 0)
             hf_buf_printf(&others, "%s%s", others.length > 0 ? ", " : "", clone->nodes[i]);
     hf_write_string(writer, "promoted", NULL, promoted.length > 0 ? hf_buf_text(&promoted) : NULL);
     hf_write_line(writer, "  now: promoted %s%s%s%s%s",
@@ -177,7 +180,7 @@ static bool add_nodes(struct hf_writer *writer, const struct status_model *model
 
 /* Where it is now. */
 static void write_state(struct hf_writer *writer, const xmlNode *cib, const struct status_model *model,
-                        const char *resource)
+                        const char *resource, const char *absent_owner)
 {
     const struct status_resource *rsc = find(model->resources, model->n_resources, resource);
     const struct status_resource *clone = promotable(model, resource);
@@ -185,7 +188,7 @@ static void write_state(struct hf_writer *writer, const xmlNode *cib, const stru
     bool is_certain;
 
     if (clone != NULL)
-        write_promotion(writer, cib, clone);
+        write_promotion(writer, cib, clone, absent_owner);
     hf_write_list(writer, "nodes");
     is_certain = add_nodes(writer, model, model->resources, model->n_resources, resource, &nodes);
     hf_write_end(writer);
@@ -244,7 +247,8 @@ static bool is_node(const struct status_model *model, const char *name)
     return false;
 }
 
-struct hf_error *explain_write(struct hf_writer *writer, const xmlDoc *cib, const char *what, bool live)
+struct hf_error *explain_write(struct hf_writer *writer, const xmlDoc *cib, const char *what, bool live,
+                               const char *absent_owner)
 {
     int64_t now = time(NULL);
     struct sched_input input = {
@@ -271,7 +275,7 @@ struct hf_error *explain_write(struct hf_writer *writer, const xmlDoc *cib, cons
         return hf_error_new(HF_REFUSED, "resource '%s' does not exist", resource);
     }
     hf_write_line(writer, "%s%s%s:", resource, node != NULL ? " on " : "", node != NULL ? node : "");
-    write_state(writer, xmlDocGetRootElement(cib), sched_status(output), resource);
+    write_state(writer, xmlDocGetRootElement(cib), sched_status(output), resource, absent_owner);
     write_changes(writer, output, resource);
     for (int i = 0; i < count && live; i++)
         if (reasons[i].rank == SCHED_RANK_QUORUM) {

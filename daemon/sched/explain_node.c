@@ -53,8 +53,8 @@ bool sc_left_words(struct run *run, const struct node *node, struct sched_reason
                             "run 'holdfast fence confirm %s' instead.",
                             node->name, node->name);
     } else {
-        reason->cause = "the node's daemon (holdfastd) is not running, and its resources cannot be taken "
-                        "over without fencing";
+        reason->cause = "the node's daemon (holdfastd) is not running, so nothing is started, stopped or "
+                        "monitored there";
         reason->remedy = hf_arena_printf(run->arena, "ssh root@%s systemctl start holdfastd", node->name);
     }
     return true;
@@ -130,7 +130,10 @@ static const char *vip_fault(struct run *run, const struct resource *rsc, const 
     const char *fault = said == NULL ? NULL : strstr(said, VIP_FAULT);
 
     if (unfit != NULL)
-        return hf_arena_printf(run->arena, "the guard cannot serve the VIP:%s", unfit + strcspn(unfit, " "));
+        return hf_arena_printf(run->arena, "%s:%s",
+                               sc_prefix(unfit, HISTORY_UNFIT_NO) ? "the guard cannot serve the VIP"
+                                                                  : "the VIP has a fault",
+                               unfit + strcspn(unfit, " "));
     return fault == NULL || fault[strlen(VIP_FAULT)] == '\0' ? NULL : fault + strlen(VIP_FAULT);
 }
 

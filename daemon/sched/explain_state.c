@@ -97,7 +97,7 @@ static struct sched_reason unmanaged(struct run *run, const struct resource *rsc
         reason.cause = "fencing is enabled (stonith-enabled) but there is no fence device";
         reason.remedy = sched_remedy_without_device(&run->model);
     } else if (on_maintenance_node(rsc, &node) && sc_left_words(run, node, &reason)) {
-        reason.node = node->name;
+        reason.node = reason.root_node = node->name;
     } else if (on_maintenance_node(rsc, &node)) {
         reason.cause = hf_arena_printf(run->arena, "node %s is in maintenance", node->name);
         reason.root_node = node->name;
@@ -360,11 +360,14 @@ static void explain_role(struct run *run, const struct resource *rsc, struct rea
     }
 }
 
-/* The maintenance of one instance's node says nothing about the clone on another node. */
+/* The maintenance or absence of one instance's node says nothing about the clone on another node. */
 static bool concerns_other_instance(const struct resource *rsc, const struct sched_reason *reason,
                                     const char *node)
 {
-    return node != NULL && reason->kind == SCHED_CAUSE_NODE_MAINTENANCE && !sc_eq(reason->root_node, node) &&
+    bool is_about_node =
+        reason->kind == SCHED_CAUSE_NODE_MAINTENANCE || reason->kind == SCHED_CAUSE_NODE_ABSENT;
+
+    return node != NULL && is_about_node && reason->root_node != NULL && !sc_eq(reason->root_node, node) &&
            sc_top(rsc)->kind == KIND_CLONE && !(sc_top(rsc)->flags & RSC_PROMOTABLE);
 }
 
