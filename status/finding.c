@@ -223,12 +223,24 @@ void findings_clear(struct findings *list)
     *list = (struct findings){0};
 }
 
+/* A resource whose check has failed is soon reported as failed or stopped instead. */
+static bool has_successor(const struct findings *list, const struct finding *earlier)
+{
+    for (size_t i = 0; earlier->code == FINDING_RESOURCE_STOPPED && i < list->count; i++)
+        if (list->item[i].severity >= earlier->severity &&
+            strcmp(list->item[i].subject, earlier->subject) == 0)
+            return true;
+    return false;
+}
+
 bool findings_resolve(const struct findings *list, const struct finding *earlier)
 {
     if (findings_find(list, earlier->code, earlier->subject, earlier->node) != NULL)
         return false;
     if (findings_find(list, FINDING_NO_QUORUM, NULL, NULL) != NULL ||
         findings_find(list, FINDING_QUORUM_ELSEWHERE, NULL, NULL) != NULL)
+        return false;
+    if (has_successor(list, earlier))
         return false;
     return earlier->node == NULL || earlier->code == FINDING_NODE_UNCLEAN ||
            (findings_find(list, FINDING_NODE_OFFLINE, NULL, earlier->node) == NULL &&

@@ -153,6 +153,20 @@ static void the_loss_of_a_node_resolves_none_of_its_problems(void **state)
     findings_clear(&now);
 }
 
+static void a_failed_check_is_not_resolved_by_the_stop_of_its_resource(void **state)
+{
+    struct findings before = {0}, now = {0};
+    const struct finding *check =
+        findings_add(&before, FINDING_RESOURCE_STOPPED, SEVERITY_DOWN, "shop", "a", "its check fails");
+
+    findings_add(&now, FINDING_RESOURCE_BARRED, SEVERITY_DEGRADED, "shop", "a", "it runs elsewhere");
+    assert_true(findings_resolve(&now, check));
+    findings_add(&now, FINDING_RESOURCE_STOPPED, SEVERITY_DOWN, "shop", NULL, "it is stopped");
+    assert_false(findings_resolve(&now, check));
+    findings_clear(&before);
+    findings_clear(&now);
+}
+
 static void a_notice_has_the_cause_and_the_remedy(void **state)
 {
     struct notice *notice = notice_of("web", &degraded, &down);
@@ -282,6 +296,7 @@ int main(void)
         cmocka_unit_test(flapping_is_bounded),
         cmocka_unit_test(a_stored_record_is_continued),
         cmocka_unit_test(the_loss_of_a_node_resolves_none_of_its_problems),
+        cmocka_unit_test(a_failed_check_is_not_resolved_by_the_stop_of_its_resource),
         cmocka_unit_test(a_notice_has_the_cause_and_the_remedy),
         cmocka_unit_test(a_node_without_quorum_reports_no_recovery),
         cmocka_unit_test(a_subject_omits_why_a_vip_is_not_served),

@@ -160,11 +160,15 @@ static void checks_report(struct node *node, struct check *check, bool is_failin
     check->has_news = false;
     outage = hf_asprintf(NODE_UNSERVED_TROUBLE "%s", check->resource);
     other = hf_asprintf(NODE_CHECK_TROUBLE "%s", check->resource);
-    if (!is_failing) {
+    /* The report also ends when the instance is stopped, which is no recovery. */
+    if (!is_failing && check->verdict == CHECK_PASSES) {
         problems_take(node, outage, NULL);
         problems_take(node, other, NULL);
-        return;
     }
+    problems_set(node, outage, NULL);
+    problems_set(node, other, NULL);
+    if (!is_failing)
+        return;
     text = hf_asprintf("the check of %s %s: %s\nhint: %s 'holdfast configure show %s'", check->resource,
                        !is_usable                        ? "cannot run"
                        : check->verdict == CHECK_PENDING ? "has yet to pass"
@@ -174,7 +178,6 @@ static void checks_report(struct node *node, struct check *check, bool is_failin
                 (checks_is_credible(node, check) ||
                  (!checks_is_in(check, PROBATION_UNTESTED) && !evictions_is_cloned(node, check->resource)));
     problems_take(node, is_outage ? outage : other, text);
-    problems_take(node, is_outage ? other : outage, NULL);
 }
 
 static bool checks_is_worth_reporting(const struct node *node, struct check *check)

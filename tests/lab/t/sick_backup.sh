@@ -62,6 +62,15 @@ within 7 "n1 serves again" is_served_by n1
 equal "the VIP has stayed" 0 "$(locks_taken n2 vip)"
 repair_runner
 
+story "a service that fails its check is stopped"
+start_over
+on n1 touch /run/sick
+within 10 "n2 serves" is_served_by n2
+on n1 journalctl -q -u holdfastd --since "@$since" >"$scratch/log"
+check "the log has the failure" grep 'check of shop fails' "$scratch/log"
+check "and does not call it resolved" exits 1 grep 'resolved:.*check of shop' "$scratch/log"
+on n1 rm /run/sick
+
 story "the backup loses its runner just as the service fails"
 start_over
 hang_shop n1
@@ -169,6 +178,8 @@ for delay in 1 13; do
     sleep 20
     check "and still does" answer_of 10.77.0.101:90
     equal "the VIP has not returned" 0 "$(locks_taken n1 vip2)"
+    check "explain names the owner" eval "hf n1 explain vip2 | grep 'now: promoted on n2'"
+    check "status does not blame n2 for the proxy of n1" status_lacks 'haproxy-clone.*(not on n1|fail over to).*holdfastd'
     repair_proxy
     start_again holdfastd
 done
