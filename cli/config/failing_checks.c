@@ -45,8 +45,9 @@ static struct hf_error *examine(void *context, const xmlNode *old, const xmlNode
         return NULL;
     if (try_entries(search, before != NULL ? before : "", &old_reason) == CHECK_PASSES &&
         try_entries(search, after, &reason) == CHECK_FAILS)
-        search->found = hf_asprintf("%s will count this node as sick, because the new check fails here (%s)",
-                                    hf_xml_get_or(vip, "id", ""), reason);
+        search->found = hf_asprintf("the new check fails here (%s); %s leaves a node where it fails, and "
+                                    "counts as down if it fails on all nodes",
+                                    reason, hf_xml_get_or(vip, "id", ""));
     return NULL;
 }
 

@@ -54,10 +54,14 @@ static bool is_in_maintenance(const xmlNode *state, const xmlNode *primitive)
            is_on(cib_node_attribute(cib_node(root, hf_xml_get_or(state, "uname", "")), "maintenance"));
 }
 
-/* An instance without a check has never passed one, but was not failing either. */
-static bool was_unready(const xmlDoc *before, const char *node, const char *resource)
+/* Whether the instance was already failing the same check. */
+static bool was_unready(const xmlDoc *before, const char *node, const xmlNode *primitive)
 {
-    if (before == NULL || !has_check(resource_in(before, resource)))
+    const char *resource = hf_xml_get_or(primitive, "id", "");
+    const xmlNode *old = before != NULL ? resource_in(before, resource) : NULL;
+
+    if (old == NULL || !has_check(old) ||
+        strcmp(cib_meta(old, NODE_CHECK_META), cib_meta(primitive, NODE_CHECK_META)) != 0)
         return false;
     HF_XML_EACH (state, status_of(before), "node_state")
         if (strcmp(hf_xml_get_or(state, "uname", ""), node) == 0)
@@ -73,7 +77,7 @@ static struct unready find_instance(const xmlDoc *before, const xmlDoc *cib, con
         const char *node = hf_xml_get_or(state, "uname", "");
 
         if (is_unready_on(state, resource) && !is_in_maintenance(state, primitive) &&
-            !was_unready(before, node, resource))
+            !was_unready(before, node, primitive))
             return (struct unready){resource, node, condition_on(state, resource) != CONDITION_UNKNOWN};
     }
     return (struct unready){0};

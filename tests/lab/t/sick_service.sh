@@ -1426,6 +1426,7 @@ check "a maintenance draws no warning" exits 1 eval "hf n1 --wait=60 maintenance
 check "it ends" hf n1 --wait=60 maintenance off
 within 10 "the check passes again" has_passed
 check "a mistyped check draws a warning" eval "hf n1 --wait=60 resource meta shop set check 'http / port 8' 2>&1 | grep 'has not passed its check'"
+check "so does a second one" eval "hf n1 --wait=60 resource meta shop set check 'http / port 88' 2>&1 | grep 'has not passed its check'"
 check "it is corrected" hf n1 --wait=60 resource meta shop set check "http / port 80"
 
 story "it works, but the runner stays away and the VIP's proxy has died"
