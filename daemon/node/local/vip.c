@@ -29,12 +29,12 @@
  * and their guards make VRRP priorities of it. */
 #include <stdio.h>
 
-#include "daemon/cib/colocated.h"
 #include "daemon/cib/query.h"
 #include "lib/duration.h"
 #include "proto/guard/vip_options.h"
 #include "proto/runner/protocol.h"
 #include "daemon/node/local/private.h"
+#include "daemon/node/local/vip_list.h"
 #include "daemon/sched/history.h"
 #include "proto/vip_attribute.h"
 
@@ -43,78 +43,12 @@ enum {
     GUARD_LIMIT_MS = 2000, /* this node's state is not published before the guard spoke, for so long */
     CONTESTED_MS = 10000,  /* a VIP is called contested for so long after the last sign of it */
     RESCORE_MS = 1000,     /* the least time between two monitors that are run for the sake of the score */
-    RELEASE_MS = 500,      /* for the agent to demote a VIP, before the guard is told directly */
     RELAPSES = 3,          /* so many faults of an owner in a row delay its next failback */
     RELAPSE_MS = 60000,    /* by so much; a fault that comes later is not one in a row */
-    LOOKED_AT_PER_MS = 10, /* VIPs: a look at a thousand is followed by 100 ms without one */
 };
 
 /* What the history says of an instance. */
 enum recorded { RECORDED_UNSURE, RECORDED_UNPROMOTED, RECORDED_PROMOTED };
-
-enum { ARRIVAL_MS = 2000 }; /* for the guard to take a lock that the last owner has handed to it */
-
-struct vip {
-    char *resource;
-    bool there;          /* the guard has it */
-    bool listed;         /* ... in the news being read */
-    bool promoted;       /* the guard's word */
-    bool has_lapsed;     /* its lock is taken to have run out, because the guard is silent */
-    bool taken;          /* another node is known to have it */
-    uint64_t token;      /* of the lock, 0 without one */
-    char lock[GUARD_NAME_MAX + 1]; /* each lock has its own tokens */
-    uint64_t promotions; /* the guard's count */
-    uint64_t own_term;   /* of the present promotion without a lock; 0: it has none yet */
-    uint64_t term_said;  /* the last that was added to a promotion */
-    uint64_t last_call;  /* of the operation that was recorded last */
-    int64_t settle_at;   /* ms */
-    int priority;        /* as the coordinator said; -1: it has not */
-    int rank;
-    unsigned flags;     /* enum vip_priority_flag */
-    int64_t release_at; /* ms: it should have been demoted by then; 0: no demotion is under way */
-    int64_t arrive_by;  /* ms: a promotion without a runner waits for the guard until then; 0: none waits */
-    bool bids_last;     /* see VIP_BIDS_LAST */
-    bool abstains; /* it is deleted and not owned, so the guard has priority 0 instead */
-    bool awaits_start; /* its tracked items may have no result yet, so the guard gets no priority above 0 */
-    int track_weight;
-    bool is_lowered; /* a tracked item with a weight is down */
-    uint64_t contested; /* the guard's counter */
-    int64_t contested_until;
-    char *line;                   /* what status shows of it, as the guard says */
-    char *unfit;                  /* that, and why, the guard here cannot serve it; NULL: it can */
-    char *line_said, *unfit_said; /* what of these is in the CIB; NULL: nothing, unsaid: not known */
-    char *ready_said;
-    uint32_t delay_ms;     /* its preempt_delay */
-    int64_t fit_since;     /* ms: when that delay began */
-    unsigned relapses;     /* faults in a row for which it has left this node */
-    int64_t ailed_at;      /* ms: when it last had a fault, or a tracked item that was down */
-    int64_t ready_at;      /* ms: when it ends; 0 if it is not running */
-    bool rescore;          /* its promotion score is out of date */
-    int64_t rescore_after; /* ms: no monitor is hurried for that until then; 0: at any time */
-};
-
-/* A monitor's result that speaks of another role than the guard: one of the two is late. */
-struct doubt {
-    int64_t until;
-    struct operation_result result;
-};
-
-struct vips {
-    bool expected; /* there is a guard to be heard */
-    bool attached;
-    bool silent;
-    bool has_last_bids; /* some VIP may have bids_last */
-    int64_t resumes_until; /* ms: a guard that has just started may not have its locks again before then */
-    int64_t wait_until; /* ms: until then the guard is waited for; 0: it is not waited for any more */
-    bool look;          /* something changed: guard and history have to be compared */
-    int64_t look_at;    /* ms: but not before, where there are many */
-    struct vip *list;   /* sorted */
-    size_t n, capacity;
-    struct doubt *doubts;
-    size_t n_doubts, doubts_capacity;
-    char *attributes; /* of this node, as they were last; NULL: not known yet */
-    struct cib_digest state; /* of its node_state: what changes in those of others needs no look */
-};
 
 /* What an earlier daemon said may be there. */
 static const char unsaid[] = "?";
@@ -180,7 +114,7 @@ static size_t place_of(const struct vips *vips, const char *resource)
     return low;
 }
 
-static struct vip *find(const struct node *node, const char *resource)
+struct vip *vip_find(const struct node *node, const char *resource)
 {
     struct vips *vips = node->local->vips;
     size_t at = place_of(vips, resource);
@@ -190,15 +124,15 @@ static struct vip *find(const struct node *node, const char *resource)
 
 bool vip_is_promoted(const struct node *node, const char *resource)
 {
-    const struct vip *vip = find(node, resource);
+    const struct vip *vip = vip_find(node, resource);
 
     return vip != NULL && vip->there && vip->promoted;
 }
 
-static struct vip *ensure(struct node *node, const char *resource)
+struct vip *vip_ensure(struct node *node, const char *resource)
 {
     struct vips *vips = node->local->vips;
-    struct vip *vip = find(node, resource);
+    struct vip *vip = vip_find(node, resource);
 
     if (vip != NULL)
         return vip;
@@ -478,39 +412,12 @@ static char *unfit_of(const struct vip_state *state)
     return hf_asprintf("%s %s", kind, state->fault);
 }
 
-static void order_priority(struct node *node, const struct vip *vip)
-{
-    struct node_effect *effect;
-
-    if ((vip->priority < 0 && !vip->abstains) || !vip->there || (vip->awaits_start && vip->priority > 0 && !vip->abstains))
-        return;
-    effect = node_effect_add(node, NODE_VIP_PRIORITY);
-    effect->resource = hf_strdup(vip->resource);
-    effect->level = vip->abstains ? 0 : vip->priority;
-    effect->interval_ms = (uint32_t)vip->rank;
-    effect->ticket = vip->flags | (vip->bids_last ? VIP_BIDS_LAST : 0);
-}
-
-/* A node may leave in maintenance without stopping a deleted VIP.  Its guard must not take the address over when the owner
- * releases it, because a new VIP may have that address under another lock. */
-static void abstain_if_deleted(struct node *node, struct vip *vip)
-{
-    bool abstains = vip->there && !vip->promoted &&
-                    cib_document_find(cib_replica_document(node->replica), vip->resource) == NULL &&
-                    started_with(node, vip->resource) != NULL;
-
-    if (abstains == vip->abstains || !cib_replica_in_sync(node->replica))
-        return;
-    vip->abstains = abstains;
-    order_priority(node, vip);
-}
-
 static void notice_start(struct node *node, struct vip *vip)
 {
     if (!vip->awaits_start || recorded(history_last(history_of(node, vip->resource))) == RECORDED_UNSURE)
         return;
     vip->awaits_start = false;
-    order_priority(node, vip);
+    vip_order_priority(node, vip);
 }
 
 /* The runner may have put its monitor off. */
@@ -591,7 +498,7 @@ static void count_relapse(const struct node *node, struct vip *vip, const struct
 static void take_state(struct node *node, const struct vip_state *state, const struct node_event *event,
                        bool again)
 {
-    struct vip *vip = ensure(node, state->id);
+    struct vip *vip = vip_ensure(node, state->id);
     bool was_there = vip->there, master = state->state == VRRP_MASTER;
     bool faulty = state->poor || state->state == VRRP_FAULT, was_faulty = vip->unfit != NULL;
 
@@ -639,7 +546,7 @@ static void take_state(struct node *node, const struct vip_state *state, const s
         vip->awaits_start =
             !again && (parameter_of(node, vip, "track_check") != NULL || parameter_of(node, vip, "track_script") != NULL);
     if (!was_there || again)
-        order_priority(node, vip);
+        vip_order_priority(node, vip);
 }
 
 void vip_guard_news(struct node *node, const struct node_event *event)
@@ -665,7 +572,7 @@ void vip_guard_news(struct node *node, const struct node_event *event)
     if (again && node->n_names == 1 && node->machines == 1 && node->corosync_quorate)
         vip_hint(node, node_name(node, node->self), true);
     for (size_t i = 0; i < count; i++)
-        ensure(node, list[i].id)->listed = true;
+        vip_ensure(node, list[i].id)->listed = true;
     for (size_t i = 0; i < vips->n; i++) {
         struct vip *vip = &vips->list[i];
         bool listed = vip->listed;
@@ -695,7 +602,7 @@ bool vip_guard_awaited(const struct node *node)
 
 bool vip_is_unfit(const struct node *node, const char *resource)
 {
-    const struct vip *vip = find(node, resource);
+    const struct vip *vip = vip_find(node, resource);
 
     return vip != NULL && vip->unfit != NULL;
 }
@@ -715,135 +622,9 @@ void vip_hint(struct node *node, const char *name, bool fenced)
     effect->level = fenced;
 }
 
-/* With many VIPs, the agents' demotions queue up, and name the successors. */
-void vip_leaves(struct node *node, const struct operation *action)
-{
-    struct vip *vip = find(node, action->resource);
-
-    if (vip != NULL && vip->promoted && vip->release_at == 0 && strcmp(action->task, "demote") == 0)
-        vip->release_at = node->now + RELEASE_MS + (int64_t)node->local->vips->n * LOOKED_AT_PER_MS;
-}
-
-void vip_leave(struct node *node, const char *resource)
-{
-    HF_CLEANUP(colocated_freep) struct colocated *sets = colocated_new(node_cib(node));
-
-    for (size_t i = 0; i < node->local->vips->n; i++) {
-        struct vip *vip = &node->local->vips->list[i];
-
-        if (vip->promoted && !(vip->flags & VIP_UNRIVALLED) && colocated_with(sets, resource, vip->resource))
-            vip->release_at = node->now;
-    }
-}
-
-/* The agent only passes the order on, so a runner that hangs or cannot start processes must not keep the VIP here. */
-static void release_if_overdue(struct node *node, struct vip *vip)
-{
-    if (vip->release_at == 0 || vip->release_at > node->now)
-        return;
-    vip->release_at = 0;
-    node_log(node, LOG_NOTICE, "%s should have left this node by now; asking the guard directly", vip->resource);
-    vip->flags |= VIP_RELEASE;
-    order_priority(node, vip);
-    vip->flags &= ~(unsigned)VIP_RELEASE;
-    order_priority(node, vip);
-}
-
-/* The guard of such a node still bids, although late, and its proxy may well work. */
-static bool is_any_daemon_missing(const struct node *node)
-{
-    for (size_t i = 0; i < node->n_names; i++)
-        if (node_is_heard(node, node->names[i].id) && !node_is_member(node, node->names[i].id) &&
-            !node_left_cleanly(node, node->names[i].id))
-            return true;
-    return false;
-}
-
-/* The coordinator knows no better node, so it promotes the VIP here although the proxy is down. */
-static void order_last_bids(struct node *node)
-{
-    HF_CLEANUP(colocated_freep) struct colocated *sets = NULL;
-    struct vips *vips = node->local->vips;
-    bool has_rival = vips->n > 0 && is_any_daemon_missing(node);
-
-    if (!has_rival && !vips->has_last_bids)
-        return;
-    vips->has_last_bids = has_rival;
-    for (struct vip *vip = vips->list; vip < vips->list + vips->n; vip++) {
-        bool bids_last = has_rival && conditions_lack_proxy(node, &sets, vip->resource);
-
-        if (bids_last == vip->bids_last)
-            continue;
-        vip->bids_last = bids_last;
-        order_priority(node, vip);
-    }
-}
-
-bool vip_has_follower(const struct node *node, const char *resource)
-{
-    const xmlNode *vip = cib_document_find(cib_replica_document(node->replica), resource);
-
-    HF_XML_EACH (colocation, cib_section(vip, "constraints"), "rsc_colocation")
-        if (strcmp(hf_xml_get_or(colocation, "with-rsc", ""), hf_xml_get_or(vip->parent, "id", "?")) == 0)
-            return true;
-    return false;
-}
-
-/* Whether the VIP is all that has to change on its new node: nothing follows it, and it goes only with clones. */
-static bool moves_alone(const struct node *node, const char *resource)
-{
-    const xmlNode *primitive = cib_document_find(cib_replica_document(node->replica), resource);
-    HF_CLEANUP(colocated_freep) struct colocated *sets = NULL;
-
-    if (primitive == NULL || vip_has_follower(node, resource))
-        return false;
-    sets = colocated_new(node_cib(node));
-    HF_XML_EACH_ANY (top, cib_section(primitive, "resources")) {
-        const xmlNode *first = hf_xml_is(top, "group") ? hf_xml_child(top, "primitive") : top;
-
-        if (hf_xml_is(first, "primitive") && colocated_with(sets, hf_xml_get_or(first, "id", ""), resource))
-            return false;
-    }
-    return true;
-}
-
-/* A recorded failure would take the VIP away again from a node that serves it. */
-bool vip_answer_for_agent(struct node *node, const struct operation *action)
-{
-    struct vip *vip = find(node, action->resource);
-    int role;
-
-    if (vip == NULL || !vip->there || !vip_guard_answers(node) || !moves_alone(node, vip->resource))
-        return false;
-    role = vip->promoted ? RUNNER_OCF_RUNNING_PROMOTED : RUNNER_OCF_OK;
-    if (strcmp(action->task, "promote") == 0 && vip->promoted) {
-        vip->arrive_by = 0;
-        executor_answer(node, action, RUNNER_OCF_OK);
-        return true;
-    }
-    if (strcmp(action->task, "monitor") != 0 || action->interval_ms == 0 || action->target_rc != role)
-        return false;
-    executor_answer(node, action, role);
-    return true;
-}
-
-bool vip_may_arrive(struct node *node, const struct operation *action)
-{
-    struct vip *vip = find(node, action->resource);
-
-    if (vip == NULL || !vip->there || strcmp(action->task, "promote") != 0 || !moves_alone(node, vip->resource))
-        return false;
-    if (vip->arrive_by == 0)
-        vip->arrive_by = node->now + ARRIVAL_MS;
-    if (node->now < vip->arrive_by)
-        return true;
-    vip->arrive_by = 0;
-    return false;
-}
-
 void vip_recorded(struct node *node, const char *resource, uint64_t call_id)
 {
-    struct vip *vip = find(node, resource);
+    struct vip *vip = vip_find(node, resource);
 
     if (vip == NULL)
         return;
@@ -872,7 +653,7 @@ uint64_t vip_term(const struct node *node, const struct operation_result *result
     bool promoted = strcmp(op->task, "promote") == 0
                         ? result->rc == RUNNER_OCF_OK
                         : strcmp(op->task, "monitor") == 0 && op->interval_ms == 0 && role_of(result->rc) == 1;
-    struct vip *vip = promoted && result->status == RUNNER_DONE ? find(node, op->resource) : NULL;
+    struct vip *vip = promoted && result->status == RUNNER_DONE ? vip_find(node, op->resource) : NULL;
 
     return vip == NULL ? 0 : term_of(node, vip);
 }
@@ -923,7 +704,7 @@ void vip_amend_probe(const struct node *node, struct operation_result *result)
 
 enum vip_verdict vip_judge(struct node *node, const struct operation_result *result, bool again)
 {
-    const struct vip *vip = find(node, result->op.resource);
+    const struct vip *vip = vip_find(node, result->op.resource);
 
     if (!again)
         drop_doubts(node, result);
@@ -961,7 +742,7 @@ bool vip_monitors_anew(const struct node *node, const struct operation_result *r
 /* The runner remembers the last failure for ever: if it is one of these, it was none. */
 bool vip_judge_history(struct node *node, const struct operation_result *result)
 {
-    const struct vip *vip = find(node, result->op.resource);
+    const struct vip *vip = vip_find(node, result->op.resource);
 
     if (!vip_is(result->op.class, result->op.provider, result->op.type) || !finds_other_role(result))
         return true;
@@ -1079,27 +860,11 @@ void vip_publish_again(struct node *node)
     node->local->vips->look = true;
 }
 
-/* --- priorities --- */
-
-void vip_priority(struct node *node, const struct node_message *message)
-{
-    struct vip *vip = ensure(node, message->text);
-    int rank = message->status % NODE_RANK_FLAGS;
-    unsigned flags = (unsigned)(message->status / NODE_RANK_FLAGS) & UINT8_MAX & ~(unsigned)VIP_RELEASE;
-
-    if (vip->priority == message->rc && vip->rank == rank && vip->flags == flags)
-        return;
-    vip->priority = message->rc;
-    vip->rank = rank;
-    vip->flags = flags;
-    order_priority(node, vip);
-}
-
 /* --- what VIPs track --- */
 
 void vip_unwatched(struct node *node, const char *resource)
 {
-    struct vip *vip = find(node, resource);
+    struct vip *vip = vip_find(node, resource);
 
     if (vip != NULL && vip->there)
         vip->rescore = node->local->vips->look = true;
@@ -1198,7 +963,7 @@ void vip_run(struct node *node)
         executor_publish(node);
     }
     resolve_doubts(node);
-    order_last_bids(node);
+    vip_order_last_bids(node);
     vips->look = vip_placement_due(node) || vips->look;
     if (!vips->look || node->now < vips->look_at)
         return;
@@ -1210,8 +975,8 @@ void vip_run(struct node *node)
             vips->list[i].contested_until = 0;
         time_delay(node, &vips->list[i]);
         rescore(node, &vips->list[i]);
-        release_if_overdue(node, &vips->list[i]);
-        abstain_if_deleted(node, &vips->list[i]);
+        vip_release_if_overdue(node, &vips->list[i]);
+        vip_abstain_if_deleted(node, &vips->list[i]);
         notice_start(node, &vips->list[i]);
     }
     publish_lines(node); /* before the coordinator learns that the guard let a VIP go */
