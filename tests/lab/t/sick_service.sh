@@ -48,6 +48,15 @@ within 30 "n1 serves" is_served_by n1
 within 30 "the cluster is well" is_well
 [ "$failed" = 0 ] || finish
 
+story "it is frozen most of the time, but answers every retry"
+start_over
+on n1 sh -c 'for round in $(seq 15); do
+    systemctl kill --signal=STOP shop; sleep 1.8; systemctl kill --signal=CONT shop; sleep 0.15
+done' 2>/dev/null &
+within 25 "n2 serves" is_served_by n2
+wait $!
+start_over
+
 story "a probe has found a resource running, which is later stopped and cleaned up"
 check "the resource" hf n1 --wait=60 configure primitive idle ocf:heartbeat:Dummy
 check "is probed while it runs" hf n1 --wait=60 resource refresh idle
