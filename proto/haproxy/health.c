@@ -141,6 +141,17 @@ static enum haproxy_servers health_add_server(struct haproxy_health *health,
     return now < suspect.due ? SERVERS_DOUBTFUL : state;
 }
 
+/* `counts' has the number of regular servers in each state.  Disabled ones are missing on all nodes. */
+static enum haproxy_servers threshold_state(const long counts[SERVERS_WORKING + 1], long needed)
+{
+    for (int state = SERVERS_WORKING; needed > 0 && state >= SERVERS_FAILED; state--) {
+        needed -= counts[state];
+        if (needed <= 0)
+            return (enum haproxy_servers)state;
+    }
+    return SERVERS_NONE;
+}
+
 static struct haproxy_health health_read(char *text, const struct haproxy_clients *clients,
                                          const struct haproxy_health *before, int64_t now)
 {
@@ -149,6 +160,7 @@ static struct haproxy_health health_read(char *text, const struct haproxy_client
     struct haproxy_backend backend = {0};
     const char *row[STAT_COLUMNS];
     size_t frontends_capacity = 0, backends_capacity = 0;
+    long counts[SERVERS_WORKING + 1] = {0};
 
     for (enum stat_row kind; (kind = haproxy_stat_next_row(&reader, row)) != STAT_ROW_NONE;) {
         if (kind == STAT_ROW_FRONTEND) {
@@ -159,8 +171,10 @@ static struct haproxy_health health_read(char *text, const struct haproxy_client
         } else if (kind == STAT_ROW_SERVER) {
             enum haproxy_servers *set =
                 strcmp(row[STAT_BACKUP], "1") == 0 ? &backend.backup : &backend.regular;
+            enum haproxy_servers state = health_add_server(&health, clients, row, before, now);
 
-            *set = better_of(*set, health_add_server(&health, clients, row, before, now));
+            *set = better_of(*set, state);
+            counts[state] += set == &backend.regular;
             backend.had_servers = true;
         } else {
             const struct haproxy_backend *was = health_find(before, row[STAT_BACKEND]);
@@ -168,6 +182,9 @@ static struct haproxy_health health_read(char *text, const struct haproxy_client
             backend.name = hf_strdup(row[STAT_BACKEND]);
             backend.had_servers = backend.had_servers || (was != NULL && was->had_servers) ||
                                   haproxy_clients_awaits_servers(clients, backend.name);
+            backend.threshold =
+                threshold_state(counts, haproxy_thresholds_find(&clients->thresholds, backend.name));
+            memset(counts, 0, sizeof(counts));
             hf_grow(&health.backends, &backends_capacity, health.n_backends + 1, sizeof(backend));
             health.backends[health.n_backends++] = backend;
             backend = (struct haproxy_backend){0};
@@ -191,6 +208,7 @@ static bool health_equal(const struct haproxy_health *one, const struct haproxy_
     for (size_t i = 0; i < one->n_backends; i++)
         if (backend_compare(&one->backends[i], &other->backends[i]) != 0 ||
             one->backends[i].regular != other->backends[i].regular ||
+            one->backends[i].threshold != other->backends[i].threshold ||
             one->backends[i].backup != other->backends[i].backup)
             return false;
     return true;
@@ -329,6 +347,7 @@ static void tally_backends(struct haproxy_tally *tally, const struct haproxy_hea
         tally_set(tally, best, uses[i]);
         if (backend->backup > SERVERS_DISABLED)
             tally_set(tally, backend->regular, uses[i]);
+        tally_set(tally, backend->threshold, uses[i]);
         tally->has_server |= best == SERVERS_WORKING;
         tally->backends += backend->had_servers;
         tally->bare += best == SERVERS_NONE;

@@ -22,7 +22,8 @@ enum haproxy_servers {
 struct haproxy_backend {
     char *name;
     enum haproxy_servers regular, backup;
-    bool had_servers; /* in this reply or an earlier one; or it cannot answer without any */
+    enum haproxy_servers threshold; /* the worst among as many of its best servers as a rule asks for */
+    bool had_servers;               /* in this reply or an earlier one; or it cannot answer without any */
 };
 
 struct haproxy_frontend {

@@ -404,6 +404,7 @@ void haproxy_clients_add(struct haproxy_clients *clients, const char *configurat
     each_section(clients, configuration, add_section);
     link_routes(clients);
     haproxy_intervals_add(&clients->intervals, configuration);
+    haproxy_thresholds_add(&clients->thresholds, configuration);
     if (clients->n_routes > 0)
         qsort(clients->routes, clients->n_routes, sizeof(*clients->routes), route_compare);
 }
@@ -453,6 +454,7 @@ void haproxy_clients_clear(struct haproxy_clients *clients)
     hf_buf_free(&clients->unbalanced);
     hf_buf_free(&clients->serverless);
     haproxy_intervals_clear(&clients->intervals);
+    haproxy_thresholds_clear(&clients->thresholds);
     hf_buf_free(&clients->inherited);
     hf_buf_free(&clients->local_servers);
     *clients = (struct haproxy_clients){0};

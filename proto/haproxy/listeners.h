@@ -6,6 +6,7 @@
 
 #include "lib/buf.h"
 #include "proto/haproxy/intervals.h"
+#include "proto/haproxy/thresholds.h"
 
 /* Appends the first argument of each `bind' line, followed by a space. */
 void haproxy_listeners_add(struct hf_buf *list, const char *configuration);
@@ -45,6 +46,7 @@ struct haproxy_clients {
     bool restores_states;                 /* of servers, from a file */
     bool has_routed_frontend, has_server; /* in any section, even a disabled one */
     struct haproxy_intervals intervals;
+    struct haproxy_thresholds thresholds;
 };
 
 /* Adds one of the configuration's files. */

@@ -71,6 +71,35 @@ static void backends_without_a_server_are_counted(void **state)
     }
 }
 
+static void a_backend_below_a_threshold_is_counted(void **state)
+{
+#define ONE_OF_TWO "web,a,UP,1,L4OK\nweb,b,DOWN,1,L4CON\n"
+    static const struct {
+        const char *configuration, *servers;
+        int failed, doubtful;
+    } cases[] = {
+        {"frontend x\n use_backend sorry if { nbsrv(web) lt 2 }\n", ONE_OF_TWO, 1, 1},
+        {"frontend x\r\n\tacl few nbsrv(web) -m int le 1\r\n", ONE_OF_TWO, 1, 1},
+        {"backend web\n http-request deny unless { nbsrv ge 2 }\n", ONE_OF_TWO, 1, 1},
+        {"backend api\n http-request deny unless { nbsrv ge 2 }\n", ONE_OF_TWO, 0, 0},
+        {"frontend x\n acl a nbsrv(web) gt 3\n acl b nbsrv(web) gt 1\n", ONE_OF_TWO, 1, 1},
+        {"frontend x\n acl a nbsrv(web) lt 1\n acl b nbsrv(web) eq 2\n acl c nbsrv(", ONE_OF_TWO, 0, 0},
+        {"frontend x\n # acl a nbsrv(web) lt 2\n", ONE_OF_TWO, 0, 0},
+        {"frontend x\n acl a nbsrv(web) lt 2\n", ONE_OF_TWO "web,c,UP,1,L4OK\n", 0, 0},
+        {"frontend x\n acl a nbsrv(web) lt 2\n", ONE_OF_TWO "web,c,UP 2/3,1,L4CON\n", 0, 1},
+        {"frontend x\n acl a nbsrv(web) lt 2\n", "web,a,UP,1,L4OK\nweb,b,MAINT,1,\n", 0, 0},
+        {"frontend x\n acl a nbsrv(web) lt 2\n", "web,a,DOWN,1,L4CON\nweb,b,DOWN,1,L4CON\n", 2, 2},
+    };
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(cases); i++) {
+        HF_CLEANUP(hf_freep) char *stat = hf_asprintf(HEAD OPEN("in") "%s" END("web"), cases[i].servers);
+        struct haproxy_tally tally = tally_of(cases[i].configuration, stat, NULL);
+
+        assert_int_equal(tally.failed, cases[i].failed);
+        assert_int_equal(tally.doubtful, cases[i].doubtful);
+    }
+}
+
 static void an_address_has_only_the_backends_of_its_frontends(void **state)
 {
     static const char file[] =
@@ -354,6 +383,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(backends_without_a_server_are_counted),
+        cmocka_unit_test(a_backend_below_a_threshold_is_counted),
         cmocka_unit_test(an_address_has_only_the_backends_of_its_frontends),
         cmocka_unit_test(a_frontend_with_statistics_may_inherit_its_backend),
         cmocka_unit_test(fixed_answers_on_all_addresses_serve_no_clients),

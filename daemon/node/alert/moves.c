@@ -164,8 +164,9 @@ static const char *sickness_of(const xmlNode *state, const char *proxy, struct c
         return "had no frontend for a VIP";
     if (cib_transient(state, rival) != NULL && !condition.lacks_all_servers)
         return "shared its port with another process";
-    return condition.paused > 0 && !condition.lacks_all_servers ? "had a disabled frontend"
-                                                                : "had a backend without working servers";
+    if (condition.lacks_all_servers)
+        return "had a backend without working servers";
+    return condition.paused > 0 ? "had a disabled frontend" : "had a backend with too few working servers";
 }
 
 /* Returns what the node has reported about a proxy that the resource follows, or NULL. */

@@ -212,7 +212,7 @@ static void view_judge(struct node *node, const char *proxy, struct proxy_view *
         now.bare = view_larger(now.bare, before.bare);
     now.lacks_all_servers = now.empty > unbound && !tally->has_server;
     if (view->vip == NULL && now.empty > before.empty - view->pause_points)
-        node_log(node, LOG_WARNING, "%s: a backend has no working server, or only backup servers", proxy);
+        node_log(node, LOG_WARNING, "%s: a backend has too few working servers", proxy);
     view->pause_points = pauses;
     view->rival_points = node->now >= view->rival_at ? rival : 0;
     now.empty += view->pause_points + view->rival_points;
