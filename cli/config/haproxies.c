@@ -192,6 +192,22 @@ static const xmlNode *find_usual(const xmlNode *element)
     return NULL;
 }
 
+/* Returns a clone of HAProxy whose own configuration file has a frontend for the VIP, or NULL. */
+static const xmlNode *find_listening(const xmlNode *resources, const xmlNode *vip)
+{
+    HF_XML_EACH (clone, resources, "clone") {
+        const xmlNode *proxy = resource_member(clone);
+        HF_CLEANUP(hf_freep) char *listeners = NULL;
+
+        if (!resource_is_own(proxy, "haproxy") || proxy_is_generated(proxy))
+            continue;
+        listeners = proxy_listeners(proxy);
+        if (cib_listeners_name(listeners, vip))
+            return clone;
+    }
+    return NULL;
+}
+
 static char *free_id(const xmlNode *configuration)
 {
     struct crm_edit edit;
@@ -283,7 +299,10 @@ struct hf_error *haproxies_statements(const xmlNode *configuration, const struct
                               : vips_statements(configuration, request.n_vip, request.vip, statements);
     if (error != NULL)
         return error;
-    if (request.servers.length == 0)
+    /* A description must mean the same on every machine, so only the command looks at the running proxies. */
+    if (request.servers.length == 0 && batch == NULL)
+        there = find_listening(hf_xml_child(configuration, "resources"), statements->statement[0].element);
+    if (request.servers.length == 0 && there == NULL)
         there = find_usual(hf_xml_child(configuration, "resources"));
     while (there != NULL && !hf_xml_is(there->parent, "resources"))
         there = there->parent;
@@ -370,15 +389,18 @@ bool haproxies_exist(const xmlNode *configuration, int count, char *const *words
                      const char **proxy_id)
 {
     HF_CLEANUP(crm_statements_free) struct crm_statements wanted = {0};
-    const xmlNode *vip = find_repeated(configuration, count, words, &wanted);
+    const xmlNode *vip = find_repeated(configuration, count, words, &wanted), *listening = NULL;
 
     if (vip == NULL)
         return false;
+    if (!proxy_is_generated(wanted.statement[PROXY].element))
+        listening = find_listening(hf_xml_child(configuration, "resources"), vip);
     *vip_id = hf_xml_get_or(vip, "id", "");
     HF_XML_EACH (colocation, hf_xml_child(configuration, "constraints"), "rsc_colocation") {
         *proxy_id = hf_xml_get_or(colocation, "with-rsc", "");
         if (resource_related(vip, hf_xml_get_or(colocation, "rsc", "")) &&
-            has_proxy(resource_in(configuration->doc, *proxy_id), wanted.statement[PROXY].element))
+            (has_proxy(resource_in(configuration->doc, *proxy_id), wanted.statement[PROXY].element) ||
+             (listening != NULL && listening == resource_in(configuration->doc, *proxy_id))))
             return true;
     }
     return false;

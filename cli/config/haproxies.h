@@ -20,6 +20,7 @@ struct haproxy_batch {
  *   [certificate=FILE] [check=/PATH] [timeout[_client|_server|_connect]=DURATION]
  *
  * Without servers, HAProxy uses its configuration file, and an existing resource for that file is reused.
+ * Without a batch, a running proxy whose own file binds the address is preferred.
  * Fencing is disabled unless it has been configured. The first statement is the VIP's primitive, and *proxy
  * is the id of HAProxy's clone. The caller frees *proxy and the statements, which are empty on error. See
  * vips_statements() for the errors. batch may be NULL. */

@@ -10,6 +10,8 @@
 #include "lib/buf.h"
 #include "lib/xml.h"
 #include "proto/checkd/endpoint.h"
+#include "proto/haproxy/client.h"
+#include "proto/haproxy/listeners.h"
 
 #define BACKEND "servers/"
 
@@ -208,4 +210,15 @@ struct hf_error *proxy_server_find(const char *names, const char *word, char **n
         return error;
     hf_error_free(proxy_server_entry(word, 0, &entry));
     return entry == NULL ? NULL : find_by_text(names, entry, name);
+}
+
+char *proxy_listeners(const xmlNode *proxy)
+{
+    HF_CLEANUP(haproxy_clients_clear) struct haproxy_clients clients = {0};
+    HF_CLEANUP(hf_freep) char *loaded = haproxy_loaded_path(hf_xml_get_or(proxy, "id", ""));
+
+    if (cib_parameter(proxy, "servers") != NULL)
+        return hf_strdup(cib_parameter(proxy, "bind"));
+    haproxy_clients_read(&clients, loaded);
+    return hf_strdup(hf_buf_text(&clients.listeners));
 }

@@ -36,4 +36,8 @@ char *proxy_server_names(const xmlNode *proxy, const char *entries);
  * caller frees *name, which is NULL if nothing matches.  Several matches are an error. */
 struct hf_error *proxy_server_find(const char *names, const char *word, char **name) HF_MUST_CHECK;
 
+/* The addresses that an HAProxy binds, separated by blanks.  Those in a file are known only where the proxy
+ * runs.  The caller frees the result. */
+char *proxy_listeners(const xmlNode *proxy);
+
 #endif

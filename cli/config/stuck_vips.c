@@ -5,14 +5,13 @@
 
 #include <libxml/hash.h>
 
+#include "cli/config/proxies.h"
 #include "cli/config/resources.h"
 #include "daemon/cib/query.h"
 #include "daemon/cib/unbound.h"
 #include "lib/alloc.h"
 #include "lib/xml.h"
 #include "proto/attributes.h"
-#include "proto/haproxy/client.h"
-#include "proto/haproxy/listeners.h"
 
 struct search {
     xmlHashTable *resources; /* the outermost ones, by id */
@@ -105,21 +104,9 @@ static void stuck_vips_take_order(const struct search *search, xmlNode *order)
     search->visit(search->context, message);
 }
 
-/* The listeners in a file are known only where the proxy runs.  The caller frees the result. */
-static char *stuck_vips_listeners_of(const xmlNode *proxy)
-{
-    HF_CLEANUP(haproxy_clients_clear) struct haproxy_clients clients = {0};
-    HF_CLEANUP(hf_freep) char *loaded = haproxy_loaded_path(hf_xml_get_or(proxy, "id", ""));
-
-    if (cib_parameter(proxy, "servers") != NULL)
-        return hf_strdup(cib_parameter(proxy, "bind"));
-    haproxy_clients_read(&clients, loaded);
-    return hf_strdup(hf_buf_text(&clients.listeners));
-}
-
 static void stuck_vips_take_proxy(const struct search *search, const xmlNode *clone)
 {
-    HF_CLEANUP(hf_freep) char *listeners = stuck_vips_listeners_of(resource_member(clone));
+    HF_CLEANUP(hf_freep) char *listeners = proxy_listeners(resource_member(clone));
     const char *proxy = hf_xml_get_or(clone, "id", "");
 
     HF_XML_EACH (vip, clone->parent, "clone") {

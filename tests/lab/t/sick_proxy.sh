@@ -460,6 +460,27 @@ block_servers n1
 within 10 "n2 serves" is_served_by n2
 unblock_servers n1
 
+story "a rule needs two servers, and the owner has lost one"
+start_over
+on client sh -c 'cd /tmp/site && setsid timeout 60 python3 -m http.server 8086 >/dev/null 2>&1 </dev/null &'
+add_lines "  server second 10.77.0.250:8086 check" "  http-request return status 503 if { nbsrv lt 2 }" "frontend own" "  bind :8411" \
+    "  default_backend servers"
+within 40 "both proxies have loaded that" both_listen :8411
+within 20 "the cluster is well" is_well
+block_servers n1
+within 8 "n2 serves" is_served_by n2
+within 10 "the timeline names the cause" eval "hf n1 history story | grep 'moved from n1 to n2' | tail -1 | grep 'too few'"
+unblock_servers n1
+
+story "a second VIP is configured for a frontend in the proxy's own file"
+start_over
+add_lines "frontend second" "  bind 10.77.0.101:8412" "  default_backend servers"
+within 40 "both proxies have loaded that" both_listen 10.77.0.101:8412
+check "it follows that proxy" eval "hf n1 --wait=60 configure haproxy 10.77.0.101/24 id=second | grep 'where haproxy-clone is running'"
+check "the command can be repeated" hf n1 configure haproxy 10.77.0.101/24 id=second
+within 20 "the cluster is well" is_well
+check "it is deleted" hf n1 --wait=60 --force configure delete second-clone second
+
 story "an edit on the owner mistypes the address"
 start_over
 on n1 sh -c 'printf "frontend stats # misspelt\n  bind :8405 # misspelt\n  stats enable # misspelt\n" >>/etc/haproxy/shop.cfg'
