@@ -5,6 +5,7 @@
 #include "cli/session/result.h"
 #include "cli/shell/command.h"
 #include "cli/crm/print.h"
+#include "cli/session/fresh_faults.h"
 #include "cli/session/outcome.h"
 #include "cli/config/resources.h"
 #include "daemon/cib/query.h"
@@ -107,8 +108,10 @@ static struct hf_error *clean(struct session *session, const char *id, const cha
 
     if (error != NULL)
         return error;
-    if (session->file == NULL)
+    if (session->file == NULL) {
         await_retry(session, id);
+        fresh_faults_await(session);
+    }
     if (hf_xml_is(resource, "bundle"))
         error = clean_bundle(session, cib, resource, node, refresh);
     else if (resource != NULL && crm_is_resource(resource))
