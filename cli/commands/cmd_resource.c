@@ -272,7 +272,7 @@ static struct hf_error *restart_one(struct session *session, char **argv)
     }
     if (error == NULL)
         return hf_error_wrap(back, "'%s' was stopped, but %s", argv[1],
-                             hf_error_kind(back) == HF_TIMED_OUT ? "its start is not confirmed" : "did not start again");
+                             hf_error_kind(back) == HF_TIMED_OUT ? "its start is not confirmed" : "did not start cleanly");
     hf_error_free(back);
     return hf_error_wrap(error, "'%s' %s", argv[1],
                          hf_error_kind(error) == HF_TIMED_OUT ? "was not seen to stop, so it may not have been restarted"

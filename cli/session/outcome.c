@@ -17,6 +17,7 @@
 #include "lib/clock.h"
 #include "lib/print.h"
 #include "lib/xml.h"
+#include "proto/attributes.h"
 #include "lib/zone.h"
 #include "proto/facts/facts.h"
 #include "status/observed/observed.h"
@@ -353,16 +354,37 @@ static bool has_failure(const struct status_model *model, const struct status_fa
     return false;
 }
 
-/* A changed resource that runs in the end may have failed on the way, and moved to another node. */
-static void warn_of_failures(const struct view *before, const struct view *now)
+/* A deployment that has broken a checked service on one node must not go on to the next. */
+static bool is_failed_deployment(const struct view *before, const char *id)
+{
+    const xmlNode *resource = crm_edit_find(&before->ids, id);
+    const char *role = hf_xml_is(resource, "primitive") ? cib_meta(resource, "target-role") : NULL;
+
+    return role != NULL && strcasecmp(role, "Stopped") == 0 && cib_meta(resource, NODE_CHECK_META) != NULL;
+}
+
+/* A changed resource that runs in the end may have failed on the way, and moved to another node.  That is
+ * only a warning for resources without a check, because scripts rely on the exit status. */
+static int tell_failures(const struct view *before, const struct view *now, struct hf_buf *text)
 {
     const struct status_model *model = sched_status(now->output);
+    int bad = 0;
 
-    for (const struct status_failure *one = model->failures; one < model->failures + model->n_failures; one++)
-        if (!is_warning(one) && is_changed(before, now, one->resource) &&
-            !has_failure(sched_status(before->output), one))
+    for (const struct status_failure *one = model->failures; one < model->failures + model->n_failures;
+         one++) {
+        const char *reason = *one->exit_reason != '\0' ? one->exit_reason : one->rc_text;
+
+        if (is_warning(one) || !is_changed(before, now, one->resource) ||
+            has_failure(sched_status(before->output), one))
+            continue;
+        if (!is_failed_deployment(before, one->resource))
             hf_print_message("holdfast: warning: %s has failed on %s: %s\n", one->resource, one->node,
-                             *one->exit_reason != '\0' ? one->exit_reason : one->rc_text);
+                             reason);
+        else if (bad++ == 0)
+            hf_buf_printf(text, "%s has failed on %s: %s\nhint: 'holdfast status' shows where it runs now",
+                          one->resource, one->node, reason);
+    }
+    return bad > 0;
 }
 
 static bool may_improve(const struct view *before, struct view *now, const char *named, int64_t waited_ms)
@@ -546,7 +568,7 @@ static struct hf_error *check(struct session *session, const xmlDoc *before, con
     if (error == NULL && now.output != NULL && then.output != NULL && bad == 0)
         bad = tell_left_behind(&then, &now, &text);
     if (error == NULL && now.output != NULL && then.output != NULL && bad == 0)
-        warn_of_failures(&then, &now);
+        bad = tell_failures(&then, &now, &text);
     if (error == NULL && bad == 0)
         warn_of_check(before, cib);
     view_clear(&then);

@@ -126,6 +126,26 @@ maintenance on|maintenance off
 maintenance on shop|maintenance off shop
 COMMANDS
 
+story "the owner's tracked item is repaired just before a cleanup"
+start_over
+on n2 touch /run/sick
+on n1 touch /run/down
+within 30 "the service has been tried on n2" status_has 'shop cannot run on n2'
+within 20 "n1 serves again" is_served_by n1
+sleep 3
+since=$(date +%s)
+check "the repair and the cleanup" on n1 sh -c 'rm /run/down && holdfast resource cleanup'
+sleep 3
+equal "the VIP has stayed" 0 "$(locks_taken n2 vip)"
+on n2 rm /run/sick
+
+story "a new release fails its check on the owner"
+start_over
+on n1 touch /run/sick
+check "the restart fails" says 'shop has failed on n1' hf n1 resource restart shop
+within 10 "n2 serves" is_served_by n2
+on n1 rm /run/sick
+
 story "HAProxy with two backends"
 serve 8080
 serve 8081

@@ -1235,7 +1235,7 @@ on n2 rm /run/sick
 story "it is restarted, and cannot start on the owner"
 start_over
 on n1 touch /run/broken
-check "the command says so" eval "hf n1 --wait=60 resource restart shop 2>&1 | grep 'warning: shop has failed on n1'"
+check "the command says so" says 'shop has failed on n1' hf n1 --wait=60 resource restart shop
 check "n2 serves" is_served_by n2
 on n1 rm /run/broken
 
