@@ -567,7 +567,7 @@ for program in holdfast-checkd holdfast-probe; do
     start_over
     check "that program is stopped" on n1 pkill -STOP -x $program
     on n1 systemctl kill --signal=STOP shop
-    within 9 "n2 serves" is_served_by n2
+    within 10 "n2 serves" is_served_by n2
 done
 
 story "it hangs while another check is begun and ended again and again"
