@@ -932,7 +932,7 @@ start_over
 add_lines "frontend own" "  bind :8407" "  default_backend servers"
 within 40 "both proxies have a port on their own address" both_listen :8407
 on client sh -c "setsid timeout 12 sh -c '(printf \"GET / HTTP/1.1\\r\\n\"; sleep 12) | socat - TCP:10.77.0.1:8407' >/dev/null 2>&1 &"
-sleep 0.5
+within 5 "a client is connected to n1" eval "on n1 ss -Htnp state established sport :8407 | grep haproxy"
 check "n1 goes to standby" hf n1 node standby n1
 within 5 "n2 serves" is_served_by n2
 signal_proxy n2 KILL
