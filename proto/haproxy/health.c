@@ -334,7 +334,7 @@ static void tally_set(struct haproxy_tally *tally, enum haproxy_servers set, uns
 /* A rule that computes the name of a backend may be avoiding a disabled one, as in a blue-green deployment.
  */
 static void tally_backends(struct haproxy_tally *tally, const struct haproxy_health *health,
-                           const unsigned char *uses)
+                           const struct haproxy_clients *clients, const unsigned char *uses)
 {
     int disabled = 0, named = 0;
 
@@ -348,7 +348,7 @@ static void tally_backends(struct haproxy_tally *tally, const struct haproxy_hea
         if (backend->backup > SERVERS_DISABLED)
             tally_set(tally, backend->regular, uses[i]);
         tally_set(tally, backend->threshold, uses[i]);
-        tally->has_server |= best == SERVERS_WORKING;
+        tally->has_server |= best == SERVERS_WORKING && !haproxy_clients_is_relay(clients, backend->name);
         tally->backends += backend->had_servers;
         tally->bare += best == SERVERS_NONE;
         tally->stripped += best == SERVERS_NONE && backend->had_servers;
@@ -385,7 +385,7 @@ struct haproxy_tally haproxy_tally(const struct haproxy_health *health, const st
     for (int depth = 1; depth < DEPTH_MAX; depth++)
         uses_add_inner(health, clients, uses, is_forwarded);
     tally.paused += uses_add_inner(health, clients, uses, is_forwarded);
-    tally_backends(&tally, health, uses);
+    tally_backends(&tally, health, clients, uses);
     return tally;
 }
 

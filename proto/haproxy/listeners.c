@@ -270,6 +270,11 @@ static const char *local_part(const char *address)
                : NULL;
 }
 
+static char *server_address(const char *line)
+{
+    return argument_of(line + strlen("server") + strspn(line + strlen("server"), BLANKS));
+}
+
 static void add_local_servers(struct hf_buf *list, const char *section)
 {
     HF_CLEANUP(hf_freep) char *backend = argument_of(section);
@@ -279,7 +284,7 @@ static void add_local_servers(struct hf_buf *list, const char *section)
 
         if (!begins_with_any(line, (const char *const[]){"server", NULL}))
             continue;
-        address = argument_of(line + strlen("server") + strspn(line + strlen("server"), BLANKS));
+        address = server_address(line);
         if (local_part(address) != NULL && *local_part(address) != '\0' && *backend != '\0')
             hf_buf_printf(list, "%s %s ", local_part(address), backend);
     }
@@ -340,6 +345,39 @@ static void link_routes(struct haproxy_clients *clients)
         free(route->feeders);
         route->feeders = hf_strdup(indirect);
     }
+}
+
+static bool leads_to_backends(const struct haproxy_clients *clients, const char *address)
+{
+    for (size_t i = 0; local_part(address) != NULL && i < clients->n_routes; i++) {
+        const struct haproxy_route *route = &clients->routes[i];
+
+        if (route->is_fed && !route->is_left_out && *route->backends != '\0' &&
+            has_local_listener(route->listeners, local_part(address)))
+            return true;
+    }
+    return false;
+}
+
+static void note_relay(struct haproxy_clients *clients, const char *section)
+{
+    HF_CLEANUP(hf_freep) char *name = argument_of(section);
+    bool has_any = false;
+
+    for (const char *line = section; *line != '\0'; line = next_line(line)) {
+        HF_CLEANUP(hf_freep) char *address = NULL;
+
+        if (begins_with_any(line, (const char *const[]){"server-template", NULL}))
+            return;
+        if (!begins_with_any(line, (const char *const[]){"server", NULL}))
+            continue;
+        address = server_address(line);
+        if (!leads_to_backends(clients, address))
+            return;
+        has_any = true;
+    }
+    if (has_any)
+        hf_buf_printf(&clients->relays, " %s ", name);
 }
 
 /* --- the whole file --- */
@@ -403,6 +441,7 @@ void haproxy_clients_add(struct haproxy_clients *clients, const char *configurat
     each_section(clients, configuration, survey_section);
     each_section(clients, configuration, add_section);
     link_routes(clients);
+    each_section(clients, configuration, note_relay);
     haproxy_intervals_add(&clients->intervals, configuration);
     haproxy_thresholds_add(&clients->thresholds, configuration);
     if (clients->n_routes > 0)
@@ -440,6 +479,11 @@ bool haproxy_clients_awaits_servers(const struct haproxy_clients *clients, const
     return is_listed(&clients->serverless, backend);
 }
 
+bool haproxy_clients_is_relay(const struct haproxy_clients *clients, const char *backend)
+{
+    return is_listed(&clients->relays, backend);
+}
+
 void haproxy_clients_clear(struct haproxy_clients *clients)
 {
     for (size_t i = 0; i < clients->n_routes; i++) {
@@ -453,6 +497,7 @@ void haproxy_clients_clear(struct haproxy_clients *clients)
     hf_buf_free(&clients->disabled);
     hf_buf_free(&clients->unbalanced);
     hf_buf_free(&clients->serverless);
+    hf_buf_free(&clients->relays);
     haproxy_intervals_clear(&clients->intervals);
     haproxy_thresholds_clear(&clients->thresholds);
     hf_buf_free(&clients->inherited);

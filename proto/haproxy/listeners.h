@@ -40,6 +40,7 @@ struct haproxy_clients {
     struct hf_buf disabled;               /* the names of such backends, each between blanks */
     struct hf_buf unbalanced;             /* likewise, see haproxy_clients_is_unbalanced() */
     struct hf_buf serverless;             /* likewise, see haproxy_clients_awaits_servers() */
+    struct hf_buf relays;                 /* likewise, see haproxy_clients_is_relay() */
     struct hf_buf inherited;              /* the backends that `defaults' sections name */
     struct hf_buf local_servers;          /* "ADDRESS BACKEND " for each server on this machine */
     bool inherits_route;                  /* such a section tells the frontends what to do with requests */
@@ -57,6 +58,9 @@ const struct haproxy_route *haproxy_clients_route(const struct haproxy_clients *
 bool haproxy_clients_is_unbalanced(const struct haproxy_clients *clients, const char *backend);
 /* Whether the files give a backend neither a server nor another way to answer. */
 bool haproxy_clients_awaits_servers(const struct haproxy_clients *clients, const char *backend);
+/* Whether all servers of a backend are frontends of this proxy, which pass the clients on to other backends.
+ */
+bool haproxy_clients_is_relay(const struct haproxy_clients *clients, const char *backend);
 void haproxy_clients_clear(struct haproxy_clients *clients);
 
 #endif

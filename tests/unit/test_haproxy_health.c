@@ -169,6 +169,32 @@ static void an_inner_frontend_counts_for_those_that_lead_to_it(void **state)
     assert_int_equal(tally_of(file, stat, "192.0.2.1").failed, 1);
     assert_int_equal(tally_of(file, stat, "192.0.2.2").backends, 1);
     assert_int_equal(tally_of(file, stat, NULL).failed, 1);
+    assert_false(tally_of(file, stat, "192.0.2.1").has_server);
+}
+
+static void a_backend_that_only_leads_to_a_frontend_serves_nobody_itself(void **state)
+{
+    static const struct {
+        const char *servers, *inner;
+        bool has_server;
+    } cases[] = {
+        {"", "  default_backend web\n", false},
+        {"  server b 192.0.2.9:80\n", "  default_backend web\n", true},
+        {"  server b 127.0.0.1:6081\n", "  default_backend web\n", true},
+        {"", "  http-request return status 200\n", true},
+    };
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(cases); i++) {
+        HF_CLEANUP(hf_freep)
+        char *file = hf_asprintf("listen edge\n  bind 192.0.2.1:80\n  server a abns@inner\n%s"
+                                 "frontend www\n  bind abns@inner\n%s",
+                                 cases[i].servers, cases[i].inner);
+        struct haproxy_tally tally =
+            tally_of(file, HEAD OPEN("edge") WORKS("edge") OPEN("www") DISABLED("web"), "192.0.2.1");
+
+        assert_int_equal(tally.has_server, cases[i].has_server);
+        assert_int_equal(tally.failed, !cases[i].has_server);
+    }
 }
 
 static void a_local_frontend_counts_only_if_another_program_may_lead_to_it(void **state)
@@ -388,6 +414,7 @@ int main(void)
         cmocka_unit_test(a_frontend_with_statistics_may_inherit_its_backend),
         cmocka_unit_test(fixed_answers_on_all_addresses_serve_no_clients),
         cmocka_unit_test(an_inner_frontend_counts_for_those_that_lead_to_it),
+        cmocka_unit_test(a_backend_that_only_leads_to_a_frontend_serves_nobody_itself),
         cmocka_unit_test(a_local_frontend_counts_only_if_another_program_may_lead_to_it),
         cmocka_unit_test(a_frontend_that_the_file_has_twice_may_use_any_backend),
         cmocka_unit_test(a_paused_frontend_cuts_off_only_what_no_other_uses),

@@ -73,6 +73,16 @@ static const char *server_state(const struct haproxy_clients *clients, const str
     return gets_clients && haproxy_server_is_lost(health, row) ? "down" : state;
 }
 
+/* A backend that only leads to the proxy's other backends does not show that any client is served. */
+static unsigned haproxy_backend_finish(struct backend_facts *facts, const char *resource,
+                                       const struct haproxy_clients *clients, struct backend *backend)
+{
+    bool is_relay = haproxy_clients_is_relay(clients, backend->name);
+    unsigned usable = backend_finish(facts, resource, backend, "");
+
+    return is_relay ? 0 : usable;
+}
+
 void backend_facts_add_haproxy(struct backend_facts *facts, const char *resource,
                                const struct haproxy_clients *clients, const struct haproxy_health *health,
                                const char *stat)
@@ -85,12 +95,12 @@ void backend_facts_add_haproxy(struct backend_facts *facts, const char *resource
 
     while (haproxy_stat_next(&reader, row)) {
         if (strcmp(backend.name, row[STAT_BACKEND]) != 0)
-            usable += backend_finish(facts, resource, &backend, "");
+            usable += haproxy_backend_finish(facts, resource, clients, &backend);
         backend.name = row[STAT_BACKEND];
         backend.unresolved = backend.unresolved || strcmp(row[STAT_STATUS], "MAINT (resolution)") == 0;
         backend_count(facts, &backend, row[STAT_SERVER], server_state(clients, health, row));
     }
-    usable += backend_finish(facts, resource, &backend, "");
+    usable += haproxy_backend_finish(facts, resource, clients, &backend);
     FACT_WRITE(&facts->counts, FACT_BALANCER, resource, "haproxy", FACT_NUMBER(usable));
 }
 

@@ -1361,6 +1361,23 @@ within 40 "n2 serves" is_served_by n2
 unblock_servers n1
 check "the link is repaired" lab heal
 
+story "the nodes are cut apart, and a proxy with two tiers loses its servers"
+start_over
+for node in n1 n2; do
+    on $node sed -i.flat 's/^\( *default_backend\) .*/\1 relay/' /etc/haproxy/shop.cfg
+done
+add_lines "backend relay" "  server inner 127.0.0.1:8413 no-check" "frontend inner" "  bind 127.0.0.1:8413" "  default_backend servers"
+within 40 "both proxies have loaded that" both_listen 127.0.0.1:8413
+within 20 "the cluster is well" is_well
+check "the VIP is moved to n1" hf n1 --wait=60 resource move vip n1
+check "the link is cut" lab cut n1 n2
+within 30 "n1 continues alone" online n1 n1
+block_servers n1
+within 40 "n2 serves" is_served_by n2
+unblock_servers n1
+check "the link is repaired" lab heal
+for node in n1 n2; do on $node mv /etc/haproxy/shop.cfg.flat /etc/haproxy/shop.cfg; done
+
 story "the nodes are cut apart, the owner's proxy dies, and that of a second VIP can start nowhere"
 start_over
 check "that VIP" hf n1 --wait=60 configure vip 10.77.0.101/24 id=second
