@@ -57,11 +57,31 @@ static bool warn_of_lost_listeners(const char *path, const char *before, const c
     return has_warned;
 }
 
+static bool warn_of_lost_defaults(const char *path, const char *before, const char *after)
+{
+    HF_CLEANUP(haproxy_clients_clear) struct haproxy_clients old = {0}, new = {0};
+    bool has_warned = false;
+
+    haproxy_clients_add(&old, before);
+    haproxy_clients_add(&new, after);
+    for (size_t i = 0; i < new.n_routes; i++) {
+        const struct haproxy_route *was = haproxy_clients_route(&old, new.routes[i].name);
+
+        if (was == NULL || !was->has_default || new.routes[i].has_default)
+            continue;
+        has_warned = true;
+        hf_print_message("holdfast: warning: frontend %s in %s no longer has a default backend\n"
+                         "hint: if clients still need it, run 'holdfast file restore %s --to previous'\n",
+                         was->name, path, path);
+    }
+    return has_warned;
+}
+
 bool slips_warn(const char *path, const struct file_entry *old, const struct hf_buf *contents)
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf before = {0};
     HF_CLEANUP(hf_freep) char *outage = NULL;
-    bool is_expired;
+    bool is_expired, lacks_default;
 
     if (old != NULL)
         hf_error_free(store_get(FILES_STORE, old->digest, &before));
@@ -73,6 +93,7 @@ bool slips_warn(const char *path, const struct file_entry *old, const struct hf_
     outage = dead_servers_find_in_file(hf_buf_text(&before), hf_buf_text(contents));
     if (outage != NULL)
         hf_print_message("holdfast: warning: %s: %s\n", path, outage);
-    return warn_of_lost_listeners(path, hf_buf_text(&before), hf_buf_text(contents)) || is_expired ||
-           outage != NULL;
+    lacks_default = warn_of_lost_defaults(path, hf_buf_text(&before), hf_buf_text(contents));
+    return warn_of_lost_listeners(path, hf_buf_text(&before), hf_buf_text(contents)) || lacks_default ||
+           is_expired || outage != NULL;
 }

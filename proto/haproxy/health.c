@@ -152,6 +152,23 @@ static enum haproxy_servers threshold_state(const long counts[SERVERS_WORKING + 
     return SERVERS_NONE;
 }
 
+/* Frontends normally keep their order, so the search begins at the same index. */
+static bool frontend_had_default(const struct haproxy_health *before, const struct haproxy_clients *clients,
+                                 const char *name, size_t index)
+{
+    const struct haproxy_route *route = haproxy_clients_route(clients, name);
+
+    if (route != NULL && route->has_default)
+        return true;
+    for (size_t i = 0; i < before->n_frontends; i++) {
+        const struct haproxy_frontend *was = &before->frontends[(index + i) % before->n_frontends];
+
+        if (strcmp(was->name, name) == 0)
+            return was->had_default;
+    }
+    return false;
+}
+
 static struct haproxy_health health_read(char *text, const struct haproxy_clients *clients,
                                          const struct haproxy_health *before, int64_t now)
 {
@@ -166,8 +183,10 @@ static struct haproxy_health health_read(char *text, const struct haproxy_client
         if (kind == STAT_ROW_FRONTEND) {
             hf_grow(&health.frontends, &frontends_capacity, health.n_frontends + 1,
                     sizeof(*health.frontends));
-            health.frontends[health.n_frontends++] =
-                (struct haproxy_frontend){hf_strdup(row[STAT_BACKEND]), frontend_is_paused(row)};
+            health.frontends[health.n_frontends] = (struct haproxy_frontend){
+                hf_strdup(row[STAT_BACKEND]), frontend_is_paused(row),
+                frontend_had_default(before, clients, row[STAT_BACKEND], health.n_frontends)};
+            health.n_frontends++;
         } else if (kind == STAT_ROW_SERVER) {
             enum haproxy_servers *set =
                 strcmp(row[STAT_BACKUP], "1") == 0 ? &backend.backup : &backend.regular;
@@ -324,6 +343,16 @@ static bool uses_any_server(const struct haproxy_health *health, const unsigned 
     return false;
 }
 
+/* Only a frontend that has lost its default is suspect, because many are meant to have none. */
+static void tally_defaults(struct haproxy_tally *tally, const struct haproxy_frontend *frontend,
+                           const struct haproxy_route *route)
+{
+    if (route == NULL || route->has_default)
+        return;
+    tally->bare++;
+    tally->stripped += frontend->had_default;
+}
+
 static void tally_set(struct haproxy_tally *tally, enum haproxy_servers set, unsigned use)
 {
     tally->failed += set == SERVERS_FAILED;
@@ -377,6 +406,7 @@ struct haproxy_tally haproxy_tally(const struct haproxy_health *health, const st
                               (chooses != NULL && !chooses(route->listeners, context))))
             continue;
         uses_add(health, uses, route, frontend->is_paused);
+        tally_defaults(&tally, frontend, route);
         frontends++;
         tally.paused += frontend->is_paused;
     }

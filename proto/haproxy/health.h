@@ -28,7 +28,8 @@ struct haproxy_backend {
 
 struct haproxy_frontend {
     char *name;
-    bool is_paused; /* it accepts no clients */
+    bool is_paused;   /* it accepts no clients */
+    bool had_default; /* see haproxy_route; at the time of this reply or an earlier one */
 };
 
 /* Begin with zeros. */
@@ -59,7 +60,7 @@ struct haproxy_tally {
     int doubtful; /* includes the failed ones */
     int cut_off;  /* those that have not failed, but that only paused frontends use */
     int bare;     /* those that have no server lines, or only disabled servers while another backend works */
-    int stripped; /* the bare ones that have or had servers */
+    int stripped; /* the bare ones that have or had servers.  A frontend's missing default counts in both. */
     int backends; /* all that have or had servers */
     int paused;   /* frontends */
     bool is_shut; /* all frontends are paused */

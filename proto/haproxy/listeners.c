@@ -230,6 +230,24 @@ static void add_backends(struct hf_buf *list, const char *section)
     }
 }
 
+/* Whether a request that matches no condition still gets a backend or an answer. */
+static bool has_default_rule(const char *section)
+{
+    for (const char *line = section; *line != '\0'; line = next_line(line)) {
+        HF_CLEANUP(hf_freep) char *rule = hf_strndup(line, strcspn(line, "#\n"));
+        bool decides =
+            begins_with_any(rule, (const char *const[]){"default_backend", "use_backend", "listen", NULL}) ||
+            may_answer_itself(rule);
+        bool has_condition = false;
+
+        for (char *rest = rule, *word; (word = strsep(&rest, BLANKS)) != NULL;)
+            has_condition |= strcmp(word, "if") == 0 || strcmp(word, "unless") == 0;
+        if (decides && !has_condition)
+            return true;
+    }
+    return false;
+}
+
 /* A filter or a script can use a backend too, and a name can have an expression or a variable. */
 static void add_route(struct haproxy_clients *clients, const char *section, bool is_left_out)
 {
@@ -247,6 +265,7 @@ static void add_route(struct haproxy_clients *clients, const char *section, bool
         .is_computed = strpbrk(hf_buf_text(&backends), "%$\"'#") != NULL || strstr(section, "spoe") != NULL ||
                        strstr(section, "lua.") != NULL,
         .accepts_proxy = strstr(section, "accept-proxy") != NULL,
+        .has_default = clients->inherits_route || has_default_rule(section),
         .is_left_out = is_left_out};
 }
 

@@ -25,6 +25,7 @@ struct haproxy_route {
     char *feeders;
     bool is_fed; /* they have it as a server; otherwise they can reach it only through another program */
     bool accepts_proxy; /* it expects the PROXY protocol */
+    bool has_default;   /* a request that matches no condition gets a backend or an answer */
     bool is_computed;   /* it may also use any other backend */
     bool is_left_out; /* it is disabled, serves only statistics, monitors or fixed answers, or has no backend
                        */

@@ -309,9 +309,10 @@ static void find_bare_backend(void *context, const xmlNode *vip, const xmlNode *
         finding_set_remedy(
             findings_add(observed->findings, FINDING_ALL_BACKENDS_DOWN,
                          owns_address(observed, machine, address) ? SEVERITY_DOWN : SEVERITY_DEGRADED,
-                         address, machine->name, "%s on %s has no server in a backend for %s, unlike on %s",
-                         id, machine->name, address, better->name),
-            "compare 'holdfast haproxy status' on %s and %s, and add the missing servers", machine->name,
+                         address, machine->name,
+                         "%s on %s has no server for some clients of %s, unlike on %s", id, machine->name,
+                         address, better->name),
+            "compare 'holdfast haproxy status' and the configuration files on %s and %s", machine->name,
             better->name);
     }
 }

@@ -197,6 +197,35 @@ static void a_backend_that_only_leads_to_a_frontend_serves_nobody_itself(void **
     }
 }
 
+static void a_frontend_that_has_lost_its_default_is_stripped(void **state)
+{
+    static const struct {
+        const char *rule;
+        int bare, stripped;
+    } steps[] = {
+        {"# default_backend web", 1, 0},
+        {"default_backend web", 0, 0},
+        {"http-request deny if { src 192.0.2.7 }", 1, 1},
+        {"use_backend web unless x", 1, 1},
+        {"use_backend web # if only", 0, 0},
+        {"http-request deny", 0, 0},
+    };
+    HF_CLEANUP(haproxy_health_clear) struct haproxy_health health = {0};
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(steps); i++) {
+        HF_CLEANUP(haproxy_clients_clear) struct haproxy_clients clients = {0};
+        HF_CLEANUP(hf_freep)
+        char *file = hf_asprintf("frontend www\n  bind :80\n  use_backend api if x\n  %s\n", steps[i].rule);
+        struct haproxy_tally tally;
+
+        haproxy_clients_add(&clients, file);
+        haproxy_health_update(&health, &clients, HEAD OPEN("www") WORKS("api") WORKS("web"), 1);
+        tally = haproxy_tally(&health, &clients, NULL, NULL);
+        assert_int_equal(tally.bare, steps[i].bare);
+        assert_int_equal(tally.stripped, steps[i].stripped);
+    }
+}
+
 static void a_local_frontend_counts_only_if_another_program_may_lead_to_it(void **state)
 {
     static const char others[] = "listen shop\n  bind 192.0.2.1:80\n  server a 192.0.2.9:80\n"
@@ -415,6 +444,7 @@ int main(void)
         cmocka_unit_test(fixed_answers_on_all_addresses_serve_no_clients),
         cmocka_unit_test(an_inner_frontend_counts_for_those_that_lead_to_it),
         cmocka_unit_test(a_backend_that_only_leads_to_a_frontend_serves_nobody_itself),
+        cmocka_unit_test(a_frontend_that_has_lost_its_default_is_stripped),
         cmocka_unit_test(a_local_frontend_counts_only_if_another_program_may_lead_to_it),
         cmocka_unit_test(a_frontend_that_the_file_has_twice_may_use_any_backend),
         cmocka_unit_test(a_paused_frontend_cuts_off_only_what_no_other_uses),

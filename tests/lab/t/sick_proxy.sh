@@ -423,7 +423,7 @@ sleep 3
 check "the VIP stays while no node has a server" is_served_by n1
 tell_proxy n2 'add server dynamic/a 10.77.0.250:8080; enable server dynamic/a'
 within 10 "n2 serves" is_served_by n2
-within 10 "status reports the other node" status_has n1 'on n1 has no server in a backend for vip, unlike on n2'
+within 10 "status reports the other node" status_has n1 'on n1 has no server for some clients of vip, unlike on n2'
 
 story "the clients' frontend is shut down"
 start_over
@@ -480,6 +480,23 @@ check "it follows that proxy" eval "hf n1 --wait=60 configure haproxy 10.77.0.10
 check "the command can be repeated" hf n1 configure haproxy 10.77.0.101/24 id=second
 within 20 "the cluster is well" is_well
 check "it is deleted" hf n1 --wait=60 --force configure delete second-clone second
+
+story "an edit on the owner removes the default backend, but leaves another"
+start_over
+for node in n1 n2; do
+    on $node sed -i 's|^frontend clients|&\n  use_backend api if { path_beg /api } # misspelt|' /etc/haproxy/shop.cfg
+done
+add_lines "backend api" "  server a 10.77.0.250:8080 check" "frontend own" "  bind :8414" "  default_backend servers"
+within 40 "both proxies have loaded that" both_listen :8414
+within 20 "the cluster is well" is_well
+on n1 sed -i.good '/default_backend servers$/d' /etc/haproxy/shop.cfg
+within 15 "n2 serves" is_served_by n2
+within 10 "status reports the other node" status_has n1 'on n1 has no server for some clients of vip, unlike on n2'
+on n1 cp /etc/haproxy/shop.cfg /root/bad.cfg
+on n1 cp /etc/haproxy/shop.cfg.good /etc/haproxy/shop.cfg
+check "the good file becomes a managed one" hf n1 file add /etc/haproxy/shop.cfg
+check "a push of the other warns" eval "hf n1 --dry-run file push /etc/haproxy/shop.cfg --from /root/bad.cfg 2>&1 | grep 'no longer has a default'"
+check "the file is released" hf n1 file remove /etc/haproxy/shop.cfg
 
 story "an edit on the owner mistypes the address"
 start_over
