@@ -528,6 +528,9 @@ static bool checks_act(struct node *node, struct check *check)
     bool is_late = checks_is_past(node, check, probation_late_at(&check->probation, &seen));
 
     checks_is_past(node, check, node->now + LOOK_MS);
+    /* The last move may have failed only because the other node was already hung, and it can come back. */
+    if (seen.refuge == REFUGE_NONE)
+        check->refused.configuration = (struct cib_digest){0};
     if (remedy == REMEDY_NONE || check->failure != FAILURE_NONE ||
         !checks_is_past(node, check, check->repaired_by))
         return is_late;

@@ -88,6 +88,24 @@ within 9 "n1 serves again" is_served_by n1
 equal "the VIP has stayed" 0 "$(locks_taken n2 vip)"
 signal n2 KILL holdfastd
 
+story "the backup's holdfastd hangs as the check fails, and returns after a restart in place"
+start_over
+end_for_good holdfastd
+start_again holdfastd
+within 60 "n1 is the coordinator" status_has 'Current DC: n1'
+start_over
+printf '[Service]\nRestart=no\n' | on n2 install -D -m 644 /dev/stdin /run/systemd/system/holdfastd.service.d/once.conf
+on n2 systemctl daemon-reload
+on n1 touch /run/sick
+signal n2 STOP holdfastd
+within 5 "the service is stopped" is_down n1 shop
+within 20 "and restarted in place" unit_is n1 shop active
+sleep 1
+on n2 pkill -KILL -x holdfastd # unless systemd has ended it
+start_again holdfastd
+within 9 "n2 serves before the start timeout" is_served_by n2
+on n1 rm /run/sick
+
 story "the backup's holdfastd hangs, and the service is killed"
 start_over
 signal n2 STOP holdfastd
