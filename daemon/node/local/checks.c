@@ -142,9 +142,8 @@ static bool checks_is_past(const struct node *node, struct check *check, int64_t
 static const char *checks_hint(const struct node *node, const struct check *check)
 {
     if (check->verdict == CHECK_FAILS && !checks_is_credible(node, check))
-        return "the check has never passed; if the service listens elsewhere, add 'at ADDRESS' or 'port N' "
-               "to "
-               "the check in";
+        return "the check has not passed yet; repair the service or, if it listens elsewhere, add "
+               "'at ADDRESS' or 'port N' to the check in";
     return "look at the service on that node, and at the check in";
 }
 

@@ -473,7 +473,7 @@ check "which is installed" hf n1 --wait=60 resource restart shop
 within 30 "the cluster is well" is_well
 sleep 2
 check "the old check returns" hf n1 resource meta shop set check "http / port 80"
-within 10 "status suspects the check" status_has 'never passed'
+within 10 "status suspects the check" status_has 'has not passed yet'
 check "the cluster is only degraded" exits 1 hf n1 status --nagios
 override n1
 check "the old release returns" hf n1 --wait=60 resource restart shop
@@ -485,7 +485,7 @@ check "the move" hf n1 --wait=60 resource move vip n2
 sleep 22
 check "the service stays after its start timeout" is_served_by n2
 check "the cluster is only degraded" exits 1 hf n1 status --nagios
-check "status suspects the check" status_has "never passed.*'at ADDRESS'"
+check "status suspects the check" status_has "has not passed yet.*'at ADDRESS'"
 on n2 systemctl kill --signal=STOP shop
 within 8 "n1 serves" is_served_by n1
 check "the slip is corrected" hf n1 --wait=60 resource meta shop set check "http / port 80"
