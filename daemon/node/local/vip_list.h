@@ -53,7 +53,7 @@ struct doubt {
 };
 
 struct vips {
-    bool expected; /* there is a guard to be heard */
+    bool expected; /* this node should have a guard */
     bool attached;
     bool silent;
     bool has_last_bids;    /* some VIP may have bids_last */
