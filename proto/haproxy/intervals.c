@@ -8,8 +8,7 @@
 #include "lib/alloc.h"
 #include "lib/buf.h"
 #include "lib/duration.h"
-
-#define BLANKS " \t\r"
+#include "proto/haproxy/words.h"
 
 enum {
     DEFAULT_MS = 2000, /* of `inter' and `agent-inter' */
@@ -28,34 +27,26 @@ struct section {
     int64_t check_ms, agent_ms;
 };
 
-/* Returns "" at the end of the line. */
-static const char *next_word(char **rest)
-{
-    if (*rest == NULL)
-        return "";
-    *rest += strspn(*rest, BLANKS);
-    return strsep(rest, BLANKS);
-}
-
 /* Returns the argument of `track', or NULL. */
 static const char *read_settings(char *rest, int64_t *check_ms, int64_t *agent_ms)
 {
     const char *tracked = NULL;
 
-    for (const char *word; *(word = next_word(&rest)) != '\0';) {
+    for (const char *word; *(word = haproxy_next_word(&rest)) != '\0';) {
         if (strcmp(word, "inter") == 0)
-            hf_duration_ms(next_word(&rest), HF_BARE_MS, check_ms);
+            hf_duration_ms(haproxy_next_word(&rest), HF_BARE_MS, check_ms);
         else if (strcmp(word, "agent-inter") == 0)
-            hf_duration_ms(next_word(&rest), HF_BARE_MS, agent_ms);
+            hf_duration_ms(haproxy_next_word(&rest), HF_BARE_MS, agent_ms);
         else if (strcmp(word, "track") == 0)
-            tracked = next_word(&rest);
+            tracked = haproxy_next_word(&rest);
     }
     return tracked;
 }
 
 static void add_server(struct haproxy_intervals *intervals, const struct section *section, char *rest)
 {
-    struct haproxy_interval entry = {.server = hf_asprintf("%s/%s", section->backend, next_word(&rest)),
+    struct haproxy_interval entry = {.server =
+                                         hf_asprintf("%s/%s", section->backend, haproxy_next_word(&rest)),
                                      .check_ms = section->check_ms,
                                      .agent_ms = section->agent_ms};
     const char *tracked = read_settings(rest, &entry.check_ms, &entry.agent_ms);
@@ -69,13 +60,13 @@ static void add_server(struct haproxy_intervals *intervals, const struct section
 
 static void read_line(struct haproxy_intervals *intervals, struct section *section, char *rest)
 {
-    const char *keyword = next_word(&rest);
+    const char *keyword = haproxy_next_word(&rest);
 
     if (strcmp(keyword, "defaults") == 0) {
         *section = (struct section){.is_defaults = true};
         intervals->check_ms = intervals->agent_ms = 0;
     } else if (strcmp(keyword, "backend") == 0 || strcmp(keyword, "listen") == 0) {
-        *section = (struct section){.backend = next_word(&rest),
+        *section = (struct section){.backend = haproxy_next_word(&rest),
                                     .check_ms = intervals->check_ms != 0 ? intervals->check_ms : DEFAULT_MS,
                                     .agent_ms = intervals->agent_ms != 0 ? intervals->agent_ms : DEFAULT_MS};
     } else if (strcmp(keyword, "peers") == 0 || strcmp(keyword, "ring") == 0) {

@@ -6,8 +6,7 @@
 
 #include "lib/alloc.h"
 #include "lib/buf.h"
-
-#define BLANKS " \t\r"
+#include "proto/haproxy/words.h"
 
 enum { SERVERS_MAX = 1000000 };
 
@@ -16,24 +15,15 @@ struct haproxy_threshold {
     long servers;
 };
 
-/* Returns "" at the end of the line. */
-static const char *next_word(char **rest)
-{
-    if (*rest == NULL)
-        return "";
-    *rest += strspn(*rest, BLANKS);
-    return strsep(rest, BLANKS);
-}
-
 /* Reads the words after the sample, such as "lt 2" or "-m int le 1".  Returns 0 if they set no threshold. */
 static long read_comparison(char **rest)
 {
-    const char *comparison = next_word(rest);
+    const char *comparison = haproxy_next_word(rest);
     long number;
 
-    if (strcmp(comparison, "-m") == 0 && strcmp(next_word(rest), "int") == 0)
-        comparison = next_word(rest);
-    number = strtol(next_word(rest), NULL, 10);
+    if (strcmp(comparison, "-m") == 0 && strcmp(haproxy_next_word(rest), "int") == 0)
+        comparison = haproxy_next_word(rest);
+    number = strtol(haproxy_next_word(rest), NULL, 10);
     if (number < 0 || number > SERVERS_MAX)
         return 0;
     if (strcmp(comparison, "lt") == 0 || strcmp(comparison, "ge") == 0)
@@ -55,7 +45,7 @@ static char *counted_backend(const char *word, const char *section)
 
 static void read_rule(struct haproxy_thresholds *thresholds, const char *section, char *rest)
 {
-    for (const char *word; *(word = next_word(&rest)) != '\0';) {
+    for (const char *word; *(word = haproxy_next_word(&rest)) != '\0';) {
         HF_CLEANUP(hf_freep) char *backend = counted_backend(word, section);
         long servers = backend != NULL ? read_comparison(&rest) : 0;
 
@@ -89,9 +79,9 @@ void haproxy_thresholds_add(struct haproxy_thresholds *thresholds, const char *c
         const char *keyword;
 
         line[strcspn(line, "#")] = '\0';
-        keyword = next_word(&line);
+        keyword = haproxy_next_word(&line);
         if (strcmp(keyword, "backend") == 0 || strcmp(keyword, "listen") == 0)
-            section = next_word(&line);
+            section = haproxy_next_word(&line);
         else if (strcmp(keyword, "frontend") == 0 || strcmp(keyword, "defaults") == 0)
             section = NULL;
         else
