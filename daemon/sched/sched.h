@@ -199,6 +199,7 @@ struct sched_barred {
     bool runs_elsewhere; /* the plan has another node for it */
     bool has_siblings;   /* idle: other instances of its clone, which is not promotable, have a node */
     const char *home;    /* idle: the node of the VIP that it follows, or NULL */
+    bool awaits_vip;     /* that node has yet to get the VIP, which a silent member may have taken */
     bool has_neighbours; /* other services work behind that VIP */
     bool is_untried;     /* no restart was attempted on the node after that failure */
     int64_t worked_until; /* epoch seconds: the end of its last instance that has worked there, or 0 */

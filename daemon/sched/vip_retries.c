@@ -27,6 +27,7 @@ static struct resource *find_vip(struct run *run, struct resource *rsc, struct r
 struct home {
     struct resource *vip;
     const struct node *owner;
+    bool has_arrived;
 };
 
 static struct home find_home(struct run *run, struct resource *service)
@@ -35,9 +36,14 @@ static struct home find_home(struct run *run, struct resource *service)
 
     if (sc_top(service)->kind != KIND_CLONE)
         home.vip = find_vip(run, service, &(struct resources){0});
-    for (int i = 0; home.vip != NULL && i < home.vip->children.n; i++)
-        if (home.vip->children.at[i]->next_role == ROLE_PROMOTED)
-            home.owner = home.vip->children.at[i]->assigned;
+    for (int i = 0; home.vip != NULL && i < home.vip->children.n; i++) {
+        const struct resource *instance = home.vip->children.at[i];
+
+        if (instance->next_role != ROLE_PROMOTED)
+            continue;
+        home.owner = instance->assigned;
+        home.has_arrived = instance->orig_role == ROLE_PROMOTED && !sc_eq(instance->pending_task, "promote");
+    }
     return home;
 }
 
@@ -64,6 +70,7 @@ void sc_vip_home(struct run *run, struct resource *rsc, struct sched_barred *bar
     if (home.owner == NULL)
         return;
     barred->home = home.owner->name;
+    barred->awaits_vip = !home.has_arrived && run->input->silent[0] != '\0';
     barred->has_neighbours = sc_vip_has_cloned_proxy(run, home.vip);
     services = sc_vip_services(run, home.vip);
     for (int i = 0; i < services.n; i++)

@@ -38,7 +38,7 @@ struct follower {
     char *oldest;  /* the node with the oldest failure */
     char *untried; /* the same among the nodes that have had no attempt in this outage, or NULL */
     int64_t oldest_at, untried_at; /* epoch seconds: when those failures happened */
-    bool has_neighbours;
+    bool has_neighbours, awaits_vip;
 };
 
 /* A resource that runs nowhere or, if node is set, cannot run on that node. */
@@ -165,6 +165,7 @@ static void recovery_note_follower(struct trouble *trouble, const struct sched_b
     struct follower *follower = &trouble->follower;
 
     follower->has_neighbours = barred->has_neighbours;
+    follower->awaits_vip = barred->awaits_vip;
     if (follower->home == NULL && strcmp(barred->node, barred->home) == 0)
         follower->home = hf_strdup(barred->home);
     recovery_keep_older(&follower->oldest, &follower->oldest_at, barred);
@@ -358,6 +359,9 @@ bool recovery_next_urgent(struct recovery *recovery, int64_t now, struct recover
 
         if (recovery->troubles[i].holds_vip && recovery_take(&recovery->troubles[i], now, due))
             return true;
+        /* If the VIP stayed away, the failure would be erased without an attempt. */
+        if (follower->awaits_vip)
+            continue;
         /* The node of a fresh failure may still be stopping the service. */
         if (follower->home != NULL && follower->untried != NULL &&
             follower->untried_at + SOONEST_MS / 1000 < recovery->troubles[i].began &&

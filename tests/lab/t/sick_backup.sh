@@ -106,6 +106,18 @@ start_again holdfastd
 within 9 "n2 serves before the start timeout" is_served_by n2
 on n1 rm /run/sick
 
+for delay in 0.2 0.5 0.8; do
+    story "the backup's holdfastd hangs $delay s after the service falls sick, and may still get the VIP"
+    start_over
+    on n1 touch /run/sick
+    sleep $delay
+    signal n2 STOP holdfastd
+    within 30 "n2 serves" is_served_by n2
+    within 30 "the daemon is back" status_lacks 'holdfastd is not'
+    check "status remembers that n1 is sick" status_has 'shop cannot run on n1'
+    on n1 rm /run/sick
+done
+
 story "the backup's holdfastd hangs, and the service is killed"
 start_over
 signal n2 STOP holdfastd
