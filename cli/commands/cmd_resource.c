@@ -296,14 +296,51 @@ static struct hf_error *check_resources(struct session *session, int count, char
     return error;
 }
 
+static void free_nodes(char **nodes, int count)
+{
+    for (int i = 0; i < count; i++)
+        free(nodes[i]);
+    free(nodes);
+}
+
+/* Returns NULL unless the resource is known to run on exactly one node.  The caller frees the result. */
+static char *only_node_of(struct session *session, const char *id)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
+    HF_CLEANUP(hf_error_freep) struct hf_error *error = session_fresh(session, &cib);
+    char **nodes = NULL, *node;
+    int count = 0;
+
+    if (error == NULL)
+        error = status_locate(cib, id, false, &nodes, &count);
+    node = count == 1 ? hf_strdup(nodes[0]) : NULL;
+    free_nodes(nodes, count);
+    return node;
+}
+
+/* A gated service whose stop hangs is started on another node, and the restart succeeds. */
+static void warn_of_move(struct session *session, const char *id, const char *former)
+{
+    HF_CLEANUP(hf_freep) char *node = former != NULL ? only_node_of(session, id) : NULL;
+
+    if (node != NULL && strcmp(node, former) != 0)
+        hf_print_message("holdfast: warning: %s has moved from %s to %s during the restart\n"
+                         "hint: 'holdfast status' shows whether it has failed on %s\n",
+                         id, former, node, former);
+}
+
 static struct hf_error *run_restart(struct session *session, int argc, char **argv)
 {
     struct hf_error *error = argc > 2 ? check_resources(session, argc - 1, argv + 1) : NULL;
 
     for (int i = 1; i < argc && error == NULL; i++) {
+        HF_CLEANUP(hf_freep) char *former = only_node_of(session, argv[i]);
+
         error = restart_one(session, argv + i - 1);
-        if (error == NULL)
-            hf_write_line(session->writer, "Restarted %s.", argv[i]);
+        if (error != NULL)
+            break;
+        hf_write_line(session->writer, "Restarted %s.", argv[i]);
+        warn_of_move(session, argv[i], former);
     }
     if (error == NULL)
         result_forget(session); /* target-role is back at its old value */
@@ -481,13 +518,6 @@ static struct hf_error *run_attribute(struct session *session, int argc, char **
 }
 
 /* --- locate, status, list --- */
-
-static void free_nodes(char **nodes, int count)
-{
-    for (int i = 0; i < count; i++)
-        free(nodes[i]);
-    free(nodes);
-}
 
 static void write_nodes(struct session *session, const char *name, char **nodes, int count)
 {

@@ -738,6 +738,15 @@ within 15 "n1 serves as soon as its old instance has ended" is_served_by n1
 on n2 rm /run/broken
 within 40 "the report ends" status_lacks 'could not be stopped yet'
 
+story "it does not finish the stop of a restart"
+start_over
+override n1 "$hanging_stop" && on n1 touch /run/hold
+check "the restart succeeds" eval "hf n1 resource restart shop 2>$scratch/warning"
+check "the command names the move" grep 'shop has moved from n1 to n2' "$scratch/warning"
+within 5 "n2 serves" is_served_by n2
+on n1 rm /run/hold
+within 40 "the old instance has ended" status_lacks 'could not be stopped yet'
+
 story "it does not finish a stop that was requested"
 start_over
 on n1 touch /run/hold
