@@ -26,6 +26,12 @@ const char *haproxy_server_state(const struct haproxy_clients *clients, const ch
     return state;
 }
 
+/* Such a server may still serve its clients, which do not ask for the page of the check. */
+static bool server_has_answered(const char *const row[STAT_COLUMNS])
+{
+    return strcmp(row[STAT_CHECK], "L7STS") == 0 || strcmp(row[STAT_CHECK], "L7RSP") == 0;
+}
+
 /* "UP 2/3" has two of three failures left before it is down, and "DOWN 1/2" has passed one of two checks. */
 static enum haproxy_servers server_health(const struct haproxy_clients *clients,
                                           const char *const row[STAT_COLUMNS])
@@ -49,7 +55,8 @@ static enum haproxy_servers server_health(const struct haproxy_clients *clients,
     /* A server that passes its first check after a start or a recovery is still short of full health. */
     if (failures == 0 || strstr(row[STAT_CHECK], "OK") != NULL)
         return SERVERS_WORKING;
-    return failures == 1 ? SERVERS_DOUBTFUL : SERVERS_FAILED;
+    /* A check that gets no answer can take long, so the last one that `fall' allows is not awaited. */
+    return failures > 1 && left == 1 && !server_has_answered(row) ? SERVERS_FAILED : SERVERS_DOUBTFUL;
 }
 
 static enum haproxy_servers better_of(enum haproxy_servers one, enum haproxy_servers other)

@@ -14,7 +14,7 @@
 enum haproxy_servers {
     SERVERS_NONE,
     SERVERS_DISABLED, /* taken out on purpose */
-    SERVERS_FAILED,   /* down, or has failed two checks; and other nodes have had time to check it too */
+    SERVERS_FAILED,   /* down, or silent and about to be; and other nodes have had time to check it too */
     SERVERS_DOUBTFUL, /* has not passed its last check */
     SERVERS_WORKING,
 };
@@ -49,8 +49,8 @@ const char *haproxy_server_state(const struct haproxy_clients *clients, const ch
 bool haproxy_health_update(struct haproxy_health *health, const struct haproxy_clients *clients,
                            const char *stat, int64_t now);
 void haproxy_health_clear(struct haproxy_health *health);
-/* Whether a server of the last reply has failed two checks, and has passed none since.  HAProxy may still
- * call it up, because `fall' is larger or because a reload has made it forget the checks. */
+/* Whether a server of the last reply has failed, and has passed no check since.  HAProxy may still call it
+ * up, because `fall' allows one more failure or because a reload has made it forget the checks. */
 bool haproxy_server_is_lost(const struct haproxy_health *health, const char *const row[STAT_COLUMNS]);
 
 /* Counts the backends that some frontends use.  Backup servers often serve only an error page, so the regular

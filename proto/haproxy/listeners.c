@@ -147,11 +147,19 @@ static bool is_accessory(const struct haproxy_clients *clients, const char *sect
            are_all_wildcards(hf_buf_text(&listeners));
 }
 
+static void note_root(struct haproxy_clients *clients, const char *section)
+{
+    for (const char *line = section; *line != '\0'; line = next_line(line))
+        if (clients->root == NULL && begins_with_any(line, (const char *const[]){"chroot", NULL}))
+            clients->root = argument_of(line);
+}
+
 /* Collects what the other sections depend on. */
 static void survey_section(struct haproxy_clients *clients, const char *section)
 {
     HF_CLEANUP(hf_freep) char *name = argument_of(section);
 
+    note_root(clients, section);
     clients->has_routed_frontend |=
         begins_with_any(section, (const char *const[]){"frontend", "listen", NULL}) && has_route(section);
     clients->has_server |= begins_with_any(section, (const char *const[]){"backend", "listen", NULL}) &&
@@ -309,12 +317,24 @@ static void add_local_servers(struct hf_buf *list, const char *section)
     }
 }
 
-static bool has_local_listener(const char *listeners, const char *server)
+/* HAProxy binds its sockets before it enters the chroot, and connects to servers afterwards. */
+static bool is_same_socket(const char *root, const char *listener, const char *server)
+{
+    size_t length = root != NULL ? strlen(root) : 0;
+
+    if (length > 0 && root[length - 1] == '/')
+        length--;
+    return strcmp(listener, server) == 0 ||
+           (length > 0 && strncmp(listener, root, length) == 0 && strcmp(listener + length, server) == 0);
+}
+
+static bool has_local_listener(const struct haproxy_clients *clients, const char *listeners,
+                               const char *server)
 {
     HF_CLEANUP(hf_freep) char *list = hf_strdup(listeners);
 
     for (char *rest = list, *word; (word = strsep(&rest, " ,")) != NULL;)
-        if (local_part(word) != NULL && strcmp(local_part(word), server) == 0)
+        if (local_part(word) != NULL && is_same_socket(clients->root, local_part(word), server))
             return true;
     return false;
 }
@@ -338,7 +358,7 @@ static char *find_feeders(const struct haproxy_clients *clients, const char *lis
     for (char *rest = list, *server; (server = strsep(&rest, " ")) != NULL && rest != NULL;) {
         const char *backend = strsep(&rest, " ");
 
-        if (has_local_listener(listeners, server) == is_among)
+        if (has_local_listener(clients, listeners, server) == is_among)
             hf_buf_printf(&feeders, "%s ", backend);
     }
     return hf_strdup(hf_buf_text(&feeders));
@@ -372,7 +392,7 @@ static bool leads_to_backends(const struct haproxy_clients *clients, const char 
         const struct haproxy_route *route = &clients->routes[i];
 
         if (route->is_fed && !route->is_left_out && *route->backends != '\0' &&
-            has_local_listener(route->listeners, local_part(address)))
+            has_local_listener(clients, route->listeners, local_part(address)))
             return true;
     }
     return false;
@@ -512,6 +532,7 @@ void haproxy_clients_clear(struct haproxy_clients *clients)
         free(clients->routes[i].feeders);
     }
     free(clients->routes);
+    free(clients->root);
     hf_buf_free(&clients->listeners);
     hf_buf_free(&clients->disabled);
     hf_buf_free(&clients->unbalanced);

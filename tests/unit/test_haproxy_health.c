@@ -46,6 +46,11 @@ static void backends_without_a_server_are_counted(void **state)
         {WORKS("api") "web,a,DOWN,1,L4CON\nweb,b,DOWN,1,L4CON\n", 1, 1},
         {"web,a,UP 2/3,1,L4CON\n", 0, 1},
         {"web,a,UP 1/3,1,L4CON\n", 1, 1},
+        {"web,a,UP 1/3,1,L7TOUT\n", 1, 1},
+        {"web,a,UP 1/3,1,L7STS\n", 0, 1},
+        {"web,a,UP 11/15,1,L4CON\n", 0, 1},
+        {"web,a,UP 1/15,1,L4CON\n", 1, 1},
+        {"web,a,UP 1/2,1,L4TOUT\n", 0, 1},
         {"web,a,UP 1/3,1,L4OK\n", 0, 0},
         {"web,a,no check,1,\n", 0, 0},
         {"web,BACKEND,DOWN,1,L4CON,0,2\n", 1, 1},
@@ -243,6 +248,20 @@ static void a_local_frontend_counts_only_if_another_program_may_lead_to_it(void 
     assert_int_equal(tally_of(file, stat, "192.0.2.2").failed, 1);
     assert_int_equal(tally_of(file, stat, "192.0.2.3").failed, 1);
     assert_int_equal(tally_of(proxied, stat, "192.0.2.1").failed, 1);
+}
+
+static void a_server_finds_its_socket_in_the_chroot(void **state)
+{
+    static const char file[] =
+        "global\n  chroot /var/lib/haproxy/\n"
+        "listen edge\n  bind 192.0.2.1:80\n  server loop /www.sock send-proxy\n"
+        "listen www\n  bind /var/lib/haproxy/www.sock accept-proxy\n  server a 192.0.2.9:80\n"
+        "listen api\n  bind 192.0.2.2:80\n  server a 192.0.2.9:81\n";
+    static const char stat[] =
+        HEAD OPEN("edge") WORKS("edge") OPEN("www") FAILS("www") OPEN("api") WORKS("api");
+
+    assert_int_equal(tally_of(file, stat, "192.0.2.1").failed, 1);
+    assert_int_equal(tally_of(file, stat, "192.0.2.2").failed, 0);
 }
 
 static void a_frontend_that_the_file_has_twice_may_use_any_backend(void **state)
@@ -446,6 +465,7 @@ int main(void)
         cmocka_unit_test(a_backend_that_only_leads_to_a_frontend_serves_nobody_itself),
         cmocka_unit_test(a_frontend_that_has_lost_its_default_is_stripped),
         cmocka_unit_test(a_local_frontend_counts_only_if_another_program_may_lead_to_it),
+        cmocka_unit_test(a_server_finds_its_socket_in_the_chroot),
         cmocka_unit_test(a_frontend_that_the_file_has_twice_may_use_any_backend),
         cmocka_unit_test(a_paused_frontend_cuts_off_only_what_no_other_uses),
         cmocka_unit_test(a_disabled_backend_is_stripped_if_a_frontend_names_it),
