@@ -167,7 +167,8 @@ static const char *count_words(struct run *run, struct resource *rsc, const stru
     if (count < SC_INFINITY)
         hf_buf_printf(&text, "; %d failure%s", count, count == 1 ? "" : "s");
     else if (sc_may_be_retried(run, rsc, node))
-        hf_buf_puts(&text, "; it is retried if no other node can run it");
+        hf_buf_puts(&text, sc_top(rsc)->kind == KIND_CLONE ? "; it is retried at intervals"
+                                                           : "; it is retried if no other node can run it");
     if (last > 0)
         hf_buf_printf(&text, "%s at %s", count < SC_INFINITY ? ", last" : "; last failure",
                       sc_time_text(run, last));
