@@ -161,6 +161,7 @@ static void lifecycle_remember(struct vip *draft, const struct vip *old)
     for (unsigned i = 0; i < draft->config.track_count; i++)
         if (sources[i] >= 0) {
             draft->health.track_down[i] = old->health.track_down[sources[i]];
+            draft->health.track_flaps[i] = old->health.track_flaps[sources[i]];
             draft->health.track_amount[i] = old->health.track_amount[sources[i]];
         }
 }
@@ -396,6 +397,7 @@ void lifecycle_commit(struct guard *guard, struct vip *draft)
         draft->role = old->role == ROLE_PROMOTED && !in_place ? ROLE_CANDIDATE : old->role;
         draft->given_priority = old->given_priority;
         draft->rank = old->rank;
+        draft->told_flags = old->told_flags;
         lifecycle_withdraw(guard, old, in_place ? draft : NULL);
     }
     if (!in_place) {

@@ -283,6 +283,25 @@ static void an_owner_that_stays_names_its_fault_first(void **state)
     assert_true(POOR);
 }
 
+static void an_unrivalled_owner_stays_when_its_vip_is_edited(void **state)
+{
+    struct vip_config config = vip("web", "vip/web");
+
+    config.tracks[config.track_count++] = (struct vip_track){VIP_TRACK_SCRIPT, "check", 0};
+    start(config);
+    promote("web");
+    rig_step(rig, (struct guard_event){.type = GUARD_ON_OWNER, .present = true});
+    prioritise((struct vip_priority){.id = "web", .priority = 250, .flags = VIP_UNRIVALLED});
+    rig_elapse(rig, 2 * SECOND);
+    order((struct guard_frame){.type = GUARD_VIP_TRACK, .vip_order = {.id = "web", .track = "check"}});
+    config.preempt_delay_ms = 30000;
+    start(config);
+    order((struct guard_frame){.type = GUARD_VIP_TRACK, .vip_order = {.id = "web", .track = "check"}});
+    rig_elapse(rig, SECOND);
+    assert_null(strstr(hf_buf_text(&rig->done), "release"));
+    assert_int_equal(VIP.state, VRRP_MASTER);
+}
+
 static void who_hears_a_master_is_there_to_fall_back_on(void **state)
 {
     make_backup_of_node2();
@@ -1753,6 +1772,7 @@ int main(void)
         STORY(a_faulty_node_gives_up_a_lost_promotion),
         STORY(an_owner_reports_its_fault_before_its_release),
         STORY(an_owner_that_stays_names_its_fault_first),
+        STORY(an_unrivalled_owner_stays_when_its_vip_is_edited),
         STORY(a_restarted_guard_goes_on),
         STORY(peers_may_name_this_node),
         STORY(vips_of_a_group_move_together),
