@@ -292,6 +292,21 @@ static void find_new_files(struct forecast *forecast, const struct status_resour
     }
 }
 
+static bool restarts_vip(const struct effects *effects, const xmlDoc *after)
+{
+    struct crm_edit look;
+    bool found = false;
+
+    crm_edit_begin(&look, hf_xml_child(xmlDocGetRootElement(after), "configuration"));
+    for (size_t i = 0; i < effects->count && !found; i++) {
+        const xmlNode *resource = crm_edit_find(&look, effects->at[i].resource);
+
+        found = effects->at[i].kind == EFFECT_RESTART && resource != NULL && resource_is_vip(resource);
+    }
+    crm_edit_end(&look);
+    return found;
+}
+
 /* --- the interface --- */
 
 static void plan_freep(struct sched_output **plan)
@@ -339,6 +354,7 @@ struct hf_error *effects_predict(struct effects *effects, const xmlDoc *before, 
         return error;
     take_present_plan(&forecast, present);
     take_new_plan(&forecast, new);
+    effects->restarts_vip = restarts_vip(effects, after);
     find_new_files(&forecast, sched_status(new)->resources, sched_status(new)->n_resources, before, after);
     for (size_t i = 0; i < unit_count; i++) {
         const char *next = fate_of(&forecast, units[i].resource)->next;
@@ -431,6 +447,10 @@ void effects_describe(const struct effects *effects, effect_filter *is_wanted, c
     if (effects->may_move && count > 0)
         hf_buf_puts(text,
                     "A renamed clone can be promoted on another node, and what follows it then moves too.\n");
+    else if (effects->restarts_vip && count > 0)
+        hf_buf_puts(
+            text,
+            "A restarted VIP and its services may come up on another node, if that one is ready first.\n");
     if (others > 0)
         hf_buf_printf(text, "This %s %zu more.\n", is_made ? "affects" : "would affect", others);
 }

@@ -29,7 +29,8 @@ struct effects {
     size_t count, capacity;
     char **serving; /* the primitives that serve now */
     size_t serving_count, serving_capacity;
-    bool may_move; /* a renamed promotable clone has no scores yet, so the plan does not know its node */
+    bool restarts_vip; /* it then goes to the node that is ready first, whatever the plan says */
+    bool may_move;     /* a renamed promotable clone has no scores yet, so the plan does not know its node */
 };
 
 /* before and after are CIBs with the same status.  Whatever the cluster would do without the change is left

@@ -55,6 +55,9 @@ check "it runs again" is_active n1 shop
 check "it gets its name back" hf n1 --wait=60 configure rename store shop
 check "a renamed VIP may move" prints 'can be promoted on another node' hf n1 --dry-run configure rename vip front
 
+story "a change restarts the VIP"
+check "its node is left open" prints 'may come up on another node' hf n1 --dry-run resource param vip set sync_group g
+
 story "a unit runs on the other node"
 on n2 systemctl start sshd cron2
 check "sshd is refused" says 'every node needs sshd' hf n1 configure service sshd with vip gated=false
