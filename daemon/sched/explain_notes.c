@@ -253,7 +253,8 @@ static bool note_words(struct run *run, enum note_kind note, struct sched_reason
     }
     if (note == SC_NOTE_PROXY_DOWN) {
         reason->cause = hf_arena_printf(
-            run->arena, "%s is down or impaired there, and less so on another node", reason->id);
+            run->arena, "%s is impaired or cannot run there, and would do better on another node",
+            reason->id);
         reason->remedy = hf_arena_printf(run->arena, "holdfast explain %s", reason->id);
     }
     if (known != NULL) {
