@@ -48,23 +48,34 @@ static void put_ending(sd_bus *bus, const char *unit, const char *otherwise, str
         hf_buf_puts(text, otherwise);
 }
 
-/* What an earlier instance has written may describe a fault that has been repaired since. */
-static char *since_option(sd_bus *bus, const char *unit)
+/* Returns 0 if systemd has unloaded the unit, which it does with one that is inactive and has not failed. */
+static uint64_t last_start_us(sd_bus *bus, const char *unit)
 {
     HF_CLEANUP(hf_freep) char *path = systemd_unit_path(unit);
-    uint64_t oldest_us = (uint64_t)(time(NULL) - RECENT_S) * US_PER_S, started_us = 0;
+    uint64_t started_us = 0;
 
     sd_bus_get_property_trivial(bus, SYSTEMD, path, SYSTEMD ".Unit", "InactiveExitTimestamp", NULL, 't',
                                 &started_us);
+    return started_us;
+}
+
+/* What an earlier instance has written may describe a fault that has been repaired since. */
+static char *since_option(uint64_t started_us)
+{
+    uint64_t oldest_us = (uint64_t)(time(NULL) - RECENT_S) * US_PER_S;
+
     if (started_us > oldest_us)
         oldest_us = started_us;
     return hf_asprintf("--since=@%" PRIu64 ".%06" PRIu64, oldest_us / US_PER_S, oldest_us % US_PER_S);
 }
 
-/* With --since, older versions of journalctl print the first lines, unless the order is reversed. */
+/* With --since, older versions of journalctl print the first lines, unless the order is reversed.  If the
+ * time of the start is unknown, systemd's own messages are included.  They tell what has happened, and
+ * displace old lines. */
 static void put_last_lines(sd_bus *bus, const char *unit, struct hf_buf *text)
 {
-    HF_CLEANUP(hf_freep) char *since = since_option(bus, unit);
+    uint64_t started_us = last_start_us(bus, unit);
+    HF_CLEANUP(hf_freep) char *since = since_option(started_us), *about = hf_asprintf("UNIT=%s", unit);
     HF_CLEANUP(hf_freep)
     char *program = program_find("journalctl"), *match = hf_asprintf("_SYSTEMD_UNIT=%s", unit);
     char *argv[] = {program,
@@ -74,6 +85,8 @@ static void put_last_lines(sd_bus *bus, const char *unit, struct hf_buf *text)
                     (char *)"--reverse",
                     since,
                     match,
+                    started_us == 0 ? (char *)"+" : NULL,
+                    about,
                     NULL};
     HF_CLEANUP(program_result_free) struct program_result result = {0};
     const char *separator = "; its last messages: ", *lines[LINES];

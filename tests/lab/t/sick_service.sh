@@ -226,6 +226,14 @@ override n1 '[Unit]' 'ConditionPathExists=/run/absent'
 on n1 pkill -KILL -x socat
 within 6 "n2 serves" is_served_by n2
 within 5 "status names the condition" status_has 'a condition is not met'
+
+story "systemd skips a restart by hand, and unloads the unit"
+override n1
+start_over
+override n1 '[Unit]' 'ConditionPathExists=/run/absent'
+on n1 systemctl restart shop
+within 15 "n2 serves" is_served_by n2
+within 5 "status names the condition" status_has 'a condition is not met|ConditionPathExists'
 override n1
 
 story "each new instance waits for a while without listening, and then exits"
