@@ -41,11 +41,13 @@ static void find_failed_instance(const struct status_report *report, const struc
 {
     const struct sched_reason *reason = service->failed.cause != NULL ? &service->failed : &service->barred;
     enum finding_code code = service->is_clone ? FINDING_INSTANCE_STOPPED : FINDING_RESOURCE_BARRED;
+    /* A failed instance of a clone is normally restarted on its node. */
+    const char *state = service->is_clone && reason == &service->failed ? "has failed" : "cannot run";
 
     if (reason->cause != NULL) {
         evidence_explain(findings,
                          findings_add(findings, code, SEVERITY_DEGRADED, service->id, reason->node,
-                                      "%s cannot run on %s", service->id, reason->node),
+                                      "%s %s on %s", service->id, state, reason->node),
                          reason);
     } else if (service->coming_to != NULL && evidence_is_retried(report, service->id)) {
         finding_set_remedy(findings_add(findings, code, SEVERITY_DEGRADED, service->id, service->coming_to,

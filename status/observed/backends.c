@@ -138,6 +138,33 @@ static void describe(struct hf_buf *text, const struct machine *machine, const s
         hf_buf_puts(text, ", so clients get the sorry server");
 }
 
+/* Describes each node's view, if the nodes with this shortage miss different servers.  Otherwise returns
+ * false. */
+static bool describe_each(struct hf_buf *text, const struct observed *observed, const struct fact *fact,
+                          enum shortage shortage, const char *subject)
+{
+    HF_CLEANUP(hf_buf_free) struct hf_buf views = {0};
+    bool differ = false;
+
+    EACH_MACHINE (machine, observed) {
+        const struct fact *same =
+            facts_find(&machine->facts, FACT_BACKEND, fact->field[RESOURCE], fact->field[BACKEND]);
+        HF_CLEANUP(hf_buf_free) struct hf_buf view = {0};
+
+        if (same == NULL || shortage_of(machine, same) != shortage)
+            continue;
+        describe(&view, machine, same, subject);
+        differ = differ || strcmp(view.data, text->data) != 0;
+        hf_buf_printf(&views, "%s%s, as seen from %s", views.length > 0 ? "; " : "", view.data,
+                      machine->name);
+    }
+    if (differ) {
+        hf_buf_reset(text);
+        hf_buf_puts(text, views.data);
+    }
+    return differ;
+}
+
 static void add_backend(const struct observed *observed, const struct machine *first, const struct fact *fact)
 {
     static const enum finding_code codes[] = {[SOME_DRAINED] = FINDING_BACKEND_DRAINED,
@@ -171,7 +198,8 @@ static void add_backend(const struct observed *observed, const struct machine *f
     if (shortage == ALL_DRAINED && !unanimous)
         severity = SEVERITY_DEGRADED;
     describe(&text, first, fact, subject);
-    if (!unanimous || !observed->report->has_quorum)
+    if (!describe_each(&text, observed, fact, shortage, subject) &&
+        (!unanimous || !observed->report->has_quorum))
         hf_buf_printf(&text, ", as seen from %s", hf_buf_text(&nodes));
     finding = findings_add(observed->findings, codes[shortage], severity, subject, NULL, "%s", text.data);
     finding->nodes = hf_buf_take(&nodes);

@@ -193,6 +193,9 @@ static void test_backends(void **state)
     assert_found(ALL_UP, ALL_DOWN, 1,
                  "degraded all-backends-down: all backend servers of proxy/web are down, as seen from b");
     assert_found("backend\tproxy\tweb\t1\t1\t0\n", "", 1, "degraded backend-down: 1 of 2");
+    assert_found("backend\tproxy\tweb\t1\t1\t0\nbackend-servers\tproxy\tweb\tw2\t\n",
+                 "backend\tproxy\tweb\t1\t1\t0\nbackend-servers\tproxy\tweb\tw1\t\n", 1,
+                 "(w2), as seen from a; 1 of 2 backend servers of proxy/web is down (w1), as seen from b");
     assert_found(DRAINED ALL_UP, "", 1, "info backend-drained");
     assert_found(DRAINED, "", 1, "down all-backends-down: all backend servers of proxy/web are drained");
     assert_found("backend\tproxy\t\t1\t1\t0\tsorry\n", "", 1, "down all-backends-down: 1 of 2");
