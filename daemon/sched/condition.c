@@ -1,7 +1,8 @@
 /* condition.c - see condition.h.
  *
  * The text is "STATE EMPTY DOUBTFUL RELAPSED BARE STRIPPED BACKENDS LACKS-ALL UNBOUND PAUSED WORSENED
- * RESTARTING", such as "up 0 4 0 0 0 2 0 0 0 0 0".  Each view follows as ";VIP" with the same numbers. */
+ * RESTARTING ONLY-CHECK", such as "up 0 4 0 0 0 2 0 0 0 0 0 0".  Each view follows as ";VIP" with the same
+ * numbers. */
 #include "daemon/sched/condition.h"
 
 #include <stdlib.h>
@@ -26,10 +27,10 @@ int condition_count_stripped(struct condition own, struct condition other)
 
 static char *condition_numbers(struct condition condition)
 {
-    return hf_asprintf(" %d %d %d %d %d %d %d %d %d %d %d", condition.empty, condition.doubtful,
+    return hf_asprintf(" %d %d %d %d %d %d %d %d %d %d %d %d", condition.empty, condition.doubtful,
                        condition.has_relapsed, condition.bare, condition.stripped, condition.backends,
                        condition.lacks_all_servers, condition.is_unbound, condition.paused,
-                       condition.has_worsened, condition.is_restarting);
+                       condition.has_worsened, condition.is_restarting, condition.fails_only_check);
 }
 
 void condition_print(struct hf_buf *text, struct condition condition)
@@ -46,6 +47,7 @@ void condition_print_view(struct hf_buf *text, struct condition whole, const cha
 
     view.has_relapsed = whole.has_relapsed;
     view.has_worsened = whole.has_worsened;
+    view.fails_only_check = whole.fails_only_check;
     own = condition_numbers(view);
     if (text->length > 0 && strcmp(own, usual) != 0)
         hf_buf_printf(text, ";%s%s", vip, own);
@@ -75,6 +77,7 @@ static struct condition condition_read(enum condition_state state, const char *n
     condition.paused = take_count(&numbers);
     condition.has_worsened = take_count(&numbers) != 0;
     condition.is_restarting = take_count(&numbers) != 0;
+    condition.fails_only_check = take_count(&numbers) != 0;
     return condition;
 }
 

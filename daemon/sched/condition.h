@@ -35,6 +35,7 @@ struct condition {
     int paused;             /* frontends that accept no clients */
     bool has_worsened;      /* it has lost something while it had a VIP, and has not regained it */
     bool is_restarting;     /* it has just exited, and a restart is likely to end its outage */
+    bool fails_only_check;  /* the proxy is down only by its check, so it may serve some clients */
 };
 
 /* Returns how many backends have lost their servers, or had them disabled, on one node but not on the other.

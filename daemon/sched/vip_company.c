@@ -168,6 +168,35 @@ static int company_count_unreported(const struct search *search, const struct re
     return most;
 }
 
+/* Returns the points that make a missing proxy worse than every one that fails only its check. */
+static int company_count_beyond_checks(const struct search *search, const struct resource *proxy)
+{
+    const char *name = hf_arena_printf(search->run->arena, HISTORY_CONDITION "%s", company_primitive(proxy));
+    const struct nodes *nodes = &search->run->nodes;
+    int most = 0;
+
+    for (int i = 0; i < nodes->n; i++) {
+        struct condition other = company_condition(search, name, nodes->at[i]);
+
+        if (nodes->at[i]->online && other.fails_only_check && !other.lacks_all_servers &&
+            other.doubtful >= most)
+            most = other.doubtful + 1;
+    }
+    return most;
+}
+
+/* Ranks a proxy that does not serve against those that do not serve on other nodes. */
+static void company_weigh_missing(struct search *search, const struct resource *proxy, bool has_empty)
+{
+    const char *name = hf_arena_printf(search->run->arena, HISTORY_CONDITION "%s", company_primitive(proxy));
+
+    if (company_condition(search, name, search->node).fails_only_check)
+        return;
+    search->company->empty += company_count_beyond_checks(search, proxy);
+    if (!has_empty)
+        search->company->doubtful += company_count_unreported(search, proxy);
+}
+
 /* If the condition is still up, the monitor has noticed the exit first, and the node's report follows. */
 static bool company_is_restarting(const struct search *search, const struct resource *proxy)
 {
@@ -275,8 +304,7 @@ static void company_add_proxies(struct search *search, struct resource *clone)
         company_lacks(search, with->primary);
         search->company->lacks_proxy |= company_is_cloned(with);
         search->company->is_restarting |= company_is_restarting(search, with->primary);
-        if (search->company->empty == empty)
-            search->company->doubtful += company_count_unreported(search, with->primary);
+        company_weigh_missing(search, with->primary, search->company->empty != empty);
         if (company_is_cloned(with) && !sc_will_be_on(sc_top(with->primary), search->node))
             search->company->sick = with->primary;
     }

@@ -119,6 +119,21 @@ static void vips_that_prefer_to_be_apart_share_the_healthy_node(void **state)
     expect_owners("n2", "n2", (struct cluster){apart, 2, proxy_is_down, NULL});
 }
 
+static void a_proxy_that_fails_only_its_check_is_better_than_none(void **state)
+{
+#define PROXY_SAYS(value) "name='" HISTORY_CONDITION "proxy' value='" value "'"
+    static const char lacks_nothing[] = PROXY_SAYS("down 0 0 0 0 0 2 0 0 0 0 0 1");
+    static const char lacks_backend[] = PROXY_SAYS("down 4 4 0 0 0 2 0 0 0 0 0 1");
+    static const char lacks_all[] = PROXY_SAYS("down 8 8 0 0 0 2 1 0 0 0 0 1");
+
+    expect_owners("n2", "n1", (struct cluster){WITH_PROXY("a"), 1, proxy_is_down, lacks_nothing});
+    expect_owners("n2", "n1", (struct cluster){WITH_PROXY("a"), 1, proxy_is_down, lacks_backend});
+    expect_owners("n2", "n1", (struct cluster){WITH_PROXY("a"), 1, lacks_all, lacks_nothing});
+    expect_owners("n1", "n1", (struct cluster){WITH_PROXY("a"), 1, proxy_is_down, lacks_all});
+    expect_owners("n1", "n1", (struct cluster){WITH_PROXY("a"), 1, lacks_backend, lacks_backend});
+    expect_owners("n1", "n1", (struct cluster){WITH_PROXY("a"), 1, lacks_backend, proxy_is_down});
+}
+
 static void a_negative_preference_is_not_a_ban(void **state)
 {
     static const char *const preferences[] = {
@@ -226,6 +241,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(vips_that_prefer_to_be_apart_share_the_healthy_node),
+        cmocka_unit_test(a_proxy_that_fails_only_its_check_is_better_than_none),
         cmocka_unit_test(a_negative_preference_is_not_a_ban),
         cmocka_unit_test(a_ban_keeps_a_vip_on_a_sick_node),
         cmocka_unit_test(a_dead_proxy_is_no_better_than_one_without_servers),

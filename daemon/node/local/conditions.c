@@ -365,6 +365,8 @@ static void conditions_look(struct node *node, struct watched *watched, const ch
         now = (struct condition){.doubtful = CONDITION_ALL};
     if (is_left_alone && checked != CONDITION_UNKNOWN)
         checked = CONDITION_UNPROVEN;
+    now.fails_only_check = watched->is_proxy && checked == CONDITION_DOWN && now.state <= CONDITION_UP &&
+                           conditions_is_running(node, watched->resource);
     if (checked > now.state)
         now.state = checked;
     conditions_allow_restart(node, watched, &now);

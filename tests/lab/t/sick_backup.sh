@@ -234,6 +234,24 @@ for delay in 1 13; do
     start_again holdfastd
 done
 
+story "the proxy's check fails on all nodes, and the owner's proxy dies"
+serve 8082
+check "the proxy gets a check" hf n1 --wait=60 resource meta haproxy set check 'tcp port 8082 at 10.77.0.250'
+start_over vip2
+on client pkill -F /run/8082.pid
+within 10 "status reports the check" status_has 'n2: the check of haproxy fails'
+sleep 3
+equal "the VIP has stayed" 0 "$(locks_taken n2 vip2)"
+break_proxy
+within 4 "the backup serves" answer_of 10.77.0.101:90
+sleep 15
+check "and still does" answer_of 10.77.0.101:90
+repair_proxy
+within 70 "the proxy runs on n1 again" on n1 pgrep -x haproxy
+sleep 5
+equal "the VIP has not returned" 0 "$(locks_taken n1 vip2)"
+check "the check is removed" hf n1 --wait=60 resource meta haproxy delete check
+
 story "the backup's holdfastd hangs, and the owner's proxy dies"
 start_over vip2
 signal n2 STOP holdfastd
