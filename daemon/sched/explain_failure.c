@@ -2,6 +2,7 @@
 #include "daemon/sched/explain.h"
 
 #include "lib/error_hint.h"
+#include "proto/attributes.h"
 
 enum { GENERIC_ERROR = 1, TIMED_OUT = 2, LEAST_TIMEOUT_S = 60, TIMES_LONGER = 3 };
 enum { LEASED_STOP_S = 45 }; /* the default max-hold of the lock servers covers this */
@@ -225,6 +226,14 @@ const char *sc_on_fail_words(struct run *run, const struct resource *rsc, const 
                : "";
 }
 
+/* A cleanup has no effect until then (daemon/node/local/abandoned.c). */
+static bool awaits_old_instance(struct run *run, const struct resource *rsc, const struct node *there)
+{
+    return sc_attr(&there->attrs,
+                   hf_arena_printf(run->arena, NODE_TROUBLE_ATTRIBUTE NODE_UNSTOPPED_TROUBLE "%s",
+                                   rsc->xml_id)) != NULL;
+}
+
 static void explain_on(struct run *run, struct resource *rsc, struct node *there, struct reasons *list)
 {
     int64_t last = 0;
@@ -254,6 +263,12 @@ static void explain_on(struct run *run, struct resource *rsc, struct node *there
     reason.cause = hf_arena_printf(run->arena, "%s%s%s", how != NULL ? how : "the resource failed",
                                    sc_on_fail_words(run, rsc, there),
                                    count > 0 ? count_words(run, rsc, there, count, last, banned) : "");
+    if (awaits_old_instance(run, rsc, there)) {
+        reason.cause = hf_arena_printf(run->arena, "%s; its old instance has yet to stop",
+                                       how != NULL ? how : "the resource failed");
+        reason.remedy =
+            hf_arena_printf(run->arena, "end the processes of %s on %s", rsc->xml_id, there->name);
+    }
     sc_add_reason(list, reason);
 }
 

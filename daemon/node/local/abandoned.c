@@ -20,7 +20,8 @@ enum {
     GRACE_MS = 1500,
     SHORT_GRACE_MS = 700, /* for an instance that serves nobody */
     OWN_GRACE_MS = 5000,
-    RETRY_MS = 10000,
+    RETRY_MS = 10000, /* after a stop that has failed at once */
+    WAITED_MS = 1000, /* a stop that has taken this long was waiting for the instance */
     NO_RUNNER_MS = 3000,
     LOOK_MS = 1000
 };
@@ -35,6 +36,7 @@ struct abandoned {
     bool has_hung;     /* before its planned stop, so nothing says that a new instance would fail here */
     bool owes_cleanup; /* one has had no effect, so it is repeated when the instance has ended */
     bool is_recording; /* the next result is this file's own */
+    int64_t began;     /* ms: the last stop */
     int64_t due;       /* ms */
 };
 
@@ -95,8 +97,11 @@ static void abandoned_add(struct node *node, const struct operation *stop, bool 
 {
     struct abandoned *entry = hf_calloc(1, sizeof(*entry));
 
-    *entry = (struct abandoned){
-        .next = node->local->abandoned, .stop = operation_dup(stop), .is_ordered = is_ordered, .due = due};
+    *entry = (struct abandoned){.next = node->local->abandoned,
+                                .stop = operation_dup(stop),
+                                .is_ordered = is_ordered,
+                                .began = node->now,
+                                .due = due};
     node->local->abandoned = entry;
 }
 
@@ -241,7 +246,8 @@ void abandoned_note_result(struct node *node, const struct operation_result *res
     }
     if (!entry->is_given_up)
         abandoned_give_up(node, entry);
-    entry->due = node->now + RETRY_MS;
+    /* Only a stop notices that the instance has ended, and clients may be waiting for that. */
+    entry->due = node->now + (node->now - entry->began >= WAITED_MS ? 0 : RETRY_MS);
 }
 
 /* The runner's history would replace the recorded result, so it must have arrived. */
@@ -321,6 +327,7 @@ void abandoned_tick(struct node *node)
             entry->due = entry->is_ordered && executor_is_attached(node) ? INT64_MAX : node->now + RETRY_MS;
         } else if (executor_is_attached(node)) {
             entry->stop->no_record = true;
+            entry->began = node->now;
             executor_run(node, entry->stop);
         } else {
             entry->due = node->now + RETRY_MS;

@@ -741,8 +741,9 @@ sleep 1
 within 3 "n2 serves again" is_served_by n2
 on n2 sh -c 'touch /run/broken; pkill -KILL -x socat'
 sleep 8
+check "explain names the old instance" eval "hf n1 explain shop | grep 'n1: .*old instance has yet to stop'"
 on n1 rm /run/hold
-within 15 "n1 serves as soon as its old instance has ended" is_served_by n1
+within 4 "n1 serves as soon as its old instance has ended" is_served_by n1
 on n2 rm /run/broken
 within 40 "the report ends" status_lacks 'could not be stopped yet'
 
