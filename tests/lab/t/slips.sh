@@ -238,6 +238,7 @@ for _ in 1 2 3 4 5; do
     on n1 rm /run/broken
     check "the failure is cleared" hf n1 --wait=60 resource cleanup
     [[ $report != *"its last messages"* ]] || break
+    check "the VIP is moved back" hf n1 --wait=60 resource move vip n1
     within 60 "the unit runs on n1 again" is_active n1 shop
 done
 check "status had its last line" grep 'exited with status 3.*the till is empty' <<<"$report"
