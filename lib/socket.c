@@ -5,6 +5,7 @@
 #include <fcntl.h>
 #include <string.h>
 #include <sys/file.h>
+#include <sys/ioctl.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/un.h>
@@ -123,4 +124,11 @@ struct hf_error *hf_socket_connect(const char *path, int type, int send_buffer, 
         *fd = -1;
     }
     return error;
+}
+
+bool hf_socket_has_unread(int fd)
+{
+    int bytes = 0;
+
+    return ioctl(fd, TIOCOUTQ, &bytes) == 0 && bytes > 0;
 }

@@ -35,4 +35,7 @@ struct hf_error *hf_socket_check_peer(const char *socket, int fd) HF_MUST_CHECK;
 /* As many bytes as may be: more than the limit if this process has the right to. */
 void hf_socket_send_buffer(int fd, int bytes);
 
+/* Whether the peer has yet to read something that was sent on this socket. */
+bool hf_socket_has_unread(int fd);
+
 #endif

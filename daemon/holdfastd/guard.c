@@ -619,6 +619,14 @@ static void on_beat(void *data)
                       on_beat, &side->beat);
 }
 
+void guard_side_test(struct guard_side *side)
+{
+    if (side == NULL)
+        return;
+    beat(side);
+    guard_client_watch_reading(side->client);
+}
+
 void guard_side_duty(struct guard_side *side, struct node_duty duty)
 {
     if (side == NULL ||

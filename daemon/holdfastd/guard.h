@@ -62,6 +62,8 @@ void guard_side_hint(struct guard_side *side, const char *node, bool fenced);
 void guard_side_serve_alone(struct guard_side *side, bool active, uint64_t term);
 /* And NODE_REVOKE. */
 void guard_side_revoke(struct guard_side *side, const char *node, const struct node_boot *boot);
+/* And NODE_TEST_GUARD. */
+void guard_side_test(struct guard_side *side);
 /* To be said after each step; what is new goes to the guard at once. */
 void guard_side_duty(struct guard_side *side, struct node_duty duty);
 

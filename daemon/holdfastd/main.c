@@ -247,6 +247,9 @@ static void perform(struct daemon *daemon, const struct node_effect *effect)
     case NODE_HINT:
         guard_side_hint(daemon->guard, effect->resource, effect->level != 0);
         break;
+    case NODE_TEST_GUARD:
+        guard_side_test(daemon->guard);
+        break;
     case NODE_FENCE:
         fence_runner_run(daemon->fences, fence_key(effect), effect->resource, effect->bytes,
                          effect->interval_ms);

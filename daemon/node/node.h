@@ -353,6 +353,7 @@ enum node_effect_type {
     NODE_SERVE_ALONE,  /* tell the guard: level 1 begins, 0 ends; ticket is the term of the configuration */
     NODE_REVOKE,       /* tell the guard: this boot of node resource was fenced */
     NODE_HINT,         /* tell the guard: node resource is not heard any more; level 1: it was fenced */
+    NODE_TEST_GUARD,   /* find out whether the guard works; if not, a NODE_VIPS event calls it silent */
     NODE_FENCE,        /* run fence agent resource with bytes as its input, for at most interval_ms */
     NODE_FENCE_FORGET, /* the run called ticket is not wanted any more */
     NODE_PLAN,         /* planner_run() job beside the node; answer with NODE_PLANNED */

@@ -19,6 +19,8 @@ enum {
     SEND_BUFFER = 2 * 1024 * 1024, /* bytes; all orders at once fit */
     READS_AT_ONCE = 256,
     NEWS_ONE_BY_ONE = 32, /* of more addresses, the hooks hear once for all that was read */
+    LOOK_MS = 250,        /* between two looks at whether the guard has read its socket */
+    LOOKS = 4,            /* after so many in vain, it counts as silent */
 };
 
 struct ownership {
@@ -45,8 +47,10 @@ struct guard_client {
     bool told_stranger;                   /* that somebody else serves the socket */
     uint64_t instance, incoming_instance; /* of the guard: another one was started in between */
     uint32_t retry_ms;
-    qb_loop_timer_handle retry, lapse;
-    bool retry_set, lapse_set;
+    qb_loop_timer_handle retry, lapse, look;
+    bool retry_set, lapse_set, look_set;
+    bool has_spoken;     /* the guard, since the last look */
+    unsigned vain_looks; /* in a row */
     bool unsettled, changed; /* by frames that the hooks have not heard of yet */
     /* what is ordered */
     struct guard_want *wants;
@@ -734,6 +738,7 @@ static int32_t on_readable(int32_t fd, int32_t events, void *data)
 
         struct hf_error *error HF_CLEANUP(hf_error_freep) = guard_decode(bytes, (size_t)length, &frame);
 
+        client->has_spoken = true;
         if (error != NULL)
             disconnect(client, hf_error_text(error));
         else if (!take_frame(client, &frame))
@@ -812,6 +817,8 @@ void guard_client_free(struct guard_client *client)
         return;
     if (client->retry_set)
         qb_loop_timer_del(client->loop, client->retry);
+    if (client->look_set)
+        qb_loop_timer_del(client->loop, client->look);
     if (client->lapse_set)
         qb_loop_timer_del(client->loop, client->lapse);
     if (client->fd >= 0) {
@@ -954,10 +961,37 @@ bool guard_client_owns(const struct guard_client *client, const char *lock, uint
     return true;
 }
 
+static void look(void *data)
+{
+    struct guard_client *client = data;
+    bool was_silent = client->vain_looks == LOOKS;
+
+    client->look_set = false;
+    if (client->fd < 0 || client->has_spoken || !hf_socket_has_unread(client->fd))
+        client->vain_looks = 0;
+    else if (!was_silent)
+        client->vain_looks++;
+    if (client->vain_looks > 0)
+        guard_client_watch_reading(client);
+    if (was_silent != (client->vain_looks == LOOKS) && client->hooks->changed != NULL)
+        client->hooks->changed(client->context);
+}
+
+void guard_client_watch_reading(struct guard_client *client)
+{
+    if (client->look_set)
+        return;
+    client->has_spoken = false;
+    client->look_set = qb_loop_timer_add(client->loop, QB_LOOP_MED, (uint64_t)LOOK_MS * 1000000, client, look,
+                                         &client->look) == 0;
+}
+
 bool guard_client_is_silent(const struct guard_client *client)
 {
     int64_t now = hf_boottime_ns();
 
+    if (client->vain_looks == LOOKS)
+        return true;
     for (size_t i = 0; i < client->status.lock_count; i++) {
         const struct guard_lock *lock = &client->status.locks[i];
 

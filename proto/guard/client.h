@@ -115,7 +115,10 @@ void guard_client_revoke(struct guard_client *client, const char *node, const ui
 const struct guard_status *guard_client_status(const struct guard_client *client);
 /* Whether this node owns a lock now, and its token (may be NULL). */
 bool guard_client_owns(const struct guard_client *client, const char *lock, uint64_t *token);
-/* Whether a lease has run out without any word from the guard, which is then hung or dead. */
+/* Watches whether the guard reads what has been sent to it.  If it neither does that nor speaks within a second, it is
+ * silent until it does. */
+void guard_client_watch_reading(struct guard_client *client);
+/* Whether the guard is hung or dead: a lease has run out without any word from it, or it does not read. */
 bool guard_client_is_silent(const struct guard_client *client);
 /* The highest number of guard_lock.losses heard: what guard_alive.obeyed has to reach. */
 uint64_t guard_client_losses(const struct guard_client *client);

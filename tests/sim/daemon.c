@@ -325,6 +325,9 @@ static void daemon_perform(struct machine *machine, const struct node_effect *ef
     case NODE_HINT:
         guard_side_hint(daemon->guard, effect->resource, effect->level != 0);
         break;
+    case NODE_TEST_GUARD:
+        guard_side_test(daemon->guard);
+        break;
     case NODE_FENCE:
         sim_fence(machine, effect);
         break;

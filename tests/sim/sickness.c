@@ -434,6 +434,19 @@ static void the_vip_leaves_a_proxy_that_no_daemon_watches(struct report *report)
     site_end(&site);
 }
 
+static void the_vip_does_not_wait_for_a_backup_whose_guard_hangs(struct report *report)
+{
+    struct site site = site_new(report, true, 2);
+    struct process *guard = &site.cluster->machines[site.owner == N1 ? N2 : N1].guard_process;
+
+    process_stop(guard, true);
+    cluster_break(site.cluster, (unsigned)site.owner, "proxy");
+    site_expect(&site, 2L * LIMIT_MS, LIMIT_MS / 2, 0);
+    process_stop(guard, false);
+    site_expect(&site, 2L * LIMIT_MS, 0, 0);
+    site_end(&site);
+}
+
 static const struct story stories[] = {
     STORY(any_sickness_after_any_history),
     STORY(a_refresh_never_ends_the_monitoring),
@@ -449,6 +462,7 @@ static const struct story stories[] = {
     STORY(servers_that_come_up_first_for_the_backup_move_nothing),
     STORY(the_vip_leaves_a_dead_proxy_without_the_runner),
     STORY(the_vip_leaves_a_proxy_that_no_daemon_watches),
+    STORY(the_vip_does_not_wait_for_a_backup_whose_guard_hangs),
     {NULL, NULL},
 };
 

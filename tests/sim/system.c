@@ -198,6 +198,11 @@ SIM_WRAP(ssize_t, send, int fd, const void *bytes, size_t length, int flags)
     return (ssize_t)length;
 }
 
+SIM_WRAP(bool, hf_socket_has_unread, int fd)
+{
+    return system_peer(fd)->held != NULL;
+}
+
 SIM_WRAP(ssize_t, recv, int fd, void *to, size_t room, int flags)
 {
     struct socket *socket = &current->system->sockets[fd];

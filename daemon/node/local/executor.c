@@ -1063,9 +1063,9 @@ void executor_perform(struct node *node, const struct operation *action)
                       "the action was scheduled before the state of this node was known");
         return;
     }
-    vip_leaves(node, action);
+    vip_note_action(node, action);
     abandoned_note_action(node, action);
-    if (abandoned_take_probe(node, action))
+    if (abandoned_take_probe(node, action) || vip_answer_for_guard(node, action))
         return;
     if (strcmp(action->task, "cancel") == 0 && vip_is(action->class, action->provider, action->type)) {
         cancel(node, action);

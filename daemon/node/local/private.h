@@ -537,6 +537,8 @@ bool vip_is_backstop(const struct operation *call);
 /* While the agent runner is missing: answers a promotion or monitor from what the guard has reported, or
  * returns false. */
 bool vip_answer_for_agent(struct node *node, const struct operation *action);
+/* While the guard hangs: answers the probe of a VIP that is not promoted here, or returns false. */
+bool vip_answer_for_guard(struct node *node, const struct operation *action);
 /* Whether the guard may yet take the VIP of such a promotion by itself. */
 bool vip_may_arrive(struct node *node, const struct operation *action);
 bool vip_any_promoted(const struct node *node);
@@ -547,8 +549,8 @@ void vip_adopt_into(struct node *node, xmlDoc *scratch);
 /* Whether publishing this node's status should wait for the guard. */
 bool vip_guard_awaited(const struct node *node);
 bool vip_guard_answers(const struct node *node);
-/* A demotion or stop is about to be handed to the agent runner, or cannot be. */
-void vip_leaves(struct node *node, const struct operation *action);
+/* An action is about to be handed to the agent runner, or cannot be. */
+void vip_note_action(struct node *node, const struct operation *action);
 /* Offers the VIPs that are colocated with this resource to the other nodes, without waiting for the
  * coordinator. */
 void vip_leave(struct node *node, const char *resource);

@@ -321,16 +321,19 @@ bool vip_is_promoted_somewhere(const struct node *node, const char *resource)
 }
 
 /* A member that has won the lock first, or has rejoined with it, keeps the VIP.  A promotion here would wait for
- * its timeout, and hold up the plans that involve the VIP. */
+ * its timeout, and hold up the plans that involve the VIP.  So would one for a guard that hangs. */
 static void end_futile_promotion(struct node *node, struct vip *vip, const xmlNode *op)
 {
-    if (!vip->taken || strcmp(hf_xml_get_or(op, "operation", ""), "promote") != 0 ||
+    bool is_silent = node->local->vips->silent && !vip->promoted;
+
+    if (!(vip->taken || is_silent) || strcmp(hf_xml_get_or(op, "operation", ""), "promote") != 0 ||
         strcmp(hf_xml_get_or(op, "op-status", ""), "-1") != 0)
         return;
     vip->settle_at = node->now + SETTLE_MS; /* the owner's record may still be on its way */
-    if (!node->local->executor.attached || !vip_is_promoted_somewhere(node, vip->resource))
+    if (!node->local->executor.attached || !(is_silent || vip_is_promoted_somewhere(node, vip->resource)))
         return;
-    node_log(node, LOG_INFO, "%s: ending the promotion, because another node owns the VIP", vip->resource);
+    node_log(node, LOG_INFO, "%s: ending the promotion, because %s", vip->resource,
+             is_silent ? "the guard does not respond" : "another node owns the VIP");
     executor_cancel(node, &(struct operation){.resource = vip->resource, .task = RUNNER_INTERRUPT});
 }
 
@@ -716,7 +719,8 @@ enum vip_verdict vip_judge(struct node *node, const struct operation_result *res
         return VIP_OUTDATED;
     if (vip == NULL || !vip->there || !node->local->vips->attached)
         return VIP_RECORD;
-    if (strcmp(result->op.task, "promote") == 0 && (vip->taken || vip->unfit != NULL) && !vip->promoted &&
+    if (strcmp(result->op.task, "promote") == 0 && !vip->promoted &&
+        (vip->taken || vip->unfit != NULL || node->local->vips->silent) &&
         (result->status == RUNNER_TIMEOUT || (result->status == RUNNER_DONE && result->rc != RUNNER_OCF_OK)))
         return VIP_LOST_RACE;
     if (!finds_other_role(result))

@@ -1,5 +1,5 @@
-/* vip_answers.c - answers a VIP's promotions and monitors from the guard's report while there is no runner.
- */
+/* vip_answers.c - answers a VIP's operations from the guard's last report while its agent cannot do that,
+ * because there is no runner or the guard hangs. */
 #include "daemon/cib/colocated.h"
 #include "daemon/cib/query.h"
 #include "daemon/node/local/vip_list.h"
@@ -53,6 +53,18 @@ bool vip_answer_for_agent(struct node *node, const struct operation *action)
     if (strcmp(action->task, "monitor") != 0 || action->interval_ms == 0 || action->target_rc != role)
         return false;
     executor_answer(node, action, role);
+    return true;
+}
+
+/* The agent would wait for the guard, and the VIP's promotion on another node would wait for the agent. */
+bool vip_answer_for_guard(struct node *node, const struct operation *action)
+{
+    const struct vip *vip = vip_find(node, action->resource);
+
+    if (vip == NULL || !vip->there || vip->promoted || !node->local->vips->silent ||
+        strcmp(action->task, "monitor") != 0 || action->interval_ms != 0)
+        return false;
+    executor_answer(node, action, RUNNER_OCF_OK);
     return true;
 }
 

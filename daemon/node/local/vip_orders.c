@@ -47,11 +47,14 @@ void vip_abstain_if_deleted(struct node *node, struct vip *vip)
     vip_order_priority(node, vip);
 }
 
-/* With many VIPs, the agents' demotions queue up, and name the successors. */
-void vip_leaves(struct node *node, const struct operation *action)
+/* A guard without a lock has no lease whose end would show that it hangs, so a promotion tests it.  A
+ * demotion gets more time with many VIPs, because the agents queue up, and name the successors. */
+void vip_note_action(struct node *node, const struct operation *action)
 {
     struct vip *vip = vip_find(node, action->resource);
 
+    if (vip != NULL && !vip->promoted && strcmp(action->task, "promote") == 0)
+        node_effect_add(node, NODE_TEST_GUARD);
     if (vip != NULL && vip->promoted && vip->release_at == 0 && strcmp(action->task, "demote") == 0)
         vip->release_at = node->now + RELEASE_MS + (int64_t)node->local->vips->n * LOOKED_AT_PER_MS;
 }

@@ -252,6 +252,17 @@ sleep 5
 equal "the VIP has not returned" 0 "$(locks_taken n1 vip2)"
 check "the check is removed" hf n1 --wait=60 resource meta haproxy delete check
 
+story "the backup's guard hangs just before the owner's proxy crashes"
+start_over vip2
+signal n2 STOP holdfast-guard
+on n1 pkill -KILL -x haproxy
+within 5 "the VIP is served again" answer_of 10.77.0.101:90
+check "status names the guard" status_has 'holdfast-guard.*n2'
+signal n2 CONT holdfast-guard
+within 10 "the cluster is well" status_lacks 'holdfast-guard'
+check "the VIP has no failure" status_lacks 'vip2.*fail'
+equal "the VIP has stayed" 0 "$(locks_taken n2 vip2)"
+
 story "the backup's holdfastd hangs, and the owner's proxy dies"
 start_over vip2
 signal n2 STOP holdfastd
