@@ -117,6 +117,14 @@ static bool knows_all(const struct watcher *watcher)
     return true;
 }
 
+/* Whether the guard would hear that the item is up if it had not been flapping. */
+static bool would_count_as_up(const struct watcher *watcher, const struct item *item, bool up, bool is_owner)
+{
+    bool flaps = item->only_flaps || item->news.shared_ms < item->usual_ms;
+
+    return up ? watcher->now >= item->usual_ms : flaps && is_owner && watcher->now < item->usual_ms;
+}
+
 /* Returns the time at which a withheld change becomes due, or `again_ms' if that is earlier.  After an edit,
  * the failure that a backup's guard remembers may belong to any entry, so it stays until all have a result.
  */
@@ -131,8 +139,7 @@ static int64_t update_news(struct watcher *watcher, bool is_owner, int64_t again
         if ((!item->state.known && !watcher->tells_unknown) || (holds_back && verdict.up))
             continue;
         track_tell(&item->news, verdict, is_owner, watcher->now);
-        item->only_flaps = !item->news.told.up && (verdict.up ? watcher->now >= item->usual_ms
-                                                              : is_owner && watcher->now < item->usual_ms);
+        item->only_flaps = !item->news.told.up && would_count_as_up(watcher, item, verdict.up, is_owner);
         if (item->news.shared_ms > watcher->now)
             again_ms = earlier(again_ms, item->news.shared_ms);
         if (item->usual_ms > watcher->now)
