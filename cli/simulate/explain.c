@@ -239,6 +239,18 @@ static void write_changes(struct hf_writer *writer, struct sched_output *output,
         hf_write_line(writer, "  next: no change");
 }
 
+static bool is_fault_of_owner(const struct status_model *model, const struct sched_reason *reason)
+{
+    bool is_fault = reason->kind == SCHED_CAUSE_VIP_FAULT && reason->rank != SCHED_RANK_FOLLOWS;
+    const struct status_resource *clone = is_fault ? promotable(model, reason->root_resource) : NULL;
+
+    for (int i = 0; clone != NULL && i < model->n_nodes; i++)
+        if ((reason->node == NULL || strcmp(reason->node, model->nodes[i].name) == 0) &&
+            is_promoted_on(clone, model->nodes[i].name))
+            return true;
+    return false;
+}
+
 static bool is_node(const struct status_model *model, const char *name)
 {
     for (int i = 0; i < model->n_nodes; i++)
@@ -283,8 +295,11 @@ struct hf_error *explain_write(struct hf_writer *writer, const xmlDoc *cib, cons
             break;
         }
     hf_write_list(writer, "reasons");
-    for (int i = 0; i < count; i++)
+    for (int i = 0; i < count; i++) {
         write_reason(writer, &reasons[i], resource, &locks);
+        if (is_fault_of_owner(sched_status(output), &reasons[i]))
+            hf_write_line(writer, "             the owner keeps the VIP unless it can move to a node with fewer faults");
+    }
     hf_write_end(writer);
     why_locks_clear(&locks);
     free(HF_STEAL(reasons));

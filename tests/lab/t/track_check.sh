@@ -304,6 +304,14 @@ check "a wrong port" eval "hf n1 --dry-run resource param vip set track_check 'd
 check "so does a wrong interface" eval "hf n1 --dry-run resource param vip set nic eht0 2>&1 | grep 'has no interface eht0'"
 equal "a right one draws none" 0 "$(hf n1 --dry-run resource param vip set track_check 'dns example.org port 53' 2>&1 | grep -c warning)"
 
+story "a new VIP has a check that fails on all nodes"
+check "it is configured" hf n1 --wait=60 configure vip 10.77.0.109/24 id=wrong track_check="tcp port 54"
+within 10 "explain says why it stays" eval "hf n1 explain wrong | grep 'the owner keeps the VIP unless'"
+{ lab log n1 && lab log n2; } >"$scratch/log"
+check "the log has the failure" grep 'VIP wrong: .* is down' "$scratch/log"
+check "and does not call it flapping" exits 1 grep 'VIP wrong: .*flapping' "$scratch/log"
+check "it is deleted" hf n1 --wait=60 --force configure delete wrong
+
 story "a VIP is created again and again while one server hangs"
 signal_dns n1 STOP
 for _ in 1 2 3; do
