@@ -127,10 +127,11 @@ allow_nonlocal_bind() {
 
 # --- port conflicts ---
 
-remedy_for() { # PID: prints how to stop that process
+remedy_for() { # PID: prints how to get that process out of the way
     unit=$(sed -n 's|.*/\([^/]*\.service\)$|\1|p' "/proc/$1/cgroup" 2>/dev/null | head -n 1)
     case $unit in
-    '' | holdfast-* | user@*) echo "stop that process" ;;
+    '' | holdfast-runner.service | user@*) echo "stop that process" ;;
+    holdfast* | corosync.service) echo "the cluster needs ${unit%.service}, so choose another port" ;;
     *) echo "systemctl disable --now ${unit%.service}" ;;
     esac
 }

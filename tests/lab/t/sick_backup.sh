@@ -197,6 +197,11 @@ CONFIG
 done
 check "it is configured" hf n1 --wait=60 configure haproxy 10.77.0.101/24
 
+story "another proxy is given the lock server's port"
+check "it does not start, and the advice spares the lock server" says 'needs holdfast-arbiterd, so choose another port' \
+    hf n1 --wait=60 configure haproxy 10.77.0.102/24 to 10.77.0.250:8080 port=7433 id=clash
+check "it is deleted" hf n1 --wait=60 --force configure delete clash haproxy2
+
 story "the backup's holdfastd hangs, and all nodes lose a backend"
 start_over vip2
 signal n2 STOP holdfastd
