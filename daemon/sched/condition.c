@@ -37,7 +37,8 @@ void condition_print(struct hf_buf *text, struct condition condition)
 {
     HF_CLEANUP(hf_freep) char *numbers = condition_numbers(condition);
 
-    if (condition.state != CONDITION_UNKNOWN || condition.doubtful > 0 || condition.has_relapsed)
+    if (condition.state != CONDITION_UNKNOWN || condition.doubtful > 0 || condition.has_relapsed ||
+        condition.fails_only_check)
         hf_buf_printf(text, "%s%s", state_words[condition.state], numbers);
 }
 

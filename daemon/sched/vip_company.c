@@ -13,8 +13,9 @@ enum { STARTED_S = 3 }; /* how soon to look again at a proxy that is starting */
 struct search {
     struct run *run;
     const struct node *node;
-    bool owns;       /* the VIP is on the node now */
-    const char *vip; /* the primitive whose proxies are being examined */
+    bool owns;         /* the VIP is on the node now */
+    const char *vip;   /* the primitive whose proxies are being examined */
+    bool has_examined; /* the last of them runs on the node, so its report has been counted */
     struct resources seen;
     struct resources admitted; /* the services whose own scores allow the node */
     struct vip_company *company;
@@ -189,11 +190,11 @@ static int company_count_beyond_checks(const struct search *search, const struct
 static void company_weigh_missing(struct search *search, const struct resource *proxy, bool has_empty)
 {
     const char *name = hf_arena_printf(search->run->arena, HISTORY_CONDITION "%s", company_primitive(proxy));
+    bool fails_only_check = company_condition(search, name, search->node).fails_only_check;
 
-    if (company_condition(search, name, search->node).fails_only_check)
-        return;
-    search->company->empty += company_count_beyond_checks(search, proxy);
-    if (!has_empty)
+    if (!fails_only_check)
+        search->company->empty += company_count_beyond_checks(search, proxy);
+    if (!has_empty && !(fails_only_check && search->has_examined))
         search->company->doubtful += company_count_unreported(search, proxy);
 }
 
@@ -217,6 +218,7 @@ static bool company_examine(struct search *search, const struct resource *rsc)
     bool serves =
         condition.state != CONDITION_DOWN && (condition.state != CONDITION_UNPROVEN || search->owns);
 
+    search->has_examined = true;
     if (search->node->is_silent && !search->owns)
         condition.doubtful = CONDITION_ALL;
     condition.empty += stripped;
@@ -299,6 +301,7 @@ static void company_add_proxies(struct search *search, struct resource *clone)
             continue;
         }
         search->company->proxies += company_is_cloned(with);
+        search->has_examined = false;
         if (company_is_there(search, with->primary, promoted, started))
             continue;
         company_lacks(search, with->primary);

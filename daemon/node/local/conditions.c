@@ -348,6 +348,21 @@ static bool conditions_awaits_orders(struct node *node, struct watched *watched,
     return node->now < watched->resumes_at;
 }
 
+/* Whether only its check counts against a proxy.  That stays so during a prompt restart, or each restart for
+ * a check that fails on all nodes would move the VIP. */
+static bool conditions_blame_check(struct node *node, struct watched *watched, enum condition_state checked,
+                                   enum condition_state seen)
+{
+    if (conditions_is_running(node, watched->resource))
+        watched->blamed_until =
+            watched->is_proxy && checked == CONDITION_DOWN && seen <= CONDITION_UP ? INT64_MAX : 0;
+    else if (watched->blamed_until == INT64_MAX)
+        watched->blamed_until = node->now + RESTART_MS;
+    if (watched->blamed_until != INT64_MAX)
+        conditions_look_by(node, watched->blamed_until);
+    return node->now < watched->blamed_until;
+}
+
 static void conditions_look(struct node *node, struct watched *watched, const char *id, struct hf_buf *update)
 {
     HF_CLEANUP(hf_freep) char *name = hf_asprintf(HISTORY_CONDITION "%s", watched->resource);
@@ -365,8 +380,7 @@ static void conditions_look(struct node *node, struct watched *watched, const ch
         now = (struct condition){.doubtful = CONDITION_ALL};
     if (is_left_alone && checked != CONDITION_UNKNOWN)
         checked = CONDITION_UNPROVEN;
-    now.fails_only_check = watched->is_proxy && checked == CONDITION_DOWN && now.state <= CONDITION_UP &&
-                           conditions_is_running(node, watched->resource);
+    now.fails_only_check = conditions_blame_check(node, watched, checked, now.state);
     if (checked > now.state)
         now.state = checked;
     conditions_allow_restart(node, watched, &now);

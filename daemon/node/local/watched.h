@@ -43,6 +43,8 @@ struct watched {
     int64_t leave_at;   /* ms: it is down, and its VIPs should have left by then; or 0 */
     bool is_hung;       /* that has been recorded as a failure */
     bool is_down;       /* by its own looks, whatever its check says */
+
+    int64_t blamed_until; /* ms: only its check counts against it until then */
 };
 
 /* Has the conditions examined again at that time, if it is in the future. */
