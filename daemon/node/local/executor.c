@@ -1090,7 +1090,7 @@ void executor_perform(struct node *node, const struct operation *action)
         refuse_probe(node, action);
         return;
     }
-    if (own_lease_skips(node, action))
+    if (own_lease_skips(node, action) || leases_has_outdated(node, action))
         executor_done(node, action->transition_key, RUNNER_OCF_OK, RUNNER_DONE, NULL);
     else if (!witness_take(node, action))
         executor_begin(node, action);

@@ -35,6 +35,7 @@ struct tenant {
     uint64_t ordered_id; /* the last call that the runner got */
     uint64_t state_id;   /* the last of those that say or change whether it is active */
     uint64_t gain_id;    /* the last start or promotion among them */
+    uint64_t yield_id;   /* the last stop or demotion for lack of the lock */
     bool active;         /* it runs here, or may */
     bool was_inactive;   /* an operation has shown that at least once */
     bool using;                  /* what its lock is for runs here, or may */
@@ -668,13 +669,15 @@ void leases_abandon(struct node *node, const char *resource)
 }
 
 /* Stops what the lock was for, now: not when the coordinator comes to it. */
-static void yield(struct node *node, struct tenant *tenant)
+static void yield(struct node *node, struct tenant *tenant, bool was_ordered)
 {
     const char *id = tenant->last.resource, *step = tenant->last.promotable ? "demoting it" : "stopping it";
 
     if (owns(node, tenant))
         node_log(node, LOG_ERR, "%s: this node lost the lock " LOCK_PREFIX "%s for a while: %s at once", id,
                  id, step);
+    else if (!was_ordered)
+        node_log(node, LOG_WARNING, "%s: it was found running without the lock " LOCK_PREFIX "%s: %s at once", id, id, step);
     else
         node_log(node, LOG_ERR, "%s: this node does not own the lock " LOCK_PREFIX "%s any more: %s at once",
                  id, id, step);
@@ -682,6 +685,15 @@ static void yield(struct node *node, struct tenant *tenant)
     tenant->interrupted = false;
     withdraw(node, tenant);
     leases_run_at_once(node, &tenant->last, tenant->last.promotable ? "demote" : "stop");
+    tenant->yield_id = tenant->state_id;
+}
+
+bool leases_has_outdated(const struct node *node, const struct operation *action)
+{
+    const struct tenant *tenant = find(node, action->resource);
+
+    return tenant != NULL && tenant->yield_id != 0 && tenant->yield_id == tenant->state_id && action->interval_ms > 0 &&
+           action->target_rc == (tenant->last.promotable ? RUNNER_OCF_RUNNING_PROMOTED : RUNNER_OCF_OK);
 }
 
 /* --- bringing all in line --- */
@@ -773,7 +785,7 @@ static void publish_wait(struct node *node, struct tenant *tenant)
 
 static void settle_tenant(struct node *node, struct tenant *tenant)
 {
-    bool own = owns(node, tenant);
+    bool own = owns(node, tenant), was_ordered = tenant->ordered;
 
     if (!tenant->last.leased && tenant->waiting == NULL && !tenant->ordered)
         return;
@@ -804,7 +816,7 @@ static void settle_tenant(struct node *node, struct tenant *tenant)
     /* If the guard has won the lock back while this daemon was away, only the gate knows of the loss. */
     if ((is_overdue(node, tenant) || (tenant->using && tenant->interrupted)) &&
         node->local->executor.attached && !tenant->yielding)
-        yield(node, tenant);
+        yield(node, tenant, was_ordered);
 }
 
 static bool is_configured(const struct node *node, const char *resource)

@@ -330,6 +330,8 @@ void leases_refuse_waiting(struct node *node);
 void leases_run_at_once(struct node *node, const struct operation *start, const char *task);
 /* Whether the resource is being stopped or demoted because it has lost its lock. */
 bool leases_is_yielding(const struct node *node, const char *resource);
+/* Whether this monitor was planned before the coordinator knew of that, and would take it for a failure. */
+bool leases_has_outdated(const struct node *node, const struct operation *action);
 /* Repeats the last stop of the resource in the same way. */
 void leases_stop_again(struct node *node, const char *resource);
 /* Counts a gated resource as stopped, which gives up its lock. */

@@ -48,6 +48,16 @@ within 30 "n1 serves" is_served_by n1
 within 30 "the cluster is well" is_well
 [ "$failed" = 0 ] || finish
 
+story "its resource is created while the unit runs"
+start_over
+check "the resource is deleted" hf n1 --wait=60 --force configure delete shop
+on n1 systemctl start shop
+mark
+check "and configured again" hf n1 --wait=60 configure service shop with vip check="http / port 80"
+within 30 "the cluster is well" is_well
+check "n1 serves" is_served_by n1
+check "the restart is no failure" status_lacks 'shop.*failed'
+
 story "it is frozen most of the time, but answers every retry"
 start_over
 on n1 sh -c 'for round in $(seq 15); do
