@@ -198,7 +198,7 @@ void find_node_problems(const struct status_report *report, struct findings *fin
     if (report->model->maintenance_mode)
         finding_set_remedy(findings_add(findings, FINDING_CLUSTER_MAINTENANCE, SEVERITY_DEGRADED, "", NULL,
                                         "the cluster is in maintenance: resources are not monitored or "
-                                        "recovered, but configured VIPs can still fail over"),
+                                        "recovered, but configured VIPs still leave a node that is lost"),
                            "holdfast configure property maintenance-mode=false");
     find_mixed_versions(report, findings);
 }
