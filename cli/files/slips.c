@@ -57,7 +57,30 @@ static bool warn_of_lost_listeners(const char *path, const char *before, const c
     return has_warned;
 }
 
-static bool warn_of_lost_defaults(const char *path, const char *before, const char *after)
+static bool is_dead_end(const struct haproxy_clients *clients, const char *backend)
+{
+    return haproxy_clients_is_disabled(clients, backend) || haproxy_clients_awaits_servers(clients, backend);
+}
+
+static bool warn_of_dead_ends(const char *path, const struct haproxy_route *route,
+                              const struct haproxy_clients *old, const struct haproxy_clients *new)
+{
+    HF_CLEANUP(hf_freep) char *names = hf_strdup(route->backends);
+    bool has_warned = false;
+
+    for (char *rest = names, *name; (name = strsep(&rest, " ")) != NULL;) {
+        if (!is_dead_end(new, name) || is_dead_end(old, name))
+            continue;
+        has_warned = true;
+        hf_print_message("holdfast: warning: frontend %s in %s uses backend %s, which %s\n"
+                         "hint: if clients still need it, run 'holdfast file restore %s --to previous'\n",
+                         route->name, path, name,
+                         haproxy_clients_is_disabled(new, name) ? "is disabled" : "has no server", path);
+    }
+    return has_warned;
+}
+
+static bool warn_of_lost_routes(const char *path, const char *before, const char *after)
 {
     HF_CLEANUP(haproxy_clients_clear) struct haproxy_clients old = {0}, new = {0};
     bool has_warned = false;
@@ -67,6 +90,8 @@ static bool warn_of_lost_defaults(const char *path, const char *before, const ch
     for (size_t i = 0; i < new.n_routes; i++) {
         const struct haproxy_route *was = haproxy_clients_route(&old, new.routes[i].name);
 
+        if (was != NULL)
+            has_warned |= warn_of_dead_ends(path, &new.routes[i], &old, &new);
         if (was == NULL || !was->has_default || new.routes[i].has_default)
             continue;
         has_warned = true;
@@ -81,7 +106,7 @@ bool slips_warn(const char *path, const struct file_entry *old, const struct hf_
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf before = {0};
     HF_CLEANUP(hf_freep) char *outage = NULL;
-    bool is_expired, lacks_default;
+    bool is_expired, lacks_route;
 
     if (old != NULL)
         hf_error_free(store_get(FILES_STORE, old->digest, &before));
@@ -93,7 +118,7 @@ bool slips_warn(const char *path, const struct file_entry *old, const struct hf_
     outage = dead_servers_find_in_file(hf_buf_text(&before), hf_buf_text(contents));
     if (outage != NULL)
         hf_print_message("holdfast: warning: %s: %s\n", path, outage);
-    lacks_default = warn_of_lost_defaults(path, hf_buf_text(&before), hf_buf_text(contents));
-    return warn_of_lost_listeners(path, hf_buf_text(&before), hf_buf_text(contents)) || lacks_default ||
+    lacks_route = warn_of_lost_routes(path, hf_buf_text(&before), hf_buf_text(contents));
+    return warn_of_lost_listeners(path, hf_buf_text(&before), hf_buf_text(contents)) || lacks_route ||
            is_expired || outage != NULL;
 }

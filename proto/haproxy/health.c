@@ -176,6 +176,33 @@ static bool frontend_had_default(const struct haproxy_health *before, const stru
     return false;
 }
 
+static void health_sort_backends(struct haproxy_health *health)
+{
+    if (health->n_backends > 0)
+        qsort(health->backends, health->n_backends, sizeof(*health->backends), backend_compare);
+}
+
+/* HAProxy does not list these.  A name can occur in several branches of an `.if', so the reply takes
+ * precedence. */
+static void health_add_disabled(struct haproxy_health *health, size_t *capacity,
+                                const struct haproxy_clients *clients)
+{
+    HF_CLEANUP(hf_freep) char *names = hf_strdup(hf_buf_text(&clients->disabled));
+    size_t listed = health->n_backends;
+
+    for (char *rest = names, *name; (name = strsep(&rest, " ")) != NULL;) {
+        const struct haproxy_health reply = {.backends = health->backends, .n_backends = listed};
+
+        if (*name == '\0' || health_find(&reply, name) != NULL)
+            continue;
+        hf_grow(&health->backends, capacity, health->n_backends + 1, sizeof(*health->backends));
+        health->backends[health->n_backends++] = (struct haproxy_backend){
+            .name = hf_strdup(name), .regular = SERVERS_DISABLED, .had_servers = true};
+    }
+    if (health->n_backends > listed)
+        health_sort_backends(health);
+}
+
 static struct haproxy_health health_read(char *text, const struct haproxy_clients *clients,
                                          const struct haproxy_health *before, int64_t now)
 {
@@ -216,8 +243,8 @@ static struct haproxy_health health_read(char *text, const struct haproxy_client
             backend = (struct haproxy_backend){0};
         }
     }
-    if (health.n_backends > 0)
-        qsort(health.backends, health.n_backends, sizeof(backend), backend_compare);
+    health_sort_backends(&health);
+    health_add_disabled(&health, &backends_capacity, clients);
     if (health.n_suspects > 0)
         qsort(health.suspects, health.n_suspects, sizeof(*health.suspects), suspect_compare);
     return health;

@@ -518,6 +518,11 @@ bool haproxy_clients_awaits_servers(const struct haproxy_clients *clients, const
     return is_listed(&clients->serverless, backend);
 }
 
+bool haproxy_clients_is_disabled(const struct haproxy_clients *clients, const char *backend)
+{
+    return is_listed(&clients->disabled, backend);
+}
+
 bool haproxy_clients_is_relay(const struct haproxy_clients *clients, const char *backend)
 {
     return is_listed(&clients->relays, backend);

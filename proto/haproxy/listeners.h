@@ -60,6 +60,8 @@ const struct haproxy_route *haproxy_clients_route(const struct haproxy_clients *
 bool haproxy_clients_is_unbalanced(const struct haproxy_clients *clients, const char *backend);
 /* Whether the files give a backend neither a server nor another way to answer. */
 bool haproxy_clients_awaits_servers(const struct haproxy_clients *clients, const char *backend);
+/* Whether the files have `disabled' in a backend. */
+bool haproxy_clients_is_disabled(const struct haproxy_clients *clients, const char *backend);
 /* Whether all servers of a backend are frontends of this proxy, which pass the clients on to other backends.
  */
 bool haproxy_clients_is_relay(const struct haproxy_clients *clients, const char *backend);

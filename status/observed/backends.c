@@ -345,6 +345,30 @@ static void find_bare_backend(void *context, const xmlNode *vip, const xmlNode *
     }
 }
 
+/* Some files send unwanted requests to an empty backend, so this is an outage only if no backend is left. */
+static void find_common_dead_end(void *context, const xmlNode *vip, const xmlNode *proxy)
+{
+    const struct observed *observed = context;
+    const char *id = hf_xml_get_or(proxy, "id", ""), *address = hf_xml_get_or(vip, "id", "");
+
+    EACH_MACHINE (machine, observed) {
+        struct condition view = view_on(observed, machine->name, proxy, address);
+        struct finding *finding;
+
+        if (view.stripped == 0 || view.is_unbound || !owns_address(observed, machine, address) ||
+            has_drained_backend(machine, id) || find_better_machine(observed, proxy, address, view) != NULL)
+            continue;
+        if (view.lacks_all_servers)
+            finding = findings_add(observed->findings, FINDING_ALL_BACKENDS_DOWN, SEVERITY_DOWN, address,
+                                   machine->name, "%s has no server for the clients of %s", id, address);
+        else
+            finding = findings_add(observed->findings, FINDING_BACKEND_DRAINED, SEVERITY_INFO, address,
+                                   machine->name, "%s has no server for some clients of %s", id, address);
+        finding_set_remedy(finding, "look in HAProxy's configuration for a backend that is empty or "
+                                    "disabled, or for a missing default_backend");
+    }
+}
+
 void observed_find_backends(const struct observed *observed)
 {
     EACH_MACHINE (machine, observed)
@@ -359,4 +383,5 @@ void observed_find_backends(const struct observed *observed)
     cib_each_followed_proxy(observed->cib, find_unbound, (void *)observed);
     cib_each_followed_proxy(observed->cib, find_drained_vip, (void *)observed);
     cib_each_followed_proxy(observed->cib, find_bare_backend, (void *)observed);
+    cib_each_followed_proxy(observed->cib, find_common_dead_end, (void *)observed);
 }

@@ -300,6 +300,16 @@ static void a_disabled_backend_is_stripped_if_a_frontend_names_it(void **state)
     assert_int_equal(tally_of("frontend web\n  use_backend %[var(proc.live)]\n", stat, NULL).stripped, 0);
 }
 
+static void a_backend_that_the_file_disables_is_stripped(void **state)
+{
+    static const char file[] = "frontend web\n  use_backend green if x\n  default_backend blue\n"
+                               "backend blue\n  disabled\n  server a 192.0.2.9:80\n"
+                               "backend retired\n  disabled\n";
+
+    assert_int_equal(tally_of(file, HEAD OPEN("web") WORKS("green"), NULL).stripped, 1);
+    assert_int_equal(tally_of(file, HEAD OPEN("web") WORKS("blue") WORKS("green"), NULL).stripped, 0);
+}
+
 static void servers_without_weight_work_if_only_rules_choose_them(void **state)
 {
 #define RULE "listen web\n  use-server a if { path_beg /api }\n"
@@ -469,6 +479,7 @@ int main(void)
         cmocka_unit_test(a_frontend_that_the_file_has_twice_may_use_any_backend),
         cmocka_unit_test(a_paused_frontend_cuts_off_only_what_no_other_uses),
         cmocka_unit_test(a_disabled_backend_is_stripped_if_a_frontend_names_it),
+        cmocka_unit_test(a_backend_that_the_file_disables_is_stripped),
         cmocka_unit_test(servers_without_weight_work_if_only_rules_choose_them),
         cmocka_unit_test(a_backend_that_has_lost_its_server_lines_is_remembered),
         cmocka_unit_test(a_restored_state_is_no_result_of_a_check),

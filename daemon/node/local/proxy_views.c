@@ -210,7 +210,8 @@ static void view_judge(struct node *node, const char *proxy, struct proxy_view *
         now.doubtful = view_larger(now.doubtful, before.doubtful);
     if (node->now < view->bare_until)
         now.bare = view_larger(now.bare, before.bare);
-    now.lacks_all_servers = now.empty > unbound && !tally->has_server;
+    now.lacks_all_servers =
+        !tally->has_server && (now.empty > unbound || (now.stripped > 0 && tally->doubtful == 0));
     if (view->vip == NULL && now.empty > before.empty - view->pause_points)
         node_log(node, LOG_WARNING, "%s: a backend has too few working servers", proxy);
     view->pause_points = pauses;

@@ -496,7 +496,18 @@ on n1 cp /etc/haproxy/shop.cfg /root/bad.cfg
 on n1 cp /etc/haproxy/shop.cfg.good /etc/haproxy/shop.cfg
 check "the good file becomes a managed one" hf n1 file add /etc/haproxy/shop.cfg
 check "a push of the other warns" eval "hf n1 --dry-run file push /etc/haproxy/shop.cfg --from /root/bad.cfg 2>&1 | grep 'no longer has a default'"
+on n1 sh -c "sed 's/^backend servers/&\n  disabled/' /etc/haproxy/shop.cfg >/root/bad.cfg"
+check "so does one that disables the default" eval "hf n1 --dry-run file push /etc/haproxy/shop.cfg --from /root/bad.cfg 2>&1 | grep 'servers, which is disabled'"
 check "the file is released" hf n1 file remove /etc/haproxy/shop.cfg
+within 30 "the cluster is well" is_well
+check "the VIP is moved to n1" hf n1 --wait=60 resource move vip n1
+on n1 cp /root/bad.cfg /etc/haproxy/shop.cfg
+within 15 "the VIP leaves a disabled default backend" is_served_by n2
+on n2 sed -i.good 's/^backend servers/&\n  disabled/' /etc/haproxy/shop.cfg
+within 15 "it is noted if all nodes have it" eval "hf n1 cluster health | grep 'haproxy has no server for some clients of vip'"
+for node in n1 n2; do on $node sh -c "sed '/^ *server /d' /etc/haproxy/shop.cfg.good >/etc/haproxy/shop.cfg"; done
+within 15 "files without any server are an outage" status_has n1 'haproxy has no server for the clients of vip'
+for node in n1 n2; do on $node cp /etc/haproxy/shop.cfg.good /etc/haproxy/shop.cfg; done
 
 story "an edit on the owner mistypes the address"
 start_over
