@@ -229,7 +229,7 @@ static bool company_examine(struct search *search, const struct resource *rsc)
     company->suspect += text != NULL ? condition.doubtful : 0;
     company->has_relapsed |= condition.has_relapsed;
     company->has_worsened |= condition.has_worsened && condition.empty > 0;
-    company->lacks_all_servers |= condition.lacks_all_servers;
+    company->lacks_all_servers |= condition.lacks_all_servers || condition.empty >= CONDITION_ALL;
     if (!serves || condition.empty > 0) {
         company->sick = rsc;
         company->has_failure = true;
