@@ -2,6 +2,7 @@
  *
  * Only if the caller asked for it (show_scores): the record is larger than the decision. */
 #include "daemon/sched/model.h"
+#include "proto/attributes.h"
 
 void sc_note(struct run *run, const struct resource *rsc, const struct node *node, int score,
              enum note_kind kind, const char *id)
@@ -64,18 +65,35 @@ void sc_note_with(struct run *run, const struct resource *dependent, const struc
     sc_last_note(run)->on_promoted = colocation->primary_role == ROLE_PROMOTED;
 }
 
+/* Returns NULL unless the node reports that the resource is down, although its history may not show that. */
+static const char *reported_outage(struct run *run, const struct resource *rsc, const struct node *node)
+{
+    const char *name = hf_arena_printf(run->arena, NODE_TROUBLE_ATTRIBUTE NODE_INACTIVE_TROUBLE "%s", rsc->xml_id);
+    const char *words = NULL;
+
+    for (int i = 0; i < rsc->children.n && words == NULL; i++)
+        words = reported_outage(run, rsc->children.at[i], node);
+    if (rsc->children.n > 0 || !sc_nodes_have(&rsc->active, node) || sc_attr(&node->attrs, name) == NULL)
+        return words;
+    return (rsc->flags & RSC_MANAGED) ? "is down" : "is unmanaged or in maintenance, and is down";
+}
+
 /* Where the primary is counts for, or against, the promotion of an instance on node. */
 void sc_note_promotion_with(struct run *run, const struct resource *instance, const struct node *node,
                             int score, const struct colocation *colocation)
 {
+    const char *outage;
+
     if (!run->input->show_scores)
         return;
+    outage = reported_outage(run, colocation->primary, node);
     sc_note(run, instance, node, score, SC_NOTE_COLOCATION, colocation->id);
     sc_last_note(run)->cause =
         hf_arena_printf(run->arena, "%s %s be promoted with %s, which %s on this node", instance->xml_id,
                         score_words(colocation->score), colocation->primary->id,
                         (score > 0) != (colocation->score > 0)        ? "does not run"
                         : sc_has_failed_on(colocation->primary, node) ? "has failed"
+                        : outage != NULL                              ? outage
                                                                       : "runs");
     sc_last_note(run)->on = colocation->score > 0 ? colocation->primary->id : NULL;
     sc_last_note(run)->on_promoted = colocation->primary_role == ROLE_PROMOTED;
