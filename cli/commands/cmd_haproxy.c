@@ -279,12 +279,23 @@ static struct hf_error *check_percentage(const xmlNode *proxy, const char *serve
                         text, weight, server);
 }
 
+static bool has_order_for_no_weight(const xmlNode *proxy, const char *server)
+{
+    HF_CLEANUP(hf_freep) char *list = hf_strdup(list_of(proxy, "weights"));
+
+    for (char *rest = list, *word; (word = strsep(&rest, " \t\n")) != NULL;)
+        if (strcmp(strsep(&word, "="), server) == 0 && word != NULL)
+            return strtol(word, NULL, 10) == 0;
+    return false;
+}
+
 /* HAProxy may not have received the latest order yet. */
 static bool takes_clients(const xmlNode *proxy, char *const column[COLUMNS])
 {
     HF_CLEANUP(hf_freep) char *others = list_edited(list_of(proxy, "drained"), column[0], NULL);
 
-    return (strncmp(column[1], "UP", strlen("UP")) == 0 || strcmp(column[1], "no check") == 0) &&
+    return !has_order_for_no_weight(proxy, column[0]) &&
+           (strncmp(column[1], "UP", strlen("UP")) == 0 || strcmp(column[1], "no check") == 0) &&
            strcmp(column[2], "0") != 0 && strcmp(others, list_of(proxy, "drained")) == 0;
 }
 
