@@ -90,6 +90,7 @@ void moves_write(struct hf_writer *writer, const xmlDoc *cib)
         HF_CLEANUP(hf_freep) char *words = NULL;
         const char *id = hf_xml_get_or(constraint, "id", ""),
                    *resource = hf_xml_get_or(constraint, "rsc", ""), *by = until_noted(cib, id);
+        const char *host;
         bool over = until_is_over(end_of(constraint), time(NULL));
 
         if (!move_is_one(constraint, NULL))
@@ -107,11 +108,11 @@ void moves_write(struct hf_writer *writer, const xmlDoc *cib)
         if (over)
             hf_write_bool(writer, "over", NULL, true);
         hf_write_end(writer);
+        host = other_host(cib, constraint);
         if (!over)
-            hf_write_line(writer, "  * %s %s (%s)%s%s; to undo: holdfast resource clear %s", resource, words,
-                          id, by != NULL ? ", by " : "", by != NULL ? by : "", resource);
-        if (!over && other_host(cib, constraint) != NULL)
-            hf_write_line(writer, "    * it runs on %s at present", other_host(cib, constraint));
+            hf_write_line(writer, "  * %s %s (%s)%s%s%s%s; to undo: holdfast resource clear %s", resource,
+                          words, id, by != NULL ? ", by " : "", by != NULL ? by : "",
+                          host != NULL ? ", but runs on " : "", host != NULL ? host : "", resource);
     }
     hf_write_end(writer);
 }

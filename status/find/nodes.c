@@ -196,9 +196,10 @@ void find_node_problems(const struct status_report *report, struct findings *fin
             finding_set_remedy(finding, "after fixing the cause, run 'holdfast fence test'");
     }
     if (report->model->maintenance_mode)
-        finding_set_remedy(findings_add(findings, FINDING_CLUSTER_MAINTENANCE, SEVERITY_DEGRADED, "", NULL,
-                                        "the cluster is in maintenance: resources are not monitored or "
-                                        "recovered, but configured VIPs still leave a node that is lost"),
-                           "holdfast configure property maintenance-mode=false");
+        finding_set_remedy(
+            findings_add(findings, FINDING_CLUSTER_MAINTENANCE, SEVERITY_DEGRADED, "", NULL,
+                         "the cluster is in maintenance: resources are not monitored or "
+                         "recovered, but a configured VIP moves if its node or a tracked item fails"),
+            "holdfast configure property maintenance-mode=false");
     find_mixed_versions(report, findings);
 }
