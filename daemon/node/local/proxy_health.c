@@ -14,6 +14,7 @@ enum {
     START_MS = 1500,    /* for the start of a proxy that clients are waiting for */
     MONITOR_MS = 2000,  /* for the stop that follows a failed monitor */
     USEFUL_MS = 2000,   /* after a common repair of their files, all nodes know it within this time */
+    RESUMED_MS = 5000,  /* for the probe and the start after a maintenance; status reports slower ones */
     ORPHANED_MS = 4000, /* for the coordinator to move a VIP away from a proxy that is down */
 };
 
@@ -321,25 +322,50 @@ static void proxy_health_compare_with_best(const struct node *node, struct watch
     now->has_worsened = watched->has_failed_clients;
 }
 
+/* No failure is recorded for a proxy that has ended during a maintenance, so its start would look planned. */
+static bool proxy_health_is_still_out(struct node *node, struct watched *watched, bool is_down,
+                                      bool is_left_alone)
+{
+    if (is_down && is_left_alone)
+        watched->out_until = INT64_MAX;
+    else if (!is_down && conditions_is_running(node, watched->resource))
+        watched->out_until = 0;
+    else if (watched->out_until == INT64_MAX)
+        watched->out_until = node->now + RESUMED_MS;
+    if (watched->out_until != INT64_MAX)
+        conditions_look_by(node, watched->out_until);
+    return node->now < watched->out_until && proxy_health_is_awaited(node, watched);
+}
+
+static void proxy_health_report_all(struct node *node, struct watched *watched, struct condition now,
+                                    bool is_left_alone)
+{
+    bool is_down = now.state == CONDITION_DOWN, is_running = conditions_is_running(node, watched->resource);
+    const char *outage = is_down ? proxy_health_describe_outage(node, watched, is_left_alone) : NULL;
+
+    if (proxy_health_is_still_out(node, watched, is_down, is_left_alone) && outage == NULL)
+        outage = "has not been started again yet";
+    proxy_health_report_outage(node, watched, watched->is_late ? "is still starting" : outage);
+    /* A cleanup only hides the proxy for a moment, which is no recovery. */
+    if (!is_running && watched->state == PROXY_ANSWERS && proxy_health_awaits_probe(node, watched->resource))
+        return;
+    proxy_health_report_pause(node, watched, now.paused > 0 && watched->state == PROXY_ANSWERS);
+    proxy_health_report_rival(node, watched, proxy_views_have_rival(watched));
+    proxy_health_report_busy(node, watched, proxy_health_is_busy(node, watched));
+    proxy_health_report_master(node, watched, watched->is_master_stopped && is_running);
+}
+
 struct condition proxy_health_judge(struct node *node, struct watched *watched, bool is_left_alone)
 {
     struct condition now = proxy_health_observe(node, watched);
     bool is_late = proxy_health_is_late(node, watched), is_useless;
-    const char *outage = NULL;
 
     if (now.state != CONDITION_DOWN)
         watched->stop_by = 0;
     else if (watched->stop_by == 0)
         watched->stop_by = node->now + MONITOR_MS;
     conditions_look_by(node, watched->stop_by);
-    if (now.state == CONDITION_DOWN)
-        outage = proxy_health_describe_outage(node, watched, is_left_alone);
-    proxy_health_report_outage(node, watched, is_late ? "is still starting" : outage);
-    proxy_health_report_pause(node, watched, now.paused > 0 && watched->state == PROXY_ANSWERS);
-    proxy_health_report_rival(node, watched, proxy_views_have_rival(watched));
-    proxy_health_report_busy(node, watched, proxy_health_is_busy(node, watched));
-    proxy_health_report_master(node, watched,
-                               watched->is_master_stopped && conditions_is_running(node, watched->resource));
+    proxy_health_report_all(node, watched, now, is_left_alone);
     if (is_left_alone)
         now = (struct condition){.doubtful = watched->has_backends ? CONDITION_ALL : 0};
     proxy_health_compare_with_best(node, watched, &now);

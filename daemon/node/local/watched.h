@@ -44,6 +44,7 @@ struct watched {
     bool is_hung;       /* that has been recorded as a failure */
     bool is_down;       /* by its own looks, whatever its check says */
 
+    int64_t out_until;    /* ms: it was down during a maintenance, and counts as down until then */
     int64_t blamed_until; /* ms: only its check counts against it until then */
 };
 

@@ -267,7 +267,45 @@ within 10 "n2 serves" is_served_by n2
 check "status names the cause" eval "hf n1 status | grep 'a frontend of haproxy is disabled'"
 tell_proxy n1 'enable frontend clients'
 
-story "it is disabled, and the other node lacks the servers of a minor backend"
+story "the backup's frontend is disabled, and the owner's proxy hangs"
+start_over
+add_lines "frontend stats" "  bind :8417" "  stats enable"
+within 40 "both proxies have a statistics page" both_listen :8417
+tell_proxy n2 "disable frontend clients" >/dev/null
+within 10 "status reports the backup" status_has n1 'n2: a frontend of haproxy is disabled'
+mark
+before=$(identity n1)
+signal_proxy n1 STOP
+within 10 "the proxy is restarted" eval "identity n1 | grep -vxF '$before'"
+within 5 "n1 serves again" is_served_by n1
+equal "nothing has moved" 0 "$(moves)"
+
+story "both are disabled, and someone runs a cleanup"
+tell_proxy n1 "disable frontend clients" >/dev/null
+within 10 "the verdict is down" exits 2 hf n1 status --nagios
+check "and stays so" on n1 sh -c 'holdfast resource refresh haproxy &&
+    timeout 2 sh -c "while holdfast status --nagios; [ \$? = 2 ]; do sleep 0.02; done" >/dev/null; [ $? = 124 ]'
+for node in n1 n2; do tell_proxy $node "enable frontend clients" >/dev/null; done
+
+story "the proxy dies during its maintenance, which then ends"
+start_over
+check "the VIP is tied to n1" hf n1 --wait=60 configure location tied vip-clone role=Promoted -inf: n2
+check "the maintenance" hf n1 --wait=60 resource maintenance haproxy on
+signal_proxy n1 KILL
+within 10 "explain names it" eval "hf n1 explain vip | grep 'in maintenance, and is down on this node'"
+check "the first verdict other than down comes when clients are served" on n1 timeout 20 sh -c "holdfast resource maintenance haproxy off
+    while holdfast status --nagios; [ \$? = 2 ]; do sleep 0.02; done; curl -sf -m 1 -o /dev/null http://$vip/"
+check "the VIP is untied" hf n1 configure delete tied
+
+story "two servers get the weight 0 in quick succession"
+start_over
+add_lines "listen pair" "  bind :8416" "  server a 10.77.0.250:8080" "  server b 10.77.0.250:8080"
+within 40 "both proxies have them" both_listen :8416
+check "the second draws a warning" on n1 sh -c 'holdfast haproxy weight pair/a 0 &&
+    holdfast --dry-run haproxy weight pair/b 0 2>&1 | grep "pair/b is the last working server"'
+check "the first is restored" hf n1 --wait=60 haproxy weight pair/a 100%
+
+story "the clients' frontend is disabled, and the other node lacks the servers of a minor backend"
 start_over
 add_lines "frontend stats" "  bind :8405" "  stats enable" "backend minor" "  server a 127.0.0.1:8083 check inter 500"
 on n1 sh -c 'setsid timeout 40 socat TCP-LISTEN:8083,fork,reuseaddr /dev/null >/dev/null 2>&1 </dev/null &'
