@@ -1378,7 +1378,7 @@ story "the VIP's agent fails on all nodes"
 start_over
 for node in n1 n2; do on $node mount --bind /bin/false /usr/lib/ocf/resource.d/holdfast/VIP; done
 hf n1 resource refresh >/dev/null
-within 20 "status reports it" status_has n1 'vip-clone cannot run'
+within 20 "status reports it" status_has n1 'vip-clone has failed on'
 check "the guard keeps serving" served
 for node in n1 n2; do on $node umount /usr/lib/ocf/resource.d/holdfast/VIP; done
 
