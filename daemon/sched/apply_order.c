@@ -372,6 +372,8 @@ static unsigned update_interleaved(struct run *run, struct action *first, struct
         struct resource *match =
             sc_compatible_instance(run, instance, first->rsc, ROLE_UNKNOWN, current, NULL);
         if (match == NULL) {
+            if (then->task == TASK_PROMOTE && sc_is_vip(instance) && instance->next_role != ROLE_PROMOTED)
+                continue; /* its guard may still stand by */
             if (!current && (type & (AR_UNRUNNABLE_FIRST_BLOCKS | AR_FIRST_IMPLIES_THEN)) &&
                 sc_assign_to(run, instance, NULL, true, true))
                 changed |= CHANGED_THEN;

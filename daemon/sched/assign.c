@@ -176,10 +176,13 @@ void sc_unassign(struct run *run, struct resource *rsc)
     sc_release_capacity(run, &old->utilization, rsc);
 }
 
-/* Without a node: stops must happen, and nothing can be started or monitored. */
+/* Without a node: stops must happen, and nothing can be started or monitored.  A demotion waits for the
+ * cancellation of a monitor, so that must stay possible. */
 static void nowhere(struct resource *rsc)
 {
     for (struct action *action = rsc->actions; action != NULL; action = action->next_of_rsc) {
+        if (action->task == TASK_CANCEL)
+            continue;
         if (action->task == TASK_STOP)
             action->flags &= ~(unsigned)ACT_OPTIONAL;
         else if (action->task == TASK_START ||

@@ -227,6 +227,22 @@ within 9 "it is restarted" is_served_by n1
 check "the standby ends" hf n1 --wait=60 node online n2
 check "the check is removed" hf n1 --wait=60 resource meta haproxy delete check
 
+for order in "haproxy-clone:start vip-clone:promote" "haproxy-clone vip-clone"; do
+    story "the owner's proxy must stop for good, under the order $order"
+    start_over
+    # shellcheck disable=SC2086 # the order is split into words
+    check "the order" hf n1 --wait=60 configure order first Mandatory: $order
+    check "a ban of the proxy takes effect" hf n1 --wait=10 resource ban haproxy-clone n1
+    within 3 "n2 serves" is_served_by n2
+    check "the ban is lifted" hf n1 --wait=60 resource clear haproxy-clone
+    check "one failure is to end a proxy" hf n1 --wait=60 resource meta haproxy-clone set migration-threshold 1
+    start_over
+    signal_proxy n1 STOP
+    within 5 "the VIP leaves a proxy that hangs" is_served_by n2
+    check "the threshold is removed" hf n1 --wait=60 resource meta haproxy-clone delete migration-threshold
+    check "the order is deleted" hf n1 --wait=60 configure delete first
+done
+
 story "an order starts the proxy after the VIP, and the owner loses its servers"
 start_over
 check "the order" hf n1 --wait=60 configure order late Mandatory: vip-clone:promote haproxy-clone:start
