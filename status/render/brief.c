@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "daemon/cib/colocated.h"
 #include "daemon/cib/query.h"
 #include "lib/secret.h"
 #include "lib/utf8.h"
@@ -96,6 +97,24 @@ static bool cannot_serve(const struct status_report *report, const char *vip, co
     return false;
 }
 
+/* The scheduler learns of a missing unit or program only from a start. */
+static bool lacks_program(const struct status_report *report, const char *vip, const char *node)
+{
+    HF_CLEANUP(colocated_freep) struct colocated *sets = NULL;
+
+    for (size_t i = 0; i < report->findings.count; i++) {
+        const struct finding *finding = &report->findings.item[i];
+
+        if ((finding->code != FINDING_AGENT_MISSING && finding->code != FINDING_PROGRAM_MISSING) ||
+            findings_find(&report->findings, finding->code, finding->subject, node) != finding)
+            continue;
+        sets = sets != NULL ? sets : colocated_new(report->root);
+        if (colocated_with(sets, finding->subject, vip))
+            return true;
+    }
+    return false;
+}
+
 /* A node with a fault does not get the lock from an owner that has only lost its holdfastd. */
 static bool is_futile_promotion(const struct status_report *report, const struct status_resource *resource,
                                 const struct places *places)
@@ -132,7 +151,8 @@ static struct hf_buf *list_for(const struct status_report *report, const struct 
         findings_find(&report->findings, FINDING_DAEMON_NOT_RUNNING, "holdfast-guard", node) != NULL)
         return &places->ineligible;
     if (vip != NULL &&
-        (vip->unfit || vip->guard_down || vip->is_deposed || cannot_serve(report, resource->id, node)))
+        (vip->unfit || vip->guard_down || vip->is_deposed || cannot_serve(report, resource->id, node) ||
+         lacks_program(report, resource->id, node)))
         return &places->ineligible;
     if (vip != NULL && host != NULL && host->maintenance && !host->unmonitored &&
         !report->model->maintenance_mode && !evidence_is_stale(report, host))
