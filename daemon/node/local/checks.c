@@ -539,7 +539,8 @@ static bool checks_act(struct node *node, struct check *check)
         check->failure = FAILURE_NONE; /* evictions_note() asks for it during that call */
         return is_late;
     }
-    if (remedy == REMEDY_MOVE && probation_leaves_untried(&check->probation, node->now))
+    if ((remedy == REMEDY_MOVE || evictions_leaves_at_once(node, check->resource)) &&
+        probation_leaves_untried(&check->probation, node->now))
         evictions_note_untried(node, check->resource);
     check->refused.configuration =
         remedy == REMEDY_MOVE ? checks_configuration(node) : (struct cib_digest){0};

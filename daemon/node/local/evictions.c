@@ -50,6 +50,15 @@ bool evictions_has_threshold(const struct node *node, const char *resource)
     return primitive != NULL && cib_meta(primitive, "migration-threshold") != NULL;
 }
 
+bool evictions_leaves_at_once(const struct node *node, const char *resource)
+{
+    const xmlNode *primitive = cib_document_find(cib_replica_document(node->replica), resource);
+    int64_t threshold = 0;
+
+    return primitive != NULL && !evictions_is_cloned(node, resource) &&
+           hf_parse_int64(cib_meta(primitive, "migration-threshold"), &threshold) && threshold == 1;
+}
+
 static bool evictions_apply(const struct node *node, const char *resource)
 {
     const xmlNode *primitive = cib_document_find(cib_replica_document(node->replica), resource);

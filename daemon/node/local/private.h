@@ -194,6 +194,8 @@ bool conditions_has_been_better(const struct node *node, const char *proxy, int 
 /* --- evictions.c --- */
 
 bool evictions_has_threshold(const struct node *node, const char *resource);
+/* Whether its migration-threshold allows no restart in place. */
+bool evictions_leaves_at_once(const struct node *node, const char *resource);
 /* Whether the resource may move to a node whose failures are all older than the outage that began at this
  * time. */
 bool evictions_has_untried_node(const struct node *node, const char *resource, int64_t outage_at);

@@ -1310,6 +1310,27 @@ within 16 "n2 serves before the start timeout" is_served_by n2
 override n1
 check "the threshold is removed" hf n1 --wait=60 resource meta shop delete migration-threshold
 
+story "one failure moves it, and it soon fails on the other node"
+start_over
+check "the threshold" hf n1 --wait=60 resource meta shop set migration-threshold 1
+sleep 11 # the start is no longer recent
+on n1 touch /run/sick
+within 8 "n2 serves" is_served_by n2
+on n1 rm /run/sick
+sleep 5
+on n2 touch /run/sick
+within 10 "n1 serves again" is_served_by n1
+on n2 rm /run/sick
+check "the threshold is removed" hf n1 --wait=60 resource meta shop delete migration-threshold
+
+story "its unit is missing on the backup"
+start_over
+on n2 sh -c 'mv /etc/systemd/system/shop.service /root && systemctl daemon-reload'
+hf n1 check >/dev/null
+within 10 "status does not call the backup ready" eval "hf n1 status --brief | grep 'promoted on n1, not ready on n2'"
+on n2 sh -c 'mv /root/shop.service /etc/systemd/system && systemctl daemon-reload'
+within 10 "the finding ends" hf n1 check
+
 story "it dies, and on-fail forbids a recovery"
 for setting in stop block; do
     start_over
