@@ -531,8 +531,8 @@ const struct node_effect *node_step(struct node *node, const struct node_event *
     if (node->now >= node->bundle_at)
         node_send_bundle(node);
     silence_settle(node);
-    yield_if_failed(node, controller_has_no_work(node), evictions_leave_nothing);
-    yield_settle(node, own_lease_is_supported(node), own_lease_is_unused);
+    yield_if_failed(node, controller_has_no_work(node), outlook_serves_nobody);
+    yield_settle(node, own_lease_is_supported(node), own_lease_is_unused, outlook_is_outdone);
     *count = node->n_effects;
     return node->effects;
 }

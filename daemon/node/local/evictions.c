@@ -78,8 +78,7 @@ static bool evictions_apply(const struct node *node, const char *resource)
     return false;
 }
 
-static bool evictions_has_failed_on(const struct node *node, uint32_t member, const char *resource,
-                                    int64_t since)
+bool evictions_has_failed_on(const struct node *node, uint32_t member, const char *resource, int64_t since)
 {
     HF_CLEANUP(hf_freep) char *prefix = hf_asprintf("fail-count-%s#", resource);
     HF_CLEANUP(hf_freep) char *mark = hf_asprintf(HISTORY_UNTRIED "%s", resource);
@@ -117,15 +116,18 @@ static bool evictions_lacks_servers(const struct node *node, uint32_t member, co
     return its.lacks_all_servers || conditions_has_been_better(node, proxy, its.empty);
 }
 
-/* Whether that member could run the resource instead of this node.  It does not count if the resource has
- * failed there for good since this time, in epoch seconds.  With 0, even a failure that no restart has
- * followed counts. */
+bool evictions_is_eligible(const struct node *node, uint32_t member)
+{
+    return !modes_in_standby(node, member) && !modes_in_maintenance(node, member) &&
+           !sched_lacks_node_lease(node_cib_state(node, member)) &&
+           !sched_lacks_runner(node_cib_state(node, member));
+}
+
+/* Whether that member could run the resource instead of this node.  Older failures there do not count. */
 static bool evictions_is_replacement(const struct node *node, uint32_t member, const char *resource,
                                      int64_t since)
 {
-    return member != node->self && !modes_in_standby(node, member) && !modes_in_maintenance(node, member) &&
-           !sched_lacks_node_lease(node_cib_state(node, member)) &&
-           !sched_lacks_runner(node_cib_state(node, member)) && !node_is_late(node, member) &&
+    return member != node->self && evictions_is_eligible(node, member) && !node_is_late(node, member) &&
            !evictions_has_failed_on(node, member, resource, since) &&
            !evictions_lacks_servers(node, member, resource);
 }
@@ -138,9 +140,14 @@ static bool evictions_has_replacement(const struct node *node, const char *resou
     return false;
 }
 
+bool evictions_is_movable(const struct node *node, const char *resource)
+{
+    return !evictions_is_cloned(node, resource) && evictions_apply(node, resource);
+}
+
 bool evictions_may_move(const struct node *node, const char *resource, bool may_have_failed)
 {
-    return !evictions_is_cloned(node, resource) && evictions_apply(node, resource) &&
+    return evictions_is_movable(node, resource) &&
            evictions_has_replacement(node, resource, may_have_failed ? INT64_MAX : 0);
 }
 
@@ -198,36 +205,6 @@ bool evictions_may_roam(const struct node *node, const char *resource)
 {
     return evictions_has_replacement(node, resource, node->wall - ROAM_S) &&
            evictions_may_move(node, resource, true) && !evictions_has_neighbour(node, resource);
-}
-
-static bool evictions_has_hit(const struct node *node, struct colocated *sets, const char *vip, int64_t since)
-{
-    CIB_EACH_TRANSIENT (pair, node_cib_state(node, node->self), "fail-count-") {
-        HF_CLEANUP(hf_freep) char *resource = hf_strndup(pair.suffix, strcspn(pair.suffix, "#"));
-
-        if (evictions_has_failed_on(node, node->self, resource, since) && colocated_with(sets, resource, vip))
-            return true;
-    }
-    return false;
-}
-
-bool evictions_leave_nothing(const struct node *node, int64_t since)
-{
-    HF_CLEANUP(colocated_freep) struct colocated *sets = NULL;
-    bool fails_any = false;
-    size_t at = 0;
-
-    if (leases_count_active(node, false) > checks_count_hopeless(node))
-        return false;
-    for (const char *vip; (vip = vip_next_owned(node, &at)) != NULL;) {
-        sets = sets != NULL ? sets : colocated_new(node_cib(node));
-        if (evictions_has_hit(node, sets, vip, since) || conditions_fail_vip(node, sets, vip) ||
-            checks_fail_vip(node, sets, vip))
-            fails_any = true;
-        else if (vip_is_promoted(node, vip) && !vip_is_unfit(node, vip))
-            return false;
-    }
-    return fails_any;
 }
 
 /* This must precede the operation's result, so that the first plan already moves the resource.  Without its

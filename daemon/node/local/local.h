@@ -175,11 +175,16 @@ int64_t started_deadline(const struct node *node);
 /* Probes the resources whose stop has failed. */
 void failed_stops_tick(struct node *node);
 int64_t failed_stops_deadline(const struct node *node);
-/* Whether a VIP's services are down here, and the node serves no other VIP and runs nothing else.  A failure
- * counts only if it is from `since' (epoch seconds) or later. */
-bool evictions_leave_nothing(const struct node *node, int64_t since);
 void abandoned_tick(struct node *node);
 int64_t abandoned_deadline(const struct node *node);
+
+/* --- outlook.c --- */
+
+/* Whether a VIP's services are down here, and the node serves no other VIP and runs nothing else.  A failure
+ * counts only if it is from `since' (epoch seconds) or later. */
+bool outlook_serves_nobody(const struct node *node, int64_t since);
+/* Whether the other of two members could serve everything, and has a VIP that this node could not serve. */
+bool outlook_is_outdone(const struct node *node);
 
 /* --- units.c --- */
 

@@ -214,6 +214,17 @@ bool own_lease_is_unused(const struct node *node)
            parking_record_of(node, node->self) == NULL && !vip_any_promoted(node);
 }
 
+static bool own_lease_is_tied(const struct node *node, struct operation start)
+{
+    return own_lease_covers(node, start) && !evictions_is_movable(node, start.resource);
+}
+
+bool own_lease_can_hand_over(const struct node *node)
+{
+    return own_lease_governs(node) && parking_record_of(node, node->self) == NULL &&
+           !started_any_such(node, own_lease_is_tied);
+}
+
 /* --- the order to the guard --- */
 
 /* Corosync tolerates a pause of its token timeout.  The consensus timeout is 1.2 times that. */

@@ -193,6 +193,11 @@ bool conditions_has_been_better(const struct node *node, const char *proxy, int 
 
 /* --- evictions.c --- */
 
+/* Whether that member may run resources at all. */
+bool evictions_is_eligible(const struct node *node, uint32_t member);
+/* Whether the resource has failed there for good since this time, in epoch seconds.  With 0, even a failure
+ * that no restart has followed counts. */
+bool evictions_has_failed_on(const struct node *node, uint32_t member, const char *resource, int64_t since);
 bool evictions_has_threshold(const struct node *node, const char *resource);
 /* Whether its migration-threshold allows no restart in place. */
 bool evictions_leaves_at_once(const struct node *node, const char *resource);
@@ -206,6 +211,8 @@ bool evictions_has_neighbour(const struct node *node, const char *resource);
 /* Whether a resource that is not cloned has failed for good on some node during the present outage. */
 bool evictions_has_just_left(const struct node *node, const char *resource);
 bool evictions_is_cloned(const struct node *node, const char *resource);
+/* Whether it is a service that moves with a VIP when it fails. */
+bool evictions_is_movable(const struct node *node, const char *resource);
 /* Whether the resource follows a VIP, and another node could run it.  Unless may_have_failed is true, a node
  * that it has had to leave does not count. */
 bool evictions_may_move(const struct node *node, const char *resource, bool may_have_failed);
@@ -381,6 +388,9 @@ enum admission { ADMISSION_GRANTED, ADMISSION_WAITS, ADMISSION_REFUSED };
 bool own_lease_takes_part(const struct node *node);
 /* Whether it does, and the coordinator has told it which resources are exclusive. */
 bool own_lease_governs(const struct node *node);
+/* Whether this node has a node lease, and all its exclusive resources could follow their VIPs to another
+ * node. */
+bool own_lease_can_hand_over(const struct node *node);
 /* Whether all members know that this node's lock alone decides about a takeover. */
 bool own_lease_is_claimed(const struct node *node);
 /* Whether an exclusive resource that is not parked may be active. */
@@ -548,6 +558,8 @@ bool vip_may_arrive(struct node *node, const struct operation *action);
 bool vip_any_promoted(const struct node *node);
 /* Whether its interface or one of its tracked items is down here. */
 bool vip_is_unfit(const struct node *node, const char *resource);
+/* Whether it became unfit while it was served here, no later than this time, and still is. */
+bool vip_has_failed_by(const struct node *node, const char *resource, int64_t time);
 /* Adds the guard's own moves to a status that is being rebuilt. */
 void vip_adopt_into(struct node *node, xmlDoc *scratch);
 /* Whether publishing this node's status should wait for the guard. */

@@ -519,6 +519,8 @@ static void take_state(struct node *node, const struct vip_state *state, const s
     if (was_there && (vip->track_weight != state->track_weight || faulty != was_faulty))
         vip->rescore = true;
     count_relapse(node, vip, state);
+    if (faulty != was_faulty)
+        vip->failed_at = faulty && vip->promoted ? node->now : 0;
     if (!was_there || (was_faulty && !faulty) || state->track_weight > vip->track_weight ||
         (vip->promoted && !master))
         restart_delay(node, vip);
@@ -608,6 +610,13 @@ bool vip_is_unfit(const struct node *node, const char *resource)
     const struct vip *vip = vip_find(node, resource);
 
     return vip != NULL && vip->unfit != NULL;
+}
+
+bool vip_has_failed_by(const struct node *node, const char *resource, int64_t time)
+{
+    const struct vip *vip = vip_find(node, resource);
+
+    return vip != NULL && vip->unfit != NULL && vip->failed_at != 0 && vip->failed_at <= time;
 }
 
 bool vip_guard_answers(const struct node *node)

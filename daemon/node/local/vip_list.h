@@ -41,6 +41,7 @@ struct vip {
     int64_t fit_since;     /* ms: when that delay began */
     unsigned relapses;     /* faults in a row for which it has left this node */
     int64_t ailed_at;      /* ms: when it last had a fault, or a tracked item that was down */
+    int64_t failed_at;     /* ms: when it became unfit, or 0 if it was not served here then */
     int64_t ready_at;      /* ms: when it ends; 0 if it is not running */
     bool rescore;          /* its promotion score is out of date */
     int64_t rescore_after; /* ms: no monitor is hurried for that until then; 0: at any time */

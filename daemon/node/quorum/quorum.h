@@ -173,8 +173,9 @@ int64_t silence_deadline(const struct node *node);
 /* --- yield.c --- */
 
 /* After silence_settle().  is_idle tells whether clients would lose nothing if this node lost quorum.
- * members_support: all members run version 0.4.0 or later. */
-void yield_settle(struct node *node, bool members_support, bool (*is_idle)(const struct node *));
+ * is_outdone tells whether they would gain.  members_support: all members run version 0.4.0 or later. */
+void yield_settle(struct node *node, bool members_support, bool (*is_idle)(const struct node *),
+                  bool (*is_outdone)(const struct node *));
 /* has_failed tells whether this node serves no client, because its services are down.  It ignores
  * failures from before the given time, in epoch seconds.  has_no_work: no plan is due or under way. */
 void yield_if_failed(struct node *node, bool has_no_work, bool (*has_failed)(const struct node *, int64_t));

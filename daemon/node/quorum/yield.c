@@ -5,8 +5,9 @@
  * the lock when corosync has been silent for a while, and bids again a moment later.  If the other node
  * works, it has the lock by then.  If it is dead, this node has the lock back when corosync reports the loss.
  *
- * A node that has won and then goes to standby makes the same offer.  So does one whose services are all
- * down.
+ * So does a node that works, but could not serve a VIP that the other one has (local/outlook.c).
+ *
+ * A node that has won and then goes to standby makes the same offer, as does one whose services are all down.
  *
  * A node whose corosync delivers nothing can start nothing, and would keep a working partition from quorum.
  * It repeats the offer whenever it gets the lock.  It still bids in between, because only a bidder learns who
@@ -63,12 +64,12 @@ bool yield_is_under_way(const struct node *node)
     return node->quorum->yield.state == YIELD_RELEASED || node->quorum->yield.stale_due != 0;
 }
 
-static void yield_release(struct node *node, int64_t until)
+static void yield_release(struct node *node, const char *state, int64_t until)
 {
     int64_t least = node->now + yield_duration_ms(node);
 
     node_log(node, LOG_NOTICE,
-             "offering the lock 'cluster' to the other node: it is unreachable, and this node is idle");
+             "offering the lock 'cluster' to the other node: it is unreachable, and this node is %s", state);
     node->quorum->yield.state = YIELD_RELEASED;
     node->quorum->yield.due = until > least ? until : least;
     node->quorum->yield.least_due = least;
@@ -100,7 +101,7 @@ void yield_if_failed(struct node *node, bool has_no_work, bool (*has_failed)(con
         !has_failed(node, node->wall < yield->alone_since + RETRIED_S ? yield->alone_since : 0))
         return;
     yield->failed_after = node->now + FAILED_OFFER_MS;
-    yield_release(node, 0);
+    yield_release(node, "sick", 0);
 }
 
 /* The delay lets the command that has set the standby finish. */
@@ -115,7 +116,7 @@ static void yield_in_standby(struct node *node, bool (*is_idle)(const struct nod
     } else if (yield->standby_due <= node->now) {
         yield->standby_due = INT64_MAX;
         if (node->quorum->lock.owned)
-            yield_release(node, 0);
+            yield_release(node, "in standby", 0);
     }
 }
 
@@ -145,7 +146,8 @@ static void yield_while_stale(struct node *node, bool members_support, bool (*is
     }
 }
 
-void yield_settle(struct node *node, bool members_support, bool (*is_idle)(const struct node *))
+void yield_settle(struct node *node, bool members_support, bool (*is_idle)(const struct node *),
+                  bool (*is_outdone)(const struct node *))
 {
     struct yield *yield = &node->quorum->yield;
 
@@ -167,7 +169,9 @@ void yield_settle(struct node *node, bool members_support, bool (*is_idle)(const
     } else if (yield->state == YIELD_WAITING && yield->due <= node->now) {
         yield->state = YIELD_DONE;
         if (yield_is_useful(node) && is_idle(node))
-            yield_release(node, yield_end(node));
+            yield_release(node, "idle", yield_end(node));
+        else if (yield_is_useful(node) && is_outdone(node))
+            yield_release(node, "sick", yield_end(node));
     }
 }
 

@@ -38,6 +38,36 @@ start_dns n1
 within 30 "the cluster is well again" is_well
 check "it is moved to n1" hf n1 --wait=60 resource move vip n1
 
+for sick in n1 n2; do
+    well=n$((3 - ${sick#n}))
+    story "the nodes are cut apart while $sick has no server, but serves a second VIP"
+    check "that VIP" hf n1 --wait=60 configure vip 10.77.0.101/24 id=second
+    check "is moved to $sick" hf n1 --wait=60 resource move second $sick
+    signal_dns $sick KILL
+    within 10 "status names the fault" status_has "$sick.*is down"
+    within 10 "$well has the first VIP" has_vip $well
+    sleep 3
+    lab cut n1 n2
+    within 30 "$well serves both" eval "has_vip $well && on $well ip address | grep -w 10.77.0.101"
+    start_dns $sick
+    lab heal
+    within 60 "the cluster is well again" is_well
+    check "the second VIP is deleted" hf n1 --wait=60 configure delete second
+done
+
+story "the nodes are cut apart, and the owner's server dies afterwards"
+check "it is moved to n1" hf n1 --wait=60 resource move vip n1
+lab cut n1 n2
+within 30 "n1 has lost n2" status_has 'node n2'
+sleep 5
+check "n1 still has the VIP" has_vip n1
+signal_dns n1 KILL
+within 20 "n2 has it" has_vip n2
+start_dns n1
+lab heal
+within 60 "the cluster is well again" is_well
+check "it is moved to n1" hf n1 --wait=60 resource move vip n1
+
 story "the backup has been shut down, and the owner's server dies"
 on n2 pkill -TERM -x holdfastd
 check "its daemon has left" await_exit n2 holdfastd
