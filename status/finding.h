@@ -158,7 +158,6 @@ enum verdict { VERDICT_HEALTHY, VERDICT_DEGRADED, VERDICT_DOWN };
     "run)"
 
 /* For a node that may be off.  It joins by itself. */
-#define REMEDY_TURN_ON "turn %s on, or repair its network"
 
 /* A restart would wait for the stop of a hung corosync to time out. */
 #define REMEDY_HUNG_COROSYNC "systemctl kill -s KILL corosync; holdfast cluster start"

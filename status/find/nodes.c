@@ -57,7 +57,7 @@ static struct finding *find_state(const struct status_report *report, const stru
         found = add(findings, FINDING_NODE_OFFLINE, true, node, "is offline");
         finding_set_remedy(found,
                            node->online || node->expected_up
-                               ? REMEDY_TURN_ON
+                               ? "turn %s on; if it is on, check its corosync and its network"
                                : "turn %s on; if it is on, run 'holdfast cluster start' there",
                            node->name);
     } else if (node->standby_onfail) {

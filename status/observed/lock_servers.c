@@ -1,7 +1,11 @@
 /* lock_servers.c - findings about lock servers and the paths to them. Each is reported once for all nodes. */
 #include "lib/error_hint.h"
+#include "proto/attributes.h"
 #include "proto/conf/guard_conf.h"
+#include "status/find/evidence.h"
 #include "status/observed/private.h"
+
+#define REMEDY_TURN_ON "turn %s on, or repair its network"
 
 /* A node's own statement takes precedence, because the others know only its corosync addresses. */
 struct lock_host lock_host_of(const struct observed *observed, const char *server)
@@ -51,6 +55,13 @@ static enum finding_code cause_on(const struct observed *observed, const char *n
                : FINDING_NONE;
 }
 
+static bool holds_cluster_lock(const struct observed *observed, const char *node)
+{
+    const char *holder = evidence_lock_holder(observed->report, NODE_CLUSTER_LOCK);
+
+    return holder != NULL && strcmp(holder, node) == 0;
+}
+
 static void add_server(const struct observed *observed, const struct fact *fact)
 {
     const char *server = fact->field[0], *reason = fact->field[1], *hint = hf_hint_of(reason);
@@ -68,6 +79,10 @@ static void add_server(const struct observed *observed, const struct fact *fact)
         finding->cause = cause_on(observed, host.name);
     if (findings_find(observed->findings, FINDING_LOCK_SERVER_OVERLOADED, server, NULL) != NULL)
         finding->cause = FINDING_LOCK_SERVER_OVERLOADED;
+    if (finding->cause == FINDING_NODE_OFFLINE && holds_cluster_lock(observed, host.name)) {
+        finding_set_remedy(finding, "check the network between the nodes");
+        return;
+    }
     if (finding->cause == FINDING_NODE_OFFLINE || finding->cause == FINDING_NODE_UNCLEAN) {
         finding_set_remedy(finding, REMEDY_TURN_ON, host.name);
         if (finding->cause == FINDING_NODE_OFFLINE && !refusing)

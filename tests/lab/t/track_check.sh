@@ -61,6 +61,7 @@ lab cut n1 n2
 within 30 "n1 has lost n2" status_has 'node n2'
 sleep 5
 check "n1 still has the VIP" has_vip n1
+refute "n2 does not advise turning n1 on" eval "hf n2 status --brief | grep 'turn n1 on'"
 signal_dns n1 KILL
 within 20 "n2 has it" has_vip n2
 start_dns n1
