@@ -58,21 +58,30 @@ static void add_server(struct haproxy_intervals *intervals, const struct section
     intervals->at[intervals->count++] = entry;
 }
 
+static void inherit_settings(struct section *section, const char *lines)
+{
+    HF_CLEANUP(hf_freep) char *text = hf_strdup(lines);
+
+    for (char *rest = text, *line; (line = strsep(&rest, "\n")) != NULL;)
+        read_settings(line, &section->check_ms, &section->agent_ms);
+}
+
 static void read_line(struct haproxy_intervals *intervals, struct section *section, char *rest)
 {
+    HF_CLEANUP(hf_freep) char *line = hf_strdup(rest);
     const char *keyword = haproxy_next_word(&rest);
 
     if (strcmp(keyword, "defaults") == 0) {
         *section = (struct section){.is_defaults = true};
-        intervals->check_ms = intervals->agent_ms = 0;
+        haproxy_defaults_begin(&intervals->defaults, line);
     } else if (strcmp(keyword, "backend") == 0 || strcmp(keyword, "listen") == 0) {
-        *section = (struct section){.backend = haproxy_next_word(&rest),
-                                    .check_ms = intervals->check_ms != 0 ? intervals->check_ms : DEFAULT_MS,
-                                    .agent_ms = intervals->agent_ms != 0 ? intervals->agent_ms : DEFAULT_MS};
+        *section = (struct section){
+            .backend = haproxy_next_word(&rest), .check_ms = DEFAULT_MS, .agent_ms = DEFAULT_MS};
+        inherit_settings(section, haproxy_defaults_of(&intervals->defaults, line));
     } else if (strcmp(keyword, "peers") == 0 || strcmp(keyword, "ring") == 0) {
         *section = (struct section){0}; /* These have server lines too. */
     } else if (strcmp(keyword, "default-server") == 0 && section->is_defaults) {
-        read_settings(rest, &intervals->check_ms, &intervals->agent_ms);
+        haproxy_defaults_add(&intervals->defaults, line);
     } else if (strcmp(keyword, "default-server") == 0) {
         read_settings(rest, &section->check_ms, &section->agent_ms);
     } else if ((strcmp(keyword, "server") == 0 || strcmp(keyword, "server-template") == 0) &&
@@ -133,5 +142,6 @@ void haproxy_intervals_clear(struct haproxy_intervals *intervals)
         free(intervals->at[i].tracked);
     }
     free(intervals->at);
+    haproxy_defaults_clear(&intervals->defaults);
     *intervals = (struct haproxy_intervals){0};
 }

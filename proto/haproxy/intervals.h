@@ -7,11 +7,13 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "proto/haproxy/defaults.h"
+
 /* Begin with zeros. */
 struct haproxy_intervals {
     struct haproxy_interval *at; /* sorted by server */
     size_t count, capacity;
-    int64_t check_ms, agent_ms; /* from the last `defaults' section, or 0 */
+    struct haproxy_defaults defaults; /* their `default-server' lines */
 };
 
 /* Adds one of the configuration's files. */

@@ -132,6 +132,16 @@ static bool are_all_wildcards(const char *listeners)
     return *listeners != '\0';
 }
 
+/* Returns the `default_backend' line that applies unless the section has its own, or "". */
+static const char *inherited_route(const struct haproxy_clients *clients, const char *section)
+{
+    const char *last = haproxy_defaults_of(&clients->defaults, section);
+
+    while (*last != '\0' && *next_line(last) != '\0')
+        last = next_line(last);
+    return last;
+}
+
 /* A liveness page or a redirection to HTTPS on all addresses would hide that the real frontend is missing.  A
  * site that has moved may only redirect, although its file still has servers. */
 static bool is_accessory(const struct haproxy_clients *clients, const char *section)
@@ -142,7 +152,7 @@ static bool is_accessory(const struct haproxy_clients *clients, const char *sect
                            : clients->has_server && strstr(section, "return") != NULL;
 
     add_listeners(&listeners, section);
-    return has_purpose && !has_route(section) && !clients->inherits_route &&
+    return has_purpose && !has_route(section) && *inherited_route(clients, section) == '\0' &&
            strstr(section, "lua.") == NULL && strstr(section, " from ") == NULL &&
            are_all_wildcards(hf_buf_text(&listeners));
 }
@@ -259,12 +269,13 @@ static bool has_default_rule(const char *section)
 /* A filter or a script can use a backend too, and a name can have an expression or a variable. */
 static void add_route(struct haproxy_clients *clients, const char *section, bool is_left_out)
 {
+    const char *inherited = inherited_route(clients, section);
     HF_CLEANUP(hf_buf_free) struct hf_buf listeners = {0}, backends = {0};
 
     add_listeners(&listeners, section);
     add_backends(&backends, section);
     if (!has_line(section, (const char *const[]){"default_backend", "listen", NULL}))
-        hf_buf_puts(&backends, hf_buf_text(&clients->inherited));
+        add_backends(&backends, inherited);
     hf_grow(&clients->routes, &clients->routes_capacity, clients->n_routes + 1, sizeof(*clients->routes));
     clients->routes[clients->n_routes++] = (struct haproxy_route){
         .name = argument_of(section),
@@ -273,7 +284,7 @@ static void add_route(struct haproxy_clients *clients, const char *section, bool
         .is_computed = strpbrk(hf_buf_text(&backends), "%$\"'#") != NULL || strstr(section, "spoe") != NULL ||
                        strstr(section, "lua.") != NULL,
         .accepts_proxy = strstr(section, "accept-proxy") != NULL,
-        .has_default = clients->inherits_route || has_default_rule(section),
+        .has_default = *inherited != '\0' || has_default_rule(section),
         .is_left_out = is_left_out};
 }
 
@@ -421,27 +432,33 @@ static void note_relay(struct haproxy_clients *clients, const char *section)
 
 /* --- the whole file --- */
 
+static void add_defaults(struct haproxy_clients *clients, const char *section)
+{
+    haproxy_defaults_begin(&clients->defaults, section);
+    for (const char *line = section; *line != '\0'; line = next_line(line))
+        if (begins_with_any(line, (const char *const[]){"default_backend", NULL}))
+            haproxy_defaults_add(&clients->defaults, line);
+}
+
 static void add_section(struct haproxy_clients *clients, const char *section)
 {
     bool is_frontend = begins_with_any(section, (const char *const[]){"frontend", NULL});
     bool is_proxy = is_frontend || begins_with_any(section, (const char *const[]){"listen", NULL});
+    bool inherits_route = *inherited_route(clients, section) != '\0';
     bool is_page = strstr(section, "prometheus-exporter") != NULL ||
                    has_line(section, (const char *const[]){"stats", NULL}) ||
                    (has_line(section, (const char *const[]){"monitor-uri", NULL}) &&
-                    !may_answer_itself(section) && !clients->inherits_route);
+                    !may_answer_itself(section) && !inherits_route);
     bool is_routed =
         has_route(section) && !has_only_disabled_backends(section, hf_buf_text(&clients->disabled));
     bool lacks_backend =
-        is_frontend && !is_page && !is_routed && !clients->inherits_route && !may_answer_itself(section);
-    bool is_only_page =
-        is_page && !has_route(section) && (!clients->inherits_route || has_page_at_root(section));
+        is_frontend && !is_page && !is_routed && !inherits_route && !may_answer_itself(section);
+    bool is_only_page = is_page && !has_route(section) && (!inherits_route || has_page_at_root(section));
     bool is_left_out = is_proxy && (lacks_backend || is_only_page || is_accessory(clients, section) ||
                                     has_line(section, (const char *const[]){"disabled", NULL}));
 
-    if (begins_with_any(section, (const char *const[]){"defaults", NULL})) {
-        clients->inherits_route |= has_route(section);
-        add_backends(&clients->inherited, section);
-    }
+    if (begins_with_any(section, (const char *const[]){"defaults", NULL}))
+        add_defaults(clients, section);
     add_local_servers(&clients->local_servers, section);
     note_unbalanced(clients, section);
     note_serverless(clients, section);
@@ -545,7 +562,7 @@ void haproxy_clients_clear(struct haproxy_clients *clients)
     hf_buf_free(&clients->relays);
     haproxy_intervals_clear(&clients->intervals);
     haproxy_thresholds_clear(&clients->thresholds);
-    hf_buf_free(&clients->inherited);
+    haproxy_defaults_clear(&clients->defaults);
     hf_buf_free(&clients->local_servers);
     *clients = (struct haproxy_clients){0};
 }

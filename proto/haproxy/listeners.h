@@ -42,10 +42,9 @@ struct haproxy_clients {
     struct hf_buf unbalanced;             /* likewise, see haproxy_clients_is_unbalanced() */
     struct hf_buf serverless;             /* likewise, see haproxy_clients_awaits_servers() */
     struct hf_buf relays;                 /* likewise, see haproxy_clients_is_relay() */
-    struct hf_buf inherited;              /* the backends that `defaults' sections name */
+    struct haproxy_defaults defaults;     /* their `default_backend' lines */
     struct hf_buf local_servers;          /* "ADDRESS BACKEND " for each server on this machine */
     char *root;                           /* the argument of `chroot', or NULL */
-    bool inherits_route;                  /* such a section tells the frontends what to do with requests */
     bool restores_states;                 /* of servers, from a file */
     bool has_routed_frontend, has_server; /* in any section, even a disabled one */
     struct haproxy_intervals intervals;

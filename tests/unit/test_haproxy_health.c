@@ -124,6 +124,23 @@ static void an_address_has_only_the_backends_of_its_frontends(void **state)
     assert_int_equal(tally_of(file, stat, "192.0.2.4").failed, 1);
 }
 
+static void a_frontend_inherits_from_one_defaults_section(void **state)
+{
+    static const char file[] = "defaults A\n  default_backend web\n"
+                               "defaults B from A\n  default_backend api\n"
+                               "defaults from A # unnamed\n"
+                               "frontend last\n  bind 192.0.2.1:80\n"
+                               "frontend named from A\r\n  bind 192.0.2.2:80\n"
+                               "frontend overridden from B\n  bind 192.0.2.3:80\n";
+    static const char stat[] = HEAD OPEN("last") OPEN("named") OPEN("overridden") WORKS("web") FAILS("api");
+
+    assert_int_equal(tally_of(file, stat, "192.0.2.1").failed, 0);
+    assert_true(tally_of(file, stat, "192.0.2.1").has_server);
+    assert_int_equal(tally_of(file, stat, "192.0.2.2").failed, 0);
+    assert_int_equal(tally_of(file, stat, "192.0.2.3").failed, 1);
+    assert_false(tally_of(file, stat, "192.0.2.3").has_server);
+}
+
 static void a_frontend_with_statistics_may_inherit_its_backend(void **state)
 {
     static const char file[] = "defaults\n  default_backend web\n"
@@ -359,7 +376,11 @@ static void each_server_has_the_interval_of_its_checks(void **state)
                                "listen mixed\n  default-server inter 1s\n  server a 192.0.2.9:80 check\n"
                                "  server-template b1 20 b.example:80 check inter 1m # inter 1h\n"
                                "defaults\n"
-                               "backend usual\n  server inter 192.0.2.9:80 check\n";
+                               "backend usual\n  server inter 192.0.2.9:80 check\n"
+                               "defaults fast\n  default-server inter 100\n"
+                               "defaults derived from fast\n  default-server agent-inter 3s\n"
+                               "defaults slow\n  default-server inter 1h\n"
+                               "backend named from derived\n  server a 192.0.2.9:80 check\n";
     static const struct {
         const char *server;
         int64_t check_ms, agent_ms;
@@ -369,6 +390,7 @@ static void each_server_has_the_interval_of_its_checks(void **state)
         {"own/a", 300, 5000},        {"mixed/a", 1000, 2000},
         {"mixed/b112", 60000, 2000}, {"usual/inter", 2000, 2000},
         {"usual/added", 0, 0},       {"nodes/a", 0, 0},
+        {"named/a", 100, 3000},
     };
     HF_CLEANUP(haproxy_intervals_clear) struct haproxy_intervals intervals = {0};
 
@@ -469,6 +491,7 @@ int main(void)
         cmocka_unit_test(backends_without_a_server_are_counted),
         cmocka_unit_test(a_backend_below_a_threshold_is_counted),
         cmocka_unit_test(an_address_has_only_the_backends_of_its_frontends),
+        cmocka_unit_test(a_frontend_inherits_from_one_defaults_section),
         cmocka_unit_test(a_frontend_with_statistics_may_inherit_its_backend),
         cmocka_unit_test(fixed_answers_on_all_addresses_serve_no_clients),
         cmocka_unit_test(an_inner_frontend_counts_for_those_that_lead_to_it),
