@@ -75,9 +75,16 @@ static bool has_any_of(long pid, const char *sockets)
     return found;
 }
 
-static bool has_none_of(long pid, void *sockets)
+struct holders {
+    const char *sockets;
+    long ignored; /* a process id, or 0 */
+};
+
+static bool has_none_of(long pid, void *context)
 {
-    return !has_any_of(pid, sockets);
+    const struct holders *holders = context;
+
+    return pid == holders->ignored || !has_any_of(pid, holders->sockets);
 }
 
 static char *name_sockets(const struct inet_diag_msg *sockets, size_t count)
@@ -89,13 +96,14 @@ static char *name_sockets(const struct inet_diag_msg *sockets, size_t count)
     return hf_buf_take(&names);
 }
 
-/* After a binary upgrade of nginx, the group has lost its leader. */
-static bool group_has_any_of(int group, const struct listeners *listeners)
+/* After a binary upgrade of nginx, the group has lost its leader.  HAProxy's master accepts no clients, but
+ * keeps the sockets of `log-forward' open after its workers have stopped listening. */
+static bool group_has_any_of(int group, const struct listeners *listeners, bool is_haproxy)
 {
     HF_CLEANUP(hf_freep) char *names = name_sockets(listeners->at, listeners->count);
 
     return has_any_of(proxy_process_newest_child(group), names) ||
-           !proxy_process_each_member(group, has_none_of, names);
+           !proxy_process_each_member(group, has_none_of, &(struct holders){names, is_haproxy ? group : 0});
 }
 
 /* HAProxy's master has the sockets of the next worker during a reload. */
@@ -179,5 +187,5 @@ bool proxy_sockets_look(int group, struct proxy_rivals *rivals)
         rivals->old_worker = 0;
         find_rivals(&listeners, group, rivals);
     }
-    return group_has_any_of(group, &listeners);
+    return group_has_any_of(group, &listeners, rivals != NULL);
 }

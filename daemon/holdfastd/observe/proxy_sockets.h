@@ -16,7 +16,7 @@ struct proxy_rivals {
 };
 
 /* Returns whether a process of the group listens on a TCP port, other than on the loopback interface.  Also
- * updates rivals, unless that is NULL. */
+ * updates rivals, which is NULL for nginx.  HAProxy's master does not count. */
 bool proxy_sockets_look(int group, struct proxy_rivals *rivals);
 
 #endif
