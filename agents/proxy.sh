@@ -23,6 +23,7 @@
 # Files in the runtime directory:
 #    pid                        the process group
 #    loaded                     the digest of the files in use
+#    worked                     the digest of the files that were in use when a reload was last requested
 #    refused                    the digest of the refused files, and the reason
 #    loading                    the digest of the files that the program was still loading when the agent gave up
 #    retry                      when to try those files again, if the cause may pass
@@ -418,7 +419,11 @@ await_reload() {
 }
 
 # If the reload is interrupted, as by a cleanup, the next monitor finds no digest and repeats it.
-claim_request() { [ -e "$dir/requested" ] && rm -f "$dir/loaded" && rm "$dir/requested" 2>/dev/null; }
+claim_request() {
+    [ -e "$dir/requested" ] || return
+    mv -f "$dir/loaded" "$dir/worked" 2>/dev/null
+    rm "$dir/requested" 2>/dev/null
+}
 
 is_retry_due() {
     read_clock
@@ -484,6 +489,7 @@ end_slow_load() {
 }
 
 load_files() { # DIGEST
+    validate_shared || return $OCF_DEGRADED # A missing program says nothing about the files.
     ! master_is_stopped || return $OCF_DEGRADED
     end_slow_load || return
     passing=false was_tried=false
@@ -502,7 +508,7 @@ load_files() { # DIGEST
         return $OCF_DEGRADED
     fi
     printf '%s\n%s\n' "$1" "$refusal" >"$dir/refused"
-    [ "$1" != "$(cat "$dir/loaded" 2>/dev/null)" ] || passing=true # These files have worked before.
+    ! grep -qsxF "$1" "$dir/loaded" "$dir/worked" || passing=true # These files have worked before.
     read_clock
     ! $passing || echo $((clock + 60000)) >"$dir/retry"
     exit_reason "$refusal"

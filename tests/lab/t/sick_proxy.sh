@@ -202,9 +202,19 @@ start_over
 signal_proxy n1 STOP
 within 8 "n2 serves" is_served_by n2
 
+story "a reload is requested while the backup's program is missing"
+start_over
+on n2 mv /usr/sbin/haproxy /usr/sbin/haproxy.away
+check "the request" hf n1 resource reload haproxy
+sleep 7
+on n2 mv /usr/sbin/haproxy.away /usr/sbin/haproxy
+within 30 "the cluster is well once it is back" is_well
+
 for signal in USR1 TTOU; do
     story "after SIG$signal, the proxy keeps a connection but no longer listens"
     start_over
+    add_lines "log-forward relay" "  bind *:1514" "  log 127.0.0.1:9 local0" # The master keeps this port open.
+    within 20 "both proxies have loaded a section for syslog" both_listen 0.0.0.0:1514
     on client sh -c "setsid sh -c '{ printf GET; sleep 20; } | socat - TCP:$vip:80' >/dev/null 2>&1 </dev/null &"
     within 5 "a client is connected" eval "on n1 ss -Htn state established src $vip:80 | grep ."
     on n1 pkill "-$signal" -n -f "$serving_haproxy"
