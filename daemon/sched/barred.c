@@ -95,6 +95,32 @@ static int64_t worked_until(struct run *run, const struct sched_barred *barred)
     return sc_long(sc_attr(&sc_node_find(run, barred->node)->attrs, name), &time) ? time : 0;
 }
 
+static bool runs_on(const struct resource *rsc, const struct node *node)
+{
+    for (int i = 0; i < rsc->children.n; i++)
+        if (runs_on(rsc->children.at[i], node))
+            return true;
+    return rsc->children.n == 0 && rsc->assigned == node && sc_nodes_have(&rsc->active, node);
+}
+
+/* An order lets a resource run as long as the clone runs anywhere, but restarts it whenever an instance
+ * starts on its own node.  Each futile retry would interrupt its clients. */
+static bool would_restart_others(struct run *run, struct resource *rsc, const struct node *node)
+{
+    if (sc_top(rsc)->kind != KIND_CLONE || find_instance(rsc, is_assigned) == NULL ||
+        sc_vip_needs_proxy_on(run, rsc, node))
+        return false;
+    for (int i = 0; i < run->orderings.n; i++) {
+        const struct ordering *order = &run->orderings.at[i];
+
+        if (order->first_rsc == sc_top(rsc) && order->first_task == TASK_START && order->then_rsc != NULL &&
+            order->then_task == TASK_START && sc_top(order->then_rsc) != sc_top(rsc) &&
+            (order->flags & AR_FIRST_IMPLIES_THEN) && runs_on(order->then_rsc, node))
+            return true;
+    }
+    return false;
+}
+
 static void add_barred(struct run *run, struct resource *rsc, struct sched_barred *barred,
                        struct barred_list *list)
 {
@@ -125,7 +151,8 @@ static void add_barred(struct run *run, struct resource *rsc, struct sched_barre
 static bool is_candidate(struct run *run, struct resource *rsc, const struct node *node)
 {
     return rsc != NULL && rsc->kind == KIND_PRIMITIVE && may_be_tried(run, rsc) && rsc->assigned != node &&
-           node->online && !node->unclean && !node->standby && !node->maintenance;
+           node->online && !node->unclean && !node->standby && !node->maintenance &&
+           !would_restart_others(run, rsc, node);
 }
 
 const char *sc_final_on_fail(struct run *run, struct resource *rsc, const char *operation,
@@ -211,7 +238,8 @@ static bool waits_for_a_person(struct run *run, struct resource *rsc, const stru
 
 bool sc_may_be_retried(struct run *run, struct resource *rsc, const struct node *node)
 {
-    return !is_left_to_timeout(run, rsc) && !waits_for_a_person(run, rsc, node, rsc->xml_id);
+    return !is_left_to_timeout(run, rsc) && !waits_for_a_person(run, rsc, node, rsc->xml_id) &&
+           !would_restart_others(run, rsc, node);
 }
 
 /* A failcount names a clone's primitive.  Without a history entry, no instance goes by that name. */

@@ -39,6 +39,11 @@ static const struct wording {
      "the node, its proxy or its service is not healthy, or has failed twice and not worked for a minute "
      "since",
      NULL},
+    {SC_NOTE_STEERED, SCHED_RANK_RULE, SCHED_CAUSE_OTHER,
+     "a service or another VIP would be down if the VIP were on this node, because of a colocation or for "
+     "lack "
+     "of capacity",
+     NULL},
     {SC_NOTE_NO_TABLE, SCHED_RANK_SCORE, SCHED_CAUSE_OTHER,
      "the node has not yet received the gateway's connection table", NULL},
     {SC_NOTE_NO_LOCKS, SCHED_RANK_RULE, SCHED_CAUSE_OTHER,

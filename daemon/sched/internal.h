@@ -637,6 +637,25 @@ bool sc_sync_group_begin(struct resource *clone);
 void sc_sync_group_end(struct run *run, struct resource *clone, bool first);
 /* Sets the roles of the members that are assigned so far, unless the group has decided already. */
 void sc_sync_group_decide(struct run *run, struct sync_group *group);
+/* What the group of a VIP's clone has decided. */
+struct vip_verdict {
+    const struct node *owner, *chosen; /* either may be NULL */
+    int harm;          /* its faults and what it lacks on the chosen node, in the points of sc_vip_lack() */
+    int64_t moved_at;  /* when an administrator has moved it there, in epoch seconds; 1 if that is unknown; or 0 */
+    bool is_premature; /* it moves to a node whose guard may not have reported its faults yet */
+};
+struct vip_verdict sc_sync_group_verdict(const struct resource *clone);
+/* Whether only moves and scores have made the group choose another node than this one. */
+bool sc_sync_group_could_choose(struct run *run, const struct resource *clone, const struct node *node);
+struct vip_steer sc_sync_group_steer(const struct resource *clone, const struct node *node, bool stays);
+
+/* --- vip_search.c --- */
+/* Takes the first plan for this input, and returns it or a better one. */
+struct sched_output *sc_search_vip_nodes(const xmlDoc *cib, const struct sched_input *input,
+                                         struct sched_output *first);
+
+/* --- sched.c --- */
+struct sched_output *sc_run(const xmlDoc *cib, const struct sched_input *input, const struct vip_steers *steers);
 
 /* --- vip.c --- */
 bool sc_is_vip(const struct resource *rsc);

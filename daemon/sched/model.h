@@ -420,6 +420,7 @@ enum note_kind {
     SC_NOTE_PROXY_DOWN,
     SC_NOTE_PREEMPT_DELAY,
     SC_NOTE_DOUBTED,
+    SC_NOTE_STEERED,
     SC_NOTE_NO_TABLE,
     SC_NOTE_NO_LOCKS,
     SC_NOTE_UNWATCHED,
@@ -687,6 +688,20 @@ struct param_check {
     bool active; /* else: a last failure */
 };
 
+enum { VIP_STEERS_MAX = 8 };
+
+/* Makes a sync group choose a node (vip_search.c).  Groups and nodes have the same numbers in each run. */
+struct vip_steer {
+    int group, node;
+    int instead_of; /* the node that it would have chosen, or -1 */
+    bool stays;     /* the node is the owner, and is chosen even if it is sick */
+};
+
+struct vip_steers {
+    struct vip_steer at[VIP_STEERS_MAX];
+    int n;
+};
+
 struct run {
     struct hf_arena *arena;
     const struct sched_input *input;
@@ -763,6 +778,7 @@ struct run {
     int n_instances, n_disabled, n_blocked;
     int64_t recheck_by;
     bool awaits_proxy; /* for sched_awaits_proxy() */
+    struct vip_steers steers;
     struct colocated *colocated; /* NULL until sc_belongs_with_vip() needs it */
     struct resources coming_proxies; /* instances whose start can change the choice of a VIP's node */
     struct {

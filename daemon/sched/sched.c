@@ -107,21 +107,29 @@ static void init(struct run *run, struct hf_arena *arena, const xmlDoc *cib, con
     xmlDocSetRootElement(run->scratch, root);
 }
 
-struct hf_error *sched_run(const xmlDoc *cib, const struct sched_input *input, struct sched_output **output)
+struct sched_output *sc_run(const xmlDoc *cib, const struct sched_input *input, const struct vip_steers *steers)
 {
-    *output = NULL;
-    if (cib == NULL || !hf_xml_is(xmlDocGetRootElement(cib), "cib"))
-        return hf_error_new(HF_REFUSED, "not a CIB: the root element is not <cib>");
     struct hf_arena *arena = hf_arena_new();
     struct sched_output *out = HF_ARENA_NEW(arena, struct sched_output);
     struct run *run = &out->run;
     init(run, arena, cib, input);
+    run->steers = *steers;
     unpack(run);
     sc_build_model(run);
     if (!input->status_only)
         decide(run);
     sc_vip_compare_locks(run);
-    *output = out;
+    return out;
+}
+
+struct hf_error *sched_run(const xmlDoc *cib, const struct sched_input *input, struct sched_output **output)
+{
+    *output = NULL;
+    if (cib == NULL || !hf_xml_is(xmlDocGetRootElement(cib), "cib"))
+        return hf_error_new(HF_REFUSED, "not a CIB: the root element is not <cib>");
+    *output = sc_run(cib, input, &(struct vip_steers){0});
+    if (input->probes_first && !input->status_only)
+        *output = sc_search_vip_nodes(cib, input, *output);
     return NULL;
 }
 

@@ -376,28 +376,48 @@ static bool can_host(const struct resource *rsc, const struct node *node, bool p
             (top->kind != KIND_GROUP || !top->group_colocated || is_eligible(first_primitive(top), node)));
 }
 
-/* Returns the resource that keeps rsc from serving on the node, which may be rsc itself, or NULL. */
-static struct resource *obstacle(struct resource *rsc, const struct node *node, bool promoted, int *budget)
+/* Returns an earlier member of the resource's group that cannot run on the node, or NULL. */
+static struct resource *barred_predecessor(const struct resource *rsc, const struct node *node)
 {
+    const struct resource *group = sc_top(rsc);
+
+    for (int i = 0; group == rsc->parent && group->kind == KIND_GROUP && group->group_colocated &&
+                    group->children.at[i] != rsc;
+         i++)
+        if (!is_eligible(group->children.at[i], node))
+            return group->children.at[i];
+    return NULL;
+}
+
+/* What keeps a resource from serving on a node. */
+struct obstacle {
+    struct resource *culprit;       /* the resource itself, one that it needs, or NULL if nothing does */
+    const struct colocation *apart; /* keeps the culprit from another resource there, or NULL */
+};
+
+static struct obstacle obstacle(struct resource *rsc, const struct node *node, bool promoted, int *budget)
+{
+    if (is_eligible(rsc, node) && barred_predecessor(rsc, node) != NULL)
+        return (struct obstacle){barred_predecessor(rsc, node), NULL};
     if (!can_host(rsc, node, promoted))
-        return rsc;
+        return (struct obstacle){rsc, NULL};
     for (const struct resource *owner = rsc; owner != NULL; owner = owner->parent) {
         for (int i = 0; i < owner->this_with.n; i++) {
             const struct colocation *with = owner->this_with.at[i];
             bool needs_promoted = with->primary_role == ROLE_PROMOTED;
-            struct resource *found = NULL;
+            struct obstacle found = {0};
 
             if (with->attribute != NULL || (with->dependent_role == ROLE_PROMOTED && !promoted))
                 continue;
             if (with->score <= -SC_INFINITY && serves_on(with->primary, node, needs_promoted))
-                return rsc;
+                return (struct obstacle){rsc, with};
             if ((with->score >= SC_INFINITY || is_companion(rsc, with)) && --*budget > 0)
                 found = obstacle(with->primary, node, needs_promoted, budget);
-            if (found != NULL)
+            if (found.culprit != NULL)
                 return found;
         }
     }
-    return NULL;
+    return (struct obstacle){0};
 }
 
 static struct sched_reason missing_spare(struct run *run, struct resource *rsc, const struct node *current)
@@ -405,7 +425,7 @@ static struct sched_reason missing_spare(struct run *run, struct resource *rsc, 
     bool promoted = rsc->flags & RSC_PROMOTABLE;
     struct sched_reason reason = {0};
     const struct node *candidate = NULL;
-    struct resource *culprit = NULL;
+    struct obstacle found = {0};
 
     for (int i = run->by_name.n - 1; i >= 0; i--) {
         const struct node *node = run->by_name.at[i];
@@ -413,18 +433,26 @@ static struct sched_reason missing_spare(struct run *run, struct resource *rsc, 
         if (node == current || !is_usable(node))
             continue;
         candidate = node;
-        culprit = obstacle(rsc, node, promoted, &(int){COLOCATIONS_MAX});
-        if (culprit == NULL || serves_on(rsc, node, promoted))
+        found = obstacle(rsc, node, promoted, &(int){COLOCATIONS_MAX});
+        if (found.culprit == NULL || serves_on(rsc, node, promoted))
             return reason;
     }
     if (candidate == NULL)
         return reason;
-    reason = sc_barring_reason(run, culprit, candidate->name, !can_host(culprit, candidate, false));
+    reason =
+        sc_barring_reason(run, found.culprit, candidate->name, !can_host(found.culprit, candidate, false));
+    if (found.apart != NULL && !sc_eq(reason.id, found.apart->id))
+        reason = (struct sched_reason){
+            .rank = SCHED_RANK_RULE,
+            .kind = SCHED_CAUSE_CONSTRAINT,
+            .cause = hf_arena_printf(run->arena, "constraint %s keeps it apart from %s", found.apart->id,
+                                     found.apart->primary->id),
+            .remedy = hf_arena_printf(run->arena, "holdfast configure show %s", found.apart->id)};
     if (reason.kind != SCHED_CAUSE_NODE_ABSENT || reason.node == NULL)
         reason.node = candidate->name;
     if (reason.kind == SCHED_CAUSE_NODE_MAINTENANCE && reason.root_node != NULL)
         reason.node = NULL; /* the cause names the node, which can be the current one */
-    reason.on = culprit != rsc ? culprit->id : NULL;
+    reason.on = found.culprit != rsc ? found.culprit->id : NULL;
     if (reason.cause == NULL)
         reason.cause = "its constraints or its agent rule that node out";
     return reason;

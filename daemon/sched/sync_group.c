@@ -8,6 +8,7 @@
 #include <limits.h>
 
 #include "daemon/cib/query.h"
+#include "daemon/sched/condition.h"
 #include "daemon/sched/explain.h"
 #include "daemon/sched/gateway.h"
 #include "daemon/sched/history.h"
@@ -44,6 +45,9 @@ struct candidate {
     bool useless;    /* it would serve no client, unlike a node whose only faults are tracked items */
     bool cut_off;    /* it has a fault other than a tracked item */
     bool unwatched;  /* it has no runner, so the tracked items may have failed unnoticed */
+    bool steered;    /* another run has shown that more clients are served here (vip_search.c) */
+    bool stays;      /* likewise, although this group is worse off */
+    bool shunned;    /* that run had chosen this node */
     const struct resource *ailing; /* a proxy that has failed here or is still starting, or NULL */
     struct vip_placed placed;
     struct vip_company company;
@@ -51,6 +55,7 @@ struct candidate {
 };
 
 struct sync_group {
+    int number;
     const char *gateway;      /* the group's name if conntrackd replicates its connections, or NULL */
     struct resources members; /* clones */
     struct colocations ties;  /* mandatory colocations between the promoted roles of members */
@@ -123,6 +128,7 @@ static void find_gateways(struct run *run, const struct names *by_name)
 void sc_find_sync_groups(struct run *run)
 {
     struct names by_name = {0};
+    int count = 0;
 
     for (int i = 0; i < run->resources.n; i++) {
         struct resource *clone = run->resources.at[i], *vip = vip_of(clone);
@@ -134,6 +140,7 @@ void sc_find_sync_groups(struct run *run)
             continue;
         if (group == NULL) {
             group = HF_ARENA_NEW(run->arena, struct sync_group);
+            group->number = count++;
             if (named)
                 sc_names_put(run, &by_name, name, group, false);
         }
@@ -348,16 +355,16 @@ static bool is_eligible(const struct candidate *candidate)
     return candidate->scored > 0 && !candidate->banned;
 }
 
-static int compare_candidates(const struct candidate *a, const struct candidate *b)
+static int compare_health(const struct candidate *a, const struct candidate *b)
 {
-    int placed = compare_placed(a->placed, b->placed);
-
     if (is_eligible(a) != is_eligible(b))
         return is_eligible(a) ? -1 : 1;
     if (a->unfit != b->unfit)
         return a->unfit ? 1 : -1;
     if (a->lockless != b->lockless)
         return a->lockless ? 1 : -1;
+    if (a->stays != b->stays)
+        return a->stays ? -1 : 1;
     if (a->useless != b->useless)
         return a->useless ? 1 : -1;
     if (a->faults != b->faults)
@@ -370,6 +377,17 @@ static int compare_candidates(const struct candidate *a, const struct candidate 
         return a->overruled ? 1 : -1;
     if (a->unwatched != b->unwatched)
         return a->unwatched ? 1 : -1;
+    return 0;
+}
+
+static int compare_candidates(const struct candidate *a, const struct candidate *b)
+{
+    int health = compare_health(a, b), placed = compare_placed(a->placed, b->placed);
+
+    if (health != 0)
+        return health;
+    if (a->steered != b->steered)
+        return a->steered ? -1 : 1;
     if (placed != 0)
         return placed;
     if (a->no_table != b->no_table)
@@ -653,6 +671,22 @@ static void avoid_unwatched_nodes(struct run *run, struct sync_group *group)
             sched_has_lost_runner(run->nodes.at[n]->state) && group->nodes[n].company.followers == 0;
 }
 
+/* The last one for the group counts. */
+static void apply_steers(const struct run *run, struct sync_group *group)
+{
+    for (int i = run->steers.n - 1; i >= 0; i--) {
+        const struct vip_steer *steer = &run->steers.at[i];
+
+        if (steer->group != group->number)
+            continue;
+        group->nodes[steer->node].steered = true;
+        group->nodes[steer->node].stays = steer->stays;
+        if (steer->instead_of >= 0)
+            group->nodes[steer->instead_of].shunned = true;
+        return;
+    }
+}
+
 static void choose_node(struct run *run, struct sync_group *group)
 {
     for (int n = 0; n < run->nodes.n; n++) {
@@ -692,7 +726,9 @@ static void explain(struct run *run, const struct sync_group *group, const struc
     const struct node *node = instance->assigned;
     const struct candidate *candidate = &group->nodes[node->index];
 
-    if (candidate->overruled)
+    if (candidate->shunned && node != group->chosen)
+        sc_note(run, instance, node, -SC_INFINITY, SC_NOTE_STEERED, NULL);
+    if (candidate->overruled && !candidate->stays)
         sc_note(run, instance, node, -SC_INFINITY,
                 is_moved_to(candidate) ? SC_NOTE_MOVE_IGNORED : SC_NOTE_PROXY_DOWN,
                 culprit(group, candidate)->xml_id);
@@ -731,7 +767,7 @@ static void follow_group(struct run *run, const struct sync_group *group, struct
 
     explain(run, group, instance);
     instance->leaves_sick_node =
-        candidate->overruled &&
+        candidate->overruled && !candidate->stays &&
         (candidate->company.lacks_follower || candidate->company.sick != NULL || candidate->ailing != NULL);
     instance->is_in_haste =
         instance->leaves_sick_node && (candidate->company.has_failure || candidate->ailing != NULL);
@@ -781,6 +817,7 @@ void sc_sync_group_decide(struct run *run, struct sync_group *group)
     compare_company(run, group);
     avoid_unwatched_nodes(run, group);
     hold_back(run, group);
+    apply_steers(run, group);
     choose_node(run, group);
     for (int m = 0; m < group->members.n; m++)
         if (group->members.at[m]->clone->roles_pending)
@@ -810,4 +847,47 @@ void sc_sync_group_end(struct run *run, struct resource *clone, bool first)
     for (int m = 0; m < group->members.n; m++)
         sc_assign(run, group->members.at[m], NULL, true);
     sc_sync_group_decide(run, group);
+}
+
+/* --- for vip_search.c --- */
+
+static bool is_premature(const struct candidate *candidate)
+{
+    return !candidate->owns && (candidate->untested || candidate->promoted || candidate->lost_at != 0);
+}
+
+struct vip_verdict sc_sync_group_verdict(const struct resource *clone)
+{
+    const struct sync_group *group = clone->clone->sync;
+    struct vip_verdict verdict = {.owner = group->owner, .chosen = group->chosen, .harm = INT_MAX / 2};
+
+    if (group->chosen != NULL) {
+        const struct candidate *chosen = &group->nodes[group->chosen->index];
+
+        verdict.harm = chosen->faults * (CONDITION_ALL + 1) + chosen->lack;
+        verdict.moved_at = chosen->placed.time != 0 ? chosen->placed.time : chosen->requested;
+        verdict.is_premature = is_premature(chosen);
+    }
+    return verdict;
+}
+
+bool sc_sync_group_could_choose(struct run *run, const struct resource *clone, const struct node *node)
+{
+    const struct sync_group *group = clone->clone->sync;
+
+    if (group->chosen == NULL || group->chosen == node || !can_own(run, group, node->index) ||
+        node->maintenance ||
+        compare_health(&group->nodes[node->index], &group->nodes[group->chosen->index]) != 0)
+        return false;
+    if (is_premature(&group->nodes[node->index]))
+        sc_recheck(run, run->now + FAULT_REPORT_S);
+    return !is_premature(&group->nodes[node->index]);
+}
+
+struct vip_steer sc_sync_group_steer(const struct resource *clone, const struct node *node, bool stays)
+{
+    const struct sync_group *group = clone->clone->sync;
+
+    return (struct vip_steer){group->number, node->index, group->chosen != NULL ? group->chosen->index : -1,
+                              stays};
 }

@@ -989,6 +989,22 @@ lab heal
 within 60 "both nodes are members" online n1 n1 n2
 check "the second VIP is deleted" hf n1 --wait=60 configure delete second
 
+story "a second VIP has a fault, and a colocation ties it to the service"
+start_over
+check "that VIP" hf n1 --wait=60 configure vip 10.77.0.101/24 id=second track_script='interval=1 test ! -e /run/fault'
+for tie in "shop second-clone:Promoted" "second-clone:Promoted shop"; do
+    check "it is on n1" hf n1 --wait=60 resource move second n1
+    check "the colocation $tie" hf n1 --wait=60 configure colocation tie inf: "${tie% *}" "${tie#* }"
+    on n1 touch /run/fault
+    within 8 "n2 serves" is_served_by n2
+    within 5 "and has both VIPs" eval "on n2 ip address | grep -w 10.77.0.101"
+    on n1 rm /run/fault
+    within 20 "the cluster is well" is_well
+    start_over
+    check "the colocation is deleted" hf n1 --wait=60 configure delete tie
+done
+check "the second VIP is deleted" hf n1 --wait=60 configure delete second
+
 story "holdfastd stays away"
 start_over
 end_daemon n1
