@@ -744,6 +744,8 @@ void sc_anycast_avoid_sick(struct run *run, struct resource *clone);
 /* --- vip_retries.c --- */
 /* Whether the resource follows a VIP, or is a cloned proxy that one follows. */
 bool sc_serves_vip(struct run *run, struct resource *rsc);
+/* Whether the colocation merely prefers the node of a service that has a VIP of its own. */
+bool sc_only_prefers_service(struct run *run, const struct colocation *with);
 /* Sets barred->home and has_neighbours for a resource that runs nowhere. */
 void sc_vip_home(struct run *run, struct resource *rsc, struct sched_barred *barred);
 /* Whether the VIP that a running service follows would do better on the node, if the service could run there. */

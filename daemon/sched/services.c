@@ -185,10 +185,11 @@ static void inspect_instances(struct run *run, struct resource *rsc, struct sche
 }
 
 /* An address is useless without the service that it prefers to be with, however low the score is. */
-static bool is_companion(const struct resource *rsc, const struct colocation *with)
+static bool is_companion(struct run *run, const struct resource *rsc, const struct colocation *with)
 {
     return with->score > 0 && (with->flags & COLOC_EXPLICIT) && with->attribute == NULL && is_address(rsc) &&
-           !is_address(with->primary) && sc_top(with->primary)->kind != KIND_BUNDLE;
+           !is_address(with->primary) && sc_top(with->primary)->kind != KIND_BUNDLE &&
+           !sc_only_prefers_service(run, with);
 }
 
 /* Between the stop and the start, only the times show that both belong to the recovery from a failure. */
@@ -227,7 +228,7 @@ static struct sched_reason missing_companion(struct run *run, struct resource *r
             const struct resource *failed;
             struct sched_reason reason;
 
-            if (!is_companion(rsc, with) ||
+            if (!is_companion(run, rsc, with) ||
                 serves_on(with->primary, node, with->primary_role == ROLE_PROMOTED))
                 continue;
             failed = recovering_on(run, with->primary, node);
@@ -395,7 +396,8 @@ struct obstacle {
     const struct colocation *apart; /* keeps the culprit from another resource there, or NULL */
 };
 
-static struct obstacle obstacle(struct resource *rsc, const struct node *node, bool promoted, int *budget)
+static struct obstacle obstacle(struct run *run, struct resource *rsc, const struct node *node, bool promoted,
+                                int *budget)
 {
     if (is_eligible(rsc, node) && barred_predecessor(rsc, node) != NULL)
         return (struct obstacle){barred_predecessor(rsc, node), NULL};
@@ -411,8 +413,8 @@ static struct obstacle obstacle(struct resource *rsc, const struct node *node, b
                 continue;
             if (with->score <= -SC_INFINITY && serves_on(with->primary, node, needs_promoted))
                 return (struct obstacle){rsc, with};
-            if ((with->score >= SC_INFINITY || is_companion(rsc, with)) && --*budget > 0)
-                found = obstacle(with->primary, node, needs_promoted, budget);
+            if ((with->score >= SC_INFINITY || is_companion(run, rsc, with)) && --*budget > 0)
+                found = obstacle(run, with->primary, node, needs_promoted, budget);
             if (found.culprit != NULL)
                 return found;
         }
@@ -433,7 +435,7 @@ static struct sched_reason missing_spare(struct run *run, struct resource *rsc, 
         if (node == current || !is_usable(node))
             continue;
         candidate = node;
-        found = obstacle(rsc, node, promoted, &(int){COLOCATIONS_MAX});
+        found = obstacle(run, rsc, node, promoted, &(int){COLOCATIONS_MAX});
         if (found.culprit == NULL || serves_on(rsc, node, promoted))
             return reason;
     }

@@ -293,7 +293,8 @@ static void company_add_proxies(struct search *search, struct resource *clone)
                        (!search->owns || sc_last_failure(search->run, with->primary, search->node) != NULL);
 
         /* The proxy of a tied VIP may have to wait for this VIP's place. */
-        if (!company_is_proxy(with) || (with->primary->flags & RSC_UNASSIGNED))
+        if (!company_is_proxy(with) || (with->primary->flags & RSC_UNASSIGNED) ||
+            sc_only_prefers_service(search->run, with))
             continue;
         if (!company_is_new(search, with->primary)) {
             if (company_is_cloned(with)) /* it has other backends for this VIP */

@@ -47,6 +47,13 @@ static struct home find_home(struct run *run, struct resource *service)
     return home;
 }
 
+bool sc_only_prefers_service(struct run *run, const struct colocation *with)
+{
+    struct resource *vip = with->score < SC_INFINITY ? find_home(run, with->primary).vip : NULL;
+
+    return vip != NULL && vip != with->dependent;
+}
+
 static bool is_vip_with_proxy(const struct colocation *with)
 {
     return sc_is_with_cloned_proxy(with) && sc_is_or_holds_vip(with->dependent);

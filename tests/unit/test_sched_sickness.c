@@ -3,6 +3,7 @@
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include <cmocka.h>
@@ -10,6 +11,7 @@
 
 #include "daemon/sched/history.h"
 #include "daemon/sched/sched.h"
+#include "daemon/sched/services.h"
 #include "lib/buf.h"
 #include "lib/xml.h"
 
@@ -22,6 +24,8 @@
 #define FOLLOWS_A(rsc)                                                                                       \
     "<rsc_colocation id='" rsc "-a' score='INFINITY' rsc='" rsc "' with-rsc='a-clone' "                      \
     "with-rsc-role='Promoted'/>"
+#define SHOP_WITH_B(score)                                                                                   \
+    "<rsc_colocation id='shop-b' score='" score "' rsc='shop' with-rsc='b-clone' with-rsc-role='Promoted'/>"
 #define AVOIDS_N2(attributes, score) "<rsc_location id='l' node='n2' score='" score "' " attributes "/>"
 
 /* The VIP a is on n1, and the proxy runs on both nodes. */
@@ -93,9 +97,9 @@ static xmlDoc *make_cib(struct cluster cluster)
     return xmlReadMemory(hf_buf_text(&xml), (int)xml.length, NULL, NULL, 0);
 }
 
-static void expect_owners(const char *of_a, const char *of_b, struct cluster cluster)
+/* Returns how many resources the plan takes out of service. */
+static int expect_owners_in(const xmlDoc *cib, const char *of_a, const char *of_b)
 {
-    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = make_cib(cluster);
     const struct sched_promotion *list;
     struct sched_output *output;
     int count, promoted = 0;
@@ -108,7 +112,24 @@ static void expect_owners(const char *of_a, const char *of_b, struct cluster clu
         promoted += list[i].promoted;
     }
     assert_int_equal(promoted, 2);
+    sched_outages(output, &count);
     sched_output_free(output);
+    return count;
+}
+
+static int expect_owners(const char *of_a, const char *of_b, struct cluster cluster)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = make_cib(cluster);
+
+    return expect_owners_in(cib, of_a, of_b);
+}
+
+static void add_xml(xmlNode *parent, const char *text)
+{
+    xmlNode *added;
+
+    assert_int_equal(xmlParseInNodeContext(parent, text, (int)strlen(text), 0, &added), XML_ERR_OK);
+    xmlAddChild(parent, added);
 }
 
 static void vips_that_prefer_to_be_apart_share_the_healthy_node(void **state)
@@ -184,12 +205,9 @@ static void add_failure(xmlDoc *cib, const char *id, const char *node, const cha
         hf_asprintf("<op_defaults><meta_attributes id='d'><nvpair id='f' name='on-fail' value='%s'/>"
                     "</meta_attributes></op_defaults>",
                     on_fail);
-    xmlNode *added;
 
-    assert_int_equal(xmlParseInNodeContext(history, op, (int)strlen(op), 0, &added), XML_ERR_OK);
-    xmlAddChild(history, added);
-    assert_int_equal(xmlParseInNodeContext(root, defaults, (int)strlen(defaults), 0, &added), XML_ERR_OK);
-    xmlAddChild(hf_xml_child(root, "configuration"), added);
+    add_xml(history, op);
+    add_xml(hf_xml_child(root, "configuration"), defaults);
 }
 
 /* Returns how many instances of the proxy the plan stops after one has failed on the node. */
@@ -237,6 +255,253 @@ static void the_ban_of_a_stopped_service_moves_nothing(void **state)
     expect_owners("n1", "n1", (struct cluster){ban, 1, NULL, NULL});
 }
 
+static void a_service_of_two_vips_takes_both_along(void **state)
+{
+    const char *both = FOLLOWS_A("shop") SHOP_WITH_B("INFINITY");
+    const char *preferred =
+        FOLLOWS_A("shop") SHOP_WITH_B("INFINITY") AVOIDS_N2("rsc='b-clone' role='Promoted'", "500");
+
+    assert_int_equal(expect_owners("n1", "n1", (struct cluster){both, 1, NULL, NULL}), 0);
+    assert_int_equal(expect_owners("n2", "n2", (struct cluster){both, 1, b_has_fault, NULL}), 0);
+    assert_int_equal(expect_owners("n2", "n2", (struct cluster){both, 2, b_has_fault, NULL}), 0);
+    assert_int_equal(expect_owners("n1", "n1", (struct cluster){both, 1, b_has_fault, b_has_fault}), 0);
+    assert_int_equal(expect_owners("n1", "n1", (struct cluster){preferred, 1, NULL, NULL}), 0);
+}
+
+static void a_move_of_either_vip_takes_the_other_one_along(void **state)
+{
+    const char *both = FOLLOWS_A("shop") SHOP_WITH_B("INFINITY");
+
+    expect_owners("n2", "n2", (struct cluster){both, 1, NULL, "name='" HISTORY_PLACED "a' value='1.1'"});
+    expect_owners("n2", "n2", (struct cluster){both, 1, NULL, "name='" HISTORY_PLACED "b' value='1.1'"});
+}
+
+static void a_service_makes_way_for_a_vip_that_it_must_avoid(void **state)
+{
+    const char *apart = FOLLOWS_A("shop") SHOP_WITH_B("-INFINITY");
+
+    assert_int_equal(expect_owners("n1", "n2", (struct cluster){apart, 2, NULL, NULL}), 0);
+    assert_int_equal(expect_owners("n2", "n1", (struct cluster){apart, 2, NULL, b_has_fault}), 0);
+}
+
+static void a_vip_takes_along_the_service_that_it_must_be_with(void **state)
+{
+    const char *chain = FOLLOWS_A("shop") "<rsc_colocation id='b-shop' score='INFINITY' rsc='b-clone' "
+                                          "rsc-role='Promoted' with-rsc='shop'/>";
+
+    expect_owners("n1", "n1", (struct cluster){chain, 1, NULL, NULL});
+    expect_owners("n2", "n2", (struct cluster){chain, 1, b_has_fault, NULL});
+    expect_owners("n1", "n1", (struct cluster){chain, 1, b_has_fault, b_has_fault});
+}
+
+static void a_vip_goes_where_its_service_has_room(void **state)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = make_cib((struct cluster){FOLLOWS_A("shop"), 1, NULL, NULL});
+    xmlNode *config = hf_xml_child(xmlDocGetRootElement(cib), "configuration");
+
+    add_xml(hf_xml_child(hf_xml_child(config, "crm_config"), "cluster_property_set"),
+            "<nvpair id='ps' name='placement-strategy' value='utilization'/>");
+    add_xml(hf_xml_child_by_id(hf_xml_child(config, "resources"), "primitive", "shop"),
+            "<utilization id='need'><nvpair id='need-cpu' name='cpu' value='2'/></utilization>");
+    add_xml(hf_xml_child_by_id(hf_xml_child(config, "nodes"), "node", "2"),
+            "<utilization id='room'><nvpair id='room-cpu' name='cpu' value='2'/></utilization>");
+    assert_int_equal(expect_owners_in(cib, "n2", "n1"), 0);
+}
+
+static void a_vip_does_not_push_another_onto_a_sick_node(void **state)
+{
+    const char *both = WITH_PROXY("a") WITH_PROXY("b") WITH("b", "a", "-INFINITY");
+    const char *one = WITH_PROXY("a") WITH("b", "a", "-INFINITY");
+
+    expect_owners("n1", "n2", (struct cluster){both, 2, proxy_is_down, NULL});
+    expect_owners("n2", "n1", (struct cluster){one, 2, proxy_is_down, NULL});
+}
+
+/* Returns the number of retries that are due after the proxy has failed for good on the node. */
+static int count_retries(const char *constraints, const char *node)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = make_cib((struct cluster){constraints, 1, NULL, NULL});
+    struct sched_output *output;
+    int count;
+
+    add_failure(cib, "proxy", node, "5", "restart");
+    assert_null(sched_run(cib, &(struct sched_input){.now = 1, .probes_first = true}, &output));
+    sched_barred(output, &count);
+    sched_output_free(output);
+    return count;
+}
+
+static void a_retry_restarts_no_service_that_works(void **state)
+{
+    const char *ordered = FOLLOWS_A("shop") "<rsc_order id='first' first='proxy-clone' then='shop'/>";
+    const char *optional =
+        FOLLOWS_A("shop") "<rsc_order id='first' first='proxy-clone' then='shop' kind='Optional'/>";
+
+    assert_int_equal(count_retries(ordered, "n1"), 0);
+    assert_int_equal(count_retries(ordered, "n2"), 1);
+    assert_int_equal(count_retries(optional, "n1"), 1);
+}
+
+/* Returns why the service could not fail over.  The caller frees the text. */
+static char *why_no_spare(const xmlDoc *cib, const char *id)
+{
+    const struct sched_service *list;
+    struct sched_output *output;
+    char *text = NULL;
+    int count;
+
+    assert_null(
+        sched_run(cib, &(struct sched_input){.now = 1, .probes_first = true, .show_scores = true}, &output));
+    list = sched_services(output, &count);
+    for (int i = 0; i < count; i++)
+        if (strcmp(list[i].id, id) == 0 && list[i].no_spare.cause != NULL)
+            text = hf_asprintf("%s: %s", list[i].no_spare.on != NULL ? list[i].no_spare.on : id,
+                               list[i].no_spare.cause);
+    sched_output_free(output);
+    assert_non_null(text);
+    return text;
+}
+
+static void the_present_place_of_a_vip_is_no_reason_against_a_failover(void **state)
+{
+    HF_CLEANUP(hf_xml_doc_freep)
+    xmlDoc *apart = make_cib((struct cluster){FOLLOWS_A("shop") SHOP_WITH_B("-INFINITY"), 2, NULL, NULL});
+    HF_CLEANUP(hf_xml_doc_freep)
+    xmlDoc *grouped =
+        make_cib((struct cluster){FOLLOWS_A("shop") AVOIDS_N2("rsc='first'", "-INFINITY"), 1, NULL, NULL});
+    xmlNode *resources =
+        hf_xml_child(hf_xml_child(xmlDocGetRootElement(grouped), "configuration"), "resources");
+    xmlNode *shop = hf_xml_child_by_id(resources, "primitive", "shop");
+    HF_CLEANUP(hf_freep) char *of_colocation = why_no_spare(apart, "shop"), *of_group = NULL;
+
+    assert_non_null(strstr(of_colocation, "b-clone"));
+    add_xml(resources,
+            "<group id='g'><primitive id='first' class='ocf' provider='holdfast' type='Dummy'/></group>");
+    xmlUnlinkNode(shop);
+    xmlAddChild(hf_xml_child(resources, "group"), shop);
+    of_group = why_no_spare(grouped, "shop");
+    assert_non_null(strstr(of_group, "first: location constraint l"));
+}
+
+/* --- a comparison with all placements --- */
+
+enum { A_DOWN = 1, B_DOWN = 2, SHOP_DOWN = 4 };
+
+static const char shop_has_failed[] = "name='fail-count-shop#start_0' value='INFINITY'";
+
+static bool is_sick(struct cluster cluster, const char *id, const char *node)
+{
+    const char *says = strcmp(node, "n1") == 0 ? cluster.n1_says : cluster.n2_says;
+    HF_CLEANUP(hf_freep) char *colocation = hf_asprintf("id='%s-proxy'", id);
+
+    return says == proxy_is_down ? strstr(cluster.constraints, colocation) != NULL
+                                 : says == b_has_fault && strcmp(id, "b") == 0;
+}
+
+/* Returns what the plan leaves down. */
+static unsigned find_outages(struct cluster cluster)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = make_cib(cluster);
+    const struct sched_promotion *list;
+    const char *const *stopped;
+    struct sched_output *output;
+    unsigned down = A_DOWN | B_DOWN;
+    int count;
+
+    assert_null(sched_run(cib, &(struct sched_input){.now = 1, .probes_first = true}, &output));
+    list = sched_promotions(output, &count);
+    for (int i = 0; i < count; i++) {
+        bool is_a = strcmp(list[i].resource, "a") == 0;
+
+        if (list[i].promoted && !is_sick(cluster, list[i].resource, list[i].node))
+            down &= is_a ? ~A_DOWN : ~B_DOWN;
+        if (list[i].promoted && is_a && is_sick(cluster, "shop", list[i].node))
+            down |= SHOP_DOWN;
+    }
+    stopped = sched_outages(output, &count);
+    for (int i = 0; i < count; i++)
+        down |= strcmp(stopped[i], "shop") == 0 ? SHOP_DOWN : 0;
+    sched_output_free(output);
+    return down;
+}
+
+static void expect_no_better_placement(struct cluster cluster)
+{
+#define BAN(vip)                                                                                             \
+    "<rsc_location id='no-" vip "' rsc='" vip "-clone' role='Promoted' node='n%d' score='-INFINITY'/>"
+    unsigned down = find_outages(cluster);
+
+    for (int i = 0; down != 0 && i < 4; i++) {
+        HF_CLEANUP(hf_freep)
+        char *constraints = hf_asprintf("%s" BAN("a") BAN("b"), cluster.constraints, 1 + i / 2, 1 + i % 2);
+        unsigned forced =
+            find_outages((struct cluster){constraints, cluster.owner_of_b, cluster.n1_says, cluster.n2_says});
+
+        if (forced != down && (forced & ~down) == 0)
+            fail_msg("%u is down instead of %u with %s, b on n%d, n1: %s, n2: %s", down, forced, constraints,
+                     cluster.owner_of_b, cluster.n1_says, cluster.n2_says);
+    }
+}
+
+/* Takes one digit from the number of a case. */
+static const char *pick(size_t *number, const char *const choices[], size_t count)
+{
+    const char *choice = choices[*number % count];
+
+    *number /= count;
+    return choice;
+}
+
+static void no_other_placement_of_the_vips_serves_more_clients(void **state)
+{
+#define B_WITH_SHOP(score)                                                                                   \
+    "<rsc_colocation id='b-shop' score='" score "' rsc='b-clone' rsc-role='Promoted' with-rsc='shop'/>"
+#define SHOP_WITH_PROXY "<rsc_colocation id='shop-proxy' score='INFINITY' rsc='shop' with-rsc='proxy-clone'/>"
+    static const char *const ties[] = {"",
+                                       SHOP_WITH_B("INFINITY"),
+                                       SHOP_WITH_B("-INFINITY"),
+                                       SHOP_WITH_B("-100"),
+                                       B_WITH_SHOP("INFINITY"),
+                                       B_WITH_SHOP("-INFINITY"),
+                                       B_WITH_SHOP("100"),
+                                       WITH("b", "a", "INFINITY"),
+                                       WITH("a", "b", "INFINITY"),
+                                       WITH("b", "a", "-INFINITY"),
+                                       WITH("a", "b", "-INFINITY"),
+                                       WITH("b", "a", "5000"),
+                                       WITH("a", "b", "-5000"),
+                                       SHOP_WITH_B("100"),
+                                       B_WITH_SHOP("-100"),
+                                       SHOP_WITH_PROXY,
+
+                                       SHOP_WITH_PROXY SHOP_WITH_B("INFINITY"),
+                                       SHOP_WITH_PROXY B_WITH_SHOP("INFINITY")};
+    static const char *const proxies[] = {"", WITH_PROXY("a"), WITH_PROXY("b"),
+                                          WITH_PROXY("a") WITH_PROXY("b")};
+    static const char *const locations[] = {
+        "", AVOIDS_N2("rsc='shop'", "-INFINITY"), AVOIDS_N2("rsc='shop'", "INFINITY"),
+        AVOIDS_N2("rsc='b-clone'", "-INFINITY"), AVOIDS_N2("rsc='a-clone' role='Promoted'", "INFINITY")};
+    static const char *const faults[] = {NULL, proxy_is_down, b_has_fault, shop_has_failed};
+    size_t cases = HF_ARRAY_LENGTH(ties) * HF_ARRAY_LENGTH(proxies) * HF_ARRAY_LENGTH(locations) *
+                   HF_ARRAY_LENGTH(faults) * HF_ARRAY_LENGTH(faults) * 2;
+
+    for (size_t i = 0; i < cases; i += getenv("HOLDFAST_FULL") != NULL ? 1 : 23) {
+        size_t rest = i / 2;
+        const char *tie = pick(&rest, ties, HF_ARRAY_LENGTH(ties));
+        const char *proxy = pick(&rest, proxies, HF_ARRAY_LENGTH(proxies));
+        const char *location = pick(&rest, locations, HF_ARRAY_LENGTH(locations));
+        HF_CLEANUP(hf_freep)
+        char *constraints = hf_asprintf(FOLLOWS_A("shop") "%s%s%s", tie, proxy, location);
+        struct cluster cluster = {constraints, 1 + (int)(i % 2), pick(&rest, faults, HF_ARRAY_LENGTH(faults)),
+                                  NULL};
+
+        cluster.n2_says = pick(&rest, faults, HF_ARRAY_LENGTH(faults));
+        /* If the nodes have different faults, each VIP weighs them for itself. */
+        if (cluster.n1_says == NULL || cluster.n2_says == NULL || cluster.n1_says == cluster.n2_says)
+            expect_no_better_placement(cluster);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -248,6 +513,15 @@ int main(void)
         cmocka_unit_test(a_failure_stops_the_proxy_of_a_vip_only_on_its_node),
         cmocka_unit_test(a_tied_vip_takes_the_other_one_along),
         cmocka_unit_test(the_ban_of_a_stopped_service_moves_nothing),
+        cmocka_unit_test(a_service_of_two_vips_takes_both_along),
+        cmocka_unit_test(a_move_of_either_vip_takes_the_other_one_along),
+        cmocka_unit_test(a_service_makes_way_for_a_vip_that_it_must_avoid),
+        cmocka_unit_test(a_vip_takes_along_the_service_that_it_must_be_with),
+        cmocka_unit_test(a_vip_goes_where_its_service_has_room),
+        cmocka_unit_test(a_vip_does_not_push_another_onto_a_sick_node),
+        cmocka_unit_test(a_retry_restarts_no_service_that_works),
+        cmocka_unit_test(the_present_place_of_a_vip_is_no_reason_against_a_failover),
+        cmocka_unit_test(no_other_placement_of_the_vips_serves_more_clients),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
