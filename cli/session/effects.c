@@ -352,6 +352,8 @@ struct hf_error *effects_predict(struct effects *effects, const xmlDoc *before, 
     }
     if (error != NULL)
         return error;
+    if (sched_order_cycle(present) == NULL && sched_order_cycle(new) != NULL)
+        effects->cycle = hf_strdup(sched_order_cycle(new));
     take_present_plan(&forecast, present);
     take_new_plan(&forecast, new);
     effects->restarts_vip = restarts_vip(effects, after);
@@ -376,6 +378,7 @@ void effects_clear(struct effects *effects)
         free(effects->serving[i]);
     free(effects->at);
     free(effects->serving);
+    free(effects->cycle);
     *effects = (struct effects){0};
 }
 

@@ -31,6 +31,7 @@ struct effects {
     size_t serving_count, serving_capacity;
     bool restarts_vip; /* it then goes to the node that is ready first, whatever the plan says */
     bool may_move;     /* a renamed promotable clone has no scores yet, so the plan does not know its node */
+    char *cycle;       /* describes a cycle of orders that the change creates, or NULL */
 };
 
 /* before and after are CIBs with the same status.  Whatever the cluster would do without the change is left

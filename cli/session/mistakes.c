@@ -162,6 +162,8 @@ static bool stops_everything(const struct intention *intention, const struct eff
 
 char *mistake_find(const struct intention *intention, const struct effects *effects)
 {
+    if (effects->cycle != NULL)
+        return hf_strdup(effects->cycle);
     if (intention->replaces && !keeps_anything(intention, effects))
         return hf_strdup("the new configuration keeps none of the running resources");
     if (stops_everything(intention, effects))

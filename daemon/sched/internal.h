@@ -649,6 +649,10 @@ struct vip_verdict sc_sync_group_verdict(const struct resource *clone);
 bool sc_sync_group_could_choose(struct run *run, const struct resource *clone, const struct node *node);
 struct vip_steer sc_sync_group_steer(const struct resource *clone, const struct node *node, bool stays);
 
+/* --- order_cycles.c --- */
+/* Examines the orderings from this index on, which a constraint has just added. */
+void sc_find_order_cycle(struct run *run, const char *id, int from);
+
 /* --- vip_search.c --- */
 /* Takes the first plan for this input, and returns it or a better one. */
 struct sched_output *sc_search_vip_nodes(const xmlDoc *cib, const struct sched_input *input,

@@ -659,6 +659,10 @@ struct resource {
         int *at;
         int n, capacity;
     } orderings; /* the indexes in run->orderings of the constraints in which it is `then' */
+    struct {
+        int begun[2], ended[2]; /* the last walk that has visited its start and its promotion */
+        bool precedes_any;
+    } cycle_marks; /* order_cycles.c */
 };
 
 /* --- the run --- */
@@ -779,6 +783,7 @@ struct run {
     int64_t recheck_by;
     bool awaits_proxy; /* for sched_awaits_proxy() */
     struct vip_steers steers;
+    const char *order_cycle; /* for sched_order_cycle() */
     struct colocated *colocated; /* NULL until sc_belongs_with_vip() needs it */
     struct resources coming_proxies; /* instances whose start can change the choice of a VIP's node */
     struct {

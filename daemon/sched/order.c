@@ -282,7 +282,7 @@ static bool order_sets(struct run *run, const xmlNode *set1, const xmlNode *set2
     return true;
 }
 
-void sc_unpack_order(struct run *run, xmlNode *xml)
+static void unpack_constraint(struct run *run, xmlNode *xml)
 {
     enum order_kind kind = kind_of(run, xml);
     enum symmetry symmetry = symmetry_of(run, xml, kind, NULL);
@@ -302,4 +302,12 @@ void sc_unpack_order(struct run *run, xmlNode *xml)
     }
     if (last == NULL)
         unpack_simple(run, xml);
+}
+
+void sc_unpack_order(struct run *run, xmlNode *xml)
+{
+    int from = run->orderings.n;
+
+    unpack_constraint(run, xml);
+    sc_find_order_cycle(run, hf_xml_get_or(xml, "id", ""), from);
 }

@@ -268,6 +268,8 @@ enum sched_hold sched_holds(const struct sched_output *output, const char *node)
 int64_t sched_next_recheck(const struct sched_output *output);
 /* Whether a VIP stays with a failed proxy only until the proxy on another node has started. */
 bool sched_awaits_proxy(const struct sched_output *output);
+/* Describes the first order constraint that makes resources wait for each other, or returns NULL. */
+const char *sched_order_cycle(const struct sched_output *output);
 /* What was wrong with the configuration, in the order found. */
 const char *const *sched_warnings(const struct sched_output *output, int *count);
 

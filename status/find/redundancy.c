@@ -275,6 +275,10 @@ void find_redundancy_problems(const struct status_report *report, struct finding
 {
     if (evidence_quorum_is_elsewhere(report))
         return;
+    if (sched_order_cycle(report->plan) != NULL)
+        finding_set_remedy(findings_add(findings, FINDING_NO_FAILOVER, SEVERITY_DEGRADED, "", NULL, "%s",
+                                        sched_order_cycle(report->plan)),
+                           "delete one of the orders; 'holdfast configure show' lists them");
     for (int i = 0; i < report->n_troubles; i++)
         find_misplaced(report, &report->troubles[i], findings);
     for (int i = 0; i < report->n_services; i++)

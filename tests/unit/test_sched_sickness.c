@@ -383,6 +383,39 @@ static void the_present_place_of_a_vip_is_no_reason_against_a_failover(void **st
     assert_non_null(strstr(of_group, "first: location constraint l"));
 }
 
+static bool has_cycle(const char *constraints)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = make_cib((struct cluster){constraints, 1, NULL, NULL});
+    struct sched_output *output;
+    bool found;
+
+    add_xml(hf_xml_child(hf_xml_child(xmlDocGetRootElement(cib), "configuration"), "resources"),
+            "<group id='g'><primitive id='g1' class='ocf' provider='holdfast' type='Dummy'/>"
+            "<primitive id='g2' class='ocf' provider='holdfast' type='Dummy'/></group>");
+    assert_null(sched_run(cib, &(struct sched_input){.now = 1}, &output));
+    found = sched_order_cycle(output) != NULL;
+    sched_output_free(output);
+    return found;
+}
+
+static void orders_that_contradict_each_other_are_found(void **state)
+{
+#define ORDER(first, first_action, then, then_action)                                                        \
+    "<rsc_order id='" first "-" then "' first='" first "' first-action='" first_action "' then='" then       \
+    "' then-action='" then_action "'/>"
+#define STARTS(first, then) ORDER(first, "start", then, "start")
+    assert_true(
+        has_cycle(ORDER("a-clone", "promote", "shop", "start") ORDER("shop", "start", "a-clone", "promote")));
+    assert_true(has_cycle(ORDER("a-clone", "promote", "shop", "start") STARTS("shop", "a-clone")));
+    assert_true(has_cycle(STARTS("shop", "idle") STARTS("g", "shop") STARTS("idle", "g2")));
+    assert_true(has_cycle(STARTS("g2", "shop") STARTS("shop", "g")));
+    assert_true(has_cycle(STARTS("g2", "g1")));
+    assert_false(has_cycle(STARTS("a-clone", "shop") ORDER("shop", "start", "a-clone", "promote")));
+    assert_false(has_cycle(STARTS("g1", "shop") STARTS("shop", "g2")));
+    assert_false(
+        has_cycle(STARTS("shop", "idle") STARTS("idle", "g") STARTS("shop", "g") STARTS("g1", "g2")));
+}
+
 /* --- a comparison with all placements --- */
 
 enum { A_DOWN = 1, B_DOWN = 2, SHOP_DOWN = 4 };
@@ -521,6 +554,7 @@ int main(void)
         cmocka_unit_test(a_vip_does_not_push_another_onto_a_sick_node),
         cmocka_unit_test(a_retry_restarts_no_service_that_works),
         cmocka_unit_test(the_present_place_of_a_vip_is_no_reason_against_a_failover),
+        cmocka_unit_test(orders_that_contradict_each_other_are_found),
         cmocka_unit_test(no_other_placement_of_the_vips_serves_more_clients),
     };
 

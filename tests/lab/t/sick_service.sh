@@ -989,6 +989,13 @@ lab heal
 within 60 "both nodes are members" online n1 n1 n2
 check "the second VIP is deleted" hf n1 --wait=60 configure delete second
 
+story "an order contradicts the one between the VIP and the service"
+start_over
+check "it is refused" says 'wait for each other' hf n1 configure order early Mandatory: shop:start vip-clone:promote
+check "unless it is forced" hf n1 --force configure order early Mandatory: shop:start vip-clone:promote
+check "status reports it" status_has 'constraint early contradicts'
+check "it is deleted" hf n1 --wait=60 configure delete early
+
 story "a second VIP has a fault, and a colocation ties it to the service"
 start_over
 check "that VIP" hf n1 --wait=60 configure vip 10.77.0.101/24 id=second track_script='interval=1 test ! -e /run/fault'
