@@ -327,14 +327,38 @@ static unsigned update_group(struct run *run, struct action *first, struct actio
     return changed;
 }
 
+static bool is_role_change(const struct action *action)
+{
+    return action->task == TASK_PROMOTE || action->task == TASK_PROMOTED || action->task == TASK_DEMOTE ||
+           action->task == TASK_DEMOTED;
+}
+
+/* Without a mandatory colocation, a VIP can go to another node than the promotion that it is ordered after.  It
+ * would wait there for ever, and so would its services. */
+static bool may_be_promoted_apart(struct run *run, struct resource *vip, const struct resource *other)
+{
+    struct colocations list;
+
+    if (!run->input->probes_first || !sc_is_single_vip(vip))
+        return false;
+    list = sc_this_with(run, vip);
+    for (int i = 0; i < list.n; i++)
+        if (list.at[i]->primary == other && list.at[i]->score >= SC_INFINITY && list.at[i]->primary_role == ROLE_PROMOTED)
+            return false;
+    return true;
+}
+
 /* Between clones with interleave=true only instances on the same node wait for each other. */
-static bool can_interleave(const struct action *first, const struct action *then)
+static bool can_interleave(struct run *run, const struct action *first, const struct action *then)
 {
     if (first->rsc == NULL || then->rsc == NULL || first->rsc == then->rsc || first->rsc->kind < KIND_CLONE ||
         then->rsc->kind < KIND_CLONE)
         return false;
     enum task about = then->notify_type != NULL ? sc_task_parse(then->notify_task) : then->key_task;
     bool down = about == TASK_STOP || about == TASK_DEMOTE;
+    if (is_role_change(first) && is_role_change(then) &&
+        may_be_promoted_apart(run, down ? first->rsc : then->rsc, down ? then->rsc : first->rsc))
+        return false;
     return sc_true(sc_attr(&(down ? first->rsc : then->rsc)->meta, "interleave"));
 }
 
@@ -343,10 +367,8 @@ static struct action *instance_action(const struct action *action, const struct 
 {
     const struct resource *rsc = NULL;
     bool down = action->task == TASK_STOP || action->task == TASK_STOPPED;
-    bool role = action->task == TASK_PROMOTE || action->task == TASK_PROMOTED ||
-                action->task == TASK_DEMOTE || action->task == TASK_DEMOTED;
 
-    if (for_first ? !down : role)
+    if (for_first ? !down : is_role_change(action))
         rsc = sc_in_container(instance);
     if (rsc == NULL)
         rsc = instance;
@@ -396,7 +418,7 @@ static unsigned update_interleaved(struct run *run, struct action *first, struct
 static unsigned update_instances(struct run *run, struct action *first, struct action *then,
                                  const struct node *node, unsigned flags, unsigned filter, unsigned type)
 {
-    if (can_interleave(first, then))
+    if (can_interleave(run, first, then))
         return update_interleaved(run, first, then, node, filter, type);
     unsigned changed = update_primitive(run, first, then, flags, filter, type);
     struct resources instances = sc_instances(then->rsc);

@@ -640,7 +640,7 @@ void sc_sync_group_decide(struct run *run, struct sync_group *group);
 /* What the group of a VIP's clone has decided. */
 struct vip_verdict {
     const struct node *owner, *chosen; /* either may be NULL */
-    int harm;          /* its faults and what it lacks on the chosen node, in the points of sc_vip_lack() */
+    int harm;          /* the points of sc_vip_lack() for its faults and proxies on that node */
     int64_t moved_at;  /* when an administrator has moved it there, in epoch seconds; 1 if that is unknown; or 0 */
     bool is_premature; /* it moves to a node whose guard may not have reported its faults yet */
 };
@@ -694,6 +694,7 @@ void sc_vip_soften_preferences(struct run *run);
 struct vip_company {
     int missing;
     const struct resource *first; /* of those that are missing, or NULL */
+    int barred;                   /* those that are services */
     bool lacks_follower;          /* one of them is a service that is barred from the node */
     bool has_obstacle;            /* that is for a failure or its own ban, not for what it has to be with */
     int hopeless;                 /* those that are barred for another reason than a failure, so no retry helps */

@@ -72,7 +72,7 @@ void sc_find_order_cycle(struct run *run, const char *id, int from)
         const struct ordering *ordering = &run->orderings.at[i];
 
         if (ordering->first_rsc == NULL || ordering->then_rsc == NULL || !is_upward(ordering->first_task) ||
-            !is_upward(ordering->then_task))
+            !is_upward(ordering->then_task) || ordering->first_rsc == ordering->then_rsc)
             continue;
         sc_top(ordering->first_rsc)->cycle_marks.precedes_any = true;
         if (!sc_top(ordering->then_rsc)->cycle_marks.precedes_any ||

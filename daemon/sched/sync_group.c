@@ -864,7 +864,7 @@ struct vip_verdict sc_sync_group_verdict(const struct resource *clone)
     if (group->chosen != NULL) {
         const struct candidate *chosen = &group->nodes[group->chosen->index];
 
-        verdict.harm = chosen->faults * (CONDITION_ALL + 1) + chosen->lack;
+        verdict.harm = (chosen->faults - chosen->company.barred) * (CONDITION_ALL + 1) + chosen->lack;
         verdict.moved_at = chosen->placed.time != 0 ? chosen->placed.time : chosen->requested;
         verdict.is_premature = is_premature(chosen);
     }

@@ -65,6 +65,7 @@ static void company_bar(struct search *search, const struct resource *service, s
     bool has_failed = sc_last_failure(run, cause, search->node) != NULL;
 
     company_lacks(search, service);
+    search->company->barred++;
     search->company->lacks_follower = true;
     search->company->has_obstacle |= has_failed || cause == service;
     search->company->has_failure |= has_failed;

@@ -50,7 +50,7 @@ static struct resources search_subjects(struct run *run)
     return subjects;
 }
 
-/* A VIP that stays where it is may be worse off, as long as the others gain at least as much. */
+/* Nothing may be worse off, except that a VIP may stay where it is if the victim gains at least as much. */
 static bool search_is_better(struct run *trial, struct run *best, const struct resource *victim, bool stays)
 {
     struct resources subjects = search_subjects(best);
@@ -60,14 +60,14 @@ static bool search_is_better(struct run *trial, struct run *best, const struct r
         const struct resource *old = subjects.at[i], *new = sc_rsc_find(trial, old->id);
         int own_gain = search_harm(old) - search_harm(new);
 
-        if (old == victim ? own_gain <= 0 : own_gain < 0 && !stays)
+        if (stays ? old == victim && own_gain <= 0 : own_gain < 0)
             return false;
         if (sc_is_single_vip(new) && sc_sync_group_verdict(new).is_premature &&
             !sc_sync_group_verdict(old).is_premature)
             return false;
         gain += own_gain;
     }
-    return gain >= 0;
+    return stays ? gain >= 0 : gain > 0;
 }
 
 /* Returns whether the search has a better plan now.  The resources of the former one are then gone. */

@@ -996,6 +996,16 @@ check "unless it is forced" hf n1 --force configure order early Mandatory: shop:
 check "status reports it" status_has 'constraint early contradicts'
 check "it is deleted" hf n1 --wait=60 configure delete early
 
+story "its VIP is ordered after another one that stays behind"
+start_over
+check "that VIP" hf n1 --wait=60 configure vip 10.77.0.101/24 id=second
+check "is on n1" hf n1 --wait=60 resource move second n1
+check "the order" hf n1 --wait=60 configure order vips Mandatory: second-clone:promote vip-clone:promote
+on n1 sh -c 'touch /run/broken && systemctl kill shop'
+within 8 "n2 serves" is_served_by n2
+on n1 rm /run/broken
+check "the second VIP is deleted" hf n1 --wait=60 configure delete vips second
+
 story "a second VIP has a fault, and a colocation ties it to the service"
 start_over
 check "that VIP" hf n1 --wait=60 configure vip 10.77.0.101/24 id=second track_script='interval=1 test ! -e /run/fault'
