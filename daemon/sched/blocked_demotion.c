@@ -2,7 +2,7 @@
  *
  * After a failed stop, the resource may still be running.  Pacemaker blocks only the clone's pseudo action,
  * and demotes the instance all the same, which takes a disk or an address away from under that resource. */
-#include "daemon/sched/model.h"
+#include "daemon/sched/explain.h"
 
 static const struct resource *blocked_on(const struct resource *rsc, const struct node *node)
 {
@@ -108,11 +108,36 @@ static bool blocked_never_ends(struct run *run, struct action *action)
     return false;
 }
 
-static bool blocked_is_in_haste(const struct resource *clone)
+static bool blocked_is_down(struct run *run, const struct resource *rsc, const struct node *node)
 {
-    for (int i = 0; i < clone->children.n; i++)
-        if (clone->children.at[i]->orig_role == ROLE_PROMOTED && clone->children.at[i]->is_in_haste)
+    for (int i = 0; i < rsc->children.n; i++)
+        if (blocked_is_down(run, rsc->children.at[i], node))
             return true;
+    if (rsc->children.n > 0)
+        return false;
+    return rsc->active.n > 0 ? (rsc->flags & RSC_FAILED) && sc_nodes_have(&rsc->active, node)
+                             : sc_last_failure(run, rsc, node) != NULL;
+}
+
+/* A planned move becomes urgent if a proxy or service fails while it waits. */
+static bool blocked_is_in_haste(struct run *run, struct resource *clone)
+{
+    for (int i = 0; i < clone->children.n; i++) {
+        const struct resource *instance = clone->children.at[i];
+        struct resources companions;
+
+        if (instance->orig_role != ROLE_PROMOTED || instance->active.n == 0)
+            continue;
+        if (instance->is_in_haste)
+            return true;
+        if (instance->next_role == ROLE_PROMOTED || !sc_will_run(clone, true))
+            continue;
+        companions = sc_vip_companions(run, clone);
+        for (int k = 0; k < companions.n; k++)
+            if (sc_will_run(companions.at[k], false) &&
+                blocked_is_down(run, companions.at[k], instance->active.at[0]))
+                return true;
+    }
     return false;
 }
 
@@ -131,10 +156,10 @@ static bool blocked_stops_working_service(const struct action *action)
            !blocked_has_failed(sc_top(action->rsc));
 }
 
-static void blocked_release_vip(struct run *run, const struct resource *clone)
+static void blocked_release_vip(struct run *run, struct resource *clone)
 {
     struct action *demotion = sc_first_action(clone, TASK_DEMOTE, NULL);
-    bool is_in_haste = blocked_is_in_haste(clone);
+    bool is_in_haste = blocked_is_in_haste(run, clone);
 
     if (demotion == NULL || (demotion->flags & (ACT_RUNNABLE | ACT_OPTIONAL)) != ACT_RUNNABLE)
         return;
@@ -156,7 +181,7 @@ static void blocked_release_vip(struct run *run, const struct resource *clone)
 void sc_release_vips(struct run *run)
 {
     for (int i = 0; run->input->probes_first && i < run->resources.n; i++) {
-        const struct resource *clone = run->resources.at[i];
+        struct resource *clone = run->resources.at[i];
 
         if (clone->kind == KIND_CLONE && clone->children.n > 0 && sc_is_vip(clone->children.at[0]))
             blocked_release_vip(run, clone);

@@ -60,14 +60,14 @@ static bool search_is_better(struct run *trial, struct run *best, const struct r
         const struct resource *old = subjects.at[i], *new = sc_rsc_find(trial, old->id);
         int own_gain = search_harm(old) - search_harm(new);
 
-        if (stays ? old == victim && own_gain <= 0 : own_gain < 0)
+        if (old == victim ? own_gain <= 0 : own_gain < 0 && !stays)
             return false;
         if (sc_is_single_vip(new) && sc_sync_group_verdict(new).is_premature &&
             !sc_sync_group_verdict(old).is_premature)
             return false;
         gain += own_gain;
     }
-    return stays ? gain >= 0 : gain > 0;
+    return gain >= 0;
 }
 
 /* Returns whether the search has a better plan now.  The resources of the former one are then gone. */

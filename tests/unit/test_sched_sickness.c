@@ -464,7 +464,9 @@ static void expect_no_better_placement(struct cluster cluster)
     "<rsc_location id='no-" vip "' rsc='" vip "-clone' role='Promoted' node='n%d' score='-INFINITY'/>"
     unsigned down = find_outages(cluster);
 
-    for (int i = 0; down != 0 && i < 4; i++) {
+    /* The ban of its service may keep a VIP on a sick node. */
+    for (int i = strstr(cluster.constraints, AVOIDS_N2("rsc='shop'", "-INFINITY")) != NULL ? 2 : 0;
+         down != 0 && i < 4; i++) {
         HF_CLEANUP(hf_freep)
         char *constraints = hf_asprintf("%s" BAN("a") BAN("b"), cluster.constraints, 1 + i / 2, 1 + i % 2);
         unsigned forced =

@@ -989,6 +989,27 @@ lab heal
 within 60 "both nodes are members" online n1 n1 n2
 check "the second VIP is deleted" hf n1 --wait=60 configure delete second
 
+story "it fails while a planned move waits for the start of another service"
+put_unit slow.service <<'UNIT'
+[Service]
+ExecStartPre=sh -c "while test -e /run/slow; do sleep 0.2; done"
+ExecStart=sleep infinity
+UNIT
+for request in "node standby n1" "resource ban vip n1"; do
+    start_over
+    on n1 touch /run/slow
+    check "that service" hf n1 configure service slow with vip start-timeout=60s
+    within 10 "is starting" eval "on n1 systemctl is-active slow | grep activating"
+    check "$request" eval "hf n1 $request"
+    sleep 2
+    check "the move waits" is_served_by n1
+    on n1 systemctl kill --signal=KILL shop
+    within 5 "n2 serves" is_served_by n2
+    on n1 rm /run/slow
+    check "it is deleted" hf n1 --wait=60 --force configure delete slow
+    check "n1 may serve again" eval "hf n1 node online n1 && hf n1 --wait=60 resource clear vip"
+done
+
 story "an order contradicts the one between the VIP and the service"
 start_over
 check "it is refused" says 'wait for each other' hf n1 configure order early Mandatory: shop:start vip-clone:promote
