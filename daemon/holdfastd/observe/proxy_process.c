@@ -104,6 +104,8 @@ enum node_proxy_state proxy_process_state(int group, bool look_for_hang)
 {
     if ((kill(-group, 0) != 0 && errno == ESRCH) || state_of(group) == 'Z')
         return PROXY_GONE;
+    if (look_for_hang && state_of(group) == '\0')
+        return PROXY_GONE; /* only a worker that hangs outlives HAProxy's master */
     if (look_for_hang && (proxy_process_is_stuck(proxy_process_newest_child(group)) ||
                           lacks_descriptors(proxy_process_newest_child(group))))
         return PROXY_STUCK;

@@ -202,6 +202,19 @@ start_over
 signal_proxy n1 STOP
 within 8 "n2 serves" is_served_by n2
 
+story "the worker hangs, and the master dies"
+start_over
+on n1 sh -c 'master=$(cat /run/resource-agents/holdfast-haproxy-haproxy/pid); pkill -STOP -P "$master"; kill -KILL "$master"'
+within 4 "n2 serves" is_served_by n2
+
+story "the backup has lost its servers, and goes to standby"
+start_over
+block_servers n2
+within 10 "status reports it" status_has n1 'as seen from n2'
+refute "the standby draws no warning" eval "hf n1 --wait=60 node standby n2 2>&1 | grep 'may go down'"
+unblock_servers n2
+check "it returns" hf n1 --wait=60 node online n2
+
 story "a reload is requested while the backup's program is missing"
 start_over
 on n2 mv /usr/sbin/haproxy /usr/sbin/haproxy.away
