@@ -110,7 +110,8 @@ static void warn_if_degraded(const struct status_report *report, const char *nod
 {
     for (size_t i = 0; i < report->findings.count; i++) {
         const struct finding *finding = &report->findings.item[i];
-        bool elsewhere = finding->node == NULL || strcmp(finding->node, nodes) != 0;
+        const char *where = finding->node != NULL ? finding->node : finding->nodes;
+        bool elsewhere = where == NULL || strcmp(where, nodes) != 0;
 
         if (finding->severity != SEVERITY_DEGRADED || finding->cause != FINDING_NONE || !elsewhere)
             continue;

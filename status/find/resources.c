@@ -569,8 +569,9 @@ static void find_starting(const struct status_report *report, const struct sched
         return;
     }
     if (own != NULL && vip == NULL) {
-        finding = findings_add(findings, FINDING_RESOURCE_STOPPED, outage_severity(service), service->id,
-                               NULL, "%s is still being %s on %s", service->id, own->participle, own->node);
+        finding =
+            findings_add(findings, FINDING_RESOURCE_STOPPED, outage_severity(service), service->id, own->node,
+                         "%s is still being %s on %s", service->id, own->participle, own->node);
         finding->effect_length = strlen(finding->message);
         if (!own->is_gain)
             finding_append(finding, ": it cannot start until the %s has finished", own->noun);
