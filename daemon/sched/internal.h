@@ -637,6 +637,8 @@ bool sc_sync_group_begin(struct resource *clone);
 void sc_sync_group_end(struct run *run, struct resource *clone, bool first);
 /* Sets the roles of the members that are assigned so far, unless the group has decided already. */
 void sc_sync_group_decide(struct run *run, struct sync_group *group);
+
+/* --- vip_ranking.c --- */
 /* What the group of a VIP's clone has decided. */
 struct vip_verdict {
     const struct node *owner, *chosen; /* either may be NULL */

@@ -1,7 +1,7 @@
 /* vip_company.c - finds the resources that belong with a VIP and would be down on a node.
  *
  * There are two kinds.  A service follows the VIP by a colocation, and is placed after it.  The VIP follows a
- * proxy, which has been placed already.  sync_group.c uses the result to end the effect of a move, and to
+ * proxy, which has been placed already.  vip_ranking.c uses the result to end the effect of a move, and to
  * take the VIP away from a proxy that has failed, or that its node has found to be sick (condition.h). */
 #include "daemon/cib/shared_storage.h"
 #include "daemon/sched/condition.h"

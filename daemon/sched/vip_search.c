@@ -1,6 +1,6 @@
 /* vip_search.c - tries other nodes for the VIPs if a plan leaves clients unserved.
  *
- * A VIP is placed before the resources that depend on it, so sync_group.c has to predict where those could
+ * A VIP is placed before the resources that depend on it, so vip_ranking.c has to predict where those could
  * run.  It cannot foresee the effect of a capacity, or of a colocation with a VIP that is placed later.  If a
  * service or a VIP is down in the finished plan, the scheduler therefore runs again with a VIP steered to
  * another node, and keeps the plan that serves more clients.
