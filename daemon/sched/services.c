@@ -380,11 +380,11 @@ static bool can_host(const struct resource *rsc, const struct node *node, bool p
 /* Returns an earlier member of the resource's group that cannot run on the node, or NULL. */
 static struct resource *barred_predecessor(const struct resource *rsc, const struct node *node)
 {
-    const struct resource *group = sc_top(rsc);
+    const struct resource *group = rsc->parent;
 
-    for (int i = 0; group == rsc->parent && group->kind == KIND_GROUP && group->group_colocated &&
-                    group->children.at[i] != rsc;
-         i++)
+    if (group == NULL || group->parent != NULL || group->kind != KIND_GROUP || !group->group_colocated)
+        return NULL;
+    for (int i = 0; group->children.at[i] != rsc; i++)
         if (!is_eligible(group->children.at[i], node))
             return group->children.at[i];
     return NULL;

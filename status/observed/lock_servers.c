@@ -59,7 +59,7 @@ static bool holds_cluster_lock(const struct observed *observed, const char *node
 {
     const char *holder = evidence_lock_holder(observed->report, NODE_CLUSTER_LOCK);
 
-    return holder != NULL && strcmp(holder, node) == 0;
+    return holder != NULL && node != NULL && strcmp(holder, node) == 0;
 }
 
 static void add_server(const struct observed *observed, const struct fact *fact)
