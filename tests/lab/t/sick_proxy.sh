@@ -321,9 +321,11 @@ equal "nothing has moved" 0 "$(moves)"
 
 story "both are disabled, and someone runs a cleanup"
 tell_proxy n1 "disable frontend clients" >/dev/null
-within 10 "the verdict is down" exits 2 hf n1 status --nagios
+within 10 "status reports the owner" status_has n1 'n1: a frontend of haproxy is disabled'
+check "the verdict is down" exits 2 hf n1 status --nagios
 check "and stays so" on n1 sh -c 'holdfast resource refresh haproxy &&
-    timeout 2 sh -c "while holdfast status --nagios; [ \$? = 2 ]; do sleep 0.02; done" >/dev/null; [ $? = 124 ]'
+    timeout 2 sh -c "while holdfast status --nagios; [ \$? = 2 ]; do sleep 0.02; done" >/tmp/verdicts
+    [ $? = 124 ] || ! tail -1 /tmp/verdicts'
 for node in n1 n2; do tell_proxy $node "enable frontend clients" >/dev/null; done
 
 story "the proxy dies during its maintenance, which then ends"
