@@ -337,6 +337,12 @@ static struct hf_error *warn(void *context, const xmlNode *old, const xmlNode *p
             "hint: use ocf:holdfast:haproxy, or set the meta attribute 'check' to a request that reaches a "
             "server\n",
             id);
+    if (strcmp(hf_xml_get_or(resource_agent(primitive), "class", ""), "systemd") == 0 &&
+        changed_parameter(old, primitive, "check") != NULL)
+        fprintf(stderr,
+                "holdfast: warning: the parameter 'check' of %s has no effect\n"
+                "hint: a check is a meta attribute; use 'holdfast resource meta %s set check ...'\n",
+                id, id);
     if (has_new_script(old, primitive))
         fprintf(stderr,
                 "holdfast: warning: %s: 'check script' treats most exit statuses from 2 on as \"up\" with a "

@@ -104,3 +104,6 @@ warning: myapp and again both control the unit myapp.service, so it can run on t
 $ for id in one two; do holdfast --force configure primitive $id ocf:heartbeat:Filesystem params device=/dev/sdb directory=/$id fstype=xfs; done 2>&1 | grep both
 holdfast: warning: one and two both mount /dev/sdb, so two nodes can write to it at once unless they are colocated
 hint: never enable both resources; the stop of one may also unmount the other
+$ holdfast resource param myapp set check "http /" 2>&1 | grep -A1 warning
+holdfast: warning: the parameter 'check' of myapp has no effect
+hint: a check is a meta attribute; use 'holdfast resource meta myapp set check ...'
