@@ -25,6 +25,12 @@ int condition_count_stripped(struct condition own, struct condition other)
     return count < own.stripped ? count : own.stripped;
 }
 
+bool condition_lacks_route(struct condition own, struct condition other)
+{
+    return own.state == CONDITION_UP && !own.is_unbound && own.backends == 0 && other.state == CONDITION_UP &&
+           other.backends > 0 && !other.lacks_all_servers;
+}
+
 static char *condition_numbers(struct condition condition)
 {
     return hf_asprintf(" %d %d %d %d %d %d %d %d %d %d %d %d", condition.empty, condition.doubtful,

@@ -18,8 +18,9 @@ enum condition_state {
 
 /* What a proxy lacks is counted in points. */
 enum {
-    CONDITION_BACKEND = 4, /* for a backend without a working server */
-    CONDITION_ALL = 9999,  /* the largest number that is told apart */
+    CONDITION_BACKEND = 4,                      /* for a backend without a working server */
+    CONDITION_UNBOUND = 10 * CONDITION_BACKEND, /* for a VIP without a frontend that leads to a backend */
+    CONDITION_ALL = 9999,                       /* the largest number that is told apart */
 };
 
 struct condition {
@@ -41,6 +42,10 @@ struct condition {
 /* Returns how many backends have lost their servers, or had them disabled, on one node but not on the other.
  */
 int condition_count_stripped(struct condition own, struct condition other);
+
+/* Whether the VIP's frontends on one node lead to no server, as if only a redirection is left, while those on
+ * the other node do. */
+bool condition_lacks_route(struct condition own, struct condition other);
 
 /* Prints nothing if there is nothing to publish. */
 void condition_print(struct hf_buf *text, struct condition condition);

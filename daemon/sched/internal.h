@@ -706,6 +706,7 @@ struct vip_company {
     bool has_failure;             /* one of them has failed there, or a proxy is short of servers */
     int stranded;                 /* unmanaged services that would have to stay on another node */
     int proxies, followers;       /* how many the VIP has */
+    int optional;                 /* services that only prefer to be with it */
     int silenced;                 /* followers that their gate silences when their lock is given up */
     int empty, doubtful;          /* the points of its proxies (condition.h) */
     int suspect;                  /* those of the doubtful ones that the node has reported */

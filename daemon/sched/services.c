@@ -323,6 +323,41 @@ static struct sched_reason stranded_follower(struct run *run, const struct resou
     return (struct sched_reason){0};
 }
 
+static bool is_ordered_after_promotion(const struct run *run, const struct resource *rsc,
+                                       const struct resource *vip)
+{
+    for (int i = 0; i < rsc->orderings.n; i++) {
+        const struct ordering *order = &run->orderings.at[rsc->orderings.at[i]];
+
+        if (order->first_rsc == vip && order->first_task == TASK_PROMOTE &&
+            (order->flags & AR_UNRUNNABLE_FIRST_BLOCKS))
+            return true;
+    }
+    return false;
+}
+
+/* The order shows that a service needs the address, although its colocation lets it run elsewhere. */
+static struct sched_reason detached_follower(struct run *run, const struct resource *rsc,
+                                             const struct node *node)
+{
+    for (int i = 0; sc_is_single_vip(rsc) && !is_coming(rsc, NULL) && i < rsc->with_this.n; i++) {
+        const struct colocation *with = rsc->with_this.at[i];
+        const struct node *there = stranded_on(with->dependent, node, true);
+
+        if (with->score > 0 && (with->score < SC_INFINITY || with->primary_role != ROLE_PROMOTED) &&
+            with->attribute == NULL && there != NULL && !is_coming(with->dependent, node) &&
+            is_ordered_after_promotion(run, with->dependent, rsc))
+            return (struct sched_reason){
+                .on = with->dependent->id,
+                .kind = SCHED_CAUSE_CONSTRAINT,
+                .cause =
+                    hf_arena_printf(run->arena, "constraint %s lets it run on %s", with->id, there->name),
+                .remedy = hf_arena_printf(
+                    run->arena, "give that constraint the score inf, and name %s:Promoted in it", rsc->id)};
+    }
+    return (struct sched_reason){0};
+}
+
 /* --- after the loss of its node --- */
 
 static bool is_usable(const struct node *node)
@@ -518,6 +553,8 @@ static void add_service(struct run *run, struct resource *rsc, struct services *
             service.alone = stopped_follower(run, rsc, node);
         if (service.alone.cause == NULL)
             service.alone = stranded_follower(run, rsc, node, false);
+        if (service.alone.cause == NULL)
+            service.alone = detached_follower(run, rsc, node);
         service.trailing = stranded_follower(run, rsc, node, true);
         service.no_spare = missing_spare(run, rsc, node);
         service.pinned = pinned_reason(run, &service.no_spare, node);

@@ -101,7 +101,23 @@ static void company_add_service(struct search *search, struct resource *rsc)
     company_add_followers(search, rsc);
 }
 
-/* A service with an optional colocation can run elsewhere.  One without influence must not move the VIP. */
+/* A service with an optional colocation may be meant to run elsewhere, unless a failure has driven it there.
+ */
+static void company_add_optional(struct search *search, struct resource *rsc)
+{
+    struct run *run = search->run;
+
+    for (int i = 0; rsc->kind == KIND_GROUP && i < rsc->children.n; i++)
+        company_add_optional(search, rsc->children.at[i]);
+    if (rsc->kind != KIND_PRIMITIVE || !(rsc->flags & RSC_MANAGED) || sc_is_disabled(rsc) ||
+        sc_resources_have(&search->seen, rsc) || sc_serves_vip(run, rsc))
+        return;
+    search->company->optional++;
+    if (sc_threshold_reached(run, rsc, run->nodes.at[search->node->index], NULL))
+        company_bar(search, rsc, rsc);
+}
+
+/* A service without influence must not move the VIP. */
 static void company_add_followers(struct search *search, struct resource *rsc)
 {
     struct colocations list = sc_with_this(search->run, rsc);
@@ -109,9 +125,13 @@ static void company_add_followers(struct search *search, struct resource *rsc)
     for (int i = 0; i < list.n; i++) {
         const struct colocation *with = list.at[i];
 
-        if (with->score >= SC_INFINITY && with->attribute == NULL && sc_has_influence(with, NULL) &&
-            (with->primary_role == ROLE_PROMOTED || !sc_is_or_holds_vip(rsc)))
+        if (with->attribute != NULL || !sc_has_influence(with, NULL) ||
+            (with->primary_role != ROLE_PROMOTED && sc_is_or_holds_vip(rsc)))
+            continue;
+        if (with->score >= SC_INFINITY)
             company_add_service(search, with->dependent);
+        else if (with->score > 0 && sc_is_or_holds_vip(rsc) && search->run->input->probes_first)
+            company_add_optional(search, with->dependent);
     }
 }
 
@@ -136,6 +156,24 @@ static int company_count_stripped(const struct search *search, const char *name,
             most = count;
     }
     return most;
+}
+
+/* A proxy that is being restarted reports no backends, so it counts as better only than one that has them for
+ * other addresses. */
+static bool company_lacks_route(const struct search *search, const char *name, struct condition own)
+{
+    const struct nodes *nodes = &search->run->nodes;
+
+    for (int i = 0; own.state == CONDITION_UP && !own.is_unbound && own.backends == 0 && i < nodes->n; i++) {
+        struct condition other = company_condition(search, name, nodes->at[i]);
+
+        if (!nodes->at[i]->online)
+            continue;
+        if (other.is_restarting ? condition_parse(sc_node_attr(search->node, name, NULL, false)).backends > 0
+                                : condition_lacks_route(own, other))
+            return true;
+    }
+    return false;
 }
 
 /* A node with another file is no better for lacking the backend that has failed elsewhere.  It is no worse
@@ -214,7 +252,9 @@ static bool company_examine(struct search *search, const struct resource *rsc)
     const char *name = hf_arena_printf(search->run->arena, HISTORY_CONDITION "%s", rsc->xml_id);
     const char *text = sc_node_attr(search->node, name, NULL, false);
     struct condition condition = condition_parse_view(text, search->vip);
-    int stripped = CONDITION_BACKEND * company_count_stripped(search, name, condition);
+    bool lacks_route = company_lacks_route(search, name, condition);
+    int stripped =
+        lacks_route ? CONDITION_UNBOUND : CONDITION_BACKEND * company_count_stripped(search, name, condition);
     struct vip_company *company = search->company;
     bool serves =
         condition.state != CONDITION_DOWN && (condition.state != CONDITION_UNPROVEN || search->owns);
@@ -230,7 +270,8 @@ static bool company_examine(struct search *search, const struct resource *rsc)
     company->suspect += text != NULL ? condition.doubtful : 0;
     company->has_relapsed |= condition.has_relapsed;
     company->has_worsened |= condition.has_worsened && condition.empty > 0;
-    company->lacks_all_servers |= condition.lacks_all_servers || condition.empty >= CONDITION_ALL;
+    company->lacks_all_servers |=
+        lacks_route || condition.lacks_all_servers || condition.empty >= CONDITION_ALL;
     if (!serves || condition.empty > 0) {
         company->sick = rsc;
         company->has_failure = true;
@@ -487,7 +528,7 @@ bool sc_vip_serves_nobody(const struct vip_company *company)
 {
     int down = company->missing + company->stranded + (company->empty >= CONDITION_BACKEND);
 
-    return down > 0 && down >= company->proxies + company->followers;
+    return down > 0 && down >= company->proxies + company->followers + company->optional;
 }
 
 static int company_count_locks(const struct resources *list, const struct node *node)

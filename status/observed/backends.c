@@ -245,7 +245,8 @@ static bool is_bound_elsewhere(const struct observed *observed, const xmlNode *p
     EACH_MACHINE (machine, observed) {
         struct condition other = view_on(observed, machine->name, proxy, vip);
 
-        if (other.state == CONDITION_UP && !other.is_unbound && other.doubtful < own.empty)
+        if (own.is_unbound ? other.state == CONDITION_UP && !other.is_unbound && other.doubtful < own.empty
+                           : condition_lacks_route(own, other))
             return true;
     }
     return false;
@@ -260,12 +261,12 @@ static void find_unbound(void *context, const xmlNode *vip, const xmlNode *proxy
     EACH_MACHINE (machine, observed) {
         struct condition own = view_on(observed, machine->name, proxy, address);
 
-        if (own.is_unbound && is_bound_elsewhere(observed, proxy, address, own) &&
+        if (is_bound_elsewhere(observed, proxy, address, own) &&
             findings_find(observed->findings, FINDING_PROXY_CONFIG_REFUSED, id, machine->name) == NULL)
             finding_set_remedy(findings_add(observed->findings, FINDING_PROXY_CONFIG_REFUSED,
                                             SEVERITY_DEGRADED, id, machine->name,
-                                            "%s on %s has no frontend for %s, unlike on another node", id,
-                                            machine->name, address),
+                                            "%s on %s has no frontend%s for %s, unlike on another node", id,
+                                            machine->name, own.is_unbound ? "" : " with a backend", address),
                                "correct the bind lines in HAProxy's configuration on %s", machine->name);
     }
 }

@@ -155,6 +155,15 @@ static void a_proxy_that_fails_only_its_check_is_better_than_none(void **state)
     expect_owners("n1", "n1", (struct cluster){WITH_PROXY("a"), 1, lacks_backend, proxy_is_down});
 }
 
+static void a_proxy_that_only_redirects_is_worse_than_one_with_a_backend(void **state)
+{
+    static const char redirects[] = PROXY_SAYS("up 0 0 0 0 0 0 0 0 0 0 0 0");
+    static const char forwards[] = PROXY_SAYS("up 0 0 0 0 0 1 0 0 0 0 0 0");
+
+    expect_owners("n2", "n1", (struct cluster){WITH_PROXY("a"), 1, redirects, forwards});
+    expect_owners("n1", "n1", (struct cluster){WITH_PROXY("a"), 1, redirects, redirects});
+}
+
 static void a_negative_preference_is_not_a_ban(void **state)
 {
     static const char *const preferences[] = {
@@ -542,6 +551,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(vips_that_prefer_to_be_apart_share_the_healthy_node),
         cmocka_unit_test(a_proxy_that_fails_only_its_check_is_better_than_none),
+        cmocka_unit_test(a_proxy_that_only_redirects_is_worse_than_one_with_a_backend),
         cmocka_unit_test(a_negative_preference_is_not_a_ban),
         cmocka_unit_test(a_ban_keeps_a_vip_on_a_sick_node),
         cmocka_unit_test(a_dead_proxy_is_no_better_than_one_without_servers),

@@ -14,7 +14,6 @@ enum {
     DOUBT_MS = 1500, /* the other nodes share a doubt within this time, if they have the same cause */
     FAILED_MS = 500, /* one more look, for checks with a longer interval */
     RIVAL_POINTS = CONDITION_BACKEND - 1, /* the other process may well serve */
-    UNBOUND_POINTS = 10 * CONDITION_BACKEND,
 };
 
 struct proxy_view {
@@ -186,7 +185,7 @@ static void view_judge(struct node *node, const char *proxy, struct proxy_view *
 {
     const struct haproxy_tally *tally = &view->tally;
     const struct condition before = view->condition;
-    int unbound = view->is_unbound ? UNBOUND_POINTS : 0, pauses = view_weigh_pauses(tally);
+    int unbound = view->is_unbound ? CONDITION_UNBOUND : 0, pauses = view_weigh_pauses(tally);
     int rival = view->rival_at != 0 ? RIVAL_POINTS : 0;
     struct condition now = {.state = CONDITION_UP,
                             .empty = CONDITION_BACKEND * tally->failed + unbound,

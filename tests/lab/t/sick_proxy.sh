@@ -215,6 +215,22 @@ refute "the standby draws no warning" eval "hf n1 --wait=60 node standby n2 2>&1
 unblock_servers n2
 check "it returns" hf n1 --wait=60 node online n2
 
+story "a typo leaves a node with only the frontend that redirects"
+start_over
+add_lines "frontend plain" "  bind $vip:8414" "  http-request redirect scheme https"
+within 20 "both proxies have that frontend" both_listen "$vip:8414"
+on n2 sed -i "s/$vip:80\b/10.77.0.10:80/" /etc/haproxy/shop.cfg
+within 20 "the backup is not ready" status_has n1 'not ready on n2'
+mark
+signal_proxy n1 KILL
+within 5 "n1 serves again" is_served_by n1
+equal "nothing has moved" 0 "$(moves)"
+on n2 sed -i "s/10.77.0.10:80/$vip:80/" /etc/haproxy/shop.cfg
+within 20 "the cluster is well" is_well
+on n1 sed -i "s/$vip:80\b/10.77.0.10:80/" /etc/haproxy/shop.cfg
+within 20 "the VIP leaves an owner with that typo" is_served_by n2
+on n1 sed -i "s/10.77.0.10:80/$vip:80/" /etc/haproxy/shop.cfg
+
 story "a reload is requested while the backup's program is missing"
 start_over
 on n2 mv /usr/sbin/haproxy /usr/sbin/haproxy.away

@@ -1010,6 +1010,20 @@ for request in "node standby n1" "resource ban vip n1"; do
     check "n1 may serve again" eval "hf n1 node online n1 && hf n1 --wait=60 resource clear vip"
 done
 
+story "its colocation is finite, or lacks the role"
+start_over
+loosen() { on n1 sh -c "holdfast configure show | sed 's/^colocation shop-with-vip .*/colocation shop-with-vip $1/' >/tmp/loose.crm &&
+    holdfast --wait=60 configure load replace /tmp/loose.crm"; }
+check "the score is lowered" loosen "100: shop vip-clone:Promoted"
+on n1 systemctl kill --signal=STOP shop
+within 8 "n2 serves, despite the earlier move" is_served_by n2
+check "the role is removed" loosen "inf: shop vip-clone"
+check "the service is kept on n2" hf n1 --wait=60 resource move shop n2
+hf n1 --wait=60 resource move vip n1
+within 10 "status reports that they are apart" status_has 'where shop is not running.*constraint shop-with-vip'
+check "the colocation is restored" loosen "inf: shop vip-clone:Promoted"
+check "the move is cleared" hf n1 --wait=60 resource clear shop
+
 story "an order contradicts the one between the VIP and the service"
 start_over
 check "it is refused" says 'wait for each other' hf n1 configure order early Mandatory: shop:start vip-clone:promote
