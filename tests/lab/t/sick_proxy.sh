@@ -1275,6 +1275,7 @@ add_lines "listen minor" "  bind :8409" "  server a 10.77.0.250:8080"
 within 40 "both proxies have a minor backend" both_listen :8409
 block_servers n2
 within 10 "status reports the backup" status_has n1 'all backend servers.*as seen from n2'
+sleep 12 # A crash in an earlier scenario would leave the proxy no time for a restart.
 for limit in 3 6; do
     signal_proxy n1 KILL
     sleep 1
