@@ -169,6 +169,17 @@ static const char *sickness_of(const xmlNode *state, const char *proxy, struct c
     return condition.paused > 0 ? "had a disabled frontend" : "had a backend with too few working servers";
 }
 
+static bool lacks_route(const struct node *node, const char *proxy, const char *vip, struct condition own)
+{
+    HF_CLEANUP(hf_freep) char *name = hf_asprintf(HISTORY_CONDITION "%s", proxy);
+
+    for (size_t i = 0; i < node->n_members; i++)
+        if (condition_lacks_route(
+                own, condition_parse_view(cib_transient(state_of(node, node->members[i].id), name), vip)))
+            return true;
+    return false;
+}
+
 /* Returns what the node has reported about a proxy that the resource follows, or NULL. */
 static char *sick_companion(struct node *node, uint32_t id, const char *resource, bool only_there)
 {
@@ -177,6 +188,9 @@ static char *sick_companion(struct node *node, uint32_t id, const char *resource
     CIB_EACH_TRANSIENT (pair, state_of(node, id), HISTORY_CONDITION) {
         struct condition condition = condition_parse_view(pair.value, resource);
 
+        if (lacks_route(node, pair.suffix, resource, condition))
+            condition =
+                (struct condition){.state = CONDITION_UP, .empty = CONDITION_UNBOUND, .is_unbound = true};
         if ((condition.state != CONDITION_DOWN && condition.empty == 0) ||
             (only_there && condition.empty == 0 && has_failed_elsewhere(node, id, pair.suffix)))
             continue;

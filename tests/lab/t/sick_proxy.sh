@@ -229,6 +229,7 @@ on n2 sed -i "s/10.77.0.10:80/$vip:80/" /etc/haproxy/shop.cfg
 within 20 "the cluster is well" is_well
 on n1 sed -i "s/$vip:80\b/10.77.0.10:80/" /etc/haproxy/shop.cfg
 within 20 "the VIP leaves an owner with that typo" is_served_by n2
+within 10 "the timeline names the cause" eval "hf n1 history story | tail -5 | grep '(haproxy had no frontend for a VIP on n1)'"
 on n1 sed -i "s/10.77.0.10:80/$vip:80/" /etc/haproxy/shop.cfg
 
 story "a reload is requested while the backup's program is missing"
