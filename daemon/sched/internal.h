@@ -643,6 +643,7 @@ void sc_sync_group_decide(struct run *run, struct sync_group *group);
 struct vip_verdict {
     const struct node *owner, *chosen; /* either may be NULL */
     int harm;          /* the points of sc_vip_lack() for its faults and proxies on that node */
+    int doubt;         /* further points for what its proxies there may lack */
     int64_t moved_at;  /* when an administrator has moved it there, in epoch seconds; 1 if that is unknown; or 0 */
     bool is_premature; /* it moves to a node whose guard may not have reported its faults yet */
 };
@@ -656,6 +657,8 @@ struct vip_steer sc_sync_group_steer(const struct resource *clone, const struct 
 void sc_find_order_cycle(struct run *run, const char *id, int from);
 
 /* --- vip_search.c --- */
+/* Bans the resources that this run is to move for the sake of their VIPs. */
+void sc_apply_evasions(struct run *run);
 /* Takes the first plan for this input, and returns it or a better one. */
 struct sched_output *sc_search_vip_nodes(const xmlDoc *cib, const struct sched_input *input,
                                          struct sched_output *first);

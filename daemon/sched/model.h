@@ -421,6 +421,7 @@ enum note_kind {
     SC_NOTE_PREEMPT_DELAY,
     SC_NOTE_DOUBTED,
     SC_NOTE_STEERED,
+    SC_NOTE_EVADED,
     SC_NOTE_NO_TABLE,
     SC_NOTE_NO_LOCKS,
     SC_NOTE_UNWATCHED,
@@ -704,6 +705,11 @@ struct vip_steer {
 struct vip_steers {
     struct vip_steer at[VIP_STEERS_MAX];
     int n;
+    struct evasion {
+        const char *resource; /* a primitive or group that a VIP follows; valid only during the run */
+        int node;             /* which it must leave for the sake of that VIP */
+    } evasions[VIP_STEERS_MAX];
+    int n_evasions;
 };
 
 struct run {

@@ -54,6 +54,7 @@ static void decide(struct run *run)
     sc_handle_config_changes(run);
     if (run->input->show_scores)
         sc_record_eligible(run, &run->resources);
+    sc_apply_evasions(run);
     sc_assign_resources(run);
     sc_do_param_checks(run);
     sc_schedule_probes(run);

@@ -533,6 +533,9 @@ struct vip_verdict sc_sync_group_verdict(const struct resource *clone)
         const struct candidate *chosen = &group->nodes[group->chosen->index];
 
         verdict.harm = (chosen->faults - chosen->company.barred) * (CONDITION_ALL + 1) + chosen->lack;
+        verdict.doubt = chosen->company.suspect > chosen->company.empty
+                            ? chosen->company.suspect - chosen->company.empty
+                            : 0;
         verdict.moved_at = chosen->placed.time != 0 ? chosen->placed.time : chosen->requested;
         verdict.is_premature = is_premature(chosen);
     }

@@ -3,7 +3,8 @@
  * A VIP is placed before the resources that depend on it, so vip_ranking.c has to predict where those could
  * run.  It cannot foresee the effect of a capacity, or of a colocation with a VIP that is placed later.  If a
  * service or a VIP is down in the finished plan, the scheduler therefore runs again with a VIP steered to
- * another node, and keeps the plan that serves more clients.
+ * another node, and keeps the plan that serves more clients.  If the VIP follows a service instead, that
+ * service is moved for it.
  *
  * Steering outweighs moves and scores, but not what the nodes have reported about their health. */
 #include "daemon/sched/condition.h"
@@ -19,6 +20,7 @@ struct search {
     const struct sched_input *input;
     struct sched_output *best;
     struct vip_steers steers; /* that have led to it */
+    struct hf_arena *arena;   /* for their ids, which must outlive the plan that had them */
     int runs;
 };
 
@@ -50,6 +52,29 @@ static struct resources search_subjects(struct run *run)
     return subjects;
 }
 
+/* If all nodes lose their servers, the others may only be slower to notice that. */
+static int search_doubt(const struct resource *old, const struct resource *new)
+{
+    struct vip_verdict before, after;
+
+    if (!sc_is_single_vip(old))
+        return 0;
+    before = sc_sync_group_verdict(old);
+    after = sc_sync_group_verdict(new);
+    return before.chosen != NULL && after.chosen != NULL && before.chosen->index != after.chosen->index
+               ? after.doubt
+               : 0;
+}
+
+static bool search_stops_any(struct run *trial, const struct resource *old)
+{
+    for (int i = 0; old->kind == KIND_GROUP && i < old->children.n; i++)
+        if (search_stops_any(trial, old->children.at[i]))
+            return true;
+    return old->kind == KIND_PRIMITIVE && old->assigned != NULL &&
+           sc_rsc_find(trial, old->id)->assigned == NULL;
+}
+
 /* Nothing may be worse off, except that a VIP may stay where it is if the victim gains at least as much. */
 static bool search_is_better(struct run *trial, struct run *best, const struct resource *victim, bool stays)
 {
@@ -58,7 +83,7 @@ static bool search_is_better(struct run *trial, struct run *best, const struct r
 
     for (int i = 0; i < subjects.n; i++) {
         const struct resource *old = subjects.at[i], *new = sc_rsc_find(trial, old->id);
-        int own_gain = search_harm(old) - search_harm(new);
+        int own_gain = search_harm(old) - search_harm(new) - search_doubt(old, new);
 
         if (old == victim ? own_gain <= 0 : own_gain < 0 && !stays)
             return false;
@@ -67,31 +92,84 @@ static bool search_is_better(struct run *trial, struct run *best, const struct r
             return false;
         gain += own_gain;
     }
+    for (int i = 0; i < best->resources.n; i++)
+        if (!stays && search_stops_any(trial, best->resources.at[i]))
+            return false;
     return gain >= 0;
 }
 
 /* Returns whether the search has a better plan now.  The resources of the former one are then gone. */
-static bool search_try(struct search *search, const struct resource *victim, const struct resources *vips,
-                       const struct node *node, bool stays)
+static bool search_run(struct search *search, const struct resource *victim, const struct vip_steers *steers,
+                       bool stays)
 {
-    struct vip_steers steers = search->steers;
     struct sched_output *trial;
 
-    if (search->runs == RUNS_MAX || steers.n + vips->n > VIP_STEERS_MAX)
+    if (search->runs == RUNS_MAX)
         return false;
-    for (int i = 0; i < vips->n; i++)
-        steers.at[steers.n++] = sc_sync_group_steer(vips->at[i], node, stays);
     search->runs++;
-    trial = sc_run(search->cib, search->input, &steers);
+    trial = sc_run(search->cib, search->input, steers);
     if (!search_is_better(&trial->run, &search->best->run, victim, stays)) {
         sched_output_free(trial);
         return false;
     }
     sched_output_free(search->best);
     search->best = trial;
-    search->steers = steers;
+    search->steers = *steers;
     return true;
 }
+
+static bool search_try(struct search *search, const struct resource *victim, const struct resources *vips,
+                       const struct node *node, bool stays)
+{
+    struct vip_steers steers = search->steers;
+
+    if (steers.n + vips->n > VIP_STEERS_MAX)
+        return false;
+    for (int i = 0; i < vips->n; i++)
+        steers.at[steers.n++] = sc_sync_group_steer(vips->at[i], node, stays);
+    return search_run(search, victim, &steers, stays);
+}
+
+/* --- VIPs that follow a service --- */
+
+/* A VIP without a node may merely be starting, so only a fault that its guard has reported counts then. */
+static bool search_is_bad_node(struct run *run, const struct resource *vip, const struct node *node)
+{
+    return node != NULL &&
+           (sc_sync_group_verdict(vip).chosen != NULL || sc_vip_fitness(run, vip, node) != VIP_SOUND);
+}
+
+/* Their own colocations and orders decide what else has to move with these services. */
+static bool search_try_evasion(struct search *search, struct resource *vip)
+{
+    struct run *run = &search->best->run;
+    struct colocations list = sc_this_with(run, vip);
+    struct vip_steers steers = search->steers;
+
+    for (int i = 0; i < list.n && steers.n_evasions < VIP_STEERS_MAX; i++) {
+        struct resource *service = list.at[i]->primary;
+        const struct node *node = sc_location(service, LOC_ASSIGNED);
+
+        if (list.at[i]->score > 0 && list.at[i]->attribute == NULL && sc_has_influence(list.at[i], NULL) &&
+            sc_top(service)->kind <= KIND_GROUP && (service->flags & RSC_MANAGED) &&
+            !sc_serves_vip(run, service) && search_is_bad_node(run, vip, node))
+            steers.evasions[steers.n_evasions++] =
+                (struct evasion){hf_arena_strdup(search->arena, service->id), node->index};
+    }
+    return steers.n_evasions > search->steers.n_evasions && search_run(search, vip, &steers, false);
+}
+
+void sc_apply_evasions(struct run *run)
+{
+    for (int i = 0; i < run->steers.n_evasions; i++) {
+        const struct evasion *evasion = &run->steers.evasions[i];
+
+        sc_score_node(run, sc_rsc_find(run, evasion->resource), run->nodes.at[evasion->node], -SC_INFINITY,
+                      SC_NOTE_EVADED);
+    }
+}
+
+/* --- VIPs that other resources follow --- */
 
 /* The VIPs whose places decide where a resource can run. */
 struct anchors {
@@ -172,6 +250,8 @@ static bool search_try_staying(struct search *search, const struct resource *vic
     return false;
 }
 
+/* --- the search --- */
+
 /* Steers one VIP at a time, and then all of them together. */
 static bool search_help(struct search *search, struct resource *victim)
 {
@@ -186,7 +266,8 @@ static bool search_help(struct search *search, struct resource *victim)
             return true;
     if (anchors.vips.n > 1 && search_try_nodes(search, victim, &anchors.vips, 2))
         return true;
-    return search_try_staying(search, victim, &anchors.rivals);
+    return (sc_is_single_vip(victim) && search_try_evasion(search, victim)) ||
+           search_try_staying(search, victim, &anchors.rivals);
 }
 
 static bool search_improve(struct search *search)
@@ -202,9 +283,10 @@ static bool search_improve(struct search *search)
 struct sched_output *sc_search_vip_nodes(const xmlDoc *cib, const struct sched_input *input,
                                          struct sched_output *first)
 {
-    struct search search = {.cib = cib, .input = input, .best = first};
+    struct search search = {.cib = cib, .input = input, .best = first, .arena = hf_arena_new()};
 
     while (search.best->run.quorate && search_improve(&search))
         continue;
+    hf_arena_free(search.arena);
     return search.best;
 }

@@ -24,6 +24,8 @@
 #define FOLLOWS_A(rsc)                                                                                       \
     "<rsc_colocation id='" rsc "-a' score='INFINITY' rsc='" rsc "' with-rsc='a-clone' "                      \
     "with-rsc-role='Promoted'/>"
+#define B_WITH_SHOP(score)                                                                                   \
+    "<rsc_colocation id='b-shop' score='" score "' rsc='b-clone' rsc-role='Promoted' with-rsc='shop'/>"
 #define SHOP_WITH_B(score)                                                                                   \
     "<rsc_colocation id='shop-b' score='" score "' rsc='shop' with-rsc='b-clone' with-rsc-role='Promoted'/>"
 #define AVOIDS_N2(attributes, score) "<rsc_location id='l' node='n2' score='" score "' " attributes "/>"
@@ -295,12 +297,30 @@ static void a_service_makes_way_for_a_vip_that_it_must_avoid(void **state)
 
 static void a_vip_takes_along_the_service_that_it_must_be_with(void **state)
 {
-    const char *chain = FOLLOWS_A("shop") "<rsc_colocation id='b-shop' score='INFINITY' rsc='b-clone' "
-                                          "rsc-role='Promoted' with-rsc='shop'/>";
+    const char *chain = FOLLOWS_A("shop") B_WITH_SHOP("INFINITY");
 
     expect_owners("n1", "n1", (struct cluster){chain, 1, NULL, NULL});
     expect_owners("n2", "n2", (struct cluster){chain, 1, b_has_fault, NULL});
     expect_owners("n1", "n1", (struct cluster){chain, 1, b_has_fault, b_has_fault});
+}
+
+static void a_vip_takes_along_a_service_that_it_follows(void **state)
+{
+    static const char *const ties[] = {B_WITH_SHOP("INFINITY") WITH_PROXY("b"),
+                                       B_WITH_SHOP("1000") WITH_PROXY("b")};
+    const char *banned = B_WITH_SHOP("INFINITY") AVOIDS_N2("rsc='shop'", "-INFINITY");
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(ties); i++) {
+        assert_int_equal(expect_owners("n1", "n1", (struct cluster){ties[i], 1, NULL, NULL}), 0);
+        assert_int_equal(expect_owners("n1", "n2", (struct cluster){ties[i], 1, b_has_fault, NULL}), 0);
+        assert_int_equal(expect_owners("n1", "n2", (struct cluster){ties[i], 1, proxy_is_down, NULL}), 0);
+        assert_int_equal(expect_owners("n1", "n1", (struct cluster){ties[i], 1, b_has_fault, b_has_fault}),
+                         0);
+        expect_owners(
+            "n1", "n1",
+            (struct cluster){ties[i], 1, PROXY_SAYS("up 4 4 0 0 0 1"), PROXY_SAYS("up 0 4 0 0 0 1")});
+    }
+    assert_int_equal(expect_owners("n1", "n1", (struct cluster){banned, 1, b_has_fault, NULL}), 0);
 }
 
 static void a_vip_goes_where_its_service_has_room(void **state)
@@ -498,8 +518,6 @@ static const char *pick(size_t *number, const char *const choices[], size_t coun
 
 static void no_other_placement_of_the_vips_serves_more_clients(void **state)
 {
-#define B_WITH_SHOP(score)                                                                                   \
-    "<rsc_colocation id='b-shop' score='" score "' rsc='b-clone' rsc-role='Promoted' with-rsc='shop'/>"
 #define SHOP_WITH_PROXY "<rsc_colocation id='shop-proxy' score='INFINITY' rsc='shop' with-rsc='proxy-clone'/>"
     static const char *const ties[] = {"",
                                        SHOP_WITH_B("INFINITY"),
@@ -562,6 +580,7 @@ int main(void)
         cmocka_unit_test(a_move_of_either_vip_takes_the_other_one_along),
         cmocka_unit_test(a_service_makes_way_for_a_vip_that_it_must_avoid),
         cmocka_unit_test(a_vip_takes_along_the_service_that_it_must_be_with),
+        cmocka_unit_test(a_vip_takes_along_a_service_that_it_follows),
         cmocka_unit_test(a_vip_goes_where_its_service_has_room),
         cmocka_unit_test(a_vip_does_not_push_another_onto_a_sick_node),
         cmocka_unit_test(a_retry_restarts_no_service_that_works),

@@ -1024,6 +1024,18 @@ within 10 "status reports that they are apart" status_has 'where shop is not run
 check "the colocation is restored" loosen "inf: shop vip-clone:Promoted"
 check "the move is cleared" hf n1 --wait=60 resource clear shop
 
+story "a second VIP follows a service of its own, and has a fault"
+start_over
+check "that VIP" hf n1 --wait=60 configure vip 10.77.0.101/24 id=second track_script='interval=1 test ! -e /run/fault'
+check "its service" hf n1 --wait=60 configure primitive idle ocf:heartbeat:Dummy
+check "the colocation" hf n1 --wait=60 configure colocation reversed inf: second-clone:Promoted idle
+check "they are moved to n1" hf n1 --wait=60 resource move idle n1
+on n1 touch /run/fault
+within 8 "n2 has the VIP" eval "on n2 ip address | grep -w 10.77.0.101"
+within 5 "and its service" eval "hf n1 resource status idle | grep n2"
+on n1 rm /run/fault
+check "they are deleted" hf n1 --wait=60 --force configure delete reversed second idle
+
 story "an order contradicts the one between the VIP and the service"
 start_over
 check "it is refused" says 'wait for each other' hf n1 configure order early Mandatory: shop:start vip-clone:promote
