@@ -45,7 +45,7 @@ static const struct wording {
      "of capacity",
      NULL},
     {SC_NOTE_EVADED, SCHED_RANK_RULE, SCHED_CAUSE_OTHER,
-     "a VIP that follows the resource has a fault or lacks its proxy on this node", NULL},
+     "a VIP that depends on the resource has a fault or lacks its proxy on this node", NULL},
     {SC_NOTE_NO_TABLE, SCHED_RANK_SCORE, SCHED_CAUSE_OTHER,
      "the node has not yet received the gateway's connection table", NULL},
     {SC_NOTE_NO_LOCKS, SCHED_RANK_RULE, SCHED_CAUSE_OTHER,

@@ -704,6 +704,7 @@ struct vip_company {
     bool has_obstacle;            /* that is for a failure or its own ban, not for what it has to be with */
     int hopeless;                 /* those that are barred for another reason than a failure, so no retry helps */
     bool lacks_proxy;             /* one of them is a cloned proxy */
+    bool lacks_leader;            /* one of them is a resource that the VIP follows, and that has another node */
     bool is_coming;               /* one of them is a proxy that the cluster is starting there */
     bool is_restarting; /* one of them is a proxy that has just exited, and should be back at once */
     bool has_failure;             /* one of them has failed there, or a proxy is short of servers */

@@ -706,7 +706,7 @@ struct vip_steers {
     struct vip_steer at[VIP_STEERS_MAX];
     int n;
     struct evasion {
-        const char *resource; /* a primitive or group that a VIP follows; valid only during the run */
+        const char *resource; /* a primitive or group that a VIP depends on; valid only during the run */
         int node;             /* which it must leave for the sake of that VIP */
     } evasions[VIP_STEERS_MAX];
     int n_evasions;

@@ -348,6 +348,7 @@ static void company_add_proxies(struct search *search, struct resource *clone)
         if (company_is_there(search, with->primary, promoted, started))
             continue;
         company_lacks(search, with->primary);
+        search->company->lacks_leader |= !company_is_cloned(with);
         search->company->lacks_proxy |= company_is_cloned(with);
         search->company->is_restarting |= company_is_restarting(search, with->primary);
         company_weigh_missing(search, with->primary, search->company->empty != empty);

@@ -345,13 +345,15 @@ static void avoid_ailing_proxies(struct run *run, struct sync_group *group)
     }
 }
 
-/* The stickiness of the other services can outweigh the score of one that is barred. */
-static void avoid_barred_followers(struct run *run, struct sync_group *group)
+/* Stickiness can outweigh the score of a service that is barred, or a finite colocation with one. */
+static void avoid_missing_services(struct run *run, struct sync_group *group)
 {
     int least = least_lack(run, group, false);
 
     for (int n = 0; n < run->nodes.n; n++)
-        group->nodes[n].overruled |= group->nodes[n].company.lacks_follower && group->nodes[n].lack > least;
+        group->nodes[n].overruled |=
+            (group->nodes[n].company.lacks_follower || group->nodes[n].company.lacks_leader) &&
+            group->nodes[n].lack > least;
 }
 
 /* Services that are unmanaged only for lack of the owner's daemon can follow their VIP. */
@@ -436,7 +438,8 @@ static void compare_company(struct run *run, struct sync_group *group)
     bool is_needed = needs_company(run, group);
 
     for (int m = 0; run->input->probes_first && m < group->members.n; m++)
-        is_needed = is_needed || sc_with_this(run, group->members.at[m]).n > 0;
+        is_needed = is_needed || sc_with_this(run, group->members.at[m]).n > 0 ||
+                    sc_this_with(run, group->members.at[m]).n > 0;
     if (!is_needed)
         return;
     for (int n = 0; n < run->nodes.n; n++)
@@ -449,7 +452,7 @@ static void compare_company(struct run *run, struct sync_group *group)
     avoid_hopeless_nodes(run, group);
     overrule_moves(run, group);
     avoid_ailing_proxies(run, group);
-    avoid_barred_followers(run, group);
+    avoid_missing_services(run, group);
     avoid_stranding(run, group);
     avoid_useless_nodes(run, group);
 }

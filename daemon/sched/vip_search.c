@@ -139,23 +139,36 @@ static bool search_is_bad_node(struct run *run, const struct resource *vip, cons
            (sc_sync_group_verdict(vip).chosen != NULL || sc_vip_fitness(run, vip, node) != VIP_SOUND);
 }
 
-/* Their own colocations and orders decide what else has to move with these services. */
-static bool search_try_evasion(struct search *search, struct resource *vip)
+/* Adds what rsc follows with at least this score, if that is on a bad node for the VIP. */
+static void search_add_evasions(struct search *search, const struct resource *vip, struct resource *rsc,
+                                int least, struct vip_steers *steers)
 {
     struct run *run = &search->best->run;
-    struct colocations list = sc_this_with(run, vip);
+    struct colocations list = sc_this_with(run, rsc);
+
+    for (int i = 0; i < list.n && steers->n_evasions < VIP_STEERS_MAX; i++) {
+        struct resource *leader = list.at[i]->primary;
+        const struct node *node = sc_location(leader, LOC_ASSIGNED);
+
+        if (list.at[i]->score >= least && list.at[i]->attribute == NULL &&
+            sc_has_influence(list.at[i], NULL) && sc_top(leader)->kind <= KIND_GROUP &&
+            (leader->flags & RSC_MANAGED) && (rsc == vip || !sc_serves_vip(run, leader)) &&
+            search_is_bad_node(run, vip, node))
+            steers->evasions[steers->n_evasions++] =
+                (struct evasion){hf_arena_strdup(search->arena, leader->id), node->index};
+    }
+}
+
+/* Moves what the VIP follows, and what its services need.  Their own constraints decide what else has to
+ * move. */
+static bool search_try_evasion(struct search *search, struct resource *vip)
+{
+    struct resources services = sc_vip_services(&search->best->run, vip);
     struct vip_steers steers = search->steers;
 
-    for (int i = 0; i < list.n && steers.n_evasions < VIP_STEERS_MAX; i++) {
-        struct resource *service = list.at[i]->primary;
-        const struct node *node = sc_location(service, LOC_ASSIGNED);
-
-        if (list.at[i]->score > 0 && list.at[i]->attribute == NULL && sc_has_influence(list.at[i], NULL) &&
-            sc_top(service)->kind <= KIND_GROUP && (service->flags & RSC_MANAGED) &&
-            !sc_serves_vip(run, service) && search_is_bad_node(run, vip, node))
-            steers.evasions[steers.n_evasions++] =
-                (struct evasion){hf_arena_strdup(search->arena, service->id), node->index};
-    }
+    search_add_evasions(search, vip, vip, 1, &steers);
+    for (int i = 0; i < services.n; i++)
+        search_add_evasions(search, vip, services.at[i], SC_INFINITY, &steers);
     return steers.n_evasions > search->steers.n_evasions && search_run(search, vip, &steers, false);
 }
 

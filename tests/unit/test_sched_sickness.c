@@ -323,6 +323,28 @@ static void a_vip_takes_along_a_service_that_it_follows(void **state)
     assert_int_equal(expect_owners("n1", "n1", (struct cluster){banned, 1, b_has_fault, NULL}), 0);
 }
 
+static void a_vip_takes_along_what_its_service_needs(void **state)
+{
+    const char *needs =
+        SHOP_WITH_B("INFINITY") "<rsc_colocation id='need' score='INFINITY' rsc='shop' with-rsc='disk'/>"
+                                "<rsc_location id='liked' rsc='disk' node='n1' score='100'/>";
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = make_cib((struct cluster){needs, 1, b_has_fault, NULL});
+
+    add_xml(hf_xml_child(hf_xml_child(xmlDocGetRootElement(cib), "configuration"), "resources"),
+            "<primitive id='disk' class='ocf' provider='holdfast' type='Dummy'/>");
+    expect_owners_in(cib, "n1", "n2");
+    expect_owners("n1", "n2",
+                  (struct cluster){SHOP_WITH_B("INFINITY") B_WITH_SHOP("INFINITY"), 1, b_has_fault, NULL});
+}
+
+static void a_preference_does_not_keep_a_vip_from_the_service_that_it_follows(void **state)
+{
+    const char *apart = B_WITH_SHOP("100") AVOIDS_N2("rsc='b-clone' role='Promoted'", "-500");
+
+    expect_owners("n1", "n2",
+                  (struct cluster){apart, 1, "name='fail-count-shop#start_0' value='INFINITY'", NULL});
+}
+
 static void a_vip_goes_where_its_service_has_room(void **state)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = make_cib((struct cluster){FOLLOWS_A("shop"), 1, NULL, NULL});
@@ -581,6 +603,8 @@ int main(void)
         cmocka_unit_test(a_service_makes_way_for_a_vip_that_it_must_avoid),
         cmocka_unit_test(a_vip_takes_along_the_service_that_it_must_be_with),
         cmocka_unit_test(a_vip_takes_along_a_service_that_it_follows),
+        cmocka_unit_test(a_vip_takes_along_what_its_service_needs),
+        cmocka_unit_test(a_preference_does_not_keep_a_vip_from_the_service_that_it_follows),
         cmocka_unit_test(a_vip_goes_where_its_service_has_room),
         cmocka_unit_test(a_vip_does_not_push_another_onto_a_sick_node),
         cmocka_unit_test(a_retry_restarts_no_service_that_works),
