@@ -713,6 +713,8 @@ struct vip_company {
     int optional;                 /* services that only prefer to be with it */
     int silenced;                 /* followers that their gate silences when their lock is given up */
     int empty, doubtful;          /* the points of its proxies (condition.h) */
+    int weighed, weight;          /* the missing proxies whose backends are known, and the points for those */
+    int unreported;               /* further doubtful points, for a missing proxy */
     int suspect;                  /* those of the doubtful ones that the node has reported */
     bool has_relapsed;            /* one of its proxies */
     bool lacks_all_servers;       /* likewise */

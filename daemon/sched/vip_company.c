@@ -225,16 +225,35 @@ static int company_count_beyond_checks(const struct search *search, const struct
     return most;
 }
 
+/* Among several proxies, one that is down is only a little worse than one that has lost all its servers. */
+static void company_weigh_backends(struct search *search, const char *name)
+{
+    const struct nodes *nodes = &search->run->nodes;
+    int most = 0;
+
+    for (int i = 0; i < nodes->n; i++) {
+        struct condition other = company_condition(search, name, nodes->at[i]);
+
+        if (nodes->at[i]->online && other.backends > most)
+            most = other.backends;
+    }
+    if (most == 0)
+        return;
+    search->company->weighed++;
+    search->company->weight += CONDITION_BACKEND * most + 1;
+}
+
 /* Ranks a proxy that does not serve against those that do not serve on other nodes. */
 static void company_weigh_missing(struct search *search, const struct resource *proxy, bool has_empty)
 {
     const char *name = hf_arena_printf(search->run->arena, HISTORY_CONDITION "%s", company_primitive(proxy));
     bool fails_only_check = company_condition(search, name, search->node).fails_only_check;
 
+    company_weigh_backends(search, name);
     if (!fails_only_check)
         search->company->empty += company_count_beyond_checks(search, proxy);
     if (!has_empty && !(fails_only_check && search->has_examined))
-        search->company->doubtful += company_count_unreported(search, proxy);
+        search->company->unreported += company_count_unreported(search, proxy);
 }
 
 /* If the condition is still up, the monitor has noticed the exit first, and the node's report follows. */
@@ -561,10 +580,15 @@ void sc_vip_compare_locks(struct run *run)
 
 int sc_vip_lack(const struct vip_company *company, int empty)
 {
-    int doubt = company->doubtful < empty ? company->doubtful : empty;
-    int backends = company->empty > doubt ? company->empty : doubt;
+    int doubtful = company->doubtful + (company->proxies > 1 ? 0 : company->unreported);
+    int doubt = doubtful < empty ? doubtful : empty;
+    int backends = company->empty > doubt ? company->empty : doubt, missing = company->missing;
 
-    return company->missing * (CONDITION_ALL + 1) + (backends < CONDITION_ALL ? backends : CONDITION_ALL);
+    if (company->proxies > 1) {
+        missing -= company->weighed;
+        backends += company->weight;
+    }
+    return missing * (CONDITION_ALL + 1) + (backends < CONDITION_ALL ? backends : CONDITION_ALL);
 }
 
 /* --- anycast --- */

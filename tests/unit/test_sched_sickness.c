@@ -166,6 +166,39 @@ static void a_proxy_that_only_redirects_is_worse_than_one_with_a_backend(void **
     expect_owners("n1", "n1", (struct cluster){WITH_PROXY("a"), 1, redirects, redirects});
 }
 
+static void a_node_with_one_working_proxy_is_better_than_one_with_none(void **state)
+{
+#define SECOND_SAYS(value) "/><nvpair id='second' name='" HISTORY_CONDITION "second' value='" value "'"
+#define SERVERLESS "up 4 4 0 0 0 1 1"
+    const char *both = WITH_PROXY("a") "<rsc_colocation id='a-second' score='1000' rsc='a-clone' "
+                                       "rsc-role='Promoted' with-rsc='second-clone'/>";
+    static const struct {
+        const char *n1_says, *n2_says, *owner;
+    } cases[] = {
+        {PROXY_SAYS(SERVERLESS) SECOND_SAYS(SERVERLESS), PROXY_SAYS("up 0 0 0 0 0 1") SECOND_SAYS("down 0 0"),
+         "n2"},
+        {PROXY_SAYS("up 0 0 0 0 0 1") SECOND_SAYS("down 0 0"), PROXY_SAYS(SERVERLESS) SECOND_SAYS(SERVERLESS),
+         "n1"},
+        {PROXY_SAYS("up 0 0 0 0 0 1") SECOND_SAYS("down 0 0"),
+         PROXY_SAYS("up 0 0 0 0 0 1") SECOND_SAYS("up 0 0 0 0 0 1"), "n2"},
+    };
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(cases); i++) {
+        HF_CLEANUP(hf_xml_doc_freep)
+        xmlDoc *cib = make_cib((struct cluster){both, 1, cases[i].n1_says, cases[i].n2_says});
+        xmlNode *root = xmlDocGetRootElement(cib);
+        HF_CLEANUP(hf_buf_free) struct hf_buf history = {0};
+
+        add_xml(hf_xml_child(hf_xml_child(root, "configuration"), "resources"),
+                "<clone id='second-clone'><primitive id='second' class='ocf' provider='holdfast' "
+                "type='haproxy'/></clone>");
+        add_history(&history, "second", "haproxy", "start");
+        HF_XML_EACH (node, hf_xml_child(root, "status"), "node_state")
+            add_xml(hf_xml_child(hf_xml_child(node, "lrm"), "lrm_resources"), hf_buf_text(&history));
+        expect_owners_in(cib, cases[i].owner, "n1");
+    }
+}
+
 static void a_negative_preference_is_not_a_ban(void **state)
 {
     static const char *const preferences[] = {
@@ -592,6 +625,7 @@ int main(void)
         cmocka_unit_test(vips_that_prefer_to_be_apart_share_the_healthy_node),
         cmocka_unit_test(a_proxy_that_fails_only_its_check_is_better_than_none),
         cmocka_unit_test(a_proxy_that_only_redirects_is_worse_than_one_with_a_backend),
+        cmocka_unit_test(a_node_with_one_working_proxy_is_better_than_one_with_none),
         cmocka_unit_test(a_negative_preference_is_not_a_ban),
         cmocka_unit_test(a_ban_keeps_a_vip_on_a_sick_node),
         cmocka_unit_test(a_dead_proxy_is_no_better_than_one_without_servers),
