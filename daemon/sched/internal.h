@@ -637,6 +637,8 @@ bool sc_sync_group_begin(struct resource *clone);
 void sc_sync_group_end(struct run *run, struct resource *clone, bool first);
 /* Sets the roles of the members that are assigned so far, unless the group has decided already. */
 void sc_sync_group_decide(struct run *run, struct sync_group *group);
+/* Call it after the orderings have updated the actions. */
+void sc_sync_group_skip_demotions(struct run *run);
 
 /* --- vip_ranking.c --- */
 /* What the group of a VIP's clone has decided. */

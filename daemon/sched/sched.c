@@ -64,6 +64,7 @@ static void decide(struct run *run)
     sc_order_remote_actions(run);
     sc_schedule_fencing(run);
     sc_apply_orderings(run);
+    sc_sync_group_skip_demotions(run);
     sc_await_proxies(run);
     sc_build_graph(run);
     if (run->input->executes) {

@@ -85,6 +85,7 @@ void sc_find_sync_groups(struct run *run)
         if (group == NULL) {
             group = HF_ARENA_NEW(run->arena, struct sync_group);
             group->number = count++;
+            group->is_named = named;
             if (named)
                 sc_names_put(run, &by_name, name, group, false);
         }
@@ -186,6 +187,9 @@ static void explain(struct run *run, const struct sync_group *group, const struc
         sc_note(run, instance, node, -SC_INFINITY,
                 ranking_is_moved_to(candidate) ? SC_NOTE_MOVE_IGNORED : SC_NOTE_PROXY_DOWN,
                 culprit(group, candidate)->xml_id);
+    if (candidate->company.stranded > 0 && (candidate->useless || candidate->strands) &&
+        node != group->chosen)
+        sc_note(run, instance, node, -SC_INFINITY, SC_NOTE_STRANDS, NULL);
     if (candidate->lockless && node != group->chosen)
         sc_note(run, instance, node, -SC_INFINITY, SC_NOTE_NO_LOCKS, NULL);
     if (candidate->unwatched && node != group->chosen)
@@ -292,4 +296,53 @@ void sc_sync_group_end(struct run *run, struct resource *clone, bool first)
     for (int m = 0; m < group->members.n; m++)
         sc_assign(run, group->members.at[m], NULL, true);
     sc_sync_group_decide(run, group);
+}
+
+/* --- members that stop alone --- */
+
+static bool stays_promoted(const struct resource *clone, const struct node *node)
+{
+    for (int i = 0; i < clone->children.n; i++) {
+        const struct resource *instance = clone->children.at[i];
+
+        if (instance->assigned == node && instance->next_role == ROLE_PROMOTED &&
+            instance->orig_role == ROLE_PROMOTED && sc_nodes_have(&instance->active, node))
+            return true;
+    }
+    return false;
+}
+
+/* The configuration does not tell the former group of a VIP that was deleted or changed, so any group counts.
+ */
+static bool leaves_others_behind(struct run *run, struct resource *instance, const struct node *node)
+{
+    const struct sync_group *own = group_of(sc_top(instance));
+
+    for (int i = 0; i < run->resources.n; i++) {
+        const struct resource *other = run->resources.at[i];
+        const struct sync_group *group = group_of(other);
+
+        if (other != sc_top(instance) && group != NULL && group->is_named && stays_promoted(other, node) &&
+            (group == own || (instance->flags & RSC_REMOVED) || (own != NULL && has_changed(run, instance))))
+            return true;
+    }
+    return false;
+}
+
+static bool is_due(const struct action *action)
+{
+    return action != NULL && (action->flags & (ACT_RUNNABLE | ACT_OPTIONAL | ACT_PSEUDO)) == ACT_RUNNABLE;
+}
+
+/* The guard demotes a whole group, but can stop a single member while it is promoted. */
+void sc_sync_group_skip_demotions(struct run *run)
+{
+    for (int i = 0; run->input->probes_first && i < run->actions.n; i++) {
+        struct action *action = run->actions.at[i];
+
+        if (action->task == TASK_DEMOTE && is_due(action) && action->rsc != NULL && sc_is_vip(action->rsc) &&
+            is_due(sc_first_action(action->rsc, TASK_STOP, action->node)) &&
+            leaves_others_behind(run, action->rsc, action->node))
+            action->flags |= ACT_PSEUDO;
+    }
 }

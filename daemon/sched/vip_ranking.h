@@ -44,6 +44,7 @@ struct candidate {
 
 struct sync_group {
     int number;
+    bool is_named;            /* by the parameter sync_group */
     const char *gateway;      /* the group's name if conntrackd replicates its connections, or NULL */
     struct resources members; /* clones */
     struct colocations ties;  /* mandatory colocations between the promoted roles of members */

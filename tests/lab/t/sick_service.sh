@@ -1036,6 +1036,18 @@ within 5 "and its service" eval "hf n1 resource status idle | grep n2"
 on n1 rm /run/fault
 check "they are deleted" hf n1 --wait=60 --force configure delete reversed second idle
 
+story "it is not managed, and another VIP of its sync group has a fault"
+check "the group" hf n1 --wait=60 resource param vip set sync_group g
+check "that VIP" hf n1 --wait=60 configure vip 10.77.0.101/24 id=second sync_group=g track_script='interval=1 test ! -e /run/fault'
+start_over
+check "it is unmanaged" hf n1 --wait=60 resource unmanage shop
+on n1 touch /run/fault
+within 10 "the reason for staying is explained" eval "hf n1 explain second | grep 'on n2: a service.*could not follow'"
+on n1 rm /run/fault
+check "that VIP is deleted" hf n1 --wait=60 configure delete second
+check "it is managed again" hf n1 --wait=60 resource manage shop
+check "the group is dissolved" hf n1 --wait=60 resource param vip delete sync_group
+
 story "an order contradicts the one between the VIP and the service"
 start_over
 check "it is refused" says 'wait for each other' hf n1 configure order early Mandatory: shop:start vip-clone:promote

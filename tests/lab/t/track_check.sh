@@ -12,7 +12,7 @@ never_healthy() { on n1 timeout "$1" sh -c 'until holdfast status --nagios; do s
 flap() { for _ in 1 2 3; do signal_dns "$1" KILL; sleep 2.5; start_dns "$1"; sleep 1.5; done; }
 stall() { for _ in 1 2 3 4 5 6 7; do signal_dns "$1" STOP; sleep 3.3; signal_dns "$1" CONT; sleep 0.6; done; }
 freeze() { for _ in $(seq 10); do signal_dns "$1" STOP; sleep 2.3; signal_dns "$1" CONT; sleep 0.2; done; }
-promotions() { for n in n1 n2; do lab log $n; done | grep 'acquired lock vip/vip'; }
+promotions() { for n in n1 n2; do lab log $n; done | grep "acquired lock vip/${1:-vip}"; } # [GROUP]
 restart_guard() { on "$1" pkill "-$2" -x holdfast-guard && sleep 0.5 && lab start "$1"; } # NODE SIGNAL
 loses_little() { on client ping -q -i 0.1 -c 60 "$vip" | grep -E " (5[5-9]|60) received"; }
 loses_nothing() { on client ping -q -i 0.1 -c 110 "$vip" | grep " 110 received"; }
@@ -233,6 +233,25 @@ check "is colocated" hf n1 --wait=60 configure colocation together inf: second-c
 within 10 "its failover waits for corosync" eval "hf n1 status all | grep 'detection by corosync): . second .'"
 check "the backup is ready for it" eval "hf n1 status --brief | grep 'second-clone *promoted on n1, ready on n2'"
 check "it is deleted" hf n1 --wait=60 configure delete --force second-clone second
+
+story "a member of its sync group is stopped, restarted and deleted"
+check "the group" hf n1 --wait=60 resource param vip set sync_group g
+check "the member" hf n1 --wait=60 configure vip 10.77.0.101/24 id=second sync_group=g
+within 30 "the cluster is well" is_well
+check "the group is on n1" hf n1 --wait=60 resource move vip n1
+before=$(promotions g)
+check "the stop" hf n1 --wait=60 resource stop second
+refute "removes the address" eval "on n1 ip address | grep -w 10.77.0.101"
+check "the start" hf n1 --wait=60 resource start second
+check "a change that restarts it" hf n1 --wait=60 resource param second set vrid 77
+check "it leaves the group" hf n1 --wait=60 resource param second delete sync_group
+check "and joins it again" hf n1 --wait=60 resource param second set sync_group g
+check "the deletion" hf n1 --wait=60 configure delete second
+refute "removes the address too" eval "on n1 ip address | grep -w 10.77.0.101"
+equal "the group has kept its lock" "${before:-no promotions}" "$(promotions g)"
+check "the group is dissolved" hf n1 --wait=60 resource param vip delete sync_group
+within 30 "the cluster is well again" is_well
+check "the VIP is on n1" hf n1 --wait=60 resource move vip n1
 
 story "the owner's server hangs"
 signal_dns n1 STOP
