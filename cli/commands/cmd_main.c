@@ -17,6 +17,7 @@
 #include "status/render/locks.h"
 #include "cli/config/gated.h"
 #include "cli/config/idle_vips.h"
+#include "cli/config/stuck_vips.h"
 #include "cli/config/shared_units.h"
 #include "cli/config/moves.h"
 #include "daemon/cib/support.h"
@@ -272,6 +273,7 @@ static void write_doubts(struct hf_writer *writer, const xmlNode *configuration)
     gated_each_warning(NULL, configuration, write_warning_text, writer);
     shared_units_each_warning(NULL, configuration, write_warning_text, writer);
     idle_vips_each_warning(NULL, configuration, write_warning_text, writer);
+    stuck_vips_each_warning(NULL, configuration, write_warning_text, writer);
     crm_edit_end(&edit);
 }
 

@@ -90,6 +90,26 @@ static void stuck_vips_take_colocation(const struct search *search, xmlNode *col
         search->visit(search->context, message);
 }
 
+/* Needs all colocations to have been taken, because the VIP may follow the clone as well. */
+static void stuck_vips_take_reversed(const struct search *search, xmlNode *colocation)
+{
+    const xmlChar *id = stuck_vips_key(colocation, "rsc"), *with_id = stuck_vips_key(colocation, "with-rsc");
+    const xmlNode *clone = xmlHashLookup(search->resources, id),
+                  *vip = xmlHashLookup(search->resources, with_id);
+    HF_CLEANUP(hf_freep) char *message = NULL;
+
+    if (!hf_xml_is(clone, "clone") || !resource_is_own(resource_member(clone), "haproxy") ||
+        !stuck_vips_is_movable(vip) || *stuck_vips_key(colocation, "score") == '-' ||
+        xmlHashLookup2(search->followed, with_id, id) != NULL || !stuck_vips_is_news(search, colocation))
+        return;
+    message = hf_asprintf("%s will stay on a node where %s has lost its servers, because constraint %s names "
+                          "them in the wrong order\n"
+                          "hint: replace it with 'colocation %s 1000: %s:Promoted %s'",
+                          with_id, id, stuck_vips_key(colocation, "id"), stuck_vips_key(colocation, "id"),
+                          with_id, id);
+    search->visit(search->context, message);
+}
+
 static void stuck_vips_take_order(const struct search *search, xmlNode *order)
 {
     const xmlChar *vip = stuck_vips_key(order, "first"), *clone = stuck_vips_key(order, "then");
@@ -140,6 +160,8 @@ static void stuck_vips_search(struct search search, const xmlNode *configuration
         stuck_vips_take_resource(&search, resource);
     HF_XML_EACH (colocation, cib_section(configuration, "constraints"), "rsc_colocation")
         stuck_vips_take_colocation(&search, colocation);
+    HF_XML_EACH (colocation, cib_section(configuration, "constraints"), "rsc_colocation")
+        stuck_vips_take_reversed(&search, colocation);
     HF_XML_EACH (order, cib_section(configuration, "constraints"), "rsc_order")
         stuck_vips_take_order(&search, order);
     HF_XML_EACH (clone, cib_section(configuration, "resources"), "clone")
@@ -155,7 +177,8 @@ void stuck_vips_each_warning(const xmlNode *before, const xmlNode *after,
 {
     xmlHashTable *known = xmlHashCreate(0);
 
-    stuck_vips_search((struct search){.known = known}, before);
+    if (before != NULL)
+        stuck_vips_search((struct search){.known = known}, before);
     stuck_vips_search((struct search){.known = known, .visit = visit, .context = context}, after);
     xmlHashFree(known, NULL);
 }

@@ -32,3 +32,9 @@ $ holdfast configure colocation second-with-proxy 1000: second-clone:Promoted ha
 holdfast: warning: second-clone will stay on a node where haproxy-clone has lost its servers, and leave late if it hangs
 hint: delete the meta attribute globally-unique
 Created constraint second-with-proxy.
+$ holdfast configure colocation reversed 1000: haproxy-clone unrelated-clone:Promoted
+holdfast: warning: unrelated-clone will stay on a node where haproxy-clone has lost its servers, because constraint reversed names them in the wrong order
+hint: replace it with 'colocation reversed 1000: unrelated-clone:Promoted haproxy-clone'
+Created constraint reversed.
+$ holdfast configure verify | grep -c 'wrong order'
+1
