@@ -232,6 +232,18 @@ within 20 "the VIP leaves an owner with that typo" is_served_by n2
 within 10 "the timeline names the cause" eval "hf n1 history story | tail -5 | grep '(haproxy had no frontend for a VIP on n1)'"
 on n1 sed -i "s/10.77.0.10:80/$vip:80/" /etc/haproxy/shop.cfg
 
+story "the stats sockets are removed while both proxies refuse their files"
+start_over
+add_lines "  misspelt keyword"
+within 20 "status reports the files" status_has n1 'refuses'
+before=$(identity n1)
+for node in n1 n2; do on $node rm /run/resource-agents/holdfast-haproxy-haproxy/stats.sock; done
+sleep 8
+equal "the owner's proxy keeps running" "$before" "$(identity n1)"
+check "and serves" is_served_by n1
+for node in n1 n2; do on $node sed -i /misspelt/d /etc/haproxy/shop.cfg; done
+within 20 "it is restarted once the file is correct" eval "identity n1 | grep -vxF '$before'"
+
 story "a reload is requested while the backup's program is missing"
 start_over
 on n2 mv /usr/sbin/haproxy /usr/sbin/haproxy.away
