@@ -46,7 +46,10 @@ void sc_follow(struct run *run, const struct resource *rsc, const struct resourc
                struct sched_reason *reason)
 {
     struct sched_reason root = sc_main_reason(run, (struct resource *)other, NULL);
-    const char *link = comes_after(rsc, other)
+    const char *link = comes_after(other, rsc) && other->parent == rsc->parent
+                           ? hf_arena_printf(run->arena, "%s comes after %s in group %s, and would have to stop first",
+                                             other->xml_id, rsc->xml_id, rsc->parent->xml_id)
+                       : comes_after(rsc, other)
                            ? hf_arena_printf(run->arena, "%s comes after %s in group %s", rsc->xml_id,
                                              other->xml_id, rsc->parent->xml_id)
                            : hf_arena_printf(run->arena, "%s depends on %s", rsc->xml_id, other->xml_id);

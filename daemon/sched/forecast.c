@@ -40,7 +40,6 @@ static bool is_mandatory_start(const struct ordering *order)
 /* The longest wait among the resources that rsc itself names or follows, ignoring its group or clone. */
 static int64_t wait_for_prerequisites(const struct walk *walk, const struct resource *rsc)
 {
-    const struct resource *parent = rsc->parent;
     int64_t ms = SCHED_NO_WAIT;
 
     for (int i = 0; i < rsc->orderings.n; i++) {
@@ -52,9 +51,6 @@ static int64_t wait_for_prerequisites(const struct walk *walk, const struct reso
     for (int i = 0; i < rsc->this_with.n; i++)
         if (rsc->this_with.at[i]->score >= SC_INFINITY && (rsc->this_with.at[i]->flags & COLOC_EXPLICIT))
             ms = longer(ms, wait_for_members(walk, rsc->this_with.at[i]->primary));
-    for (int i = 1; parent != NULL && parent->kind == KIND_GROUP && i < parent->children.n; i++)
-        if (parent->children.at[i] == rsc)
-            ms = longer(ms, wait_for_members(walk, parent->children.at[i - 1]));
     return ms;
 }
 
@@ -63,6 +59,21 @@ static int64_t own_wait(const struct walk *walk, struct resource *rsc)
     if (walk->stranded == NULL)
         return sc_takeover_stop_ms(walk->run, walk->node, rsc);
     return xmlHashLookup(walk->stranded, BAD_CAST rsc->id) != NULL ? SCHED_NO_END : SCHED_NO_WAIT;
+}
+
+/* A group starts only when all its members have stopped. */
+static int64_t wait_for_group(const struct walk *walk, const struct resource *rsc)
+{
+    const struct resource *group = rsc->parent;
+    int64_t ms = SCHED_NO_WAIT;
+
+    for (int i = 0; group != NULL && group->kind == KIND_GROUP && i < group->children.n; i++) {
+        if (i > 0 && group->children.at[i] == rsc)
+            ms = longer(ms, wait_for_members(walk, group->children.at[i - 1]));
+        if (rsc == group->children.at[0] && sc_nodes_have(&group->children.at[i]->active, walk->node))
+            ms = longer(ms, own_wait(walk, group->children.at[i]));
+    }
+    return ms;
 }
 
 static int64_t wait_for(const struct walk *walk, struct resource *rsc)
@@ -74,6 +85,7 @@ static int64_t wait_for(const struct walk *walk, struct resource *rsc)
         return known->ms;
     ms = own_wait(walk, rsc);
     *known = (struct forecast){walk->node, ms}; /* breaks cycles */
+    ms = longer(ms, wait_for_group(walk, rsc));
     for (const struct resource *at = rsc; at != NULL; at = at->parent)
         ms = longer(ms, wait_for_prerequisites(walk, at));
     known->ms = ms;
