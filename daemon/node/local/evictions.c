@@ -59,12 +59,34 @@ bool evictions_leaves_at_once(const struct node *node, const char *resource)
            hf_parse_int64(cib_meta(primitive, "migration-threshold"), &threshold) && threshold == 1;
 }
 
-static bool evictions_apply(const struct node *node, const char *resource)
+static bool evictions_belongs_with_vip(const struct node *node, struct colocated *sets, const char *resource)
+{
+    size_t at = 0;
+
+    for (const char *vip; (vip = vip_next_started(node, &at)) != NULL;)
+        if (colocated_with(sets, resource, vip))
+            return true;
+    return false;
+}
+
+/* Whether a mandatory order restarts a VIP or one of its services whenever the resource is restarted. */
+static bool evictions_precedes_vip(const struct node *node, struct colocated *sets, const char *resource)
+{
+    HF_XML_EACH (order, cib_section(node_cib(node), "constraints"), "rsc_order")
+        if (strcmp(hf_xml_get_or(order, "kind", "Mandatory"), "Mandatory") == 0 &&
+            strcmp(hf_xml_get_or(order, "score", ""), "0") != 0 &&
+            colocated_with(sets, resource, hf_xml_get_or(order, "first", "")) &&
+            evictions_belongs_with_vip(node, sets, hf_xml_get_or(order, "then", "")))
+            return true;
+    return false;
+}
+
+/* With `by_order', it is enough that its restarts interrupt a VIP's clients. */
+static bool evictions_apply(const struct node *node, const char *resource, bool by_order)
 {
     const xmlNode *primitive = cib_document_find(cib_replica_document(node->replica), resource);
     HF_CLEANUP(colocated_freep) struct colocated *sets = NULL;
     int64_t threshold = 1;
-    size_t at = 0;
 
     if (primitive != NULL)
         hf_parse_int64(cib_meta(primitive, "migration-threshold"), &threshold);
@@ -72,10 +94,8 @@ static bool evictions_apply(const struct node *node, const char *resource)
         cib_is_promotable(primitive->parent->parent) || modes_is_unmanaged(node, primitive))
         return false;
     sets = colocated_new(node_cib(node));
-    for (const char *vip; (vip = vip_next_started(node, &at)) != NULL;)
-        if (colocated_with(sets, resource, vip))
-            return true;
-    return false;
+    return evictions_belongs_with_vip(node, sets, resource) ||
+           (by_order && evictions_precedes_vip(node, sets, resource));
 }
 
 bool evictions_has_failed_on(const struct node *node, uint32_t member, const char *resource, int64_t since)
@@ -142,7 +162,7 @@ static bool evictions_has_replacement(const struct node *node, const char *resou
 
 bool evictions_is_movable(const struct node *node, const char *resource)
 {
-    return !evictions_is_cloned(node, resource) && evictions_apply(node, resource);
+    return !evictions_is_cloned(node, resource) && evictions_apply(node, resource, false);
 }
 
 bool evictions_may_move(const struct node *node, const char *resource, bool may_have_failed)
@@ -275,7 +295,7 @@ static bool evictions_has_had_its_chances(const struct node *node, const char *r
 static void evictions_note_failed_start(struct node *node, const struct operation *start)
 {
     if (evictions_has_had_its_chances(node, start->resource, evictions_count(node, start)) &&
-        !evictions_has_threshold(node, start->resource) && evictions_apply(node, start->resource))
+        !evictions_has_threshold(node, start->resource) && evictions_apply(node, start->resource, true))
         evictions_evict(node, start);
 }
 
@@ -316,7 +336,7 @@ void evictions_note(struct node *node, const struct operation_result *result)
     if (strcmp(hf_xml_get_or(start, "operation", ""), "start") != 0 ||
         !evictions_is_failed_start(node, monitor->resource, node->wall - started,
                                    evictions_count(node, monitor)) ||
-        evictions_has_threshold(node, monitor->resource) || !evictions_apply(node, monitor->resource))
+        evictions_has_threshold(node, monitor->resource) || !evictions_apply(node, monitor->resource, true))
         return;
     node_log(node, LOG_WARNING, "%s has not recovered since its start, which counts as a failed start",
              monitor->resource);

@@ -1048,6 +1048,28 @@ check "that VIP is deleted" hf n1 --wait=60 configure delete second
 check "it is managed again" hf n1 --wait=60 resource manage shop
 check "the group is dissolved" hf n1 --wait=60 resource param vip delete sync_group
 
+story "it is ordered after a resource that keeps crashing on one node"
+put_unit base.service <<'UNIT'
+[Service]
+ExecStart=sh -c "while sleep 0.3; do test ! -e /run/crash || exit 1; done"
+UNIT
+start_over
+check "that resource" hf n1 --wait=60 configure primitive base systemd:base op monitor interval=5s
+check "prefers n2" hf n1 --wait=60 configure location based base 100: n2
+check "the order" hf n1 --wait=60 configure order base-first Mandatory: base shop
+on n2 touch /run/crash
+within 15 "it moves to n1" eval "hf n1 resource status base | grep n1"
+within 10 "the service is back" served
+on n2 rm /run/crash
+check "it is deleted" hf n1 --wait=60 --force configure delete base-first based base
+
+story "it is grouped with a resource that is not gated"
+start_over
+check "that resource" hf n1 --wait=60 configure primitive idle ocf:heartbeat:Dummy
+check "the group" hf n1 --wait=60 configure group pair shop idle
+within 10 "status expects one failover time for both" eval "hf n1 status all | grep ' s (.*shop idle'"
+check "the group is deleted" hf n1 --wait=60 --force configure delete pair idle
+
 story "an order contradicts the one between the VIP and the service"
 start_over
 check "it is refused" says 'wait for each other' hf n1 configure order early Mandatory: shop:start vip-clone:promote
