@@ -177,8 +177,7 @@ void stuck_vips_each_warning(const xmlNode *before, const xmlNode *after,
 {
     xmlHashTable *known = xmlHashCreate(0);
 
-    if (before != NULL)
-        stuck_vips_search((struct search){.known = known}, before);
+    stuck_vips_search((struct search){.known = known}, before);
     stuck_vips_search((struct search){.known = known, .visit = visit, .context = context}, after);
     xmlHashFree(known, NULL);
 }

@@ -504,8 +504,11 @@ static void company_add_needs(struct search *search, struct resource *service)
 
 struct resources sc_vip_services(struct run *run, struct resource *clone)
 {
-    struct search search = {.run = run, .node = run->nodes.at[0], .company = &(struct vip_company){0}};
+    struct search search = {.run = run, .company = &(struct vip_company){0}};
 
+    if (run->nodes.n == 0)
+        return search.seen;
+    search.node = run->nodes.at[0]; /* any node will do */
     company_add_followers(&search, clone);
     return search.seen;
 }
