@@ -108,11 +108,36 @@ static void prospect_add(struct run *run, struct prospect *prospect, struct reso
             prospect->faults += sc_vip_faults(run, vip->children.at[i], node);
 }
 
+static bool will_be_promoted_on(const struct resource *clone, const struct node *node)
+{
+    for (int i = 0; i < clone->children.n; i++)
+        if (clone->children.at[i]->assigned == node && clone->children.at[i]->next_role == ROLE_PROMOTED)
+            return true;
+    return false;
+}
+
+/* The VIPs on the node that would have to change places with this one. */
+static struct resources find_rivals(struct run *run, struct resource *vip, const struct node *node)
+{
+    struct colocations ties[] = {sc_this_with(run, vip), sc_with_this(run, vip)};
+    struct resources rivals = {0};
+
+    for (size_t k = 0; k < HF_ARRAY_LENGTH(ties); k++)
+        for (int i = 0; i < ties[k].n; i++) {
+            const struct colocation *with = ties[k].at[i];
+            struct resource *other = with->primary == vip ? with->dependent : with->primary;
+
+            if (with->score <= -SC_INFINITY && sc_is_single_vip(other) && will_be_promoted_on(other, node))
+                SC_PUSH(run, &rivals, other);
+        }
+    return rivals;
+}
+
 bool sc_vip_is_held_back(struct run *run, struct resource *rsc, struct node *node)
 {
     struct home home = sc_threshold_reached(run, rsc, node, NULL) ? find_home(run, rsc) : (struct home){0};
     struct prospect own = {0}, other = {0};
-    struct resources party;
+    struct resources party, rivals;
     int gain;
 
     if (home.owner == NULL || home.owner == node || !sc_will_be_on(home.vip, node))
@@ -121,6 +146,11 @@ bool sc_vip_is_held_back(struct run *run, struct resource *rsc, struct node *nod
     for (int i = 0; i < party.n; i++) {
         prospect_add(run, &own, party.at[i], sc_node_find(run, home.owner->name), true);
         prospect_add(run, &other, party.at[i], node, false);
+    }
+    rivals = find_rivals(run, home.vip, node);
+    for (int i = 0; i < rivals.n; i++) {
+        prospect_add(run, &own, rivals.at[i], node, true);
+        prospect_add(run, &other, rivals.at[i], sc_node_find(run, home.owner->name), false);
     }
     gain = sc_vip_lack(&own.company, 0) - sc_vip_lack(&other.company, own.company.empty);
     return other.faults < own.faults ? gain >= 0 : gain > 0;

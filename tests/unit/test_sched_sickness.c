@@ -467,6 +467,36 @@ static void the_present_place_of_a_vip_is_no_reason_against_a_failover(void **st
     assert_non_null(strstr(of_group, "first: location constraint l"));
 }
 
+static void an_old_failure_does_not_keep_two_vips_from_changing_places(void **state)
+{
+#define SHOP_FAILED "name='fail-count-shop#start_0' value='INFINITY'"
+    static const char *const says[] = {SHOP_FAILED, SHOP_FAILED "/><nvpair id='fault' name='" HISTORY_UNFIT
+                                                                "b' value='poor x'"};
+
+    for (int has_fault = 0; has_fault < 2; has_fault++) {
+        HF_CLEANUP(hf_xml_doc_freep)
+        xmlDoc *cib = make_cib(
+            (struct cluster){FOLLOWS_A("shop") WITH("b", "a", "-INFINITY"), 2, NULL, says[has_fault]});
+        struct sched_output *output;
+        int count;
+
+        assert_null(sched_run(cib, &(struct sched_input){.now = 1, .probes_first = true}, &output));
+        sched_barred(output, &count);
+        assert_int_equal(count, has_fault);
+        sched_output_free(output);
+    }
+}
+
+static void a_move_chooses_between_nodes_that_lack_different_things(void **state)
+{
+    const char *tied = FOLLOWS_A("shop") WITH("b", "a", "INFINITY");
+    const char *moved =
+        "name='" HISTORY_UNFIT "b' value='poor x'/><nvpair id='moved' name='" HISTORY_PLACED "a' value='1.1'";
+
+    expect_owners("n1", "n1", (struct cluster){tied, 1, SHOP_FAILED, b_has_fault});
+    expect_owners("n2", "n2", (struct cluster){tied, 1, SHOP_FAILED, moved});
+}
+
 static bool has_cycle(const char *constraints)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = make_cib((struct cluster){constraints, 1, NULL, NULL});
@@ -643,6 +673,8 @@ int main(void)
         cmocka_unit_test(a_vip_does_not_push_another_onto_a_sick_node),
         cmocka_unit_test(a_retry_restarts_no_service_that_works),
         cmocka_unit_test(the_present_place_of_a_vip_is_no_reason_against_a_failover),
+        cmocka_unit_test(an_old_failure_does_not_keep_two_vips_from_changing_places),
+        cmocka_unit_test(a_move_chooses_between_nodes_that_lack_different_things),
         cmocka_unit_test(orders_that_contradict_each_other_are_found),
         cmocka_unit_test(no_other_placement_of_the_vips_serves_more_clients),
     };
