@@ -241,6 +241,7 @@ done
 
 story "the proxy's check fails on all nodes, and the owner's proxy dies"
 serve 8082
+start_over vip2
 check "the proxy gets a check" hf n1 --wait=60 resource meta haproxy set check 'tcp port 8082 at 10.77.0.250'
 start_over vip2
 on client pkill -F /run/8082.pid
