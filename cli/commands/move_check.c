@@ -160,17 +160,6 @@ static bool warn_of_tracked_item(const xmlDoc *cib, const xmlNode *state, const 
     return true;
 }
 
-/* Returns the resource that cannot start because of that fact, or NULL, and the thing that it lacks. */
-static const char *hindered_by(const struct fact *fact, const char **lacking)
-{
-    if (fact->kind == FACT_BOOT && fact_is(fact, 1, "masked") && *fact->field[2] != '\0') {
-        *lacking = fact->field[0];
-        return fact->field[2];
-    }
-    *lacking = fact->field[1];
-    return fact->kind == FACT_AGENT_MISSING || fact->kind == FACT_PROGRAM_MISSING ? fact->field[0] : NULL;
-}
-
 static bool warn_of_missing_programs(const xmlDoc *cib, const xmlNode *state, const struct move *move)
 {
     HF_CLEANUP(colocated_freep) struct colocated *sets = NULL;
@@ -179,7 +168,7 @@ static bool warn_of_missing_programs(const xmlDoc *cib, const xmlNode *state, co
 
     facts_parse(&facts, cib_transient(state, facts_attribute(FACTS_MACHINE)));
     for (size_t i = 0; i < facts.count; i++) {
-        const char *lacking, *resource = hindered_by(&facts.item[i], &lacking);
+        const char *lacking, *resource = fact_hinders(&facts.item[i], &lacking);
 
         if (resource == NULL)
             continue;

@@ -731,6 +731,8 @@ const struct resource *sc_vip_ailing_proxy(struct run *run, struct resource *clo
 void sc_await_proxies(struct run *run);
 /* Whether the resource is a VIP, or a clone or group that begins with one. */
 bool sc_is_or_holds_vip(const struct resource *rsc);
+/* Whether the node reports that it lacks the unit, agent or program of a service that is not running there. */
+bool sc_is_uninstalled(const struct resource *service, const struct node *node);
 /* The services that follow the VIP, directly or through each other. */
 struct resources sc_vip_services(struct run *run, struct resource *clone);
 /* Those services, and the cloned proxies that the VIP follows. */

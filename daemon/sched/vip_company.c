@@ -3,10 +3,12 @@
  * There are two kinds.  A service follows the VIP by a colocation, and is placed after it.  The VIP follows a
  * proxy, which has been placed already.  vip_ranking.c uses the result to end the effect of a move, and to
  * take the VIP away from a proxy that has failed, or that its node has found to be sick (condition.h). */
+#include "daemon/cib/query.h"
 #include "daemon/cib/shared_storage.h"
 #include "daemon/sched/condition.h"
 #include "daemon/sched/explain.h"
 #include "daemon/sched/history.h"
+#include "proto/facts/facts.h"
 
 enum { STARTED_S = 3 }; /* how soon to look again at a proxy that is starting */
 
@@ -81,6 +83,39 @@ static bool company_admits(const struct search *search, const struct resource *s
            (search->owns || !search->node->maintenance);
 }
 
+bool sc_is_uninstalled(const struct resource *service, const struct node *node)
+{
+    return !sc_nodes_have(&service->active, node) &&
+           facts_service_cannot_start(cib_transient(node->state, facts_attribute(FACTS_MACHINE)),
+                                      service->xml_id);
+}
+
+static bool company_can_run_elsewhere(const struct search *search, const struct resource *service)
+{
+    const struct nodes *nodes = &search->run->nodes;
+
+    for (int i = 0; i < nodes->n; i++) {
+        struct search there = {.node = nodes->at[i]};
+
+        if (sc_available(search->run, there.node, NULL, true) && company_admits(&there, service) &&
+            !sc_is_uninstalled(service, there.node))
+            return true;
+    }
+    return false;
+}
+
+/* The report of a missing program may be wrong, since the unit may install it.  The node is therefore still
+ * tried if there is no other. */
+static void company_add_admitted(struct search *search, struct resource *service)
+{
+    if (!sc_is_uninstalled(service, search->node) || !company_can_run_elsewhere(search, service)) {
+        SC_PUSH(search->run, &search->admitted, service);
+        return;
+    }
+    company_lacks(search, service);
+    search->company->lacks_follower = search->company->has_obstacle = true;
+}
+
 static void company_add_service(struct search *search, struct resource *rsc)
 {
     if (sc_is_or_holds_vip(rsc) || sc_is_disabled(rsc) || !company_is_new(search, rsc))
@@ -91,7 +126,7 @@ static void company_add_service(struct search *search, struct resource *rsc)
         company_add_service(search, rsc->children.at[i]);
     if (rsc->kind != KIND_GROUP && (rsc->flags & RSC_MANAGED)) {
         if (company_admits(search, rsc))
-            SC_PUSH(search->run, &search->admitted, rsc);
+            company_add_admitted(search, rsc);
         else
             company_bar(search, rsc, rsc);
     }
@@ -176,71 +211,39 @@ static bool company_lacks_route(const struct search *search, const char *name, s
     return false;
 }
 
+/* The largest figures that any node reports for a proxy. */
+struct maxima {
+    int backends, empty;
+    int beyond_checks; /* the points that are worse than those of every proxy that fails only its check */
+};
+
+static struct maxima company_maxima(const struct search *search, const char *name)
+{
+    const struct nodes *nodes = &search->run->nodes;
+    struct maxima most = {0};
+
+    for (int i = 0; i < nodes->n; i++) {
+        struct condition other = company_condition(search, name, nodes->at[i]);
+
+        if (!nodes->at[i]->online)
+            continue;
+        if (other.backends > most.backends)
+            most.backends = other.backends;
+        if (other.empty > most.empty)
+            most.empty = other.empty;
+        if (other.fails_only_check && !other.lacks_all_servers && other.doubtful >= most.beyond_checks)
+            most.beyond_checks = other.doubtful + 1;
+    }
+    return most;
+}
+
 /* A node with another file is no better for lacking the backend that has failed elsewhere.  It is no worse
  * either, or the VIP would move while a new file is loaded on one node after another. */
 static int company_count_absent(const struct search *search, const char *name, struct condition own)
 {
-    const struct nodes *nodes = &search->run->nodes;
-    int most = own.backends;
+    int most = own.state == CONDITION_UP && !own.is_unbound ? company_maxima(search, name).backends : 0;
 
-    for (int i = 0; own.state == CONDITION_UP && !own.is_unbound && i < nodes->n; i++) {
-        struct condition other = company_condition(search, name, nodes->at[i]);
-
-        if (nodes->at[i]->online && other.backends > most)
-            most = other.backends;
-    }
-    return most - own.backends;
-}
-
-/* A proxy that is down is no better for having no empty backend to report. */
-static int company_count_unreported(const struct search *search, const struct resource *proxy)
-{
-    const char *name = hf_arena_printf(search->run->arena, HISTORY_CONDITION "%s", company_primitive(proxy));
-    const struct nodes *nodes = &search->run->nodes;
-    int most = 0;
-
-    for (int i = 0; i < nodes->n; i++) {
-        struct condition other = company_condition(search, name, nodes->at[i]);
-
-        if (nodes->at[i]->online && other.empty > most)
-            most = other.empty;
-    }
-    return most;
-}
-
-/* Returns the points that make a missing proxy worse than every one that fails only its check. */
-static int company_count_beyond_checks(const struct search *search, const struct resource *proxy)
-{
-    const char *name = hf_arena_printf(search->run->arena, HISTORY_CONDITION "%s", company_primitive(proxy));
-    const struct nodes *nodes = &search->run->nodes;
-    int most = 0;
-
-    for (int i = 0; i < nodes->n; i++) {
-        struct condition other = company_condition(search, name, nodes->at[i]);
-
-        if (nodes->at[i]->online && other.fails_only_check && !other.lacks_all_servers &&
-            other.doubtful >= most)
-            most = other.doubtful + 1;
-    }
-    return most;
-}
-
-/* Among several proxies, one that is down is only a little worse than one that has lost all its servers. */
-static void company_weigh_backends(struct search *search, const char *name)
-{
-    const struct nodes *nodes = &search->run->nodes;
-    int most = 0;
-
-    for (int i = 0; i < nodes->n; i++) {
-        struct condition other = company_condition(search, name, nodes->at[i]);
-
-        if (nodes->at[i]->online && other.backends > most)
-            most = other.backends;
-    }
-    if (most == 0)
-        return;
-    search->company->weighed++;
-    search->company->weight += CONDITION_BACKEND * most + 1;
+    return most > own.backends ? most - own.backends : 0;
 }
 
 /* Ranks a proxy that does not serve against those that do not serve on other nodes. */
@@ -248,12 +251,18 @@ static void company_weigh_missing(struct search *search, const struct resource *
 {
     const char *name = hf_arena_printf(search->run->arena, HISTORY_CONDITION "%s", company_primitive(proxy));
     bool fails_only_check = company_condition(search, name, search->node).fails_only_check;
+    struct maxima most = company_maxima(search, name);
 
-    company_weigh_backends(search, name);
+    /* Among several proxies, one that is down is only a little worse than one without any server. */
+    if (most.backends > 0) {
+        search->company->weighed++;
+        search->company->weight += CONDITION_BACKEND * most.backends + 1;
+    }
     if (!fails_only_check)
-        search->company->empty += company_count_beyond_checks(search, proxy);
+        search->company->empty += most.beyond_checks;
+    /* A proxy that is down is no better for having no empty backend to report. */
     if (!has_empty && !(fails_only_check && search->has_examined))
-        search->company->unreported += company_count_unreported(search, proxy);
+        search->company->unreported += most.empty;
 }
 
 /* If the condition is still up, the monitor has noticed the exit first, and the node's report follows. */

@@ -29,7 +29,11 @@ static int search_harm(const struct resource *rsc)
 {
     if (sc_is_single_vip(rsc))
         return sc_sync_group_verdict(rsc).harm;
-    return rsc->kind == KIND_PRIMITIVE && rsc->assigned == NULL ? SERVICE_HARM : 0;
+    if (rsc->kind != KIND_PRIMITIVE)
+        return 0;
+    if (rsc->assigned == NULL)
+        return SERVICE_HARM;
+    return sc_is_uninstalled(rsc, rsc->assigned) ? SERVICE_HARM - 1 : 0; /* an attempt is better than none */
 }
 
 /* The VIPs and their services, in the order of the VIPs. */

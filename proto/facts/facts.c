@@ -138,6 +138,32 @@ bool facts_proxy_is_useless(const char *text, const char *resource)
     return false;
 }
 
+const char *fact_hinders(const struct fact *fact, const char **lacking)
+{
+    if (fact->kind == FACT_BOOT && fact_is(fact, 1, "masked") && *fact->field[2] != '\0') {
+        *lacking = fact->field[0];
+        return fact->field[2];
+    }
+    *lacking = fact->field[1];
+    return fact->kind == FACT_AGENT_MISSING || fact->kind == FACT_PROGRAM_MISSING ? fact->field[0] : NULL;
+}
+
+bool facts_service_cannot_start(const char *text, const char *resource)
+{
+    HF_CLEANUP(facts_clear) struct facts facts = {0};
+
+    if (text == NULL || strstr(text, resource) == NULL)
+        return false;
+    facts_parse(&facts, text);
+    for (size_t i = 0; i < facts.count; i++) {
+        const char *lacking, *hindered = fact_hinders(&facts.item[i], &lacking);
+
+        if (hindered != NULL && strcmp(hindered, resource) == 0)
+            return true;
+    }
+    return false;
+}
+
 bool facts_proxy_cannot_start(const char *text, const char *resource)
 {
     HF_CLEANUP(facts_clear) struct facts facts = {0};

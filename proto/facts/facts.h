@@ -125,6 +125,10 @@ bool fact_means_useless_proxy(const struct fact *refusal);
 bool facts_proxy_is_useless(const char *text, const char *resource);
 /* Whether those facts say that the proxy's next start would fail. */
 bool facts_proxy_cannot_start(const char *text, const char *resource);
+/* Returns the resource that cannot start because of the fact, or NULL, and the thing that it lacks. */
+const char *fact_hinders(const struct fact *fact, const char **lacking);
+/* Whether those facts, from FACTS_MACHINE, say that the resource lacks its unit, agent or program. */
+bool facts_service_cannot_start(const char *text, const char *resource);
 
 /* Appends one line. Control characters and invalid UTF-8 are replaced, and overlong fields are cut. */
 void fact_write(struct hf_buf *text, enum fact_kind kind, const char *const *fields, size_t count);

@@ -14,6 +14,8 @@
 #include "daemon/sched/services.h"
 #include "lib/buf.h"
 #include "lib/xml.h"
+#include "proto/facts/facts.h"
+#include "proto/phrases.h"
 
 #define WITH(rsc, other, score)                                                                              \
     "<rsc_colocation id='" rsc "-" other "' score='" score "' rsc='" rsc "-clone' rsc-role='Promoted' "      \
@@ -38,6 +40,7 @@ struct cluster {
 };
 
 static const char proxy_is_down[] = "name='" HISTORY_CONDITION "proxy' value='down 0 0 0 0 0'";
+static const char a_has_fault[] = "name='" HISTORY_UNFIT "a' value='poor x" WORDS_TRACKED_DOWN "'";
 static const char b_has_fault[] = "name='" HISTORY_UNFIT "b' value='poor x'";
 
 static void add_history(struct hf_buf *xml, const char *id, const char *type, const char *task)
@@ -497,6 +500,26 @@ static void a_move_chooses_between_nodes_that_lack_different_things(void **state
     expect_owners("n2", "n2", (struct cluster){tied, 1, SHOP_FAILED, moved});
 }
 
+static void a_vip_does_not_take_a_working_service_where_its_unit_is_missing(void **state)
+{
+    static const char *const lacks[] = {"agent-missing&#9;shop&#9;systemd:shop&#9;unit",
+                                        "program-missing&#9;shop&#9;/usr/bin/shop",
+                                        "boot&#9;shop.service&#9;masked&#9;shop"};
+    const char *tied = FOLLOWS_A("shop") WITH("b", "a", "INFINITY");
+    const char *preferred = FOLLOWS_A("shop") AVOIDS_N2("rsc='a-clone' role='Promoted'", "5000");
+
+    for (size_t i = 0; i < HF_ARRAY_LENGTH(lacks); i++) {
+        HF_CLEANUP(hf_freep)
+        char *says = hf_asprintf("name='%s' value='%s'", facts_attribute(FACTS_MACHINE), lacks[i]);
+
+        expect_owners("n1", "n1", (struct cluster){tied, 1, b_has_fault, says});
+        expect_owners("n1", "n1", (struct cluster){FOLLOWS_A("shop"), 1, a_has_fault, says});
+        expect_owners("n1", "n1", (struct cluster){preferred, 1, NULL, says});
+        expect_owners("n2", "n1", (struct cluster){FOLLOWS_A("shop"), 1, SHOP_FAILED, says});
+    }
+    expect_owners("n2", "n2", (struct cluster){tied, 1, b_has_fault, NULL});
+}
+
 static bool has_cycle(const char *constraints)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = make_cib((struct cluster){constraints, 1, NULL, NULL});
@@ -675,6 +698,7 @@ int main(void)
         cmocka_unit_test(the_present_place_of_a_vip_is_no_reason_against_a_failover),
         cmocka_unit_test(an_old_failure_does_not_keep_two_vips_from_changing_places),
         cmocka_unit_test(a_move_chooses_between_nodes_that_lack_different_things),
+        cmocka_unit_test(a_vip_does_not_take_a_working_service_where_its_unit_is_missing),
         cmocka_unit_test(orders_that_contradict_each_other_are_found),
         cmocka_unit_test(no_other_placement_of_the_vips_serves_more_clients),
     };

@@ -188,6 +188,8 @@ static void status_seen(void *context, const struct cib_status_seen *seen)
             controller_want(node, "a search for deleted resources began or ended");
         if (strncmp(seen->name, HISTORY_CONDITION, strlen(HISTORY_CONDITION)) == 0)
             controller_want(node, "the condition of a resource changed");
+        if (strcmp(seen->name, facts_attribute(FACTS_MACHINE)) == 0)
+            controller_want(node, "the programs or settings of a node changed");
         if (strcmp(seen->name, facts_attribute(FACTS_RUNNER)) == 0 ||
             (node->controller->awaits_daemon && (strcmp(seen->name, facts_attribute(FACTS_GUARD)) == 0 ||
                                                  strcmp(seen->name, facts_attribute(FACTS_DAEMONS)) == 0)))

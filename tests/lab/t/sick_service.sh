@@ -119,6 +119,17 @@ sleep 5
 check "and no other replaces it" status_lacks 'cannot load the unit'
 start_over
 
+story "the VIP is moved to a node where the unit file has been removed"
+on n2 sh -c 'mv /etc/systemd/system/shop.service /root && systemctl daemon-reload'
+within 15 "status reports the missing unit" status_has 'the unit of .*shop is not installed'
+mark
+refute "a move there fails" hf n1 --wait=60 resource move vip n2
+equal "and has interrupted nobody" 0 "$(moves)"
+on n2 sh -c 'mv /root/shop.service /etc/systemd/system && systemctl daemon-reload'
+within 10 "the report ends" status_lacks 'the unit of .*shop is not installed'
+check "the move then works" hf n1 --wait=60 resource move vip n2
+start_over
+
 story "the file of the node lease is removed, and the service then exits"
 start_over
 on n1 rm /run/holdfast/node-lease
