@@ -17,6 +17,7 @@
 
 #include "cli/session/overwrite.h"
 #include "cli/session/result.h"
+#include "cli/session/safeguards.h"
 #include "cli/shell/command.h"
 #include "cli/history/machine.h"
 #include "cli/backup/node_files.h"
@@ -27,6 +28,7 @@
 #include "lib/durable.h"
 #include "lib/print.h"
 #include "lib/xml.h"
+#include "lib/xml_copy.h"
 #include "setup/corosync_key.h"
 #include "setup/machine.h"
 #include "setup/units.h"
@@ -417,52 +419,107 @@ static struct hf_error *push_postponed_files(struct session *session, const char
                         hf_error_text(error));
 }
 
+static struct hf_error *read_restored(const char *path, xmlDoc **restored)
+{
+    HF_CLEANUP(hf_freep) char *text = NULL;
+    size_t length;
+    struct hf_error *error = session_read_text(path, SESSION_TEXT_LIMIT, &text, &length);
+
+    return error != NULL ? error : hf_xml_parse(text, length, "the restored configuration", restored);
+}
+
+/* These rules do not depend on the files, so a refusal need not disturb the present resources. */
+static struct hf_error *check_values(struct session *session, const xmlDoc *restored)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL, *after = NULL;
+    struct hf_error *error = session_configuration(session, &cib);
+    xmlNode *configuration;
+
+    if (error != NULL)
+        return error;
+    after = hf_xml_copy_as_document(xmlDocGetRootElement(cib));
+    configuration = hf_xml_copy(xmlDocGetRootElement(restored), after);
+    xmlFreeNode(xmlReplaceNode(hf_xml_child(xmlDocGetRootElement(after), "configuration"), configuration));
+    error = safeguards_review_values(session, hf_xml_child(xmlDocGetRootElement(cib), "configuration"),
+                                     configuration);
+    return hf_error_wrap(error, "the restored configuration");
+}
+
 /* postponed is the reason why the backup's files have not been pushed, or NULL. */
-static struct hf_error *check_proxies(struct session *session, const char *path,
+static struct hf_error *check_proxies(struct session *session, const xmlDoc *restored,
                                       const struct hf_error *postponed)
 {
-    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL, *restored = NULL;
-    HF_CLEANUP(hf_freep) char *text = NULL, *failure = NULL;
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
+    HF_CLEANUP(hf_freep) char *failure = NULL;
     struct hf_error *error = session_configuration(session, &cib);
-    size_t length;
 
-    if (error == NULL)
-        error = session_read_text(path, SESSION_TEXT_LIMIT, &text, &length);
-    if (error == NULL)
-        error = hf_xml_parse(text, length, "the restored configuration", &restored);
     if (error != NULL)
         return error;
     failure = failing_restarts_find(hf_xml_child(xmlDocGetRootElement(cib), "configuration"),
                                     xmlDocGetRootElement(restored));
     if (failure == NULL)
         return NULL;
-    return hf_error_new(HF_FAILED, "the configuration was not restored (--force overrides): %s\n%s%s",
-                        failure,
-                        postponed != NULL ? "The managed files were not restored either: "
-                                          : "Any managed files of the backup have been pushed.",
+    return hf_error_new(HF_FAILED, "the configuration was not restored (--force overrides): %s%s%s", failure,
+                        postponed != NULL ? "\nThe managed files were not restored either: " : "",
                         postponed != NULL ? hf_error_text(postponed) : "");
 }
 
-static struct hf_error *restore_cluster(struct session *session, const char *folder)
+/* The backup's files may not fit the present configuration. */
+static void put_files_back(struct session *session, const char *saved)
 {
-    HF_CLEANUP(hf_freep) char *path = hf_asprintf("%s/configuration.xml", folder);
-    struct hf_error *error =
-        command_confirm(session, "Replace the running cluster's configuration with the backup?");
-    /* The restored resources need their files. If a present resource rejects them, they are pushed
-     * afterwards. */
-    HF_CLEANUP(hf_error_freep)
-    struct hf_error *postponed = error == NULL ? files_backup_push(session, folder) : NULL;
-    bool interactive = session->interactive;
+    HF_CLEANUP(hf_error_freep) struct hf_error *error = NULL;
 
-    if (error == NULL && !session->force && !session->dry_run && session->file == NULL)
-        error = check_proxies(session, path, postponed);
+    if (!files_backup_has_any(saved))
+        return;
+    hf_write_line(session->writer, "The configuration stays, so the previous managed files are put back.");
+    error = files_backup_push(session, saved);
+    if (error != NULL)
+        hf_print_message("holdfast: warning: the backup's managed files remain: %s\n", hf_error_text(error));
+}
+
+static struct hf_error *load_restored(struct session *session, const char *path)
+{
+    bool interactive = session->interactive;
+    struct hf_error *error;
+
     session->interactive = false; /* `configure load replace' would ask again. */
-    if (error == NULL)
-        error = configure_load(session, path, "the restored configuration", true);
+    error = configure_load(session, path, "the restored configuration", true);
     session->interactive = interactive;
     if (error == NULL)
         hf_write_line(session->writer, "Restored the configuration from the backup. See 'holdfast configure "
                                        "history' for the previous one.");
+    return error;
+}
+
+/* The restored resources need their files, so those come first.  If a present resource rejects them, they are
+ * pushed afterwards. */
+static struct hf_error *restore_cluster(struct session *session, const char *folder)
+{
+    HF_CLEANUP(hf_freep) char *path = hf_asprintf("%s/configuration.xml", folder);
+    HF_CLEANUP(hf_freep) char *saved = hf_asprintf("%s/present", folder);
+    HF_CLEANUP(hf_error_freep) struct hf_error *postponed = NULL;
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *restored = NULL;
+    bool is_live = !session->dry_run && session->file == NULL, checks = is_live && !session->force;
+    bool is_kept;
+    struct hf_error *error =
+        command_confirm(session, "Replace the running cluster's configuration with the backup?");
+
+    if (error == NULL && checks)
+        error = read_restored(path, &restored);
+    if (error == NULL && checks)
+        error = check_values(session, restored);
+    if (error != NULL)
+        return error;
+    if (is_live && files_backup_has_any(folder) && mkdir(saved, 0700) == 0)
+        hf_error_free(
+            files_backup_save(session, saved)); /* the restore may be the cure for a damaged store */
+    postponed = files_backup_push(session, folder);
+    error = checks ? check_proxies(session, restored, postponed) : NULL;
+    is_kept = error != NULL;
+    if (error == NULL)
+        error = load_restored(session, path);
+    if ((is_kept || hf_error_kind(error) == HF_REFUSED) && postponed == NULL)
+        put_files_back(session, saved);
     return error == NULL && postponed != NULL ? push_postponed_files(session, folder) : error;
 }
 

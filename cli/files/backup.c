@@ -47,6 +47,15 @@ struct hf_error *files_backup_save(struct session *session, const char *backup)
     return error != NULL ? error : store_set_current(store, &stamp);
 }
 
+bool files_backup_has_any(const char *backup)
+{
+    HF_CLEANUP(hf_freep) char *store = hf_asprintf(STORE_FORMAT, backup);
+    HF_CLEANUP(manifest_clear) struct manifest manifest = {0};
+
+    store_current(store, &manifest);
+    return manifest.count > 0;
+}
+
 void files_backup_install(struct session *session, const char *backup)
 {
     HF_CLEANUP(hf_freep) char *store = hf_asprintf(STORE_FORMAT, backup);

@@ -7,6 +7,7 @@
 #include "cli/session/session.h"
 
 struct hf_error *files_backup_save(struct session *session, const char *backup) HF_MUST_CHECK;
+bool files_backup_has_any(const char *backup);
 /* Writes the files on a machine without a cluster. Failures are warnings, because a push follows. */
 void files_backup_install(struct session *session, const char *backup);
 /* Pushes the files to a running cluster. Other managed files are left alone. */

@@ -47,7 +47,8 @@ static struct hf_error *review_versions(struct session *session, xmlDoc *before,
 }
 
 /* A script may have just taken an address from another VIP, which then gets a moment to give it up. */
-static struct hf_error *review_values(struct session *session, const xmlNode *before, const xmlNode *after)
+struct hf_error *safeguards_review_values(struct session *session, const xmlNode *before,
+                                          const xmlNode *after)
 {
     HF_CLEANUP(hf_xml_doc_freep) xmlDoc *cib = NULL;
 
@@ -66,7 +67,7 @@ struct hf_error *safeguards_validate(struct session *session, xmlDoc *before, xm
     struct hf_error *error = review_refuse(configuration_of(before), configuration_of(after));
 
     if (error == NULL && !session->force && session->origin != NULL)
-        error = review_values(session, configuration_of(before), configuration_of(after));
+        error = safeguards_review_values(session, configuration_of(before), configuration_of(after));
     if (error == NULL)
         error = review_versions(session, before, after);
     if (error == NULL)

@@ -8,6 +8,9 @@
 
 /* Refuses values that cannot work. */
 struct hf_error *safeguards_validate(struct session *session, xmlDoc *before, xmlDoc *after) HF_MUST_CHECK;
+/* Only those of its rules that --force overrides.  It takes <configuration> elements. */
+struct hf_error *safeguards_review_values(struct session *session, const xmlNode *before,
+                                          const xmlNode *after) HF_MUST_CHECK;
 
 struct safeguards_change {
     xmlDoc *before, *after;
