@@ -5,6 +5,7 @@
  * proxies twice a second (NODE_PROXY).  proxy_views.c judges HAProxy's frontends and backends. */
 #include "daemon/cib/colocated.h"
 #include "daemon/cib/query.h"
+#include "daemon/node/base/modes.h"
 #include "daemon/node/local/watched.h"
 #include "daemon/sched/history.h"
 
@@ -237,6 +238,16 @@ static struct condition proxy_health_observe(struct node *node, struct watched *
     return kept;
 }
 
+/* There is no monitor to fail during a reload.  The reload would wait for the proxy, and the coordinator for
+ * the reload. */
+static void proxy_health_end_reload(struct node *node, struct watched *watched)
+{
+    if (modes_is_unmanaged(node, cib_document_find(cib_replica_document(node->replica), watched->resource)))
+        return;
+    watched->is_hung = true;
+    executor_cancel(node, &(struct operation){.resource = watched->resource, .task = RUNNER_INTERRUPT});
+}
+
 /* The monitor of a hung proxy would need several seconds more to come to the same result.  A check may have
  * failed first, but that leads to a restart only if it has recorded a failure. */
 static void proxy_health_announce(struct node *node, struct watched *watched, struct condition now)
@@ -253,8 +264,11 @@ static void proxy_health_announce(struct node *node, struct watched *watched, st
     node_log(node, LOG_WARNING, "%s does not serve clients on this node", watched->resource);
     watched->is_hung = proxy_health_is_mute(watched->state) &&
                        evictions_fail_monitor(node, watched->resource, reason, false);
-    if (!watched->is_hung)
-        node_hurry(node, watched->resource);
+    if (watched->is_hung)
+        return;
+    node_hurry(node, watched->resource);
+    if (watched->state == PROXY_STUCK && conditions_is_running(node, watched->resource))
+        proxy_health_end_reload(node, watched);
 }
 
 static bool proxy_health_is_followed(const struct node *node, const struct watched *watched, bool by_own_vip)

@@ -1218,6 +1218,39 @@ check "it is restored" hf n1 --wait=60 restore /root/restarting --passphrase /ro
 refute "the proxy is not to stop" eval "hf n1 configure show | grep -E 'target-role=Stopped|restarting'"
 within 30 "clients are served" served
 
+story "a server is drained just after the proxy has begun to hang"
+start_over
+backend=$(hf n1 haproxy status | grep -om1 '[a-z]*/10.77.0.250:8080')
+signal_proxy n1 STOP
+check "the change is accepted" hf n2 haproxy weight "$backend" 2
+within 5 "n2 serves" is_served_by n2
+within 5 "the proxy on n1 is restarted" listens n1 "$vip:80"
+refute "the reload has not succeeded" eval "lab log n1 holdfastd | grep 'reload-agent of haproxy.*(ok).* [0-9]\{4\} ms'"
+check "the weight is restored" hf n1 --wait=60 haproxy weight "$backend" 100%
+
+story "a restore is refused, and the backup has another version of a file"
+start_over
+check "a second VIP" hf n1 --wait=60 configure vip 10.77.0.101/24 id=second
+check "a third one" hf n1 --wait=60 configure vip 10.77.0.103/24 id=third
+for node in n1 n2; do on $node sh -c 'echo before >/etc/restored.conf && cp /etc/haproxy/shop.cfg /etc/haproxy/copy.cfg'; done
+check "a managed file" hf n1 file add /etc/restored.conf
+check "the proxy uses a copy of its file" hf n1 --wait=60 resource param haproxy set config /etc/haproxy/copy.cfg
+check "the backup" hf n1 backup /root/refused --passphrase - <<<secret-enough-for-a-test
+check "the proxy uses the original again" hf n1 --wait=60 resource param haproxy set config /etc/haproxy/shop.cfg
+on n1 sh -c 'echo after >/etc/restored.conf'
+check "the managed file changes" hf n1 file push /etc/restored.conf
+check "the second VIP is renumbered" hf n1 --wait=60 resource param second set ip 10.77.0.102
+check "the third takes its former address" hf n1 --wait=60 resource param third set ip 10.77.0.101
+versions=$(hf n1 file history | wc -l)
+check "that refuses the restore" says 'cannot pass' hf n1 restore /root/refused --passphrase - <<<secret-enough-for-a-test
+equal "nothing has been pushed" "$versions" "$(hf n1 file history | wc -l)"
+check "the VIPs are deleted" hf n1 --wait=60 configure delete second-clone second third-clone third
+for node in n1 n2; do on $node rm /etc/haproxy/copy.cfg; done
+check "the missing copy refuses it later" says 'configuration was not restored' \
+    hf n1 restore /root/refused --passphrase - <<<secret-enough-for-a-test
+equal "the managed file has been put back" after "$(on n2 cat /etc/restored.conf)"
+check "it is given up" hf n1 file remove /etc/restored.conf
+
 story "a restore names a file that cannot be pushed"
 start_over
 for node in n1 n2; do on $node sh -c 'printf "HTTP/1.0 503 No\r\n\r\n" >/etc/haproxy/503.http'; done
