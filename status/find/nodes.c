@@ -199,7 +199,8 @@ void find_node_problems(const struct status_report *report, struct findings *fin
         finding_set_remedy(
             findings_add(findings, FINDING_CLUSTER_MAINTENANCE, SEVERITY_DEGRADED, "", NULL,
                          "the cluster is in maintenance: resources are not monitored or "
-                         "recovered, but a configured VIP moves if its node or a tracked item fails"),
+                         "recovered, but a configured VIP moves if its node or a tracked item fails, unless "
+                         "the other node has rebooted meanwhile"),
             "holdfast configure property maintenance-mode=false");
     find_mixed_versions(report, findings);
 }

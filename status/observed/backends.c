@@ -177,7 +177,7 @@ static void add_backend(const struct observed *observed, const struct machine *f
     HF_CLEANUP(hf_buf_free) struct hf_buf nodes = {0}, text = {0};
     enum shortage shortage = shortage_of(first, fact);
     enum finding_severity severity = shortage <= ALL_DRAINED ? SEVERITY_INFO : SEVERITY_DEGRADED;
-    bool unanimous = true;
+    bool unanimous = true, is_complete = true;
     struct finding *finding;
 
     if (findings_find(observed->findings, codes[shortage], subject, NULL) != NULL)
@@ -187,6 +187,7 @@ static void add_backend(const struct observed *observed, const struct machine *f
 
         if (same == NULL || shortage_of(machine, same) != shortage) {
             unanimous = unanimous && facts_find(&machine->facts, FACT_BALANCER, resource, NULL) == NULL;
+            is_complete = *backend == '\0'; /* an IPVS service runs on only one node */
             continue;
         }
         observed_list(&nodes, machine->name);
@@ -199,7 +200,7 @@ static void add_backend(const struct observed *observed, const struct machine *f
         severity = SEVERITY_DEGRADED;
     describe(&text, first, fact, subject);
     if (!describe_each(&text, observed, fact, shortage, subject) &&
-        (!unanimous || !observed->report->has_quorum))
+        (!unanimous || !is_complete || !observed->report->has_quorum))
         hf_buf_printf(&text, ", as seen from %s", hf_buf_text(&nodes));
     finding = findings_add(observed->findings, codes[shortage], severity, subject, NULL, "%s", text.data);
     finding->nodes = hf_buf_take(&nodes);
