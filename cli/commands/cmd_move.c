@@ -15,6 +15,7 @@
 #include "cli/commands/unmanaged.h"
 #include "cli/config/moves.h"
 #include "cli/config/resources.h"
+#include "daemon/cib/new_parameters.h"
 #include "daemon/cib/query.h"
 #include "status/render/status.h"
 #include "cli/config/until.h"
@@ -193,13 +194,26 @@ static struct hf_error *clear_editor(struct crm_edit *edit, void *context)
 
 /* --- VIPs --- */
 
+/* An old coordinator does not answer a request for a placement, but neither does one that has just died. */
+static bool may_ignore_placements(struct session *session)
+{
+    HF_CLEANUP(hf_xml_doc_freep) xmlDoc *reply = NULL;
+
+    hf_error_free(session_call(session, "<query what=\"node\"/>", SESSION_CALL_MS, &reply));
+    HF_XML_EACH (member, hf_xml_child(xmlDocGetRootElement(reply), "node"), "member")
+        if (cib_ignores_new_parameters(hf_xml_get_or(member, "version", "0.2.0")))
+            return true;
+    return false;
+}
+
 /* Asks the coordinator to move a VIP without leaving a constraint. A NULL node cancels the placement. *known
  * reports whether the coordinator's version supports this request. */
 static struct hf_error *place(struct session *session, const char *id, const char *node, bool *known)
 {
     struct hf_error *error = session->dry_run ? NULL : session_place(session, id, node);
 
-    *known = hf_error_kind(error) != HF_TIMED_OUT && hf_error_kind(error) != HF_USAGE;
+    *known = hf_error_kind(error) == HF_TIMED_OUT ? !may_ignore_placements(session)
+                                                  : hf_error_kind(error) != HF_USAGE;
     if (*known)
         return error;
     hf_error_free(error);

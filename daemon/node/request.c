@@ -783,8 +783,8 @@ void request_tick(struct node *node)
                    hf_error_new(HF_TIMED_OUT, "%s",
                                 kind == NODE_MESSAGE_CONFIRM ? "the coordinator did not answer"
                                 : kind == NODE_MESSAGE_MOVE
-                                    ? "the coordinator did not answer\nhint: if it runs an earlier version, move "
-                                      "the VIP with a location constraint"
+                                    ? "the coordinator did not answer, so the VIP may or may not move\n"
+                                      "hint: check 'holdfast status', and repeat the command"
                                 : tested ? "the test is still running\nhint: 'holdfast status' will show any "
                                            "failures"
                                 : kind == NODE_MESSAGE_SHOOT ? "fencing is still in progress: the outcome is "
