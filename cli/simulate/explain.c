@@ -9,6 +9,7 @@
 #include <time.h>
 
 #include "status/render/why.h"
+#include "daemon/cib/colocated.h"
 #include "daemon/sched/sched.h"
 #include "lib/zone.h"
 #include "cli/session/why_locks.h"
@@ -239,6 +240,19 @@ static void write_changes(struct hf_writer *writer, struct sched_output *output,
         hf_write_line(writer, "  next: no change");
 }
 
+/* The node itself decides when a failing check leads to a restart or a move, so no plan shows that. */
+static void write_outages(struct hf_writer *writer, const xmlNode *cib, const char *resource)
+{
+    struct status_problems problems = status_problems_read(cib);
+    HF_CLEANUP(colocated_freep) struct colocated *sets = colocated_new(cib);
+
+    for (const struct status_problem *one = problems.item; one < problems.item + problems.count; one++)
+        if (one->code == FINDING_RESOURCE_STOPPED && colocated_with(sets, one->name, resource))
+            hf_write_line(writer, "  now: on %s, %.*s", one->node,
+                          one->message_length, one->text);
+    free(problems.item);
+}
+
 static bool is_fault_of_owner(const struct status_model *model, const struct sched_reason *reason)
 {
     bool is_fault = reason->kind == SCHED_CAUSE_VIP_FAULT && reason->rank != SCHED_RANK_FOLLOWS;
@@ -288,6 +302,7 @@ struct hf_error *explain_write(struct hf_writer *writer, const xmlDoc *cib, cons
     }
     hf_write_line(writer, "%s%s%s:", resource, node != NULL ? " on " : "", node != NULL ? node : "");
     write_state(writer, xmlDocGetRootElement(cib), sched_status(output), resource, absent_owner);
+    write_outages(writer, xmlDocGetRootElement(cib), resource);
     write_changes(writer, output, resource);
     for (int i = 0; i < count && live; i++)
         if (reasons[i].rank == SCHED_RANK_QUORUM) {

@@ -29,17 +29,19 @@ struct proof {
     int64_t ready_ms; /* from the beginning of a start to the first pass, or PROBATION_UNTIMED */
 };
 
+/* A NULL check stands for any. */
 static struct proof proofs_of(const struct node *node, uint32_t member, const char *resource,
                               const char *check)
 {
-    HF_CLEANUP(hf_freep) char *hash = proofs_hash(check);
+    HF_CLEANUP(hf_freep) char *hash = check != NULL ? proofs_hash(check) : hf_strdup("");
     const char *value = proofs_value(node, member, resource);
+    const char *time = value != NULL ? strchr(value, ' ') : NULL;
     struct proof proof = {.ready_ms = PROBATION_UNTIMED};
     int64_t seconds;
 
     proof.exists = value != NULL && strncmp(value, hash, strlen(hash)) == 0;
-    if (proof.exists && value[strlen(hash)] == ' ' && hf_parse_int64(value + strlen(hash) + 1, &seconds) &&
-        seconds >= 0 && seconds <= INT32_MAX)
+    if (proof.exists && time != NULL && hf_parse_int64(time + 1, &seconds) && seconds >= 0 &&
+        seconds <= INT32_MAX)
         proof.ready_ms = seconds * 1000;
     return proof;
 }
@@ -156,13 +158,17 @@ static void proofs_publish(struct node *node, const char *resource, const char *
 }
 
 /* A long time is forgotten slowly, because a start with cold caches is the one that a move needs.  But it is
- * forgotten, because that instance may have been waiting for a repair. */
+ * forgotten, because that instance may have been waiting for a repair.  An edited check first passes on an
+ * old instance, so it keeps the time of the former one. */
 void proofs_add(struct node *node, const char *resource, const char *check, int64_t ready_ms)
 {
     struct proof own = proofs_of(node, node->self, resource, check);
     HF_CLEANUP(hf_freep) char *hash = proofs_hash(check), *timed = NULL;
-    int64_t seconds = (ready_ms + 500) / 1000;
+    int64_t seconds;
 
+    if (ready_ms == PROBATION_UNTIMED && !own.exists)
+        ready_ms = proofs_longest(node, resource, NULL);
+    seconds = (ready_ms + 500) / 1000;
     if (seconds < own.ready_ms / 2000)
         seconds = own.ready_ms / 2000;
     if (ready_ms != PROBATION_UNTIMED && seconds * 1000 != own.ready_ms)

@@ -294,7 +294,7 @@ static void checks_await_verdict(const struct node *node, struct check *check)
     check->verdict = CHECK_PENDING;
     free(check->reason);
     check->reason = hf_strdup(checks_was_started(node, check)
-                                  ? "it has failed recently, and the new instance has not answered yet"
+                                  ? "the previous instance has failed, and the new one has not answered yet"
                                   : "it has not answered since it last failed");
 }
 

@@ -476,6 +476,27 @@ check "the edit" hf n1 resource meta shop set check "http / port 80 timeout 2s"
 within 12 "n2 serves" is_served_by n2
 check "the edit is undone" hf n1 --wait=60 resource meta shop set check "http / port 80"
 
+story "its check is edited, and its next instance is sick"
+start_over
+check "the edit" hf n1 --wait=60 resource meta shop set check "http /other port 80"
+within 10 "the new check passes" is_well
+sleep 2
+on n1 sh -c 'touch /run/sick; pkill -KILL -x socat'
+within 3 "explain names the check" eval "hf n2 explain vip | grep 'on n1, the check of shop'"
+within 10 "n2 serves long before the start timeout" is_served_by n2
+on n1 rm /run/sick
+check "the edit is undone" hf n1 --wait=60 resource meta shop set check "http / port 80"
+
+story "the VIP is moved while the coordinator hangs"
+start_over
+coordinator=$(hf n1 --json status | jq -r .dc)
+other=$([ "$coordinator" = n1 ] && echo n2 || echo n1)
+on "$coordinator" pkill -STOP -x holdfastd
+(sleep 4 && on "$coordinator" pkill -CONT -x holdfastd) &
+refute "the command fails" hf "$other" resource move vip n2
+wait $!
+refute "and leaves no constraint" eval "hf n1 configure show | grep cli-prefer"
+
 story "its check asks the VIP, which gets another address"
 start_over
 check "the check" hf n1 --wait=60 resource meta shop set check "http / at $vip:80"
