@@ -132,9 +132,9 @@ awk_expansion='
     }'
 
 # The text as HAProxy understands it: the names of proxies and the addresses have no variables, and `bind' has no host names.
-# After one lookup has failed, the other host names are left as they are.
+# After one lookup has failed, the other host names are left as they are.  A `bind' has `v6only' if that is the kernel's default.
 resolved_text() {
-    active_text | awk "$awk_expansion"'
+    active_text | awk -v v6only="$(cat /proc/sys/net/ipv6/bindv6only 2>/dev/null)" "$awk_expansion"'
         function resolved(listener,    host, port, command, line, found, list) {
             if (gave_up || listener !~ /^[A-Za-z0-9_][A-Za-z0-9_.-]*:[0-9-]+$/ || listener ~ /^[0-9.]+:/) return listener
             host = port = listener
@@ -154,6 +154,7 @@ resolved_text() {
             count = split(expanded($2), each, ",")
             $2 = ""
             for (i = 1; i <= count; i++) $2 = $2 (i > 1 ? "," : "") resolved(each[i])
+            if (v6only == 1 && $0 !~ /^[^#]*v4v6/) $2 = $2 " v6only"
         }
         { print }'
 }
