@@ -42,12 +42,26 @@ static void proxy_health_await_move(const struct node *node, struct watched *wat
         watched->leave_at = node->now + ORPHANED_MS + proxy_health_patience(state);
 }
 
+/* A proxy that freezes again and again serves hardly anybody, although each pause is short. */
+static void proxy_health_count_stall(const struct node *node, struct watched *watched,
+                                     enum node_proxy_state state)
+{
+    if (state == PROXY_STUCK && watched->state != PROXY_STUCK)
+        watched->stuck_at = node->now + flapping_fails(&watched->stalls, STUCK_MS, node->now);
+    else if (state == PROXY_ANSWERS && watched->state == PROXY_STUCK)
+        flapping_passes(&watched->stalls, STUCK_MS, node->now);
+    else if (state == PROXY_GONE || state == PROXY_UNSEEN)
+        watched->stalls = (struct flapping){0};
+}
+
 void proxy_health_take(const struct node *node, struct watched *watched, const struct node_proxy *look)
 {
     struct hf_buf paused = {0};
 
     if (proxy_health_is_mute(look->state) && !proxy_health_is_mute(watched->state))
         watched->stuck_at = node->now + proxy_health_patience(look->state);
+    if (watched->state != PROXY_CLOSED)
+        proxy_health_count_stall(node, watched, look->state);
     if (look->state == PROXY_RUNS && watched->state != PROXY_RUNS)
         watched->busy_at = node->now + BUSY_MS;
     proxy_health_await_move(node, watched, look->state);

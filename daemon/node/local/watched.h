@@ -3,6 +3,7 @@
 #define HF_NODE_WATCHED_H
 
 #include "daemon/node/local/private.h"
+#include "proto/checkd/flapping.h"
 #include "proto/haproxy/health.h"
 
 enum { PROXY_PAUSE_MS = 3000 }; /* HAProxy pauses for 2 s during a reload that cannot bind a port */
@@ -30,19 +31,20 @@ struct watched {
     bool is_worse;           /* it is known to lack more than that */
     bool has_failed_clients; /* it became so while it had a VIP, and is not known to have recovered */
     struct proxy_view *views;
-    char *paused;       /* the names of such frontends, or NULL */
-    char *rivals;       /* as in the last look, or NULL */
-    bool was_useless;   /* its configuration could serve no client */
-    int64_t useful_at;  /* ms: that has ended, but it attracts no VIP until then */
-    int64_t resumes_at; /* ms: orders that were given during a maintenance have reached it by then */
-    int64_t stuck_at;   /* ms: when the look becomes conclusive */
-    int64_t busy_at;    /* ms: likewise for an HAProxy that only runs */
-    int64_t late_at;    /* ms: a start that is under way counts as an outage then; or 0 */
-    bool is_late;       /* it has kept a VIP waiting for that long */
-    int64_t stop_by;    /* ms: it is down, and should have been told to stop by then; or 0 */
-    int64_t leave_at;   /* ms: it is down, and its VIPs should have left by then; or 0 */
-    bool is_hung;       /* that has been recorded as a failure */
-    bool is_down;       /* by its own looks, whatever its check says */
+    char *paused;           /* the names of such frontends, or NULL */
+    char *rivals;           /* as in the last look, or NULL */
+    bool was_useless;       /* its configuration could serve no client */
+    int64_t useful_at;      /* ms: that has ended, but it attracts no VIP until then */
+    int64_t resumes_at;     /* ms: orders that were given during a maintenance have reached it by then */
+    struct flapping stalls; /* the times that it has been stuck */
+    int64_t stuck_at;       /* ms: when the look becomes conclusive */
+    int64_t busy_at;        /* ms: likewise for an HAProxy that only runs */
+    int64_t late_at;        /* ms: a start that is under way counts as an outage then; or 0 */
+    bool is_late;           /* it has kept a VIP waiting for that long */
+    int64_t stop_by;        /* ms: it is down, and should have been told to stop by then; or 0 */
+    int64_t leave_at;       /* ms: it is down, and its VIPs should have left by then; or 0 */
+    bool is_hung;           /* that has been recorded as a failure */
+    bool is_down;           /* by its own looks, whatever its check says */
 
     int64_t out_until;    /* ms: it was down during a maintenance, and counts as down until then */
     int64_t blamed_until; /* ms: only its check counts against it until then */

@@ -640,6 +640,21 @@ for edit in '/^ *server /d' '/default_backend/d' 's/^frontend clients/&\n  disab
     check "the proxies are reloaded" hf n1 resource reload haproxy
 done
 
+story "the owner's kernel keeps IPv4 clients from a wildcard address of IPv6"
+start_over
+on n1 sh -c 'echo 1 >/proc/sys/net/ipv6/bindv6only'
+on n1 sed -i.good 's/bind [^ ]*:80$/bind :::80/' /etc/haproxy/shop.cfg
+within 15 "n2 serves" is_served_by n2
+on n1 sh -c 'echo 0 >/proc/sys/net/ipv6/bindv6only && mv /etc/haproxy/shop.cfg.good /etc/haproxy/shop.cfg'
+check "the proxies are reloaded" hf n1 resource reload haproxy
+
+story "the proxy freezes again and again, each time too briefly to count as hung"
+start_over
+worker=$(on n1 pgrep -n -x haproxy)
+on n1 sh -c "for round in 1 2 3 4 5 6; do kill -STOP $worker || exit; sleep 2.2; kill -CONT $worker; sleep 0.1; done" 2>/dev/null &
+within 12 "n2 serves" is_served_by n2
+wait $!
+
 story "a condition leaves out the owner's bind line"
 start_over
 check "the files are saved" on n1 cp /etc/haproxy/shop.cfg /tmp/plain.cfg
