@@ -41,7 +41,11 @@ struct check {
     int64_t trusted_at;   /* ms: an instance that has begun to pass counts as unproven until then */
     int64_t spared_until; /* ms: a clone that has failed keeps its VIP until then */
     int64_t repaired_by;  /* ms: a repair that has preceded a cleanup shows by then */
-    struct {              /* when an instance was last to move in this outage */
+    struct {              /* what the other nodes have published, which is lost when they leave */
+        int64_t usual_ms; /* as in struct circumstances */
+        bool has_served;  /* one of them had the last working instance */
+    } others;
+    struct { /* when an instance was last to move in this outage */
         struct cib_digest configuration;
         int obstacles; /* on the other nodes */
     } refused;
@@ -69,6 +73,7 @@ struct checks {
     struct check *list;
     uint64_t runs, generation;
     char *text;
+    struct cib_digest status; /* when the other nodes were last looked at */
     bool was_configured;
 };
 
@@ -222,6 +227,7 @@ bool checks_configure(struct node *node, const xmlNode *primitive)
     free(check->text);
     check->text = hf_strdup(text);
     check->run = 0;
+    check->others.usual_ms = PROBATION_UNTIMED;
     check->is_inherited = !checks->was_configured;
     if (check->is_inherited)
         probation_inherit(&check->probation, node->now);
@@ -472,15 +478,47 @@ static bool checks_is_shared(const struct node *node, const char *resource)
     return has_other && evictions_is_cloned(node, resource);
 }
 
+static bool checks_passes_elsewhere(const struct node *node, const char *resource)
+{
+    HF_CLEANUP(hf_freep) char *name = hf_asprintf(HISTORY_CONDITION "%s", resource);
+
+    for (size_t i = 0; i < node->n_members; i++)
+        if (node->members[i].id != node->self &&
+            condition_parse(cib_transient(node_cib_state(node, node->members[i].id), name)).state ==
+                CONDITION_UP)
+            return !evictions_is_cloned(node, resource);
+    return false;
+}
+
+void checks_watch_others(const struct node *node)
+{
+    struct checks *checks = node->local->checks;
+    struct cib_digest status = cib_document_status_digest(cib_replica_document(node->replica));
+
+    if (cib_digest_equal(status, checks->status))
+        return;
+    checks->status = status;
+    for (struct check *check = checks->list; check != NULL; check = check->next) {
+        int64_t usual_ms = proofs_longest(node, check->resource, check->text);
+
+        if (usual_ms != PROBATION_UNTIMED)
+            check->others.usual_ms = usual_ms;
+        check->others.has_served =
+            check->run == 0 && (check->others.has_served || checks_passes_elsewhere(node, check->resource));
+    }
+}
+
 static struct circumstances checks_survey(const struct node *node, const struct check *check)
 {
     const char *resource = check->resource;
     bool is_proxy = conditions_is_proxy(node, resource) && evictions_is_cloned(node, resource);
+    int64_t usual_ms = proofs_longest(node, resource, check->text);
 
     return (struct circumstances){
         .refuge = checks_find_refuge(node, check),
         .start_timeout_ms = checks_start_timeout(node, check),
-        .usual_ms = proofs_longest(node, resource, check->text),
+        .usual_ms = usual_ms != PROBATION_UNTIMED ? usual_ms : check->others.usual_ms,
+        .has_untried_node = evictions_has_node_without_failed_start(node, resource),
         .verdict_at = check->verdict_at,
         .is_origin_healthy =
             proofs_has_healthy_node(node, resource, check->text, probation_setback(&check->probation)),
@@ -573,6 +611,7 @@ static void checks_witness_stop(struct node *node, struct check *check, bool has
 void checks_note_call(struct node *node, const struct operation *call)
 {
     struct check *check = checks_find(node, call->resource);
+    enum probation_origin origin;
 
     if (check != NULL && strcmp(call->task, "stop") == 0) {
         checks_note_unfinished(node, check);
@@ -582,10 +621,11 @@ void checks_note_call(struct node *node, const struct operation *call)
     }
     if (check == NULL || strcmp(call->task, "start") != 0)
         return;
+    origin = proofs_origin(node, check->resource, check->text, check->stopped_at,
+                           probation_setback(&check->probation));
     probation_start(&check->probation,
-                    proofs_origin(node, check->resource, check->text, check->stopped_at,
-                                  probation_setback(&check->probation)),
-                    node->now);
+                    origin == ORIGIN_HERE && check->others.has_served ? ORIGIN_ELSEWHERE : origin, node->now);
+    check->others.has_served = false;
     check->outage_at = check->outage_at != 0 ? check->outage_at : node->wall;
     checks_await_verdict(node, check);
     if (evictions_has_just_left(node, call->resource))

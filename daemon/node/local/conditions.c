@@ -410,6 +410,7 @@ void conditions_settle(struct node *node)
     }
     state = cib_document_node_state(cib_replica_document(node->replica), node_id_text(node->self, id));
     conditions_refresh(node);
+    checks_watch_others(node);
     if (conditions->list != NULL &&
         !cib_digest_equal(conditions->own_state, cib_document_element_digest(state)))
         conditions_stir(node);

@@ -180,6 +180,11 @@ bool evictions_has_untried_node(const struct node *node, const char *resource, i
     return false;
 }
 
+bool evictions_has_node_without_failed_start(const struct node *node, const char *resource)
+{
+    return evictions_is_movable(node, resource) && evictions_has_replacement(node, resource, 1);
+}
+
 static int evictions_count_obstacles_on(const struct node *node, const xmlNode *state)
 {
     int count = sched_lacks_guard(state) + sched_lacks_lock_servers(state);

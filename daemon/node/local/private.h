@@ -132,6 +132,8 @@ void checks_drop_unconfigured(struct node *node);
 /* Acts on the verdict of the resource's check, if it has one.  `published' is the resource's state in the
  * CIB. */
 enum condition_state checks_look(struct node *node, const char *resource, enum condition_state published);
+/* Call this whenever the status may have changed. */
+void checks_watch_others(const struct node *node);
 bool checks_follows_restart_by_hand(const struct node *node, const char *resource);
 void checks_note_cleanup(const struct node *node, const char *resource, bool erases_failure);
 void checks_note_call(struct node *node, const struct operation *call);
@@ -204,6 +206,8 @@ bool evictions_leaves_at_once(const struct node *node, const char *resource);
 /* Whether the resource may move to a node whose failures are all older than the outage that began at this
  * time. */
 bool evictions_has_untried_node(const struct node *node, const char *resource, int64_t outage_at);
+/* Whether it may move to a node where it has not failed, or only after it had worked. */
+bool evictions_has_node_without_failed_start(const struct node *node, const char *resource);
 /* Counts what the other nodes report that can keep a VIP away from them, apart from failed resources. */
 int evictions_count_obstacles(const struct node *node);
 /* Whether anything else that belongs with the resource runs on this node, apart from its VIP. */

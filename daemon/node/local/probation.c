@@ -31,7 +31,9 @@ void probation_inherit(struct probation *probation, int64_t now)
 
 void probation_start(struct probation *probation, enum probation_origin origin, int64_t now)
 {
-    enum probation_cause cause = origin == ORIGIN_HEALTHY_NODE ? CAUSE_MOVE : CAUSE_START;
+    enum probation_cause cause = origin == ORIGIN_HEALTHY_NODE ? CAUSE_MOVE
+                                 : origin == ORIGIN_ELSEWHERE  ? CAUSE_ARRIVAL
+                                                               : CAUSE_START;
 
     if (origin == ORIGIN_HEALTHY_NODE)
         probation->suspect_until = 0;
@@ -162,11 +164,19 @@ bool probation_is_overdue(const struct probation *probation, const struct circum
            now >= probation->runs_since + probation_usual_limit(seen);
 }
 
+/* If each node fails another service of the VIP, an early return would only exchange the outages. */
+static bool probation_may_return(const struct probation *probation, const struct circumstances *seen)
+{
+    return (probation->cause == CAUSE_ARRIVAL || probation->cause == CAUSE_MOVE) && seen->has_untried_node &&
+           !seen->has_neighbours;
+}
+
 int64_t probation_late_at(const struct probation *probation, const struct circumstances *seen)
 {
     int64_t allowed_ms = probation_usual_limit(seen);
 
-    if ((probation->cause == CAUSE_MOVE && seen->is_origin_healthy) || probation->cause == CAUSE_INHERITED)
+    if ((probation->cause == CAUSE_MOVE && seen->is_origin_healthy) || probation->cause == CAUSE_INHERITED ||
+        probation_may_return(probation, seen))
         return probation->runs_since + allowed_ms;
     if (probation->cause == CAUSE_CRASH && !seen->has_threshold && !seen->is_move_futile)
         return probation->runs_since + allowed_ms;
@@ -225,7 +235,7 @@ static enum remedy probation_remedy_new(const struct probation *probation, const
  * earlier outage. */
 static bool probation_may_leave_early(const struct probation *probation, const struct circumstances *seen)
 {
-    return seen->refuge == REFUGE_UNTRIED ||
+    return seen->refuge == REFUGE_UNTRIED || probation_may_return(probation, seen) ||
            (seen->refuge != REFUGE_NONE &&
             (probation->cause == CAUSE_BY_HAND || probation->cause == CAUSE_CRASH));
 }

@@ -36,6 +36,7 @@ enum probation_cause {
     CAUSE_START,     /* by the cluster, for none of the following reasons */
     CAUSE_RESTART,   /* it has not come from another node, and follows no instance that never passed */
     CAUSE_MOVE,      /* it has left a healthy node */
+    CAUSE_ARRIVAL,   /* it has left another node, which was sick or has gone away */
     CAUSE_NO_REFUGE, /* its predecessor has failed, and would have moved if another node had been eligible */
     CAUSE_CRASH,     /* its predecessor has worked, and has exited by itself */
     CAUSE_BY_HAND,   /* someone has restarted the unit */
@@ -108,6 +109,7 @@ struct circumstances {
     int64_t usual_ms;       /* from a start to the first pass on the slowest node, or PROBATION_UNTIMED */
     int64_t verdict_at;     /* since when the check has had its present verdict */
     bool is_origin_healthy; /* the node that it has left */
+    bool has_untried_node;  /* no new instance has failed on some other node, although an old one may have */
     bool is_check_proven;   /* on any node */
     bool is_silent;         /* the check gets no answer, and nothing else shows that the program is alive */
     bool is_move_futile;    /* the last attempt has led back here, and nothing has changed since */

@@ -487,6 +487,22 @@ within 10 "n2 serves long before the start timeout" is_served_by n2
 on n1 rm /run/sick
 check "the edit is undone" hf n1 --wait=60 resource meta shop set check "http / port 80"
 
+story "the owner's daemon is restarted while the backup is sick"
+start_over
+on n2 touch /run/sick
+on n1 systemctl restart holdfastd
+within 14 "n1 serves long before the start timeout" is_served_by n1
+on n2 rm /run/sick
+
+story "it hangs, and the node that it has left earlier is still sick"
+start_over
+on n1 touch /run/sick
+within 6 "n2 serves" is_served_by n2
+sleep 12
+on n2 systemctl kill --signal=STOP shop
+within 16 "n2 serves again long before the start timeout" is_served_by n2
+on n1 rm /run/sick
+
 story "the VIP is moved while the coordinator hangs"
 start_over
 coordinator=$(hf n1 --json status | jq -r .dc)
