@@ -48,6 +48,7 @@ story "maintenance"
 on n1 sh -c 'echo secret >/root/phrase'
 check "a backup" hf n1 backup /root/backup --passphrase /root/phrase
 check "the maintenance begins" hf n1 --wait=60 maintenance on
+check "status names the limit of a failover" eval "hf n1 status | grep 'unless the other node has rebooted'"
 check "a stop says why nothing happens" warns "d keeps running on n1: the cluster is in maintenance" hf n1 --wait=60 resource stop d
 equal "it says that once" 1 "$(grep -c warning "$scratch/out")"
 check "a restore says that it ends the maintenance" warns "no longer in maintenance mode" \
