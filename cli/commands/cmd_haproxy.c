@@ -299,9 +299,9 @@ static bool takes_clients(const xmlNode *proxy, char *const column[COLUMNS])
            strcmp(column[2], "0") != 0 && strcmp(others, list_of(proxy, "drained")) == 0;
 }
 
-static struct hf_error *confirm_last_server(struct session *session, const xmlNode *proxy, const char *server)
+static bool is_last_server(const xmlNode *proxy, const char *server)
 {
-    HF_CLEANUP(hf_freep) char *answer = session->file == NULL ? servers_ask(proxy) : NULL;
+    HF_CLEANUP(hf_freep) char *answer = servers_ask(proxy);
     size_t backend = strcspn(server, "/") + 1;
     bool is_used = false;
     char *column[COLUMNS];
@@ -311,10 +311,21 @@ static struct hf_error *confirm_last_server(struct session *session, const xmlNo
             !takes_clients(proxy, column))
             continue;
         if (strcmp(column[0], server) != 0)
-            return NULL;
+            return false;
         is_used = true;
     }
-    if (!is_used)
+    return is_used;
+}
+
+/* The previous command may have just put another server back into service. */
+static struct hf_error *confirm_last_server(struct session *session, const xmlNode *proxy, const char *server)
+{
+    enum { ORDER_MS = 3000 };
+
+    if (session->file != NULL || !is_last_server(proxy, server))
+        return NULL;
+    hf_error_free(session_settle(session, ORDER_MS));
+    if (!is_last_server(proxy, server))
         return NULL;
     hf_print_message(
         "holdfast: warning: %s is the last working server of its backend, so new clients will get errors\n",

@@ -1233,6 +1233,29 @@ check "it is restored" hf n1 --wait=60 restore /root/restarting --passphrase /ro
 refute "the proxy is not to stop" eval "hf n1 configure show | grep -E 'target-role=Stopped|restarting'"
 within 30 "clients are served" served
 
+story "the owner loses its servers while the backup fails only its check"
+start_over
+for node in n1 n2; do on $node sh -c 'mkdir -p /run/page && cd /run/page && touch ok && setsid python3 -m http.server 8406 >/dev/null 2>&1 </dev/null &'; done
+check "a check" hf n1 --wait=60 resource meta haproxy set check "http /ok port 8406"
+within 20 "it passes" is_well
+sleep 3
+on n2 rm /run/page/ok
+within 15 "it fails on n2" status_has n1 'n2: the check of haproxy fails'
+block_servers n1
+within 8 "n2 serves" is_served_by n2
+unblock_servers n1
+check "the check is removed" hf n1 --wait=60 resource meta haproxy delete check
+for node in n1 n2; do on $node pkill -f 'http.server 8406'; done
+
+story "one server is put back, and the other is drained at once"
+start_over
+add_lines 'listen rolling' '  bind :8407' '  server a 10.77.0.250:8080 check' '  server b 10.77.0.250:8080 check'
+within 20 "both nodes have the servers" both_listen :8407
+check "the first is drained" hf n1 --wait=60 haproxy drain rolling/a
+check "the commands succeed" on n1 sh -c 'holdfast haproxy ready rolling/a && holdfast haproxy drain rolling/b 2>/tmp/warning'
+refute "without a warning" on n1 grep 'last working server' /tmp/warning
+check "the second is put back" hf n1 --wait=60 haproxy ready rolling/b
+
 story "a server is drained just after the proxy has begun to hang"
 start_over
 backend=$(hf n1 haproxy status | grep -om1 '[a-z]*/10.77.0.250:8080')
