@@ -705,6 +705,7 @@ struct vip_company {
     bool lacks_follower;          /* one of them is a service that is barred from the node */
     bool has_obstacle;            /* that is for a failure or its own ban, not for what it has to be with */
     int hopeless;                 /* those that are barred for another reason than a failure, so no retry helps */
+    int uninstalled;              /* those that have failed there, and still lack their unit or program */
     bool lacks_proxy;             /* one of them is a cloned proxy */
     bool lacks_leader;            /* one of them is a resource that the VIP follows, and that has another node */
     bool is_coming;               /* one of them is a proxy that the cluster is starting there */
@@ -731,7 +732,7 @@ const struct resource *sc_vip_ailing_proxy(struct run *run, struct resource *clo
 void sc_await_proxies(struct run *run);
 /* Whether the resource is a VIP, or a clone or group that begins with one. */
 bool sc_is_or_holds_vip(const struct resource *rsc);
-/* Whether the node reports that it lacks the unit, agent or program of a service that is not running there. */
+/* Whether the node reports that it lacks the unit, agent or program of a service that is not working there. */
 bool sc_is_uninstalled(const struct resource *service, const struct node *node);
 /* The services that follow the VIP, directly or through each other. */
 struct resources sc_vip_services(struct run *run, struct resource *clone);

@@ -68,6 +68,7 @@ static void company_bar(struct search *search, const struct resource *service, s
 
     company_lacks(search, service);
     search->company->barred++;
+    search->company->uninstalled += has_failed && sc_is_uninstalled(cause, search->node);
     search->company->lacks_follower = true;
     search->company->has_obstacle |= has_failed || cause == service;
     search->company->has_failure |= has_failed;
@@ -85,7 +86,7 @@ static bool company_admits(const struct search *search, const struct resource *s
 
 bool sc_is_uninstalled(const struct resource *service, const struct node *node)
 {
-    return !sc_nodes_have(&service->active, node) &&
+    return (!sc_nodes_have(&service->active, node) || sc_has_failed_on(service, node)) &&
            facts_service_cannot_start(cib_transient(node->state, facts_attribute(FACTS_MACHINE)),
                                       service->xml_id);
 }
@@ -274,6 +275,21 @@ static bool company_is_restarting(const struct search *search, const struct reso
     return condition.is_restarting || condition.state == CONDITION_UP;
 }
 
+/* A proxy without any server is as good as missing, compared with one that has servers and fails its check.
+ */
+static bool company_is_worse_than_checks(const struct search *search, const char *name, struct condition own)
+{
+    const struct nodes *nodes = &search->run->nodes;
+
+    for (int i = 0; own.lacks_all_servers && i < nodes->n; i++) {
+        struct condition other = company_condition(search, name, nodes->at[i]);
+
+        if (nodes->at[i]->online && other.fails_only_check && other.doubtful < own.empty)
+            return true;
+    }
+    return false;
+}
+
 /* Takes in what the node has observed about a running instance.  Returns whether it may serve. */
 static bool company_examine(struct search *search, const struct resource *rsc)
 {
@@ -284,8 +300,9 @@ static bool company_examine(struct search *search, const struct resource *rsc)
     int stripped =
         lacks_route ? CONDITION_UNBOUND : CONDITION_BACKEND * company_count_stripped(search, name, condition);
     struct vip_company *company = search->company;
-    bool serves =
-        condition.state != CONDITION_DOWN && (condition.state != CONDITION_UNPROVEN || search->owns);
+    bool serves = condition.state != CONDITION_DOWN &&
+                  (condition.state != CONDITION_UNPROVEN || search->owns) &&
+                  !company_is_worse_than_checks(search, name, condition);
 
     search->has_examined = true;
     if (search->node->is_silent && !search->owns)
@@ -600,7 +617,8 @@ int sc_vip_lack(const struct vip_company *company, int empty)
         missing -= company->weighed;
         backends += company->weight;
     }
-    return missing * (CONDITION_ALL + 1) + (backends < CONDITION_ALL ? backends : CONDITION_ALL);
+    return missing * (CONDITION_ALL + 1) + (backends < CONDITION_ALL ? backends : CONDITION_ALL) +
+           company->uninstalled;
 }
 
 /* --- anycast --- */

@@ -151,7 +151,13 @@ static void a_proxy_that_fails_only_its_check_is_better_than_none(void **state)
     static const char lacks_nothing[] = PROXY_SAYS("down 0 0 0 0 0 2 0 0 0 0 0 1");
     static const char lacks_backend[] = PROXY_SAYS("down 4 4 0 0 0 2 0 0 0 0 0 1");
     static const char lacks_all[] = PROXY_SAYS("down 8 8 0 0 0 2 1 0 0 0 0 1");
+    static const char only_passes[] = PROXY_SAYS("up 8 8 0 0 0 2 1 0 0 0 0 0");
+    static const char may_lack_all[] = PROXY_SAYS("down 0 8 0 0 0 2 0 0 0 0 0 1");
 
+    expect_owners("n2", "n1", (struct cluster){WITH_PROXY("a"), 1, only_passes, lacks_nothing});
+    expect_owners("n1", "n1", (struct cluster){WITH_PROXY("a"), 1, lacks_nothing, only_passes});
+    expect_owners("n1", "n1", (struct cluster){WITH_PROXY("a"), 1, only_passes, may_lack_all});
+    expect_owners("n1", "n1", (struct cluster){WITH_PROXY("a"), 1, only_passes, lacks_all});
     expect_owners("n2", "n1", (struct cluster){WITH_PROXY("a"), 1, proxy_is_down, lacks_nothing});
     expect_owners("n2", "n1", (struct cluster){WITH_PROXY("a"), 1, proxy_is_down, lacks_backend});
     expect_owners("n2", "n1", (struct cluster){WITH_PROXY("a"), 1, lacks_all, lacks_nothing});

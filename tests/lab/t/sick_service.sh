@@ -119,6 +119,14 @@ sleep 5
 check "and no other replaces it" status_lacks 'cannot load the unit'
 start_over
 
+story "it cannot start for a few seconds, and the backup lacks its unit"
+on n2 sh -c 'mv /etc/systemd/system/shop.service /root && systemctl daemon-reload'
+within 15 "status reports the missing unit" status_has 'the unit of .*shop is not installed'
+on n1 sh -c 'touch /run/broken; pkill -KILL -x socat; sleep 3; rm /run/broken'
+within 20 "n1 serves again" is_served_by n1
+on n2 sh -c 'mv /root/shop.service /etc/systemd/system && systemctl daemon-reload'
+start_over
+
 story "the VIP is moved to a node where the unit file has been removed"
 on n2 sh -c 'mv /etc/systemd/system/shop.service /root && systemctl daemon-reload'
 within 15 "status reports the missing unit" status_has 'the unit of .*shop is not installed'
@@ -836,6 +844,7 @@ check "it is deleted" hf n1 --wait=60 configure delete slow cli-prefer-slow
 
 story "the owner loses power, and the survivor has an old failure"
 start_over
+check "the check is removed" hf n1 --wait=60 resource meta shop delete check
 check "a new check has no history" hf n1 --wait=60 resource meta shop set check "http / port 80 timeout 980ms"
 within 10 "it has passed" has_passed
 sleep 1
@@ -994,6 +1003,7 @@ on n1 rm /run/sick
 
 story "it dies, and the new instance never listens"
 start_over
+check "the check is removed" hf n1 --wait=60 resource meta shop delete check
 check "a new check has no history" hf n1 --wait=60 resource meta shop set check "http / port 80 timeout 930ms"
 check "a start is timed" hf n1 --wait=60 resource restart shop
 sleep 11
@@ -1439,6 +1449,7 @@ override n1
 
 story "it is restarted, and ignores its clients"
 start_over
+check "the check is removed" hf n1 --wait=60 resource meta shop delete check
 check "a new check has no history" hf n1 --wait=60 resource meta shop set check "http / port 80 timeout 960ms"
 check "a start is timed" hf n1 --wait=60 resource restart shop
 override n1 ExecStart= 'ExecStart=socat TCP-LISTEN:80,fork,reuseaddr "EXEC:sleep 30"'
@@ -1560,6 +1571,7 @@ refute "the command reports no failure" eval "hf n1 --wait=60 resource restart s
 check "n1 serves" is_served_by n1
 check "and status has no objection to its gate" status_lacks 'monitor objects'
 override n1
+check "the check is removed" hf n1 --wait=60 resource meta shop delete check
 check "a new check has no history" hf n1 --wait=60 resource meta shop set check "http / port 80 timeout 940ms"
 
 story "it is restarted right after a cleanup, and has become slow"
@@ -1569,10 +1581,12 @@ check "the cleanup" hf n1 --wait=60 resource cleanup
 check "the restart" hf n1 --wait=60 resource restart shop
 check "n1 serves" is_served_by n1
 override n1
+check "the check is removed" hf n1 --wait=60 resource meta shop delete check
 check "a new check has no history" hf n1 --wait=60 resource meta shop set check "http / port 80 timeout 950ms"
 
 story "a slower release is installed with systemctl, and later moved"
 start_over
+check "the check is removed" hf n1 --wait=60 resource meta shop delete check
 check "a new check has no history" hf n1 --wait=60 resource meta shop set check "http / port 80 timeout 925ms"
 check "but that of a quick start" hf n1 --wait=60 resource restart shop
 for release in n1:3 n2:6; do
@@ -1588,6 +1602,7 @@ override n1 && override n2
 story "a cleanup comes while it is warming up on the healthy node"
 start_over
 override n2 ExecStart= 'ExecStart=sh -c "sleep 10; exec socat TCP-LISTEN:80,fork,reuseaddr EXEC:/usr/local/bin/page"'
+check "the check is removed" hf n1 --wait=60 resource meta shop delete check
 check "a new check has no history" hf n1 --wait=60 resource meta shop set check "http / port 80 timeout 900ms"
 check "but that of a quick start" hf n1 --wait=60 resource restart shop
 check "the move is forgotten" hf n1 --wait=60 resource clear vip
@@ -1601,6 +1616,7 @@ override n2
 
 story "each node fails another service of the VIP"
 start_over
+check "the check is removed" hf n1 --wait=60 resource meta shop delete check
 check "a new check has no history" hf n1 --wait=60 resource meta shop set check "http / port 80 timeout 910ms"
 check "a start is timed" hf n1 --wait=60 resource restart shop
 put_unit tardy.service <<<$'[Service]\nExecStart=sh -c "test ! -e /run/cold || sleep 1000; exec socat TCP-LISTEN:84,fork,reuseaddr EXEC:hostname"'
