@@ -84,18 +84,19 @@ static bool knows_all_rivals(const struct node *node, const struct sched_output 
 
 /* The list begins with the VIP's best instance, and continues with those of other resources.  The owner's
  * daemon may be gone when the next plan is made, so only VIP_UNRIVALLED depends on the health of the other
- * nodes. */
+ * nodes.  While the VIP is being probed, the plan knows no owner, and any node may have it. */
 static int flags_of(const struct sched_promotion *list, int count, int rank, bool knows_rivals)
 {
     const struct sched_promotion *own = &list[rank];
-    bool is_owner = own->promoted || own->owns, has_other = false, has_sound = false;
+    bool is_owner = own->promoted || own->owns, has_other = false, has_sound = false, has_owner = false;
     int flags = 0;
 
     for (int i = 0; i < count && strcmp(list[i].resource, own->resource) == 0; i++) {
         has_other = has_other || i != rank;
         has_sound = has_sound || (i != rank && list[i].score >= 0 && !list[i].has_fault);
+        has_owner = has_owner || list[i].owns;
     }
-    if (rank == 0 && own->promoted && knows_rivals && !has_sound)
+    if (((rank == 0 && own->promoted) || !has_owner) && knows_rivals && !has_sound)
         flags |= VIP_UNRIVALLED;
     if (own->is_portable && has_other)
         flags |= VIP_NEEDS_DAEMON;
