@@ -308,21 +308,24 @@ static void uses_add_all(const struct haproxy_health *health, unsigned char *use
         uses[i] |= use;
 }
 
-/* route is NULL if the configuration does not show the frontend. */
+/* route is NULL if the configuration does not show the frontend.  If it names a backend that HAProxy does not
+ * have, HAProxy has loaded a newer configuration, in which the frontend may use any other. */
 static void uses_add(const struct haproxy_health *health, unsigned char *uses,
                      const struct haproxy_route *route, bool is_paused)
 {
     HF_CLEANUP(hf_freep) char *names = route != NULL ? hf_strdup(route->backends) : NULL;
     unsigned use = USE_ANY | (is_paused ? 0 : USE_OPEN);
+    bool is_outdated = false;
 
-    if (route == NULL || route->is_computed)
-        uses_add_all(health, uses, use);
     for (char *rest = names, *name; (name = strsep(&rest, " ")) != NULL;) {
         const struct haproxy_backend *backend = health_find(health, name);
 
         if (backend != NULL)
             uses[backend - health->backends] |= use | USE_NAMED;
+        is_outdated |= backend == NULL && *name != '\0';
     }
+    if (route == NULL || route->is_computed || is_outdated)
+        uses_add_all(health, uses, use);
 }
 
 static unsigned uses_of(const struct haproxy_health *health, const unsigned char *uses, const char *backends)

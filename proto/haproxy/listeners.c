@@ -16,7 +16,10 @@ void haproxy_listeners_add(struct hf_buf *list, const char *configuration)
         if (strncmp(line, "bind", strlen("bind")) != 0 || strspn(line + strlen("bind"), BLANKS) == 0)
             continue;
         line += strlen("bind") + strspn(line + strlen("bind"), BLANKS);
-        hf_buf_printf(list, "%.*s ", (int)strcspn(line, BLANKS "\r\n"), line);
+        for (; strchr(BLANKS "\r\n", *line) == NULL; line++)
+            if (*line != '"' && *line != '\'')
+                hf_buf_add(list, line, 1);
+        hf_buf_puts(list, " ");
     }
 }
 

@@ -8,7 +8,7 @@
 #include "proto/haproxy/intervals.h"
 #include "proto/haproxy/thresholds.h"
 
-/* Appends the first argument of each `bind' line, followed by a space. */
+/* Appends the first argument of each `bind' line without its quotes, followed by a space. */
 void haproxy_listeners_add(struct hf_buf *list, const char *configuration);
 
 /* With a port appended, this stands for an IPv6 wildcard that accepts no IPv4 connection. */

@@ -124,6 +124,15 @@ static void an_address_has_only_the_backends_of_its_frontends(void **state)
     assert_int_equal(tally_of(file, stat, "192.0.2.4").failed, 1);
 }
 
+static void a_backend_that_a_reload_has_renamed_still_counts(void **state)
+{
+    struct haproxy_tally tally = tally_of("frontend in\n  bind '192.0.2.1:80'\n  default_backend old\n",
+                                          HEAD OPEN("in") WORKS("new"), "192.0.2.1");
+
+    assert_int_equal(tally.backends, 1);
+    assert_true(tally.has_server);
+}
+
 static void a_frontend_inherits_from_one_defaults_section(void **state)
 {
     static const char file[] = "defaults A\n  default_backend web\n"
@@ -491,6 +500,7 @@ int main(void)
         cmocka_unit_test(backends_without_a_server_are_counted),
         cmocka_unit_test(a_backend_below_a_threshold_is_counted),
         cmocka_unit_test(an_address_has_only_the_backends_of_its_frontends),
+        cmocka_unit_test(a_backend_that_a_reload_has_renamed_still_counts),
         cmocka_unit_test(a_frontend_inherits_from_one_defaults_section),
         cmocka_unit_test(a_frontend_with_statistics_may_inherit_its_backend),
         cmocka_unit_test(fixed_answers_on_all_addresses_serve_no_clients),

@@ -163,6 +163,9 @@ refute "also without a warning" grep 'no longer has' "$scratch/push"
 on n1 sed -i 's/127.0.0.1:8444/&-8445/' /etc/haproxy/shop.cfg
 check "a port becomes a range" eval "hf n1 file push >$scratch/push 2>&1"
 refute "that draws no warning either" grep 'no longer has' "$scratch/push"
+on n1 sed -i "s/10.77.0.111:80[^ ]*/'&'/" /etc/haproxy/shop.cfg
+check "the addresses are quoted" eval "hf n1 file push >$scratch/push 2>&1"
+refute "nor does that" grep 'no longer has' "$scratch/push"
 on n1 sed -i -e s/:8443/10.77.0.12:8443/ -e s/10.77.0.111/10.77.0.11/ /etc/haproxy/shop.cfg
 check "a mistyped bind line draws a warning" prints "no longer has 'bind 10.77.0.111:80'" hf n1 file push
 within 20 "the verdict is down" prints 'DOWN .*no frontend with a backend has the address' hf n1 cluster health
