@@ -664,6 +664,15 @@ static enum condition_state checks_suspend(struct node *node, struct check *chec
     return CONDITION_UNPROVEN;
 }
 
+/* A request that is about to time out must not be forgotten.  A check that has failed does start afresh,
+ * because a cleanup often follows a repair. */
+static bool checks_outlasts_probe(const struct node *node, const struct check *check)
+{
+    return check->run != 0 && checks_is_in(check, PROBATION_PROVEN) && !check->is_reported &&
+           check->failure == FAILURE_NONE && conditions_awaits_probe(node, check->resource) &&
+           !units_is_down(node, check->resource);
+}
+
 /* How long the instance has been running, at least. */
 static int64_t checks_age_ms(const struct node *node, const char *resource)
 {
@@ -704,7 +713,7 @@ enum condition_state checks_look(struct node *node, const char *resource, enum c
         checks_begin_run(node, check, published);
     check->is_inherited = false;
     if (!is_running)
-        return checks_suspend(node, check);
+        return checks_outlasts_probe(node, check) ? CONDITION_UNPROVEN : checks_suspend(node, check);
     checks_consult_former(node, check);
     if (checks_is_failing(check) && !checks_is_past(node, check, check->spared_until))
         return CONDITION_UNPROVEN;

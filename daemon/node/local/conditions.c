@@ -77,6 +77,11 @@ bool conditions_is_running(const struct node *node, const char *resource)
            started_keeps_role(node, resource);
 }
 
+bool conditions_awaits_probe(const struct node *node, const char *resource)
+{
+    return started_is_probed(node, resource) || history_last(executor_history_of(node, resource)) == NULL;
+}
+
 bool conditions_is_at_rest(const struct node *node, const char *resource)
 {
     return history_shown_state(history_last(executor_history_of(node, resource))) == OPERATION_STOPPED &&

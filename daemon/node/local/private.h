@@ -185,6 +185,8 @@ bool conditions_is_running(const struct node *node, const char *resource);
 /* Whether no instance runs here, and no start is under way.  A start that was ordered can end without a
  * result, because it has waited for its lock in vain or has died with the runner. */
 bool conditions_is_at_rest(const struct node *node, const char *resource);
+/* Whether its history here has been erased, and no probe has reported yet. */
+bool conditions_awaits_probe(const struct node *node, const char *resource);
 /* Whether the resource has the agent ocf:holdfast:haproxy or nginx. */
 bool conditions_is_proxy(const struct node *node, const char *resource);
 /* Whether the proxy is known not to hang, so that its servers must be the cause if it does not answer a

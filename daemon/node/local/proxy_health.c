@@ -153,11 +153,6 @@ static void proxy_health_report_outage(struct node *node, const struct watched *
     proxy_health_report(node, watched, NODE_INACTIVE_TROUBLE, text);
 }
 
-static bool proxy_health_awaits_probe(const struct node *node, const char *resource)
-{
-    return started_is_probed(node, resource) || history_last(executor_history_of(node, resource)) == NULL;
-}
-
 /* Returns NULL while the proxy's monitor may still report it. */
 static const char *proxy_health_describe_outage(const struct node *node, const struct watched *watched,
                                                 bool is_left_alone)
@@ -166,7 +161,7 @@ static const char *proxy_health_describe_outage(const struct node *node, const s
         return "has exited, or does not answer\nhint: the cluster restarts it when holdfast-runner is back";
     if (is_left_alone)
         return "has exited, or does not answer\nhint: the cluster restarts it when the maintenance has ended";
-    if (proxy_health_awaits_probe(node, watched->resource))
+    if (conditions_awaits_probe(node, watched->resource))
         return "does not answer, and is being probed";
     if (node->now < watched->stop_by) /* the record of a hang may have to wait for a hung runner */
         return proxy_health_is_mute(watched->state) && proxy_health_is_awaited(node, watched)
@@ -214,7 +209,7 @@ static enum node_proxy_state proxy_health_recall_hang(const struct node *node, s
     if (history_shown_state(history_last(executor_history_of(node, watched->resource))) == OPERATION_STOPPED)
         watched->is_hung = false;
     if (watched->is_hung && watched->state == PROXY_UNSEEN &&
-        proxy_health_awaits_probe(node, watched->resource))
+        conditions_awaits_probe(node, watched->resource))
         watched->state = PROXY_STUCK;
     return watched->state;
 }
@@ -226,7 +221,7 @@ static struct condition proxy_health_observe(struct node *node, struct watched *
     bool is_running = conditions_is_running(node, watched->resource);
 
     /* The probe of a hung proxy takes several seconds, and the history may be empty until it begins. */
-    if (!is_running && proxy_health_is_mute(state) && proxy_health_awaits_probe(node, watched->resource)) {
+    if (!is_running && proxy_health_is_mute(state) && conditions_awaits_probe(node, watched->resource)) {
         conditions_look_by(node, watched->stuck_at);
         return proxy_health_suspend(watched,
                                     node->now >= watched->stuck_at ? CONDITION_DOWN : CONDITION_UNPROVEN);
@@ -375,7 +370,7 @@ static void proxy_health_report_all(struct node *node, struct watched *watched, 
         outage = "has not been started again yet";
     proxy_health_report_outage(node, watched, watched->is_late ? "is still starting" : outage);
     /* A cleanup only hides the proxy for a moment, which is no recovery. */
-    if (!is_running && watched->state == PROXY_ANSWERS && proxy_health_awaits_probe(node, watched->resource))
+    if (!is_running && watched->state == PROXY_ANSWERS && conditions_awaits_probe(node, watched->resource))
         return;
     proxy_health_report_pause(node, watched, now.paused > 0 && watched->state == PROXY_ANSWERS);
     proxy_health_report_rival(node, watched, proxy_views_have_rival(watched));

@@ -484,6 +484,13 @@ check "the edit" hf n1 resource meta shop set check "http / port 80 timeout 2s"
 within 12 "n2 serves" is_served_by n2
 check "the edit is undone" hf n1 --wait=60 resource meta shop set check "http / port 80"
 
+story "it hangs, and is probed before anyone has noticed"
+start_over
+on n1 systemctl kill --signal=STOP shop
+sleep 1.8
+check "the refresh" hf n1 resource refresh shop
+within 2 "n2 has the VIP" has_vip n2
+
 story "its check is edited, and its next instance is sick"
 start_over
 check "the edit" hf n1 --wait=60 resource meta shop set check "http /other port 80"
