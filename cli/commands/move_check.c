@@ -193,7 +193,7 @@ struct hf_error *move_check_target(struct session *session, const xmlDoc *cib, c
     return has_warned ? command_confirm(session, "Move %s there anyway?", move->id) : NULL;
 }
 
-/* Whether the VIP has other nodes, and its proxy or service is down on all of them. */
+/* Whether the VIP has other nodes, and its proxy, a service or a tracked item is down on all of them. */
 static bool has_only_sick_backups(struct sched_output *output, const char *vip, const char *owner)
 {
     int count = 0, backups = 0, sick = 0;
@@ -202,7 +202,7 @@ static bool has_only_sick_backups(struct sched_output *output, const char *vip, 
     for (int i = 0; i < count; i++)
         if (strcmp(list[i].resource, vip) == 0 && strcmp(list[i].node, owner) != 0) {
             backups++;
-            sick += list[i].cannot_serve;
+            sick += list[i].cannot_serve || list[i].has_fault;
         }
     return backups > 0 && sick == backups;
 }

@@ -15,8 +15,19 @@ struct search {
     char *found;
 };
 
-/* Returns the verdict of the first entry that does not pass. */
-static enum check_verdict try_entries(struct search *search, const char *entries, char **reason)
+struct failure {
+    char *check, *reason;
+    bool is_weighted;
+};
+
+static void failure_clear(struct failure *failure)
+{
+    free(failure->check);
+    free(failure->reason);
+}
+
+/* Returns the verdict of the first entry that does not pass, and describes that entry. */
+static enum check_verdict try_entries(struct search *search, const char *entries, struct failure *failure)
 {
     HF_CLEANUP(hf_freep) char *text = hf_strdup(entries);
     enum check_verdict verdict = CHECK_PASSES;
@@ -29,25 +40,30 @@ static enum check_verdict try_entries(struct search *search, const char *entries
         if (error != NULL || search->tries++ >= TRIES_MAX)
             return CHECK_UNUSABLE;
         check_watch_add(&list, "track_check", entry.subject);
-        verdict = check_try_any(list.data, reason);
+        verdict = check_try_any(list.data, &failure->reason);
+        failure->check = verdict != CHECK_PASSES ? hf_strdup(entry.subject) : NULL;
+        failure->is_weighted = entry.weight != 0;
     }
     return verdict;
 }
 
 static struct hf_error *examine(void *context, const xmlNode *old, const xmlNode *vip)
 {
-    HF_CLEANUP(hf_freep) char *reason = NULL, *old_reason = NULL;
+    HF_CLEANUP(failure_clear) struct failure failure = {0}, old_failure = {0};
     const char *before = old != NULL ? cib_parameter(old, "track_check") : NULL;
     const char *after = changed_parameter(old, vip, "track_check");
     struct search *search = context;
 
     if (search->found != NULL || old == NULL || after == NULL || !resource_is_own(vip, "VIP"))
         return NULL;
-    if (try_entries(search, before != NULL ? before : "", &old_reason) == CHECK_PASSES &&
-        try_entries(search, after, &reason) == CHECK_FAILS)
-        search->found = hf_asprintf("the new check fails here (%s); %s leaves a node where it fails, and "
-                                    "counts as down if it fails on all nodes",
-                                    reason, hf_xml_get_or(vip, "id", ""));
+    if (try_entries(search, before != NULL ? before : "", &old_failure) == CHECK_PASSES &&
+        try_entries(search, after, &failure) == CHECK_FAILS)
+        search->found =
+            hf_asprintf("the new check '%s' fails here (%s); %s %s", failure.check, failure.reason,
+                        hf_xml_get_or(vip, "id", ""),
+                        failure.is_weighted
+                            ? "prefers a node where it passes"
+                            : "leaves a node where it fails, and counts as down if it fails on all nodes");
     return NULL;
 }
 

@@ -309,6 +309,22 @@ for round in 1 2 3; do
 done
 equal "the VIP has not moved" "${before:-no promotions}" "$(promotions)"
 
+story "the VIP is probed while its check fails on all nodes"
+for owner in n2 n1; do
+    check "the check is corrected" hf n1 --wait=60 resource param vip set track_check "dns example.org"
+    within 30 "the cluster is well" is_well
+    check "it is moved to $owner" hf n1 --wait=60 resource move vip $owner
+    check "the move is cleared" hf n1 --wait=60 resource clear vip
+    check "the check is mistyped" hf n1 resource param vip set track_check "dns example.org port 35"
+    within 10 "status reports it" status_has "its owner $owner has a fault"
+    sleep 2
+    before=$(promotions)
+    check "the refresh" hf n1 --wait=60 resource refresh
+    sleep 2
+    equal "the VIP has not moved" "${before:-no promotions}" "$(promotions)"
+done
+check "a ban would draw a warning" prints 'may take the service down' hf n1 --dry-run resource ban vip n1
+
 story "the guard restarts on a preferred node whose server is down"
 check "the check is corrected" hf n1 --wait=60 resource param vip set track_check "dns example.org"
 check "n1 is preferred" hf n1 --wait=60 configure location vip-prefers-n1 vip-clone role=Promoted 500: n1
@@ -350,7 +366,9 @@ within 2 "n1 has the VIP" has_vip n1
 check "the preference is deleted" hf n1 --wait=60 configure delete vip-prefers-n1
 
 story "a mistyped check draws a warning"
-check "a wrong port" eval "hf n1 --dry-run resource param vip set track_check 'dns example.org port 54' 2>&1 | grep 'the new check fails here'"
+check "a wrong port" eval "hf n1 --dry-run resource param vip set track_check 'dns example.org port 54' 2>&1 | grep 'check .dns example.org port 54. fails here'"
+check "one with a weight is only preferred" prints 'prefers a node where it passes' \
+    hf n1 --dry-run resource param vip set track_check 'dns example.org port 54 weight -10'
 check "so does a wrong interface" eval "hf n1 --dry-run resource param vip set nic eht0 2>&1 | grep 'has no interface eht0'"
 equal "a right one draws none" 0 "$(hf n1 --dry-run resource param vip set track_check 'dns example.org port 53' 2>&1 | grep -c warning)"
 
