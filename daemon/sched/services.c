@@ -6,6 +6,7 @@
 
 #include "daemon/sched/explain.h"
 #include "daemon/sched/gateway.h"
+#include "daemon/sched/history.h"
 
 enum { COLOCATIONS_MAX = 100 }; /* how many colocations are followed; they may form a cycle */
 enum { RECOVERY_S = 60 };       /* a later stop is not the answer to a failure */
@@ -518,6 +519,21 @@ static struct sched_reason pinned_reason(struct run *run, const struct sched_rea
 
 /* --- the list --- */
 
+static bool is_refreshed(struct run *run, const struct resource *rsc)
+{
+    const struct resource *primitive = first_primitive(rsc);
+    const char *cleared = hf_arena_printf(run->arena, HISTORY_CLEARED "%s", primitive->xml_id);
+
+    for (int i = 0; rsc->kind == KIND_CLONE && !(rsc->flags & RSC_PROMOTABLE) && i < run->nodes.n; i++) {
+        const struct node *node = run->nodes.at[i];
+
+        if (sc_was_started_on(primitive, node) && has_probe(rsc, node, false) &&
+            sc_attr(&node->attrs, cleared) == NULL && sc_last_failure(run, rsc, node) == NULL)
+            return true;
+    }
+    return false;
+}
+
 static void add_service(struct run *run, struct resource *rsc, struct services *list)
 {
     const struct resource *primitive = first_primitive(rsc);
@@ -534,7 +550,8 @@ static void add_service(struct run *run, struct resource *rsc, struct services *
                                     .is_disabled = run->stop_all || sc_is_disabled(primitive),
                                     .is_coming = is_coming(rsc, NULL),
                                     .is_unprobed = has_probe(rsc, NULL, false),
-                                    .awaits_probe = awaits_probe(rsc, NULL)};
+                                    .awaits_probe = awaits_probe(rsc, NULL),
+                                    .is_refreshed = is_refreshed(run, rsc)};
 
     for (int i = 0; node == NULL && i < run->by_name.n; i++)
         if (serves_on(rsc, run->by_name.at[i], service.is_promotable))

@@ -26,6 +26,7 @@ struct sched_service {
     const char *coming_to; /* a node where that happens, or NULL */
     bool is_unprobed;      /* a node has yet to report whether it runs, as after a cleanup */
     bool awaits_probe;     /* it is unprobed and not managed */
+    bool is_refreshed;     /* it is a clone, and an instance that had not failed is being probed again */
     /* Each reason has a cause only if its condition holds. */
     struct sched_reason failed;     /* an instance has failed and has not been recovered yet */
     struct sched_reason locked;     /* its start or promotion waits for a lock that root_node holds */

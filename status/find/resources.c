@@ -591,15 +591,16 @@ static bool is_briefly_unknown(const struct status_report *report, const struct 
 {
     const struct prerequisite *own = prerequisite_of(prerequisites, service->id);
 
-    return service->awaits_probe && report->model->have_quorum && !sched_lacks_fence_device(report->plan) &&
-           (own == NULL || !own->is_slow) && start_obstacle(report, service) == NULL;
+    return report->model->have_quorum && !sched_lacks_fence_device(report->plan) &&
+           (own == NULL || !own->is_slow) &&
+           (service->is_refreshed || (service->awaits_probe && start_obstacle(report, service) == NULL));
 }
 
 /* Without its history, a failed resource would look like one that is new or was refreshed. */
 static bool is_recovering(const struct status_report *report, const struct sched_service *service)
 {
-    return (service->is_coming || service->awaits_probe) && start_obstacle(report, service) == NULL &&
-           evidence_was_cleared(report, service->id);
+    return (service->is_coming || service->awaits_probe) && !service->is_refreshed &&
+           start_obstacle(report, service) == NULL && evidence_was_cleared(report, service->id);
 }
 
 static void find_recovering(const struct sched_service *service, const struct status_vip *vip,

@@ -189,6 +189,9 @@ situation "an earlier maintenance of a member does not exempt it" 'degraded reso
 same "the member has no setting of its own" "" "$(holdfast configure show app | grep maintenance)"
 situation "a probe has not finished" 'healthy (resource-starting)' 'pend n2 app monitor'
 says "app is being probed"
+situation "a refresh has erased the failure of one instance of a clone" 'healthy (resource-starting)' \
+    'forget n1 proxy && forget n2 proxy && attribute n1 "holdfast-private-#started" proxy &&
+    attribute n2 "holdfast-private-#cleared-proxy" "$(date +%s)"'
 situation "the probe hangs" 'down resource-stopped' 'pend n2 app monitor 10'
 says "app is still being probed on n2"
 situation "the probe has timed out" 'down resource-stopped (operation-failed)' \

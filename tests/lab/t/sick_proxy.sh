@@ -414,6 +414,23 @@ unblock_servers n1
 for node in n1 n2; do on $node mv /etc/haproxy/shop.cfg.before /etc/haproxy/shop.cfg; done
 check "the former file is loaded" hf n1 --wait=60 resource reload haproxy
 
+story "someone renames the owner's backend, and reloads HAProxy with a signal"
+start_over
+mark
+on n1 sed -i.before 's/backend servers/backend renamed/' /etc/haproxy/shop.cfg
+on n1 pkill -USR2 -o -x haproxy
+within 5 "it is loaded" eval "tell_proxy n1 'show backend' | grep renamed"
+sleep 3
+equal "nothing has moved" 0 "$(moves)"
+on n1 mv /etc/haproxy/shop.cfg.before /etc/haproxy/shop.cfg
+check "the former file is loaded" hf n1 --wait=60 resource reload haproxy
+
+story "a retired backend has lost its server"
+add_lines 'backend retired' '  server old 10.77.0.250:9 check'
+check "the file is loaded" hf n1 --wait=60 resource reload haproxy
+within 10 "status reports it" status_has n1 'all backend servers of haproxy/retired'
+check "that is no outage" exits 1 hf n1 status --nagios
+
 story "a backend is disabled on the backup, and the owner loses a minor one"
 start_over
 on client sh -c 'setsid timeout 60 socat TCP-LISTEN:8084,fork,reuseaddr /dev/null >/dev/null 2>&1 </dev/null &'
