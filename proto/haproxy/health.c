@@ -145,7 +145,9 @@ static enum haproxy_servers health_add_server(struct haproxy_health *health,
         was != NULL ? was->due : now + haproxy_intervals_find(&clients->intervals, suspect.server, by_agent);
     hf_grow(&health->suspects, &health->suspects_capacity, health->n_suspects + 1, sizeof(suspect));
     health->suspects[health->n_suspects++] = suspect;
-    return now < suspect.due ? SERVERS_DOUBTFUL : state;
+    if (now < suspect.due)
+        return SERVERS_DOUBTFUL;
+    return state == SERVERS_DOUBTFUL && suspect.is_lost ? SERVERS_LOST : state;
 }
 
 /* `counts' has the number of regular servers in each state.  Disabled ones are missing on all nodes. */
@@ -393,7 +395,8 @@ static void tally_defaults(struct haproxy_tally *tally, const struct haproxy_fro
 static void tally_set(struct haproxy_tally *tally, enum haproxy_servers set, unsigned use)
 {
     tally->failed += set == SERVERS_FAILED;
-    tally->doubtful += set == SERVERS_FAILED || set == SERVERS_DOUBTFUL;
+    tally->lost += set >= SERVERS_FAILED && set <= SERVERS_LOST;
+    tally->doubtful += set >= SERVERS_FAILED && set <= SERVERS_DOUBTFUL;
     tally->cut_off += set > SERVERS_FAILED && !(use & USE_OPEN);
 }
 
@@ -424,13 +427,15 @@ static void tally_backends(struct haproxy_tally *tally, const struct haproxy_hea
     tally->bare += named;
     tally->stripped += tally->has_server ? named : 0;
     tally->failed += tally->has_server ? 0 : disabled;
+    tally->lost += tally->has_server ? 0 : disabled;
     tally->doubtful += tally->has_server ? 0 : disabled;
 }
 
-struct haproxy_tally haproxy_tally(const struct haproxy_health *health, const struct haproxy_clients *clients,
-                                   haproxy_chooser *chooses, const void *context)
+/* Counts only what concerns the frontends, and fills in `uses'. */
+static struct haproxy_tally tally_frontends(const struct haproxy_health *health,
+                                            const struct haproxy_clients *clients, haproxy_chooser *chooses,
+                                            const void *context, unsigned char *uses)
 {
-    HF_CLEANUP(hf_freep) unsigned char *uses = hf_calloc(health->n_backends + 1, sizeof(*uses));
     struct haproxy_tally tally = {0};
     int frontends = 0;
     bool is_forwarded;
@@ -452,8 +457,28 @@ struct haproxy_tally haproxy_tally(const struct haproxy_health *health, const st
     for (int depth = 1; depth < DEPTH_MAX; depth++)
         uses_add_inner(health, clients, uses, is_forwarded);
     tally.paused += uses_add_inner(health, clients, uses, is_forwarded);
+    return tally;
+}
+
+struct haproxy_tally haproxy_tally(const struct haproxy_health *health, const struct haproxy_clients *clients,
+                                   haproxy_chooser *chooses, const void *context)
+{
+    HF_CLEANUP(hf_freep) unsigned char *uses = hf_calloc(health->n_backends + 1, sizeof(*uses));
+    struct haproxy_tally tally = tally_frontends(health, clients, chooses, context, uses);
+
     tally_backends(&tally, health, clients, uses);
     return tally;
+}
+
+void haproxy_list_unused(const struct haproxy_health *health, const struct haproxy_clients *clients,
+                         struct hf_buf *names)
+{
+    HF_CLEANUP(hf_freep) unsigned char *uses = hf_calloc(health->n_backends + 1, sizeof(*uses));
+
+    tally_frontends(health, clients, NULL, NULL, uses);
+    for (size_t i = 0; i < health->n_backends; i++)
+        if (uses[i] == 0)
+            hf_buf_printf(names, " %s ", health->backends[i].name);
 }
 
 void haproxy_list_paused(const struct haproxy_health *health, const struct haproxy_clients *clients,

@@ -15,6 +15,7 @@ enum haproxy_servers {
     SERVERS_NONE,
     SERVERS_DISABLED, /* taken out on purpose */
     SERVERS_FAILED,   /* down, or silent and about to be; and other nodes have had time to check it too */
+    SERVERS_LOST,     /* has failed and not worked since, although HAProxy no longer calls it down */
     SERVERS_DOUBTFUL, /* has not passed its last check */
     SERVERS_WORKING,
 };
@@ -54,10 +55,11 @@ void haproxy_health_clear(struct haproxy_health *health);
 bool haproxy_server_is_lost(const struct haproxy_health *health, const char *const row[STAT_COLUMNS]);
 
 /* Counts the backends that some frontends use.  Backup servers often serve only an error page, so the regular
- * servers of such a backend count once more in `failed', `doubtful' and `cut_off'. */
+ * servers of such a backend count once more in `failed', `lost', `doubtful' and `cut_off'. */
 struct haproxy_tally {
     int failed;
-    int doubtful; /* includes the failed ones */
+    int lost;     /* includes the failed ones */
+    int doubtful; /* includes the lost ones */
     int cut_off;  /* those that have not failed, but that only paused frontends use */
     int bare;     /* those that have no server lines, or only disabled servers while another backend works */
     int stripped; /* the bare ones that have or had servers.  A frontend's missing default counts in both. */
@@ -73,6 +75,9 @@ typedef bool haproxy_chooser(const char *listeners, const void *context);
 /* With a NULL chooser, all frontends that serve clients are counted. */
 struct haproxy_tally haproxy_tally(const struct haproxy_health *health, const struct haproxy_clients *clients,
                                    haproxy_chooser *chooses, const void *context);
+/* Appends the names of the backends that no client can reach, each between blanks. */
+void haproxy_list_unused(const struct haproxy_health *health, const struct haproxy_clients *clients,
+                         struct hf_buf *names);
 /* Appends the names of the paused frontends that serve clients, separated by commas. */
 void haproxy_list_paused(const struct haproxy_health *health, const struct haproxy_clients *clients,
                          struct hf_buf *names);

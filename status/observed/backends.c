@@ -46,7 +46,6 @@ static bool is_served_address(const struct status_resource *resource)
            (strcmp(resource->agent, "ocf:holdfast:VIP") == 0 || strstr(resource->agent, ":IPaddr") != NULL);
 }
 
-/* With "" as the VIP, it has all frontends. */
 static struct condition view_on(const struct observed *observed, const char *node, const xmlNode *proxy,
                                 const char *vip)
 {
@@ -55,8 +54,10 @@ static struct condition view_on(const struct observed *observed, const char *nod
     return condition_parse_view(cib_transient(cib_node_state(observed->cib, node), name), vip);
 }
 
-static bool may_lack_backend(struct condition view)
+static bool may_lack_backend(const struct address_search *search, const char *vip)
 {
+    struct condition view = view_on(search->observed, search->node, search->balancer, vip);
+
     return view.state != CONDITION_UP || view.doubtful >= CONDITION_BACKEND || view.stripped > 0;
 }
 
@@ -75,10 +76,7 @@ static void search_addresses(struct address_search *search, const struct status_
         search->any_here = search->any_here || here;
         search->colocated = search->colocated || colocated;
         search->colocated_here = search->colocated_here || (colocated && here);
-        search->is_hurt =
-            search->is_hurt ||
-            (colocated && here &&
-             may_lack_backend(view_on(search->observed, search->node, search->balancer, resources[i].id)));
+        search->is_hurt = search->is_hurt || (colocated && here && may_lack_backend(search, resources[i].id));
     }
 }
 
@@ -179,7 +177,7 @@ static void add_backend(const struct observed *observed, const struct machine *f
     HF_CLEANUP(hf_buf_free) struct hf_buf nodes = {0}, text = {0};
     enum shortage shortage = shortage_of(first, fact);
     enum finding_severity severity = shortage <= ALL_DRAINED ? SEVERITY_INFO : SEVERITY_DEGRADED;
-    bool unanimous = true, is_complete = true, is_used = *backend == '\0';
+    bool unanimous = true, is_complete = true, is_used = false;
     struct finding *finding;
 
     if (findings_find(observed->findings, codes[shortage], subject, NULL) != NULL)
@@ -193,8 +191,9 @@ static void add_backend(const struct observed *observed, const struct machine *f
             continue;
         }
         observed_list(&nodes, machine->name);
-        is_used |=
-            may_lack_backend(view_on(observed, machine->name, observed_resource(observed, resource), ""));
+        if (fact_is(same, MODE, "unused"))
+            continue;
+        is_used = true;
         if (shortage == NONE_USABLE && fails_clients(observed, resource, machine->name))
             severity = SEVERITY_DOWN;
     }

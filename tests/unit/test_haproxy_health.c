@@ -133,6 +133,20 @@ static void a_backend_that_a_reload_has_renamed_still_counts(void **state)
     assert_true(tally.has_server);
 }
 
+static void a_reload_keeps_only_the_failures_of_the_same_servers(void **state)
+{
+    static const struct haproxy_clients clients;
+    HF_CLEANUP(haproxy_health_clear) struct haproxy_health health = {0};
+
+    haproxy_health_update(&health, &clients, HEAD OPEN("in") WORKS("web") FAILS("old"), 1);
+    haproxy_health_update(&health, &clients,
+                          HEAD OPEN("in") "web,a,UP,1,INI\n" END("web") "old,a,UP,1,INI\n" END("old"),
+                          MUCH_LATER);
+    assert_int_equal(haproxy_tally(&health, &clients, NULL, NULL).lost, 1);
+    haproxy_health_update(&health, &clients, HEAD OPEN("in") "web,a,UP,1,INI\n" END("web"), MUCH_LATER);
+    assert_int_equal(haproxy_tally(&health, &clients, NULL, NULL).lost, 0);
+}
+
 static void a_frontend_inherits_from_one_defaults_section(void **state)
 {
     static const char file[] = "defaults A\n  default_backend web\n"
@@ -501,6 +515,7 @@ int main(void)
         cmocka_unit_test(a_backend_below_a_threshold_is_counted),
         cmocka_unit_test(an_address_has_only_the_backends_of_its_frontends),
         cmocka_unit_test(a_backend_that_a_reload_has_renamed_still_counts),
+        cmocka_unit_test(a_reload_keeps_only_the_failures_of_the_same_servers),
         cmocka_unit_test(a_frontend_inherits_from_one_defaults_section),
         cmocka_unit_test(a_frontend_with_statistics_may_inherit_its_backend),
         cmocka_unit_test(fixed_answers_on_all_addresses_serve_no_clients),

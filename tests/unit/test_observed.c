@@ -190,6 +190,7 @@ static void test_backends(void **state)
     assert_found(ALL_DOWN, ALL_DOWN, 1,
                  "down all-backends-down: all backend servers of proxy/web are down [");
     assert_found(ALL_DOWN, ALL_UP, 1, "down all-backends-down");
+    assert_found("backend\tproxy\tweb\t0\t2\t0\tunused\n" ALL_UP, "", 1, "degraded all-backends-down");
     assert_found("", ALL_DOWN, 1, "are down, as seen from b");
     assert_found(ALL_UP, ALL_DOWN, 1,
                  "degraded all-backends-down: all backend servers of proxy/web are down, as seen from b");

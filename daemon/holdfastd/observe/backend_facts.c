@@ -75,10 +75,13 @@ static const char *server_state(const struct haproxy_clients *clients, const str
 
 /* A backend that only leads to the proxy's other backends does not show that any client is served. */
 static unsigned haproxy_backend_finish(struct backend_facts *facts, const char *resource,
-                                       const struct haproxy_clients *clients, struct backend *backend)
+                                       const struct haproxy_clients *clients, const char *unused,
+                                       struct backend *backend)
 {
+    HF_CLEANUP(hf_freep) char *word = hf_asprintf(" %s ", backend->name);
     bool is_relay = haproxy_clients_is_relay(clients, backend->name);
-    unsigned usable = backend_finish(facts, resource, backend, "");
+    bool is_retired = backend->usable == 0 && strstr(unused, word) != NULL;
+    unsigned usable = backend_finish(facts, resource, backend, is_retired ? "unused" : "");
 
     return is_relay ? 0 : usable;
 }
@@ -91,16 +94,18 @@ void backend_facts_add_haproxy(struct backend_facts *facts, const char *resource
     struct haproxy_stat reader = haproxy_stat_begin(copy);
     struct backend backend = {.name = ""};
     const char *row[STAT_COLUMNS];
+    HF_CLEANUP(hf_buf_free) struct hf_buf unused = {0};
     unsigned usable = 0;
 
+    haproxy_list_unused(health, clients, &unused);
     while (haproxy_stat_next(&reader, row)) {
         if (strcmp(backend.name, row[STAT_BACKEND]) != 0)
-            usable += haproxy_backend_finish(facts, resource, clients, &backend);
+            usable += haproxy_backend_finish(facts, resource, clients, hf_buf_text(&unused), &backend);
         backend.name = row[STAT_BACKEND];
         backend.unresolved = backend.unresolved || strcmp(row[STAT_STATUS], "MAINT (resolution)") == 0;
         backend_count(facts, &backend, row[STAT_SERVER], server_state(clients, health, row));
     }
-    usable += haproxy_backend_finish(facts, resource, clients, &backend);
+    usable += haproxy_backend_finish(facts, resource, clients, hf_buf_text(&unused), &backend);
     FACT_WRITE(&facts->counts, FACT_BALANCER, resource, "haproxy", FACT_NUMBER(usable));
 }
 

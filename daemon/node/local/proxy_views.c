@@ -45,7 +45,7 @@ static void view_take(const struct node *node, struct proxy_view *view, struct h
                       bool has_been_ill)
 {
     const struct haproxy_tally was = view->tally;
-    int still_failed = was.failed < tally.doubtful ? was.failed : tally.doubtful;
+    int still_failed = was.failed < tally.lost ? was.failed : tally.lost;
 
     if (tally.paused > was.paused)
         view->paused_at = node->now + PROXY_PAUSE_MS;

@@ -323,7 +323,7 @@ for owner in n2 n1; do
     sleep 2
     equal "the VIP has not moved" "${before:-no promotions}" "$(promotions)"
 done
-check "a ban would draw a warning" prints 'may take the service down' hf n1 --dry-run resource ban vip n1
+check "a ban would draw a warning" eval "hf n1 --dry-run resource ban vip n1 2>&1 | grep 'may take the service down'"
 
 story "the guard restarts on a preferred node whose server is down"
 check "the check is corrected" hf n1 --wait=60 resource param vip set track_check "dns example.org"
@@ -367,8 +367,8 @@ check "the preference is deleted" hf n1 --wait=60 configure delete vip-prefers-n
 
 story "a mistyped check draws a warning"
 check "a wrong port" eval "hf n1 --dry-run resource param vip set track_check 'dns example.org port 54' 2>&1 | grep 'check .dns example.org port 54. fails here'"
-check "one with a weight is only preferred" prints 'prefers a node where it passes' \
-    hf n1 --dry-run resource param vip set track_check 'dns example.org port 54 weight -10'
+check "one with a weight is only preferred" eval "hf n1 --dry-run resource param vip set track_check 'dns example.org port 54 weight -10' 2>&1 |
+    grep 'prefers a node where it passes'"
 check "so does a wrong interface" eval "hf n1 --dry-run resource param vip set nic eht0 2>&1 | grep 'has no interface eht0'"
 equal "a right one draws none" 0 "$(hf n1 --dry-run resource param vip set track_check 'dns example.org port 53' 2>&1 | grep -c warning)"
 
