@@ -37,6 +37,7 @@ struct check_report {
     uint32_t lag_ms;     /* how much later another node can reach this verdict for the same cause */
     uint32_t silence_ms; /* since the first request that has timed out, even if the verdict has yet to follow;
                             or 0 */
+    bool is_refused;     /* it fails because nothing listens */
 };
 
 /* Appends a line of the program's input.  The name has no blanks. */

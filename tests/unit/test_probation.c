@@ -104,6 +104,17 @@ static void a_restart_after_a_crash_has_the_usual_limit(void **state)
     assert_int_equal(wait_for(REMEDY_MOVE, &probation, with(REFUGE_UNTRIED)), TIMEOUT);
 }
 
+static void an_instance_that_may_be_slow_does_not_return_to_a_failed_node(void **state)
+{
+    struct probation sick = started(ORIGIN_FAILED_NODE), slow = sick;
+    struct circumstances seen = with(REFUGE_RETRY);
+
+    seen.has_untried_node = true;
+    assert_int_equal(wait_for(REMEDY_MOVE, &sick, seen), 6000);
+    seen.is_refused = true;
+    assert_int_equal(wait_for(REMEDY_MOVE, &slow, seen), TIMEOUT);
+}
+
 static void an_arrival_returns_early_to_a_node_where_no_start_has_failed(void **state)
 {
     struct probation probation = started(ORIGIN_ELSEWHERE), with_neighbour = probation;
@@ -279,6 +290,7 @@ int main(void)
         cmocka_unit_test(a_threshold_does_not_prolong_a_second_hang),
         cmocka_unit_test(a_restart_that_overtakes_the_remedy_does_not_prolong_a_hang),
         cmocka_unit_test(a_restart_after_a_crash_has_the_usual_limit),
+        cmocka_unit_test(an_instance_that_may_be_slow_does_not_return_to_a_failed_node),
         cmocka_unit_test(an_arrival_returns_early_to_a_node_where_no_start_has_failed),
         cmocka_unit_test(a_move_is_owed_until_a_node_is_eligible),
         cmocka_unit_test(a_move_that_has_led_back_is_repeated_only_after_a_change),

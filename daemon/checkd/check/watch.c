@@ -29,6 +29,7 @@ struct watched {
     enum check_verdict verdict;
     char *reason;
     uint32_t lag_ms;
+    bool is_refused;      /* its last request was */
     int64_t silent_since; /* ms: when the first request began that has timed out, or 0 */
     int64_t eager_until;  /* ms; 0 after the first pass */
     unsigned stalls;      /* related timeouts */
@@ -127,6 +128,7 @@ static void watch_on_result(void *context, struct check_job *job, enum probe_out
     for (size_t i = 0; i < count; i++) {
         struct watched *watched = users[i];
 
+        watched->is_refused = outcome == PROBE_REFUSED;
         if (watch_count_stalls(watched, is_silent)) {
             watch_set(watch, watched, CHECK_TIMES_OUT,
                       "requests keep timing out, although their retries pass");
@@ -230,7 +232,8 @@ static bool watch_report(struct watch *watch)
 
         check_report_print(&lines,
                            &(struct check_report){each->verdict, each->name, each->reason, each->lag_ms,
-                                                  silence_ms < INT32_MAX ? (uint32_t)silence_ms : INT32_MAX});
+                                                  silence_ms < INT32_MAX ? (uint32_t)silence_ms : INT32_MAX,
+                                                  each->is_refused && each->verdict == CHECK_FAILS});
     }
     watch->report_at = hf_monotonic_ms() + CHECK_REPEAT_MS;
     return hf_write_all(STDOUT_FILENO, lines.data, lines.length) == 0;

@@ -10,7 +10,10 @@
 #include "daemon/sched/history.h"
 #include "lib/fnv.h"
 
-enum { MOVE_S = 5 /* from the end of a stop to the start on another node */ };
+enum {
+    MOVE_S = 5,     /* from the end of a stop to the start on another node */
+    FAILURE_S = 10, /* from a failure to the end of the stop that it has caused */
+};
 
 static char *proofs_hash(const char *check)
 {
@@ -140,8 +143,10 @@ enum probation_origin proofs_origin(const struct node *node, const char *resourc
     }
     if (origin == node->self)
         return ORIGIN_HERE;
-    return latest >= node->wall - MOVE_S && proofs_is_healthy(node, origin, resource, check, here)
-               ? ORIGIN_HEALTHY_NODE
+    if (latest >= node->wall - MOVE_S && proofs_is_healthy(node, origin, resource, check, here))
+        return ORIGIN_HEALTHY_NODE;
+    return node_last_failure(node_cib_state(node, origin), resource) >= latest - FAILURE_S
+               ? ORIGIN_FAILED_NODE
                : ORIGIN_ELSEWHERE;
 }
 

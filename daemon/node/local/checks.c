@@ -62,6 +62,7 @@ struct check {
     enum check_verdict verdict;
     int64_t verdict_at; /* ms */
     bool is_unanswered; /* its last request has timed out, whatever the verdict is */
+    bool is_refused;    /* it fails because nothing listens */
     char *reason;
     enum check_failure failure; /* it has been recorded in this run */
     bool has_answered;          /* since this daemon started */
@@ -364,6 +365,7 @@ static void checks_take_verdict(struct node *node, struct check *check, const st
         conditions_stir(node);
     check->has_answered = true;
     check->is_unanswered = report->silence_ms != 0;
+    check->is_refused = report->is_refused;
     if (report->verdict == check->verdict && check->reason != NULL &&
         strcmp(report->reason, check->reason) == 0)
         return;
@@ -524,6 +526,7 @@ static struct circumstances checks_survey(const struct node *node, const struct 
             proofs_has_healthy_node(node, resource, check->text, probation_setback(&check->probation)),
         .is_check_proven = checks_is_credible(node, check),
         .is_silent = check->verdict == CHECK_TIMES_OUT && !(is_proxy && conditions_is_alive(node, resource)),
+        .is_refused = check->is_refused,
         .is_move_futile = cib_digest_equal(checks_configuration(node), check->refused.configuration) &&
                           evictions_count_obstacles(node) >= check->refused.obstacles,
         .is_shared = checks_is_shared(node, resource),

@@ -31,9 +31,10 @@ void probation_inherit(struct probation *probation, int64_t now)
 
 void probation_start(struct probation *probation, enum probation_origin origin, int64_t now)
 {
-    enum probation_cause cause = origin == ORIGIN_HEALTHY_NODE ? CAUSE_MOVE
-                                 : origin == ORIGIN_ELSEWHERE  ? CAUSE_ARRIVAL
-                                                               : CAUSE_START;
+    enum probation_cause cause = origin == ORIGIN_HEALTHY_NODE  ? CAUSE_MOVE
+                                 : origin == ORIGIN_FAILED_NODE ? CAUSE_ESCAPE
+                                 : origin == ORIGIN_ELSEWHERE   ? CAUSE_ARRIVAL
+                                                                : CAUSE_START;
 
     if (origin == ORIGIN_HEALTHY_NODE)
         probation->suspect_until = 0;
@@ -164,11 +165,15 @@ bool probation_is_overdue(const struct probation *probation, const struct circum
            now >= probation->runs_since + probation_usual_limit(seen);
 }
 
-/* If each node fails another service of the VIP, an early return would only exchange the outages. */
+/* If each node fails another service of the VIP, an early return would only exchange the outages.  An
+ * instance that does not listen yet may only be slow, which is better than a node where the service has just
+ * failed. */
 static bool probation_may_return(const struct probation *probation, const struct circumstances *seen)
 {
-    return (probation->cause == CAUSE_ARRIVAL || probation->cause == CAUSE_MOVE) && seen->has_untried_node &&
-           !seen->has_neighbours;
+    bool has_come = probation->cause == CAUSE_ARRIVAL || probation->cause == CAUSE_MOVE ||
+                    (probation->cause == CAUSE_ESCAPE && !seen->is_refused);
+
+    return has_come && seen->has_untried_node && !seen->has_neighbours;
 }
 
 int64_t probation_late_at(const struct probation *probation, const struct circumstances *seen)

@@ -36,7 +36,8 @@ enum probation_cause {
     CAUSE_START,     /* by the cluster, for none of the following reasons */
     CAUSE_RESTART,   /* it has not come from another node, and follows no instance that never passed */
     CAUSE_MOVE,      /* it has left a healthy node */
-    CAUSE_ARRIVAL,   /* it has left another node, which was sick or has gone away */
+    CAUSE_ESCAPE,    /* it has left a node where it had just failed */
+    CAUSE_ARRIVAL,   /* it has left another node, which had some other fault or has gone away */
     CAUSE_NO_REFUGE, /* its predecessor has failed, and would have moved if another node had been eligible */
     CAUSE_CRASH,     /* its predecessor has worked, and has exited by itself */
     CAUSE_BY_HAND,   /* someone has restarted the unit */
@@ -44,7 +45,7 @@ enum probation_cause {
 };
 
 /* Where the previous instance has run. */
-enum probation_origin { ORIGIN_HERE, ORIGIN_ELSEWHERE, ORIGIN_HEALTHY_NODE };
+enum probation_origin { ORIGIN_HERE, ORIGIN_ELSEWHERE, ORIGIN_FAILED_NODE, ORIGIN_HEALTHY_NODE };
 
 struct probation {
     enum probation_phase phase;
@@ -112,6 +113,7 @@ struct circumstances {
     bool has_untried_node;  /* no new instance has failed on some other node, although an old one may have */
     bool is_check_proven;   /* on any node */
     bool is_silent;         /* the check gets no answer, and nothing else shows that the program is alive */
+    bool is_refused;        /* nothing listens yet */
     bool is_move_futile;    /* the last attempt has led back here, and nothing has changed since */
     bool is_shared;         /* it is a clone whose check passes on none of the other nodes that run it */
     bool is_proxy, cannot_start;
