@@ -367,7 +367,7 @@ check "the preference is deleted" hf n1 --wait=60 configure delete vip-prefers-n
 
 story "a mistyped check draws a warning"
 check "a wrong port" eval "hf n1 --dry-run resource param vip set track_check 'dns example.org port 54' 2>&1 | grep 'check .dns example.org port 54. fails here'"
-check "one with a weight is only preferred" eval "hf n1 --dry-run resource param vip set track_check 'dns example.org port 54 weight -10' 2>&1 |
+check "one with a weight is only preferred" eval "hf n1 --dry-run resource param vip set track_check 'weight=-10 dns example.org port 54' 2>&1 |
     grep 'prefers a node where it passes'"
 check "so does a wrong interface" eval "hf n1 --dry-run resource param vip set nic eht0 2>&1 | grep 'has no interface eht0'"
 equal "a right one draws none" 0 "$(hf n1 --dry-run resource param vip set track_check 'dns example.org port 53' 2>&1 | grep -c warning)"
