@@ -373,6 +373,8 @@ static void fill_stopped(struct run *run, struct status_resource *out, const str
             stopped.why = hf_arena_printf(run->arena, "Stopped (%s)", failure);
         else if (awaits_probe_on(run, rsc, node))
             stopped.why = "Being probed";
+        else if (run->input->probes_first && !run->quorate && !node->online)
+            stopped.why = "Outside this partition";
         SC_PUSH(run, &list, stopped);
     }
     if (list.n > 0)

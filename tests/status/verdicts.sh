@@ -142,6 +142,7 @@ situation "no quorum" 'down no-quorum vip-not-served resource-stopped resource-s
     'offline n1 && settle --quorum false'
 says "app is not running in this partition"
 says "stopped in this partition"
+same "the instances on n1 are not called stopped" 2 "$(holdfast status | grep -cF 'Outside this partition: [ n1 ]')"
 same "locate speaks only of this partition" 2 "$(holdfast resource locate app vip | grep -c 'nowhere in this partition')"
 same "so does explain" 2 "$({ holdfast explain app && holdfast explain vip; } | grep -c 'now: .*in this partition')"
 same "resource status warns" 1 "$(holdfast resource status 2>&1 | grep -c 'only its own partition')"
