@@ -266,8 +266,9 @@ static void explain_on(struct run *run, struct resource *rsc, struct node *there
     if (awaits_old_instance(run, rsc, there)) {
         reason.cause = hf_arena_printf(run->arena, "%s; its old instance has yet to stop",
                                        how != NULL ? how : "the resource failed");
-        reason.remedy =
-            hf_arena_printf(run->arena, "end the processes of %s on %s", rsc->xml_id, there->name);
+        reason.remedy = hf_arena_printf(run->arena, "if %s still has processes on %s, end them", rsc->xml_id,
+                                        there->name);
+        reason.remedy_corrects = true;
     }
     sc_add_reason(list, reason);
 }

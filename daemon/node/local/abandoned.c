@@ -161,7 +161,8 @@ void abandoned_note_own_stop(struct node *node, const struct operation *stop)
 }
 
 /* A real probe would wait for the old instance, and with it every decision about the service.  The cleanup
- * that has caused the probe must not attract the service, because it could not start here yet. */
+ * that has caused the probe must not attract the service, because it could not start here yet.  A probe also
+ * follows a restart of the runner, which erases no failure. */
 bool abandoned_take_probe(struct node *node, const struct operation *action)
 {
     struct abandoned *entry = *abandoned_find(node, action->resource);
@@ -169,7 +170,7 @@ bool abandoned_take_probe(struct node *node, const struct operation *action)
     if (entry == NULL || !entry->is_given_up || action->interval_ms > 0 ||
         strcmp(action->task, "monitor") != 0)
         return false;
-    entry->owes_cleanup = true;
+    entry->owes_cleanup |= !evictions_has_failed_on(node, node->self, action->resource, 0);
     evictions_evict(node, entry->stop);
     executor_answer(node, action, RUNNER_OCF_NOT_RUNNING);
     return true;
@@ -324,13 +325,14 @@ void abandoned_tick(struct node *node)
             entry->is_recording = true;
             executor_fail(node, entry->stop, "");
             entry->is_recording = false;
-            entry->due = entry->is_ordered && executor_is_attached(node) ? INT64_MAX : node->now + RETRY_MS;
+            if (!entry->is_ordered || !executor_is_attached(node))
+                entry->due = node->now + (abandoned_lacks_runner(node) ? LOOK_MS : RETRY_MS);
         } else if (executor_is_attached(node)) {
             entry->stop->no_record = true;
             entry->began = node->now;
             executor_run(node, entry->stop);
         } else {
-            entry->due = node->now + RETRY_MS;
+            entry->due = node->now + LOOK_MS;
         }
     }
 }
