@@ -376,6 +376,27 @@ static void avoid_stranding(struct run *run, struct sync_group *group)
         group->nodes[n].strands = would_strand(group, &group->nodes[n]);
 }
 
+static bool tracks_by_agent(const struct resource *clone)
+{
+    const xmlNode *vip = clone->children.at[0]->xml;
+
+    return cib_parameter(vip, "track_check") != NULL || cib_parameter(vip, "track_script") != NULL;
+}
+
+/* Whether a member has no service but the one that it tracks, and that one works on the node. */
+static bool serves_tracked_item(struct run *run, const struct sync_group *group, const struct node *node)
+{
+    for (int m = 0; m < group->members.n; m++) {
+        struct resource *clone = group->members.at[m];
+        const struct resource *instance = instance_on(clone, node);
+
+        if (instance != NULL && tracks_by_agent(clone) && sc_vip_companions(run, clone).n == 0 &&
+            sc_vip_faults(run, instance, node) == 0)
+            return true;
+    }
+    return false;
+}
+
 /* A tracked item that is down may or may not matter to clients, but a node where nothing works is no better.
  */
 static void avoid_useless_nodes(struct run *run, struct sync_group *group)
@@ -393,7 +414,8 @@ static void avoid_useless_nodes(struct run *run, struct sync_group *group)
         struct candidate *candidate = &group->nodes[n];
 
         candidate->useless = any_serves && (candidate->overruled || would_strand(group, candidate)) &&
-                             sc_vip_serves_nobody(&candidate->company);
+                             sc_vip_serves_nobody(&candidate->company) &&
+                             !(candidate->owns && serves_tracked_item(run, group, run->nodes.at[n]));
     }
 }
 
@@ -455,13 +477,6 @@ static void compare_company(struct run *run, struct sync_group *group)
     avoid_missing_services(run, group);
     avoid_stranding(run, group);
     avoid_useless_nodes(run, group);
-}
-
-static bool tracks_by_agent(const struct resource *clone)
-{
-    const xmlNode *vip = clone->children.at[0]->xml;
-
-    return cib_parameter(vip, "track_check") != NULL || cib_parameter(vip, "track_script") != NULL;
 }
 
 /* Only the agent restarts a watcher that has ended with the runner.  A group that has services stays, because

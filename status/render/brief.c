@@ -93,7 +93,7 @@ static bool cannot_serve(const struct status_report *report, const char *vip, co
 
     for (int i = 0; i < count; i++)
         if (strcmp(list[i].resource, vip) == 0 && strcmp(list[i].node, node) == 0)
-            return list[i].cannot_serve;
+            return list[i].cannot_serve || list[i].has_fault;
     return false;
 }
 

@@ -396,6 +396,22 @@ within 8 "n2 serves" is_served_by n2
 on n1 rm /run/sick
 check "the VIP is deleted" hf n1 --wait=60 configure delete --force second-clone second
 
+story "it hangs while a VIP of its sync group has a fault on the backup"
+check "that VIP" hf n1 --wait=60 configure vip 10.77.0.101/24 id=second track_script="! file=/run/ill"
+for id in vip second; do check "$id joins the group" hf n1 --wait=60 resource param $id set sync_group both; done
+start_over
+on n2 sh -c 'echo 1 >/run/ill'
+within 10 "status does not call n2 ready" eval "hf n1 status --brief | grep 'vip-clone *promoted on n1, not ready on n2'"
+before=$(invocation n1 shop)
+mark
+on n1 systemctl kill --signal=STOP shop
+within 6 "the service is restarted in place" eval "invocation n1 shop | grep . | grep -vx '$before'"
+within 2 "n1 serves" is_served_by n1
+equal "nothing has moved" 0 "$(moves)"
+on n2 rm /run/ill
+check "the VIP is deleted" hf n1 --wait=60 configure delete --force second-clone second
+check "and the group" hf n1 --wait=60 resource param vip delete sync_group
+
 story "a VIP from the other node joins its sync group"
 check "the group" hf n1 --wait=60 resource param vip set sync_group joined
 start_over
@@ -919,6 +935,15 @@ on n1 sh -c 'pkill -STOP -x holdfast-runner; pkill -KILL -x socat'
 within 10 "n2 serves" is_served_by n2
 on n1 pkill -CONT -x holdfast-runner
 within 40 "the report ends" status_lacks 'could not be stopped yet'
+
+story "likewise, and the runner is replaced"
+start_over
+on n1 sh -c 'pkill -STOP -x holdfast-runner; pkill -KILL -x socat'
+within 10 "n2 serves" is_served_by n2
+on n1 pkill -KILL -x holdfast-runner
+within 5 "the report ends" status_lacks 'could not be stopped yet'
+sleep 2
+check "the failure remains" status_has 'shop .* on n1'
 
 story "it hangs while its stop is lost with the runner"
 start_over
