@@ -11,6 +11,7 @@
 #include "daemon/node/quorum/quorum.h"
 #include "daemon/sched/condition.h"
 #include "daemon/sched/history.h"
+#include "daemon/sched/sched.h"
 #include "lib/xml_table.h"
 #include "proto/attributes.h"
 #include "proto/guard/track.h"
@@ -20,6 +21,7 @@ enum {
     DESCRIBE_MS = 100,     /* the new owner's guard reports the outage separately */
     EXPLAIN_MS = 1000,     /* how long to wait for the previous owner's state */
     DRILL_MS = 12000,      /* for one round of a drill, and the move back */
+    REGAINED_MS = 5000,    /* from quorum to the takeover of the VIPs */
     RECENT_FAILURE_S = 60, /* an older failure is not the reason for a move */
 };
 
@@ -27,6 +29,7 @@ struct owner {
     uint32_t id;
     bool released;
     uint64_t joins; /* the count in struct alerts when it released the resource */
+    char *sickness; /* what its proxy lacked then, which may soon be over; or NULL */
 };
 
 /* A VIP's move that has not been reported yet. */
@@ -44,6 +47,10 @@ struct moves {
     struct cib_digest resources; /* of the section from which those ids were read */
     int64_t replanned;           /* wall time of the last change that could move a healthy resource */
     int64_t drill_until;
+    struct { /* the last time without quorum, in ms */
+        int64_t since, until;
+        bool lasts;
+    } outvoted;
     struct move *pending;
     int64_t due;
 };
@@ -57,6 +64,12 @@ static struct owner *owner_of(const struct node *node, const char *resource)
         xmlHashAddEntry(node->alerts->moves->owners, (const xmlChar *)resource, owner);
     }
     return owner;
+}
+
+static void owner_set(struct owner *owner, struct owner value)
+{
+    free(owner->sickness);
+    *owner = value;
 }
 
 static bool is_configured(const struct node *node, const char *resource)
@@ -169,15 +182,28 @@ static const char *sickness_of(const xmlNode *state, const char *proxy, struct c
     return condition.paused > 0 ? "had a disabled frontend" : "had a backend with too few working servers";
 }
 
-static bool lacks_route(const struct node *node, const char *proxy, const char *vip, struct condition own)
+/* Some of what a proxy lacks is a fault only if another node's proxy has it. */
+static struct condition compare_with_others(const struct node *node, const char *proxy, const char *vip,
+                                            struct condition own)
 {
     HF_CLEANUP(hf_freep) char *name = hf_asprintf(HISTORY_CONDITION "%s", proxy);
+    bool is_bound_anywhere = false;
 
-    for (size_t i = 0; i < node->n_members; i++)
-        if (condition_lacks_route(
-                own, condition_parse_view(cib_transient(state_of(node, node->members[i].id), name), vip)))
-            return true;
-    return false;
+    for (size_t i = 0; i < node->n_members; i++) {
+        struct condition other =
+            condition_parse_view(cib_transient(state_of(node, node->members[i].id), name), vip);
+
+        if (condition_lacks_route(own, other))
+            return (struct condition){.state = CONDITION_UP, .empty = CONDITION_UNBOUND, .is_unbound = true};
+        if (own.empty == 0)
+            own.empty = CONDITION_BACKEND * condition_count_stripped(own, other);
+        is_bound_anywhere |= !other.is_unbound;
+    }
+    if (!is_bound_anywhere && own.empty >= CONDITION_UNBOUND) {
+        own.empty -= CONDITION_UNBOUND;
+        own.is_unbound = false;
+    }
+    return own;
 }
 
 /* Returns what the node has reported about a proxy that the resource follows, or NULL. */
@@ -186,11 +212,9 @@ static char *sick_companion(struct node *node, uint32_t id, const char *resource
     HF_CLEANUP(colocated_freep) struct colocated *sets = NULL;
 
     CIB_EACH_TRANSIENT (pair, state_of(node, id), HISTORY_CONDITION) {
-        struct condition condition = condition_parse_view(pair.value, resource);
+        struct condition condition =
+            compare_with_others(node, pair.suffix, resource, condition_parse_view(pair.value, resource));
 
-        if (lacks_route(node, pair.suffix, resource, condition))
-            condition =
-                (struct condition){.state = CONDITION_UP, .empty = CONDITION_UNBOUND, .is_unbound = true};
         if ((condition.state != CONDITION_DOWN && condition.empty == 0) ||
             (only_there && condition.empty == 0 && has_failed_elsewhere(node, id, pair.suffix)))
             continue;
@@ -226,6 +250,27 @@ static bool may_blame_silence(const struct node *node)
     return node->corosync_quorate || node->lock_votes;
 }
 
+/* Whether this node has just got quorum, after another one had kept it for longer than a dead node could. */
+static bool was_outvoted(const struct node *node)
+{
+    const struct moves *moves = node->alerts->moves;
+
+    return !moves->outvoted.lasts && node->now < moves->outvoted.until + REGAINED_MS &&
+           moves->outvoted.until - moves->outvoted.since > 2 * (int64_t)quorum_own_lock(node)->lease_ms;
+}
+
+static void note_quorum(const struct node *node)
+{
+    struct moves *moves = node->alerts->moves;
+    bool lacks_quorum = !cib_replica_quorate(node->replica);
+
+    if (lacks_quorum && !moves->outvoted.lasts)
+        moves->outvoted.since = node->now;
+    if (lacks_quorum || moves->outvoted.lasts)
+        moves->outvoted.until = node->now;
+    moves->outvoted.lasts = lacks_quorum;
+}
+
 /* Returns the failure that made the resource leave the node, or NULL. */
 static char *failure_on(struct node *node, uint32_t id, const char *resource, bool ordered)
 {
@@ -233,6 +278,8 @@ static char *failure_on(struct node *node, uint32_t id, const char *resource, bo
     const char *fault = vip_value(node, id, resource, "fault");
     char *cause;
 
+    if (!ordered && !node_is_heard(node, id) && was_outvoted(node))
+        return hf_asprintf("%s was out of reach, and has given up or lost quorum", name);
     if (!ordered && !node_is_heard(node, id))
         return may_blame_silence(node) ? hf_asprintf("%s stopped responding", name) : NULL;
     if (*fault != '\0') {
@@ -245,6 +292,10 @@ static char *failure_on(struct node *node, uint32_t id, const char *resource, bo
     }
     /* What fails on other nodes too is the least likely cause. */
     cause = blame_companion(node, id, resource, true);
+    if (cause == NULL)
+        cause = hf_strdup(owner_of(node, resource)->sickness);
+    if (cause == NULL && !ordered && sched_lacks_guard(state_of(node, id)))
+        cause = hf_asprintf("holdfast-guard did not work on %s", name);
     return cause != NULL ? cause : blame_companion(node, id, resource, false);
 }
 
@@ -369,7 +420,7 @@ static bool finish_move(struct node *node, const struct move *move)
     /* After a merge, the other partition has already reported what moved there. */
     if (move->to == node->self || !owner->released || owner->joins == node->alerts->joins)
         report_vip(node, move, from, ordered);
-    *owner = (struct owner){.id = move->to};
+    owner_set(owner, (struct owner){.id = move->to});
     return true;
 }
 
@@ -385,7 +436,10 @@ void moves_vip(struct node *node, const char *node_id, const char *resource)
     owner = owner_of(node, resource);
     if (!is_master(node, id, resource)) {
         if (owner->id == id && !owner->released)
-            *owner = (struct owner){.id = id, .released = true, .joins = node->alerts->joins};
+            owner_set(owner, (struct owner){.id = id,
+                                            .released = true,
+                                            .joins = node->alerts->joins,
+                                            .sickness = sick_companion(node, id, resource, true)});
         return;
     }
     if (owner->id == id && !owner->released)
@@ -409,6 +463,7 @@ void moves_settle(struct node *node)
 {
     struct moves *moves = node->alerts->moves;
 
+    note_quorum(node);
     if (moves->due > node->now)
         return;
     moves->due = INT64_MAX;
@@ -472,7 +527,7 @@ void moves_operation(struct node *node, const char *node_id, const struct alert_
     }
     if (strcmp(event->task, "start") == 0 && owner->id != 0 && owner->id != id)
         report_resource(node, event, owner);
-    *owner = (struct owner){.id = id};
+    owner_set(owner, (struct owner){.id = id});
 }
 
 /* --- the owners --- */
@@ -485,7 +540,7 @@ static void scan_history(struct node *node, const xmlNode *state, uint32_t id)
 
         if (strcmp(hf_xml_get_or(op, "rc-code", ""), "0") == 0 &&
             strcmp(hf_xml_get_or(op, "operation", ""), "stop") != 0 && has_one_instance(node, resource))
-            *owner_of(node, resource) = (struct owner){.id = id};
+            owner_set(owner_of(node, resource), (struct owner){.id = id});
     }
 }
 
@@ -496,7 +551,7 @@ void moves_scan(struct node *node)
 
         CIB_EACH_TRANSIENT (pair, state_of(node, id), NODE_VIP_ATTRIBUTE)
             if (is_configured(node, pair.suffix) && is_master(node, id, pair.suffix))
-                *owner_of(node, pair.suffix) = (struct owner){.id = id};
+                owner_set(owner_of(node, pair.suffix), (struct owner){.id = id});
         if (node->alerts->wants_health)
             scan_history(node, state_of(node, id), id);
     }
@@ -504,6 +559,7 @@ void moves_scan(struct node *node)
 
 static void free_owner(void *owner, const xmlChar *name)
 {
+    free(((struct owner *)owner)->sickness);
     free(owner);
 }
 
