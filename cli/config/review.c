@@ -15,6 +15,7 @@
 #include "cli/config/gated.h"
 #include "cli/config/idle_vips.h"
 #include "cli/config/modes.h"
+#include "cli/config/proxies.h"
 #include "cli/config/resources.h"
 #include "cli/config/shared_units.h"
 #include "cli/config/stuck_vips.h"
@@ -408,13 +409,39 @@ static void warn_colocations(const xmlNode *before, const xmlNode *after)
     xmlHashFree(known, NULL);
 }
 
-static void warn_unbound(void *context, const xmlNode *vip, const xmlNode *proxy)
+/* A file may leave out a VIP on purpose, so that draws a warning only when the VIP gets its address. */
+static void warn_unbound(void *addresses, const xmlNode *vip, const xmlNode *proxy)
 {
+    const char *ip = cib_parameter(vip, "ip");
+    bool is_new = ip != NULL && xmlHashLookup(addresses, (const xmlChar *)ip) == NULL;
+    HF_CLEANUP(hf_freep)
+    char *listeners = is_new && !proxy_is_generated(proxy) ? proxy_listeners(proxy) : NULL;
+
+    if (listeners != NULL && *listeners != '\0' && !cib_listeners_may_serve(listeners, vip))
+        fprintf(
+            stderr,
+            "holdfast: warning: %s has no frontend for %s, so it will refuse the clients of that address\n"
+            "hint: add a bind line to HAProxy's configuration\n",
+            hf_xml_get_or(proxy, "id", ""), hf_xml_get_or(vip, "id", ""));
     if (cib_is_unbound(vip, proxy))
         fprintf(stderr,
                 "holdfast: warning: the clients of %s are refused, because %s listens only on %s\n"
                 "hint: put the VIP's address into the parameter bind\n",
                 hf_xml_get_or(vip, "id", ""), hf_xml_get_or(proxy, "id", ""), cib_parameter(proxy, "bind"));
+}
+
+static void note_address(void *addresses, const xmlNode *vip, const xmlNode *proxy)
+{
+    xmlHashAddEntry(addresses, (const xmlChar *)cib_parameter(vip, "ip"), addresses);
+}
+
+static void warn_of_proxies(const xmlNode *before, const xmlNode *after)
+{
+    xmlHashTable *addresses = xmlHashCreate(0);
+
+    cib_each_followed_proxy(before, note_address, addresses);
+    cib_each_followed_proxy(after, warn_unbound, addresses);
+    xmlHashFree(addresses, NULL);
 }
 
 /* --- alerts --- */
@@ -527,7 +554,7 @@ void review_warn(const xmlNode *before, const xmlNode *after)
         print_warning(NULL, "without the option enable-acl, the roles no longer restrict anybody");
     hf_error_free(changed_each_primitive(before, after, warn, NULL));
     warn_colocations(before, after);
-    cib_each_followed_proxy(after, warn_unbound, NULL);
+    warn_of_proxies(before, after);
     gated_each_warning(before, after, print_warning, NULL);
     shared_units_each_warning(before, after, print_warning, NULL);
     idle_vips_each_warning(before, after, print_warning, NULL);
