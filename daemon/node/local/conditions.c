@@ -88,10 +88,18 @@ bool conditions_is_at_rest(const struct node *node, const char *resource)
            !leases_waits(node, resource) && !leases_is_active(node, resource);
 }
 
+/* A proxy whose program is missing is stopped after its exit, and no start is tried that could fail. */
+static bool conditions_stays_down(const struct node *node, const struct watched *watched)
+{
+    return node->now >= watched->restart_by &&
+           (watched->condition.state == CONDITION_DOWN ||
+            (watched->is_ill && watched->has_exited && conditions_is_at_rest(node, watched->resource)));
+}
+
 bool conditions_fail_vip(const struct node *node, struct colocated *sets, const char *vip)
 {
     for (const struct watched *each = node->local->conditions->list; each != NULL; each = each->next)
-        if (((each->condition.state == CONDITION_DOWN && node->now >= each->restart_by) ||
+        if ((conditions_stays_down(node, each) ||
              (each->condition.empty > 0 && proxy_views_serve_nobody(each, vip))) &&
             evictions_is_cloned(node, each->resource) && colocated_with(sets, each->resource, vip))
             return true;

@@ -20,7 +20,8 @@ struct proxy_view {
     struct proxy_view *next;
     char *vip; /* NULL in the first view */
     struct haproxy_tally tally;
-    bool is_unbound; /* no frontend listens for the VIP */
+    bool has_been_sound; /* so a doubt is not the wait for the first checks */
+    bool is_unbound;     /* no frontend listens for the VIP */
     struct condition condition;
     int pause_points, rival_points; /* those parts of condition.empty */
     int64_t empty_at, paused_at;    /* ms: when the tally becomes conclusive */
@@ -53,10 +54,12 @@ static void view_take(const struct node *node, struct proxy_view *view, struct h
         view->empty_at = node->now + DOUBT_MS;
     if (tally.failed > was.failed && view->empty_at < node->now + FAILED_MS)
         view->empty_at = node->now + FAILED_MS;
-    if ((tally.doubtful < was.doubtful && (has_been_ill || was.failed > 0)) || tally.paused < was.paused)
+    if ((tally.doubtful < was.doubtful && (has_been_ill || view->has_been_sound || was.failed > 0)) ||
+        tally.paused < was.paused)
         view->doubt_until = node->now + DOUBT_MS;
     if (tally.bare < was.bare)
         view->bare_until = node->now + DOUBT_MS;
+    view->has_been_sound |= tally.has_server && tally.doubtful == 0;
     view->tally = tally;
     if (tally.failed < still_failed)
         view->tally.failed = still_failed;

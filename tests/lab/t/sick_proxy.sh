@@ -459,6 +459,19 @@ equal "nothing has moved" 0 "$(moves)"
 tell_proxy n1 'disable server servers/10.77.0.250:8080'
 within 8 "n2 serves" is_served_by n2
 tell_proxy n1 'enable server servers/10.77.0.250:8080'
+within 5 "the timeline has the reason" since_mark 'moved from n1 to n2.*too few working servers'
+
+story "a server is drained, although its agent check answers 'ready'"
+start_over
+on client sh -c 'setsid timeout 40 socat TCP-LISTEN:8085,fork,reuseaddr "SYSTEM:echo up ready" >/dev/null 2>&1 </dev/null &'
+add_lines "listen told" "  bind :8408" "  server a 10.77.0.250:8080 check agent-check agent-port 8085 agent-inter 200"
+within 40 "both proxies have it" both_listen :8408
+check "the drain" hf n1 --wait=60 haproxy drain told/a
+sleep 1
+check "it lasts" eval "tell_proxy n1 'show stat' | grep '^told,a,.*DRAIN'"
+check "the drain is withdrawn" hf n1 --wait=60 haproxy ready told/a
+tell_proxy n1 'set server told/a state drain'
+within 3 "the agent check works again" eval "tell_proxy n1 'show stat' | grep '^told,a,.*,UP,'"
 
 story "each node lacks the servers of another VIP"
 start_over
@@ -603,6 +616,8 @@ add_lines "frontend second" "  bind 10.77.0.101:8412" "  default_backend servers
 within 40 "both proxies have loaded that" both_listen 10.77.0.101:8412
 check "it follows that proxy" eval "hf n1 --wait=60 configure haproxy 10.77.0.101/24 id=second | grep 'where haproxy-clone is running'"
 check "the command can be repeated" hf n1 configure haproxy 10.77.0.101/24 id=second
+check "an address without a frontend is previewed" preview resource param second set ip 10.77.0.102
+check "and draws a warning" grep 'has no frontend for second' "$scratch/preview"
 within 20 "the cluster is well" is_well
 check "it is deleted" hf n1 --wait=60 --force configure delete second-clone second
 
@@ -1584,6 +1599,22 @@ equal "n1 has kept quorum" "$offered" "$(offers n1)"
 block_servers n1
 within 40 "n2 serves" is_served_by n2
 unblock_servers n1
+check "the link is repaired" lab heal
+
+story "the nodes are cut apart, and the owner's proxy dies and lacks its program"
+start_over
+check "the link is cut" lab cut n1 n2
+within 30 "n1 continues alone" online n1 n1
+within 20 "n2 has stopped its proxy" eval "! on n2 pgrep -x haproxy"
+sleep 5
+mark
+offered=$(offers n1)
+on n1 mount --bind /dev/null /usr/sbin/haproxy
+signal_proxy n1 KILL
+within 3 "n1 offers quorum" eval "[ \$(offers n1) -gt $offered ]"
+within 10 "n2 serves" is_served_by n2
+within 5 "the timeline does not call n1 dead" eval "hf n2 history story since=@$marked | grep 'n1 was out of reach'"
+on n1 umount -l /usr/sbin/haproxy
 check "the link is repaired" lab heal
 
 story "the nodes are cut apart, and a proxy with two tiers loses its servers"
