@@ -334,6 +334,14 @@ static bool has_log(const struct timeline *timeline, const char *node)
     return false;
 }
 
+static bool has_all_logs(const struct timeline *timeline)
+{
+    for (size_t i = 0; i < timeline->input->count; i++)
+        if (timeline->input->logs[i].text == NULL)
+            return false;
+    return true;
+}
+
 static void note_start(struct service *service, const struct logged *line, const char *node)
 {
     *service = (struct service){.element = service->element, .node = node, .began = line};
@@ -406,7 +414,8 @@ static const char *describe_start(struct timeline *timeline, const struct servic
     /* A stop on this node shows that it has been here meanwhile, although no record has that start. */
     bool was_here = service->stopped_on != NULL && strcmp(service->stopped_on, node) == 0;
     const struct logged *loss = was_here ? NULL : loss_before(timeline, service, line);
-    const struct logged *failure = service->failure;
+    /* A node whose log is missing may have run the service since that failure. */
+    const struct logged *failure = has_all_logs(timeline) ? service->failure : NULL;
     bool has_moved = (loss != NULL || service->end != NULL) && !was_here && strcmp(service->node, node) != 0;
 
     if (loss != NULL) {
@@ -513,6 +522,15 @@ static void describe_vip_result(struct timeline *timeline, const struct logged *
     }
 }
 
+/* A node repeats a stop until it knows that the instance has ended. */
+static bool repeats_stop(struct timeline *timeline, const struct logged *line)
+{
+    HF_CLEANUP(hf_freep) char *topic = hf_asprintf("task on %s", writer_of(timeline, line));
+
+    return !is_news(timeline, topic, line->record.subject, line->record.task, THIS_CHAPTER) &&
+           strcmp(line->record.task, "stop") == 0;
+}
+
 static void describe_result(struct timeline *timeline, const struct logged *line)
 {
     const struct event_record *record = &line->record;
@@ -521,6 +539,8 @@ static void describe_result(struct timeline *timeline, const struct logged *line
 
     if (decides(service, line, "stop", "demote"))
         note_stop(service, line, node);
+    if (repeats_stop(timeline, line))
+        return;
     if (verb == NULL || (service->failed && strcmp(record->task, "stop") == 0))
         return; /* that stop is only a consequence of the failure */
     text = decides(service, line, "start", "promote") ? describe_start(timeline, service, line, verb)

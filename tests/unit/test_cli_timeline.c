@@ -235,6 +235,25 @@ static void test_a_recovery_is_timed_from_the_first_failure(void **state)
                 "");
 }
 
+static void test_a_recovery_is_not_timed_across_a_missing_log(void **state)
+{
+    const struct node_log logs[] = {{"a", AT(DONE("start", 0), 3, 0, 500)
+                                              AT("@failed\tdb\tmonitor\t\t\terror", 3, 1, 1000)
+                                                  AT(DONE("start", 0), 3, 9, 45000)},
+                                    {"b", NULL}};
+    HF_CLEANUP(hf_freep) char *text = tell(logs, 2, NULL);
+
+    assert_non_null(strstr(text, "00:00:45  a          db started on a\n"));
+}
+
+static void test_a_repeated_stop_appears_once(void **state)
+{
+    const struct node_log log = {"a", AT(DONE("stop", 0), 3, 1, 1000) AT(DONE("stop", 0), 3, 2, 9000)};
+    HF_CLEANUP(hf_freep) char *text = tell(&log, 1, NULL);
+
+    assert_string_equal(text, "1970-01-01 00:00:01  a: db stopped on a\n");
+}
+
 /* fs is renamed while it runs on n1, fails over under its new name, and gets its old name back. */
 static void test_a_removed_resource_has_no_previous_node(void **state)
 {
@@ -310,6 +329,8 @@ int main(void)
         cmocka_unit_test(test_a_quick_return_follows_the_first_move),
         cmocka_unit_test(test_a_move_that_only_the_new_owner_has_seen),
         cmocka_unit_test(test_a_recovery_is_timed_from_the_first_failure),
+        cmocka_unit_test(test_a_recovery_is_not_timed_across_a_missing_log),
+        cmocka_unit_test(test_a_repeated_stop_appears_once),
         cmocka_unit_test(test_a_removed_resource_has_no_previous_node),
         cmocka_unit_test(test_a_daemon_that_left_may_still_run),
         cmocka_unit_test(test_the_daemons_own_changes_are_omitted),

@@ -319,6 +319,9 @@ static struct event_record record_of(const struct operation_result *result, bool
     if (normal ? probe || result->rc == result->op.target_rc
                : result->status == RUNNER_DONE && !operation_result_failed(result)) /* degraded */
         return record;
+    /* A monitor that was lost with the runner has found nothing wrong. */
+    if (result->status == RUNNER_NOT_CONNECTED && strcmp(result->op.task, "monitor") == 0)
+        return (struct event_record){.kind = RECORD_DETAIL};
     record.kind = RECORD_FAILED;
     record.reason = result->reason[0] != '\0'       ? result->reason
                     : result->status != RUNNER_DONE ? runner_status_text(result->status)

@@ -944,6 +944,7 @@ on n1 pkill -KILL -x holdfast-runner
 within 5 "the report ends" status_lacks 'could not be stopped yet'
 sleep 2
 check "the failure remains" status_has 'shop .* on n1'
+refute "the timeline has none of the VIP" eval "hf n1 history story | grep 'vip failed on'"
 
 story "it hangs while its stop is lost with the runner"
 start_over
