@@ -628,8 +628,15 @@ inspect() { # [next-start]: ignores an earlier failure to reload
     esac
     printf 'watch\t%s\n' "$dir/refused" "$dir/pid"
     if [ -s "$dir/refused" ] && [ "$(head -1 "$dir/refused")" = "$(digest)" ]; then unloaded=$(tail -1 "$dir/refused"); fi
-    [ "${1:-}" != next-start ] || unloaded=
+    # All other facts wait for the test, which may wait for DNS or for a file server.
+    seconds=10
+    [ -z "$unloaded" ] || seconds=2
+    if [ "${1:-}" = next-start ]; then unloaded=; else limited="timeout -s KILL $seconds"; fi
+    read_clock
+    began=$clock
     ! has_program "$OCF_RESKEY_binary" || test_next_start
+    read_clock
+    [ -z "$limited" ] || [ $((clock - began)) -lt $((seconds * 1000 - 20)) ] || reason=
     [ -z "$reason$unloaded" ] || printf 'haproxy\t%s\t%s\n' "$shown" "$(printf %s "${reason:-$unloaded}" | tr '\n\t' '  ')"
     return $OCF_SUCCESS
 }
