@@ -12,6 +12,7 @@
 #include "cli/config/vips.h"
 #include "cli/session/snapshot.h"
 #include "cli/shell/command.h"
+#include "daemon/cib/colocated.h"
 #include "daemon/cib/query.h"
 #include "daemon/cib/shared_storage.h"
 #include "daemon/sched/forecast.h"
@@ -285,6 +286,23 @@ static void warn_of_leftovers(const struct unit_service *service, const struct u
                          service->id, unit->survivors, service->unit);
 }
 
+/* Nothing tells which program a tracked check asks. */
+static void warn_of_tracked_checks(const xmlNode *primitive, const char *id)
+{
+    HF_CLEANUP(colocated_freep) struct colocated *sets = colocated_new(primitive);
+
+    HF_XML_EACH (clone, cib_section(primitive, "resources"), "clone") {
+        const char *vip = hf_xml_get_or(resource_member(clone), "id", "");
+
+        if (cib_parameter(resource_member(clone), "track_check") != NULL &&
+            cib_meta(primitive, "check") == NULL && colocated_with(sets, id, vip))
+            hf_print_message("holdfast: warning: if the track_check of %s asks %s, it fails on every backup, "
+                             "so a hang moves nothing\n"
+                             "hint: give that check to the service instead, with check=\n",
+                             vip, id);
+    }
+}
+
 /* The change has been made, so a failure to describe it is not an error. */
 static void describe(struct session *session, const struct unit_service *service, const struct outset *outset)
 {
@@ -308,6 +326,7 @@ static void describe(struct session *session, const struct unit_service *service
                          "hint: install the unit on each node that may own the VIP\n",
                          id, outset->unit.unloaded);
     warn_of_leftovers(service, &outset->unit);
+    warn_of_tracked_checks(primitive, id);
     write_gate(session->writer, service, outset, primitive, find_bypass(snapshot.report, id, outset) != NULL);
     if (unit_service_is_gated(primitive))
         coverage = write_coverage(session->writer, snapshot.report, id, outset);

@@ -5,6 +5,8 @@
 
 #include "cli/config/haproxies.h"
 #include "daemon/cib/query.h"
+#include "daemon/cib/unbound.h"
+#include "lib/print.h"
 #include "lib/xml.h"
 #include "proto/checkd/endpoint.h"
 #include "proto/checkd/words.h"
@@ -77,4 +79,42 @@ void check_addresses_follow_vip(struct crm_edit *edit, const char *vip, const ch
 
     if (before != NULL)
         renumber_below(edit, hf_xml_child(edit->configuration, "resources"), before, addresses);
+}
+
+/* host is HOST:PORT. */
+static bool is_cluster_address(const xmlNode *parent, const char *host)
+{
+    HF_XML_EACH_ANY (child, parent) {
+        HF_CLEANUP(hf_freep)
+        char *list = hf_xml_is(child, "primitive") ? hf_strdup(cib_parameter(child, "ip")) : NULL;
+
+        for (char *rest = list, *word; (word = strsep(&rest, " \t\n,")) != NULL;)
+            if (cib_binds_address(host, word))
+                return true;
+        if ((hf_xml_is(child, "clone") || hf_xml_is(child, "group")) && is_cluster_address(child, host))
+            return true;
+    }
+    return false;
+}
+
+/* The check of a cloned proxy may be meant for one of its servers. */
+void check_addresses_warn(const xmlNode *primitive)
+{
+    HF_CLEANUP(hf_freep) char *endpoint = check_addresses_endpoint(cib_meta(primitive, "check"));
+    HF_CLEANUP(hf_error_freep) struct hf_error *error = NULL;
+    char host[ENDPOINT_TEXT];
+    struct endpoint at;
+
+    if (endpoint == NULL || hf_xml_is(primitive->parent, "clone") ||
+        hf_xml_is(primitive->parent->parent, "clone"))
+        return;
+    error = endpoint_parse(endpoint, &at);
+    if (error != NULL)
+        return;
+    at.port = 1;
+    endpoint_text(&at, host);
+    if (cib_listener_is_specific(host) && !is_cluster_address(cib_section(primitive, "resources"), host))
+        hf_print_message("holdfast: warning: the check of %s asks %s, wherever the service runs\n"
+                         "hint: leave out 'at', or give the address of its VIP\n",
+                         hf_xml_get_or(primitive, "id", ""), endpoint);
 }

@@ -8,5 +8,7 @@
 char *check_addresses_endpoint(const char *check);
 /* Makes the checks that ask one of a VIP's addresses ask its new one.  Call it before the VIP is changed. */
 void check_addresses_follow_vip(struct crm_edit *edit, const char *vip, const char *addresses);
+/* Warns if the check of a resource that moves asks an address that does not. */
+void check_addresses_warn(const xmlNode *primitive);
 
 #endif

@@ -344,6 +344,8 @@ static struct hf_error *warn(void *context, const xmlNode *old, const xmlNode *p
                 "holdfast: warning: the parameter 'check' of %s has no effect\n"
                 "hint: a check is a meta attribute; use 'holdfast resource meta %s set check ...'\n",
                 id, id);
+    if (is_new_value(cib_meta(primitive, "check"), cib_meta(old, "check")))
+        check_addresses_warn(primitive);
     if (has_new_script(old, primitive))
         fprintf(stderr,
                 "holdfast: warning: %s: 'check script' treats most exit statuses from 2 on as \"up\" with a "
