@@ -194,6 +194,14 @@ static void abandoned_look_at(void *payload, void *data, const xmlChar *name)
     stop.transition_key = key;
     stop.target_rc = RUNNER_OCF_OK;
     stop.timeout_ms = RETRY_MS;
+    if (units_is_down(node, resource)) {
+        node_log(node, LOG_WARNING, "%s has ended, and the agent runner cannot restart it", resource);
+        node_record(node,
+                    (struct event_record){.kind = RECORD_FAILED,
+                                          .subject = resource,
+                                          .task = "monitor",
+                                          .reason = "its unit has ended while holdfast-runner did not work"});
+    }
     abandoned_add(node, &stop, false, node->now);
     vip_leave(node, resource);
 }

@@ -129,7 +129,8 @@ void metadata_result(struct node *node, const struct operation_result *result)
 {
     struct agent_info *agent = agents_get(&node->local->executor.agents, &result->op);
 
-    if (!agent_info_read(agent, result->output, strlen(result->output)) && !agent->known)
+    if (!agent_info_read(agent, result->output, strlen(result->output)) && !agent->known &&
+        result->status != RUNNER_NOT_CONNECTED)
         node_log(node, LOG_WARNING,
                  "%s:%s:%s returned no valid meta-data; any parameter change will cause a restart",
                  result->op.class, result->op.provider, result->op.type);

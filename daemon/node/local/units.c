@@ -21,6 +21,7 @@ enum {
     SOLE_GRACE_MS = 3000,
     SLOW_STOP_MS = 3000, /* a stray that takes longer to stop is reported */
     OUTAGE_MS = 5000,    /* a longer restart of the cluster's instance is reported */
+    MONITOR_MS = 500,    /* for the monitor to report an exit, which a hung runner prevents */
     RETURN_MS = 30000,   /* a stray that is started again within this time counts as returning */
     RELAPSE_MS = 60000,  /* after a failure, every outage is reported at once for this time */
     RETURNS_REPORTED = 3,
@@ -520,7 +521,7 @@ static void units_look(struct node *node, struct unit *unit)
  * has run. */
 static void units_look_for_outage(struct node *node, struct unit *unit)
 {
-    int64_t grace_ms = node->now < unit->suspect_until ? 0 : OUTAGE_MS;
+    int64_t grace_ms = node->now < unit->suspect_until ? 0 : unit->active ? OUTAGE_MS : MONITOR_MS;
     const xmlNode *primitive = cib_document_find(cib_replica_document(node->replica), unit->resource);
     bool is_missed =
         unit->is_down && !unit->is_outdated && !unit->was_stopped &&

@@ -463,8 +463,8 @@ within 5 "the timeline has the reason" since_mark 'moved from n1 to n2.*too few 
 
 story "a server is drained, although its agent check answers 'ready'"
 start_over
-on client sh -c 'setsid timeout 40 socat TCP-LISTEN:8085,fork,reuseaddr "SYSTEM:echo up ready" >/dev/null 2>&1 </dev/null &'
-add_lines "listen told" "  bind :8408" "  server a 10.77.0.250:8080 check agent-check agent-port 8085 agent-inter 200"
+on client sh -c 'setsid timeout 40 socat TCP-LISTEN:8096,fork,reuseaddr "SYSTEM:echo up ready" >/dev/null 2>&1 </dev/null &'
+add_lines "listen told" "  bind :8408" "  server a 10.77.0.250:8080 check agent-check agent-port 8096 agent-inter 200"
 within 40 "both proxies have it" both_listen :8408
 check "the drain" hf n1 --wait=60 haproxy drain told/a
 sleep 1

@@ -48,6 +48,17 @@ within 30 "n1 serves" is_served_by n1
 within 30 "the cluster is well" is_well
 [ "$failed" = 0 ] || finish
 
+story "checks that cannot tell the nodes apart"
+warns_of() { hf n1 --dry-run resource meta shop set check "http / port 80 at $1" 2>&1 | grep 'wherever the service runs'; } # ADDRESS
+check "a node's address draws a warning" warns_of 10.77.0.2
+refute "the VIP's does not" warns_of "$vip"
+refute "nor does the loopback address" warns_of 127.0.0.1
+check "the VIP tracks the service" hf n1 --wait=60 resource param vip set track_check "weight=-1 http / port 80"
+check "that draws a warning if the service has no check" \
+    eval "hf n1 --wait=60 configure service shop with vip check= 2>&1 | grep 'fails on every backup'"
+check "it tracks nothing" hf n1 --wait=60 resource param vip delete track_check
+check "the service has its check again" hf n1 --wait=60 configure service shop with vip check="http / port 80"
+
 story "its resource is created while the unit runs"
 start_over
 check "the resource is deleted" hf n1 --wait=60 --force configure delete shop
@@ -938,8 +949,13 @@ within 40 "the report ends" status_lacks 'could not be stopped yet'
 
 story "likewise, and the runner is replaced"
 start_over
+sleep 60 # an earlier failure makes the node report an exit at once
+mark
 on n1 sh -c 'pkill -STOP -x holdfast-runner; pkill -KILL -x socat'
+sleep 1.2
+refute "status is not healthy" hf n2 status --nagios
 within 10 "n2 serves" is_served_by n2
+check "the timeline has the failure" since_mark 'shop failed on n1 .its unit has ended'
 on n1 pkill -KILL -x holdfast-runner
 within 5 "the report ends" status_lacks 'could not be stopped yet'
 sleep 2
