@@ -58,7 +58,7 @@ static void a_reason_cannot_forge_a_report(void **state)
     HF_CLEANUP(hf_buf_free) struct hf_buf line = {0};
     struct check_report report;
 
-    check_report_print(&line, &(struct check_report){CHECK_FAILS, "7", "first\nsecond", 1200, 950});
+    check_report_print(&line, &(struct check_report){CHECK_FAILS, "7", "first\nsecond", 1200, 950, true});
     assert_ptr_equal(strchr(line.data, '\n'), line.data + line.length - 1);
     line.data[line.length - 1] = '\0';
     assert_true(check_report_parse(line.data, &report));
@@ -66,6 +66,7 @@ static void a_reason_cannot_forge_a_report(void **state)
     assert_string_equal(report.name, "7");
     assert_int_equal(report.lag_ms, 1200);
     assert_int_equal(report.silence_ms, 950);
+    assert_true(report.is_refused);
 }
 
 static void only_a_crash_loop_is_paused(void **state)

@@ -54,6 +54,23 @@ check "a move" hf n1 --wait=60 resource move vip n1
 within 30 "n1 serves" is_served_by n1
 [ "$failed" = 0 ] || finish
 
+story "the servers fail for a moment, and the backup, which has never been sick, notices their return first"
+for each in n1:2 n2:200; do
+    on "${each%:*}" sed -i.before "s/^ *server .*/& inter 200 fastinter 200 downinter 200 rise 1 fall ${each#*:}/" /etc/haproxy/shop.cfg
+done
+check "the files are loaded" hf n1 --wait=60 resource reload haproxy
+sleep 2 # until its first check has passed, one failure takes a server down
+block_servers n2 && block_servers n1
+sleep 4
+unblock_servers n2
+sleep 1.2
+check "the owner gets time to notice it too" has_vip n1
+within 5 "but not for long" is_served_by n2
+unblock_servers n1
+for node in n1 n2; do on $node mv /etc/haproxy/shop.cfg.before /etc/haproxy/shop.cfg; done
+check "the former files are loaded" hf n1 --wait=60 resource reload haproxy
+start_over
+
 story "all nodes lose their servers"
 mark
 block_servers n1 && block_servers n2
@@ -1291,11 +1308,13 @@ check "the second is put back" hf n1 --wait=60 haproxy ready rolling/b
 story "a server is drained just after the proxy has begun to hang"
 start_over
 backend=$(hf n1 haproxy status | grep -om1 '[a-z]*/10.77.0.250:8080')
+slow_reloads() { lab log n1 holdfastd | grep -c 'reload-agent of haproxy.*(ok).* [0-9]\{4\} ms'; }
+before=$(slow_reloads)
 signal_proxy n1 STOP
 check "the change is accepted" hf n2 haproxy weight "$backend" 2
 within 5 "n2 serves" is_served_by n2
 within 5 "the proxy on n1 is restarted" listens n1 "$vip:80"
-refute "the reload has not succeeded" eval "lab log n1 holdfastd | grep 'reload-agent of haproxy.*(ok).* [0-9]\{4\} ms'"
+equal "the reload has not succeeded" "$before" "$(slow_reloads)"
 check "the weight is restored" hf n1 --wait=60 haproxy weight "$backend" 100%
 
 story "a restore is refused, and the backup has another version of a file"
