@@ -177,7 +177,7 @@ static void add_backend(const struct observed *observed, const struct machine *f
     HF_CLEANUP(hf_buf_free) struct hf_buf nodes = {0}, text = {0};
     enum shortage shortage = shortage_of(first, fact);
     enum finding_severity severity = shortage <= ALL_DRAINED ? SEVERITY_INFO : SEVERITY_DEGRADED;
-    bool unanimous = true, is_complete = true, is_used = false;
+    bool unanimous = true, is_complete = true, is_used = true;
     struct finding *finding;
 
     if (findings_find(observed->findings, codes[shortage], subject, NULL) != NULL)
@@ -192,9 +192,8 @@ static void add_backend(const struct observed *observed, const struct machine *f
         }
         observed_list(&nodes, machine->name);
         if (fact_is(same, MODE, "unused"))
-            continue;
-        is_used = true;
-        if (shortage == NONE_USABLE && fails_clients(observed, resource, machine->name))
+            is_used = false;
+        else if (shortage == NONE_USABLE && fails_clients(observed, resource, machine->name))
             severity = SEVERITY_DOWN;
     }
     if (shortage == NONE_USABLE && unanimous && is_used)

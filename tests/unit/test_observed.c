@@ -79,6 +79,21 @@ static void test_server_states(void **state)
     assert_string_equal("backend-servers\tp\tbad\tb\tc, d\nbackend-servers\tlb\t\ty\n", facts.servers.data);
 }
 
+static void test_only_empty_backends_are_reported_as_unused(void **state)
+{
+    static const char stat[] = "# pxname,svname,status,weight,check_status\nin,FRONTEND,OPEN\n"
+                               "web,a,UP,1,L4OK\nweb,BACKEND\nidle,b,UP,1,L4OK\nidle,BACKEND\n"
+                               "old,c,DOWN,1,L4CON\nold,BACKEND\n\n";
+    HF_CLEANUP(haproxy_clients_clear) struct haproxy_clients clients = {0};
+    HF_CLEANUP(haproxy_health_clear) struct haproxy_health health = {0};
+    HF_CLEANUP(backend_facts_clear) struct backend_facts facts = {0};
+
+    haproxy_clients_add(&clients, "frontend in\n  bind :80\n  default_backend web\n");
+    haproxy_health_update(&health, &clients, stat, 1000);
+    backend_facts_add_haproxy(&facts, "p", &clients, &health, stat);
+    assert_string_equal("backend\tp\told\t0\t1\t0\tunused\nbalancer\tp\thaproxy\t2\n", facts.counts.data);
+}
+
 static void test_unresolved_servers(void **state)
 {
     HF_CLEANUP(backend_facts_clear) struct backend_facts facts = {0};
@@ -190,7 +205,7 @@ static void test_backends(void **state)
     assert_found(ALL_DOWN, ALL_DOWN, 1,
                  "down all-backends-down: all backend servers of proxy/web are down [");
     assert_found(ALL_DOWN, ALL_UP, 1, "down all-backends-down");
-    assert_found("backend\tproxy\tweb\t0\t2\t0\tunused\n" ALL_UP, "", 1, "degraded all-backends-down");
+    assert_found("backend\tproxy\tweb\t0\t2\t0\tunused\n" ALL_UP, ALL_DOWN, 1, "degraded all-backends-down");
     assert_found("", ALL_DOWN, 1, "are down, as seen from b");
     assert_found(ALL_UP, ALL_DOWN, 1,
                  "degraded all-backends-down: all backend servers of proxy/web are down, as seen from b");
@@ -324,6 +339,7 @@ int main(void)
         cmocka_unit_test(test_a_quick_restart_is_not_published),
         cmocka_unit_test(test_changing_files),
         cmocka_unit_test(test_server_states),
+        cmocka_unit_test(test_only_empty_backends_are_reported_as_unused),
         cmocka_unit_test(test_unresolved_servers),
         cmocka_unit_test(test_server_is_lost_from_second_failure_until_it_passes),
         cmocka_unit_test(test_fixture),

@@ -80,7 +80,7 @@ static unsigned haproxy_backend_finish(struct backend_facts *facts, const char *
 {
     HF_CLEANUP(hf_freep) char *word = hf_asprintf(" %s ", backend->name);
     bool is_relay = haproxy_clients_is_relay(clients, backend->name);
-    bool is_retired = backend->usable == 0 && strstr(unused, word) != NULL;
+    bool is_retired = backend->usable == 0 && *backend->name != '\0' && strstr(unused, word) != NULL;
     unsigned usable = backend_finish(facts, resource, backend, is_retired ? "unused" : "");
 
     return is_relay ? 0 : usable;
