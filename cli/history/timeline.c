@@ -438,6 +438,9 @@ static const char *describe_operation(struct timeline *timeline, const struct lo
 {
     HF_CLEANUP(hf_buf_free) struct hf_buf details = {0};
 
+    if (*line->record.reason != '\0') /* the node has given up waiting for a stop */
+        return hf_arena_printf(timeline->arena, "has yet to stop on %s (%s)", writer_of(timeline, line),
+                               line->record.reason);
     if (line->record.ms >= SLOW_MS)
         add_time(&details, "that took", line->record.ms, "");
     return with_details(
@@ -526,8 +529,9 @@ static void describe_vip_result(struct timeline *timeline, const struct logged *
 static bool repeats_stop(struct timeline *timeline, const struct logged *line)
 {
     HF_CLEANUP(hf_freep) char *topic = hf_asprintf("task on %s", writer_of(timeline, line));
+    const char *outcome = *line->record.reason != '\0' ? line->record.reason : line->record.task;
 
-    return !is_news(timeline, topic, line->record.subject, line->record.task, THIS_CHAPTER) &&
+    return !is_news(timeline, topic, line->record.subject, outcome, THIS_CHAPTER) &&
            strcmp(line->record.task, "stop") == 0;
 }
 

@@ -248,10 +248,13 @@ static void test_a_recovery_is_not_timed_across_a_missing_log(void **state)
 
 static void test_a_repeated_stop_appears_once(void **state)
 {
-    const struct node_log log = {"a", AT(DONE("stop", 0), 3, 1, 1000) AT(DONE("stop", 0), 3, 2, 9000)};
+#define GIVEN_UP "@done\tdb\tstop\t\t\tits gate is closed"
+    const struct node_log log = {"a", AT(GIVEN_UP, 3, 1, 1000) AT(GIVEN_UP, 3, 2, 5000)
+                                          AT(DONE("stop", 0), 3, 3, 8000) AT(DONE("stop", 0), 3, 4, 9000)};
     HF_CLEANUP(hf_freep) char *text = tell(&log, 1, NULL);
 
-    assert_string_equal(text, "1970-01-01 00:00:01  a: db stopped on a\n");
+    assert_string_equal(text, "1970-01-01 00:00:01  a: db has yet to stop on a (its gate is closed)\n"
+                              "  00:00:08  a          db stopped on a\n");
 }
 
 /* fs is renamed while it runs on n1, fails over under its new name, and gets its old name back. */

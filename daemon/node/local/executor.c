@@ -334,11 +334,14 @@ static void log_result(struct node *node, const struct operation_result *result)
     int level = result->status == RUNNER_DONE && (result->rc == 0 || result->rc == 7 || result->rc == 8)
                     ? LOG_INFO
                     : LOG_WARNING;
+    struct event_record record = record_of(result, level == LOG_INFO);
 
+    if (record.kind == RECORD_DONE && strcmp(result->op.task, "stop") == 0 && abandoned_has(node, result->op.resource))
+        record.reason = "its service gate is closed";
     node_log(node, level, "%s of %s: %s, exit code %d (%s)%s%s, %" PRIu32 " ms", result->op.task,
              result->op.resource, runner_status_text(result->status), result->rc, runner_ocf_text(result->rc),
              result->reason[0] != '\0' ? ": " : "", result->reason, result->exec_ms);
-    node_record(node, record_of(result, level == LOG_INFO));
+    node_record(node, record);
 }
 
 /* What was carried out, and leaves no result in the CIB. */

@@ -831,6 +831,7 @@ override n1 "$hanging_stop" && on n1 touch /run/hold
 check "n1 goes to standby" hf n1 node standby n1
 within 8 "n2 serves" is_served_by n2
 within 10 "status reports the old instance" status_has 'could not be stopped yet'
+check "so does the timeline" eval "hf n1 history story | grep 'shop has yet to stop on n1'"
 
 story "a cleanup follows, and the new instance dies"
 check "n1 returns" hf n1 --wait=60 node online n1
