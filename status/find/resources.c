@@ -457,8 +457,9 @@ static const char *start_obstacle(const struct status_report *report, const stru
         return "it cannot start until a lost node has had time to stop it";
     if (awaits_daemon(report, service))
         return "its start waits for a daemon that is not running";
-    if (service->failed.cause != NULL || evidence_is_retried(report, service->id) ||
-        has_failed_recently(report, service))
+    if (!service->is_refreshed &&
+        (service->failed.cause != NULL || evidence_is_retried(report, service->id) ||
+         has_failed_recently(report, service)))
         return "it failed, and the cluster is starting it again";
     if (findings_find(&report->findings, FINDING_NODE_UNCLEAN, NULL, NULL) != NULL)
         return "its start waits until a failed node is fenced";
@@ -591,9 +592,8 @@ static bool is_briefly_unknown(const struct status_report *report, const struct 
 {
     const struct prerequisite *own = prerequisite_of(prerequisites, service->id);
 
-    return report->model->have_quorum && !sched_lacks_fence_device(report->plan) &&
-           (own == NULL || !own->is_slow) &&
-           (service->is_refreshed || (service->awaits_probe && start_obstacle(report, service) == NULL));
+    return service->awaits_probe && report->model->have_quorum && !sched_lacks_fence_device(report->plan) &&
+           (own == NULL || !own->is_slow) && start_obstacle(report, service) == NULL;
 }
 
 /* Without its history, a failed resource would look like one that is new or was refreshed. */
