@@ -62,14 +62,15 @@ resources="<resources>$(
         '<nvpair id="plain-mm" name="migration-threshold" value="3"/>'
     primitive moves '' '<nvpair id="moves-mm" name="allow-migrate" value="true"/>'
     echo '<clone id="many"><meta_attributes id="many-m"><nvpair id="many-1" name="promotable" value="true"/>
-<nvpair id="many-2" name="notify" value="true"/></meta_attributes>'
+<nvpair id="many-2" name="notify" value="true"/><nvpair id="many-3" name="target-role" value="Unpromoted"/></meta_attributes>'
     primitive one '<op id="m2" name="monitor" interval="8s" role="Promoted"/><op id="m3" name="monitor" interval="9s"/>' ''
     echo '</clone>'
 )</resources>"
 constraints='<constraints><rsc_location id="l1" rsc="plain" node="n1" score="100"/><rsc_location id="l2" rsc="moves" node="n1" score="100"/>
 <rsc_location id="l3" rsc="many"><rule id="l3-r" role="Promoted" score="100"><expression id="l3-e" attribute="#uname" operation="eq" value="n1"/></rule></rsc_location></constraints>'
 
-# What is done, in the words of each system.
+# What is done, in the words of each system.  Each change of role is a step of its own, because a notification describes its
+# whole transition, and a slow operation can split one.
 pacemaker_do() {
     case $1 in
     load) on n1 crm_attribute -n stonith-enabled -v false
@@ -77,6 +78,8 @@ pacemaker_do() {
         put n1 /root/part.xml <<<"$resources"; on n1 cibadmin --replace --scope resources --xml-file /root/part.xml
         put n1 /root/part.xml <<<"$constraints"; on n1 cibadmin --replace --scope constraints --xml-file /root/part.xml
         on n1 crm_attribute -n stop-all-resources --delete ;;
+    promote) on n1 crm_resource --resource many --meta --set-parameter target-role --parameter-value Started ;;
+    demote) on n1 crm_resource --resource many --meta --set-parameter target-role --parameter-value Unpromoted ;;
     reload) on n1 crm_resource --resource plain --set-parameter light --parameter-value dim ;;
     move) on n1 crm_resource --resource moves --move --node n2 ;;
     back) on n1 crm_resource --resource moves --clear ;;
@@ -89,6 +92,8 @@ holdfast_do() {
 <crm_config><cluster_property_set id='o'><nvpair id='o1' name='stonith-enabled' value='false'/></cluster_property_set></crm_config>
 <nodes/>$resources$constraints</configuration><status/></cib>"
         hf n1 --wait=60 configure load replace /root/cib.xml ;;
+    promote) hf n1 --wait=60 resource meta many set target-role Started ;;
+    demote) hf n1 --wait=60 resource meta many set target-role Unpromoted ;;
     reload) hf n1 --wait=60 resource param plain set light dim ;;
     move) hf n1 --wait=60 resource move moves n2 ;;
     back) hf n1 --wait=60 resource clear moves ;;
@@ -102,9 +107,9 @@ collect() { # SYSTEM
     local what node
     agent n1
     agent n2
-    for what in load reload move back stop; do
+    for what in load promote reload move back demote stop; do
         check "$1: $what" "$1_do" $what
-        [ $what != load ] || within 30 "$1: the monitors have begun" monitored
+        [ $what != promote ] || within 30 "$1: the monitors have begun" monitored
     done
     for node in n1 n2; do
         mkdir -p "$scratch/$1/$node"
